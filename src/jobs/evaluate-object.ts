@@ -53,7 +53,9 @@ export function evaluateObject<T extends KubeObject>(
   const times: (number | undefined)[] = [];
   let pending: Finding | undefined;
   let isWhole = true;
-  for (const { checks } of stagesOf(object, order, cluster)) {
+  for (const stage of order) {
+    if (!stage.applies(object, cluster)) continue;
+    const { checks } = stage;
     for (const check of checks) {
       const raw = check.evaluate(object, cluster, now);
       // Only objects in dumps have invalid times.
@@ -71,24 +73,13 @@ export function evaluateObject<T extends KubeObject>(
       isWhole &&= check === checks.at(-1);
       break;
     }
+    if (stage.final) break;
   }
   return { finding: pending, dueAt: earliest(times, now), isWhole };
 }
 
-function* stagesOf<T extends KubeObject>(
-  object: DeepReadonly<T>,
-  order: readonly Stage<T>[],
-  cluster: ClusterView,
-): Generator<Stage<T>> {
-  for (const stage of order) {
-    if (!stage.applies(object, cluster)) continue;
-    yield stage;
-    if (stage.final) return;
-  }
-}
-
 function earliest(times: readonly (number | undefined)[], now: number): number | undefined {
-  const ahead = times.filter((at) => at !== undefined && at > now) as number[];
+  const ahead = times.filter((at) => at !== undefined && at > now && Number.isFinite(at)) as number[];
   return ahead.length > 0 ? Math.min(...ahead) : undefined;
 }
 

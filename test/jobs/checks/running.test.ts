@@ -78,6 +78,11 @@ describe("crash-loop", () => {
     }
   });
 
+  it("needs no further evaluation once it is critical and the container waits", () => {
+    const { finding, dueAt } = evaluationAt({ job: job(), pods: [restarted(7)] }, 40 * DAY);
+    expect([finding?.severity, dueAt]).toEqual(["critical", undefined]);
+  });
+
   it("ends when the container has run for ten minutes", () => {
     const scene = { job: job(), pods: [restarted(7, 3_000)] };
     expect(evaluationAt(scene, 3_100)).toMatchObject({ finding: { check: "crash-loop" }, dueAt: at(3_600) });
