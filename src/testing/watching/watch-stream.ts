@@ -3,7 +3,7 @@ import type { Selection } from "../api/read-options.ts";
 import { type ApiStatus, connectionReset } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Change, ChangeType, Store, StoredObject } from "../storage/store.ts";
-import { ByteStream } from "../wire/byte-stream.ts";
+import { ByteStream, bytesOf, type Chunk } from "../wire/byte-stream.ts";
 import type { Codec } from "../wire/codec.ts";
 import type { Replica } from "./replica.ts";
 
@@ -32,7 +32,7 @@ interface WatchServices {
 /** An event to deliver: visible to the replica at `at` plus its lag, and sent after the delay of the resource type. */
 interface PendingFrame {
   readonly at: number;
-  readonly bytes: Uint8Array | undefined;
+  readonly bytes: Chunk | undefined;
 }
 
 /** One watch: encodes changes and delivers them in order, subject to the replica's lag and injected faults. */
@@ -71,7 +71,8 @@ export class WatchStream {
   replayState(objects: readonly StoredObject[], revision: number, endMark: number | undefined): void {
     const at = this.#openedAt - this.#setup.replica.lagMs;
     for (const object of objects) {
-      if (this.#setup.selection.matches(object)) this.#send(at, this.#frame("ADDED", object));
+      // Encoding 100,000 objects before the first byte would look like a dead watch.
+      if (this.#setup.selection.matches(object)) this.#send(at, () => this.#frame("ADDED", object));
     }
     if (endMark !== undefined && !this.#services.faults.omitsInitialEventsEnd(this.resource)) {
       const { codec } = this.#setup;
@@ -137,17 +138,18 @@ export class WatchStream {
     return Math.max(at + this.#setup.replica.lagMs, this.#openedAt) + this.#services.faults.delayMs(this.resource);
   }
 
-  #deliver(bytes: Uint8Array | undefined): void {
+  #deliver(bytes: Chunk | undefined): void {
     if (!bytes) {
       this.body.end();
       this.#close();
     } else if (this.#cutNextFrame) {
-      this.body.push(bytes.subarray(0, Math.ceil(bytes.length / 2)));
+      const whole = bytesOf(bytes);
+      this.body.push(whole.subarray(0, Math.ceil(whole.length / 2)));
       this.disconnect();
     } else this.body.push(bytes);
   }
 
-  #send(at: number, bytes: Uint8Array | undefined): void {
+  #send(at: number, bytes: Chunk | undefined): void {
     if (this.#stalled) return;
     this.#pending.push({ at, bytes });
     if (this.#pending.length === 1) this.flush();

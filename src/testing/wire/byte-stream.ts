@@ -1,7 +1,16 @@
+/** Bytes, or a function that encodes them when the reader gets to them. */
+export type Chunk = Uint8Array | (() => Uint8Array);
+
+export function bytesOf(chunk: Chunk): Uint8Array {
+  return typeof chunk === "function" ? chunk() : chunk;
+}
+
+const CHUNKS_PER_READ = 2_000;
+
 /** A response body with one writer and one reader. Like a socket, it joins unread chunks. */
 export class ByteStream implements AsyncIterable<Uint8Array> {
   readonly #onClose: () => void;
-  #queue: Uint8Array[] = [];
+  #queue: Chunk[] = [];
   #waiting: { resolve: (result: IteratorResult<Uint8Array>) => void; reject: (error: Error) => void } | undefined;
   #ended = false;
   #failure: Error | undefined;
@@ -12,7 +21,7 @@ export class ByteStream implements AsyncIterable<Uint8Array> {
     this.#onClose = onClose;
   }
 
-  push(chunk: Uint8Array): void {
+  push(chunk: Chunk): void {
     if (this.#ended || this.#closed) return;
     this.#queue.push(chunk);
     this.#serve();
@@ -51,8 +60,7 @@ export class ByteStream implements AsyncIterable<Uint8Array> {
     if (this.#queue.length === 0 && !this.#ended && !this.#closed) return;
     this.#waiting = undefined;
     if (this.#queue.length > 0) {
-      const chunks = this.#queue;
-      this.#queue = [];
+      const chunks = this.#queue.splice(0, CHUNKS_PER_READ).map(bytesOf);
       reader.resolve({ done: false, value: chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks) });
       return;
     }
