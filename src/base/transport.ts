@@ -11,7 +11,8 @@ export interface ExchangeRequest {
   idleTimeoutMs?: number;
   /**
    * Minimum time between two reads of the response body. Data that arrives in between is read together, because waking up for each small
-   * event costs more than the event. Data that arrives later is read immediately. Defaults to 0.
+   * event costs more than the event. Data that arrives later is read immediately. With an interval, each read may overwrite the bytes of the
+   * previous one: copy what you keep. Defaults to 0.
    */
   readIntervalMs?: number;
   /** Called when a connection is available. If it throws, the request is not sent and rejects with that error. */

@@ -48,14 +48,14 @@ export async function* listPages<T extends KubeObject>(
       isIdempotent: true,
       signal: options.signal,
     } as const;
-    const page = await executor.run(request, (response) => scrapeTarget(decoder, response, subject));
+    const page = await executor.run(request, (response) => readPage(decoder, response, subject));
     token = page.metadata.continue;
     const { items, undecodable, metadata } = page;
     yield { items, undecodable, resourceVersion: metadata.resourceVersion ?? "", last: !token };
   } while (token);
 }
 
-async function scrapeTarget<T extends KubeObject>(
+async function readPage<T extends KubeObject>(
   decoder: ObjectDecoder<T>,
   response: ExchangeResponse,
   subject: Subject,

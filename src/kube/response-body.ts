@@ -25,6 +25,7 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   readonly #options: ResponseBodyOptions;
   #chunks: Uint8Array[] = [];
   #size = 0;
+  #joined: Buffer | undefined;
   #paused = false;
   /** Between two reads, the body first rests. Then it collects what has arrived in the meantime. */
   #phase: "reading" | "resting" | "collecting" = "reading";
@@ -91,7 +92,7 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
 
   #takeAll(): Uint8Array {
     const chunks = this.#chunks;
-    const all = chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks, this.#size);
+    const all = this.#join(chunks);
     const isSmall = this.#size < SMALL_READ_BYTES;
     this.#chunks = [];
     this.#size = 0;
@@ -102,6 +103,20 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
       clock.setTimer(() => this.#collect(), readIntervalMs);
     }
     return all;
+  }
+
+  /** A new buffer per read would live for a whole interval. That is long enough to be freed only by a full garbage collection. */
+  #join(chunks: readonly Uint8Array[]): Uint8Array {
+    const size = this.#size;
+    if (this.#options.readIntervalMs === 0)
+      return chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks, size);
+    if (!this.#joined || this.#joined.length < size) this.#joined = Buffer.allocUnsafeSlow(2 * size);
+    let at = 0;
+    for (const chunk of chunks) {
+      this.#joined.set(chunk, at);
+      at += chunk.length;
+    }
+    return this.#joined.subarray(0, size);
   }
 
   #collect(): void {

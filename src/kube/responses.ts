@@ -54,7 +54,7 @@ export async function readBody(
   const parts: Uint8Array[] = [];
   let size = 0;
   for await (const part of body) {
-    parts.push(part);
+    parts.push(Buffer.from(part)); // see `readIntervalMs`
     size += part.length;
     if (size >= limit) break;
   }

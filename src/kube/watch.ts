@@ -8,7 +8,7 @@ import { isProtobuf, requireJson } from "./responses.ts";
 import type { Raw, RawEvent } from "./wire/codec.ts";
 import { DecodeError, LengthFrames, LineFrames, type Span, StreamError, whyUndecodable } from "./wire/frames.ts";
 import { openJsonEvent } from "./wire/json-envelope.ts";
-import type { ObjectDecoder } from "./wire/page-decoder.ts";
+import { EventLoopYielder, type ObjectDecoder } from "./wire/page-decoder.ts";
 import { openProtobufEvent } from "./wire/protobuf-envelope.ts";
 
 /** A connection that is silent for this long after the API server should have ended the watch is dead. */
@@ -67,9 +67,12 @@ async function* readEvents<T extends KubeObject>(
   if (!protobuf) await requireJson(response, subject);
   const frames = protobuf ? new LengthFrames() : new LineFrames();
   const open: (frame: Span) => RawEvent = protobuf ? openProtobufEvent : openJsonEvent;
+  const yielder = new EventLoopYielder();
   for await (const chunk of response.body) {
     const events = frames.push(chunk).map((frame) => decodeEvent(decoder, open(frame), subject));
     if (events.length > 0) yield events;
+    // Node reads up to 2 MiB from each socket in one turn.
+    if (yielder.isDue(chunk.length)) await yielder.yield();
   }
   if (frames.pending > 0) throw new StreamError("BrokenFrame", "stream ended in the middle of an event");
 }

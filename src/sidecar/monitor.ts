@@ -36,8 +36,8 @@ import type { CacheHealth } from "./health.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
-/** Fewer reads halve the CPU time at 500 events per second. Findings appear this much later. */
-const WATCH_INTERVAL_MS = 100;
+/** Waking up costs more than reading an event. Findings appear up to this much later. */
+const WATCH_INTERVAL_MS = 250;
 
 /** Types that tell about runs of CronJobs. */
 const CRONJOB_TYPES: ReadonlySet<Resource> = new Set<Resource>([resources.cronJobs, resources.jobs]);

@@ -10,7 +10,7 @@ export function delayCacheWatches(transport: Transport, clock: Clock, delayMs: (
     const pump = (async () => {
       try {
         for await (const chunk of body) {
-          chunks.push({ chunk, dueAt: clock.monotonic() + delayMs() });
+          chunks.push({ chunk: Buffer.from(chunk), dueAt: clock.monotonic() + delayMs() });
           wake.resolve();
         }
       } catch (thrown) {

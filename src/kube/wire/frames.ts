@@ -114,7 +114,7 @@ export class LineFrames implements Frames {
   }
 }
 
-/** Collects a frame that spans several chunks. Copies its bytes once, when it is complete. */
+/** Collects a frame that spans several chunks. Copies its bytes, because the next chunk may overwrite them. */
 class PartialFrame {
   #parts: Buffer[] = [];
   size = 0;
@@ -122,7 +122,7 @@ class PartialFrame {
   /** Adds bytes from `at` until the frame has `expectedSize` bytes. Returns the position after the last one. */
   add(bytes: Buffer, at: number, expectedSize: number): number {
     const end = Math.min(bytes.length, at + expectedSize - this.size);
-    if (end > at) this.#parts.push(bytes.subarray(at, end));
+    if (end > at) this.#parts.push(Buffer.copyBytesFrom(bytes, at, end - at));
     this.size += end - at;
     return end;
   }

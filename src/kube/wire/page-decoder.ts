@@ -71,8 +71,8 @@ export class PageDecoder<T extends KubeObject> {
   }
 }
 
-/** Decoding this much takes about two milliseconds. */
-const BYTES_PER_TURN = 256 * 1024;
+/** Decoding this much takes a few milliseconds. */
+const BYTES_PER_TURN = 128 * 1024;
 
 /** Lets the event loop run during long work. An `await` alone does not if the data has already arrived. */
 export class EventLoopYielder {
