@@ -1,5 +1,5 @@
 import type { Clock, Histogram } from "../base/index.ts";
-import type { DeepReadonly, KubeObject, WatchEvent } from "../kube/index.ts";
+import type { DeepReadonly, KubeObject, ObjectRef, WatchEvent } from "../kube/index.ts";
 import type { CacheConditions } from "./conditions.ts";
 import type { EventHandlers, Registration } from "./event-handlers.ts";
 import type { CacheCounters } from "./metrics.ts";
@@ -10,7 +10,7 @@ export type Delta<T extends KubeObject> =
   | WatchEvent<T>
   /** A complete list. `rewind`: it is older than the store, so that an equal resourceVersion does not mean an equal object. */
   | { readonly type: "REPLACED"; readonly draft: Store<T>; readonly version: string; readonly rewind: boolean }
-  | { readonly type: "SYNC"; readonly key: string }
+  | { readonly type: "SYNC"; readonly ref: ObjectRef }
   /** A new event handler, which first receives the cached objects. */
   | { readonly type: "HANDLER"; readonly registration: Registration<T> };
 
@@ -26,6 +26,9 @@ export interface DeltaQueueOptions<T extends KubeObject> {
 
 /** A step calls the handlers at most once and takes some ten microseconds, so that a turn takes a few milliseconds. */
 const STEPS_PER_TURN = 500;
+/** Slow handlers and garbage collection end a turn sooner. Reading the clock costs as much as a cheap step. */
+const TURN_MS = 2;
+const STEPS_PER_CHECK = 16;
 
 /**
  * Applies changes one after the other: first to the store, then to the event handlers.
@@ -106,6 +109,7 @@ export class DeltaQueue<T extends KubeObject> {
     const { clock, latency, conditions } = this.#options;
     const startedAt = clock.monotonic();
     for (let steps = 0; steps < STEPS_PER_TURN && this.size > 0; steps += 1) {
+      if (steps % STEPS_PER_CHECK === STEPS_PER_CHECK - 1 && clock.monotonic() - startedAt > TURN_MS) break;
       if (!this.#steps) this.#steps = this.#apply(this.#waiting[this.#next++] as Delta<T>);
       else if (this.#steps.next().done === true) this.#steps = undefined;
     }
@@ -121,7 +125,7 @@ export class DeltaQueue<T extends KubeObject> {
       case "HANDLER":
         return this.#addHandler(delta.registration);
       case "SYNC":
-        this.#resync(delta.key);
+        this.#resync(delta.ref);
         return undefined;
       default:
         this.#applyEvent(delta);
@@ -157,8 +161,8 @@ export class DeltaQueue<T extends KubeObject> {
     handlers.deliver({ type: "delete", object: finalState ?? old, tombstone: !finalState, cause: "watch" });
   }
 
-  #resync(key: string): void {
-    const object = this.#options.store.get(key);
+  #resync(ref: ObjectRef): void {
+    const object = this.#options.store.get(ref);
     if (object) this.#options.handlers.deliver({ type: "update", object, old: object, cause: "resync" });
   }
 

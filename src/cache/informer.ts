@@ -4,6 +4,7 @@ import {
   keyOf,
   type KubeObject,
   type ListerWatcher,
+  type ObjectRef,
   requireSelection,
   type Resource,
   resourceName,
@@ -224,11 +225,10 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
 
   async #resync(signal: AbortSignal): Promise<void> {
     if (this.#resyncPeriodMs === 0) return;
-    const keys = (): string[] => this.#store.list().map(({ metadata }) => keyOf(metadata));
-    const resync = (due: readonly string[]): void => this.#deltas.push(due.map((key) => ({ type: "SYNC", key })));
+    const resync = (due: readonly ObjectRef[]): void => this.#deltas.push(due.map((ref) => ({ type: "SYNC", ref })));
     try {
       await this.whenSynced(signal);
-      await resyncPeriodically({ ...this.#env, periodMs: this.#resyncPeriodMs, keys, resync }, signal);
+      await resyncPeriodically({ ...this.#env, periodMs: this.#resyncPeriodMs, store: this.#store, resync }, signal);
     } catch (thrown) {
       if (!isAbort(thrown, signal)) throw thrown;
     }

@@ -1,9 +1,10 @@
 import { type Clock, type Random, sleep } from "../base/index.ts";
+import type { ObjectRef } from "../kube/index.ts";
 
 export interface ResyncOptions {
   readonly periodMs: number;
-  readonly keys: () => Iterable<string>;
-  readonly resync: (keys: readonly string[]) => void;
+  readonly store: { readonly size: number; refs(): Iterator<ObjectRef> };
+  readonly resync: (due: readonly ObjectRef[]) => void;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -20,15 +21,16 @@ const SHORTEST_STEP_MS = 1_000;
 export async function resyncPeriodically(options: ResyncOptions, signal: AbortSignal): Promise<never> {
   const { clock, random } = options;
   for (;;) {
-    const keys = [...options.keys()];
+    const { size } = options.store;
+    const refs = options.store.refs();
     const startedAt = clock.monotonic();
     const lengthMs = options.periodMs * (0.9 + 0.2 * random());
     for (let elapsed = 0, done = 0; elapsed < 1;) {
-      const nextAt = startedAt + Math.min((done + 1) / Math.max(keys.length, 1), 1) * lengthMs;
+      const nextAt = startedAt + Math.min((done + 1) / Math.max(size, 1), 1) * lengthMs;
       await sleep(clock, Math.max(nextAt - clock.monotonic(), Math.min(SHORTEST_STEP_MS, lengthMs)), signal);
       elapsed = Math.min((clock.monotonic() - startedAt) / lengthMs, 1);
-      const due = Math.floor(elapsed * keys.length);
-      options.resync(keys.slice(done, due));
+      const due = Math.floor(elapsed * size);
+      options.resync(Array.from({ length: due - done }, () => refs.next().value as ObjectRef));
       done = due;
     }
   }

@@ -2,6 +2,7 @@ import {
   compareVersions,
   controllerOf,
   type DeepReadonly,
+  isRecord,
   keyOf,
   type KubeObject,
   type ObjectRef,
@@ -56,6 +57,13 @@ export class Store<T extends KubeObject> implements Lister<T> {
 
   *values(): Generator<DeepReadonly<T>, void, void> {
     for (const objects of this.#namespaces.values()) yield* objects.values();
+  }
+
+  /** Returns the objects that exist now. Keeps only their names until they are read, which needs a tenth of the memory of their keys. */
+  refs(): Iterator<ObjectRef> {
+    return Array.from(this.#namespaces, ([namespace, objects]) => ({ namespace, names: objects.names() }))
+      .values()
+      .flatMap(({ namespace, names }) => names.values().map((name) => ({ namespace, name })));
   }
 
   ownedBy(owner: Owner | string): readonly DeepReadonly<T>[] {
@@ -147,6 +155,10 @@ class NamespaceObjects<T extends KubeObject> {
     return this.#objects.get(name);
   }
 
+  names(): readonly string[] {
+    return [...this.#objects.keys()];
+  }
+
   values(): MapIterator<DeepReadonly<T>> {
     return this.#objects.values();
   }
@@ -155,6 +167,7 @@ class NamespaceObjects<T extends KubeObject> {
   set(object: DeepReadonly<T>): DeepReadonly<T> | undefined {
     const { name } = object.metadata;
     const old = this.#objects.get(name);
+    if (old) keepUnchangedParts(object.metadata, old.metadata);
     this.#objects.set(name, object);
     this.#index(name, old, object);
     return old;
@@ -220,8 +233,8 @@ class NameIndex {
   #add(name: string, value: string): void {
     const names = this.#names.get(value) ?? [];
     if (names instanceof Set) names.add(name);
-    // A new array, because `push` reserves space for 16 more names.
-    else this.#names.set(value, names.length < MAX_ARRAY ? [...names, name] : new Set(names).add(name));
+    // A new array, because `push` and a spread reserve space for 16 more names.
+    else this.#names.set(value, names.length < MAX_ARRAY ? names.concat(name) : new Set(names).add(name));
   }
 
   #remove(name: string, value: string): void {
@@ -229,12 +242,45 @@ class NameIndex {
     if (names instanceof Set) {
       names.delete(name);
       if (names.size === 0) this.#names.delete(value);
+    } else if (names.length > 1) {
+      this.#names.set(value, names.toSpliced(names.indexOf(name), 1));
     } else {
-      const rest = names.filter((other) => other !== name);
-      if (rest.length > 0) this.#names.set(value, rest);
-      else this.#names.delete(value);
+      this.#names.delete(value);
     }
   }
+}
+
+/**
+ * Replaces the parts of new metadata with equal ones of the old. The copies then die young, while the garbage collector would have to
+ * visit the whole cache to free the originals.
+ */
+function keepUnchangedParts(metadata: Metadata, old: Metadata): void {
+  if (metadata.uid !== old.uid || !Object.isExtensible(metadata)) return;
+  const writable: { -readonly [K in keyof Metadata]: Metadata[K] } = metadata;
+  const { labels, annotations, ownerReferences, finalizers } = old;
+  writable.name = old.name;
+  writable.uid = old.uid;
+  if (labels && isEqualJson(metadata.labels, labels)) writable.labels = labels;
+  if (annotations && isEqualJson(metadata.annotations, annotations)) writable.annotations = annotations;
+  if (ownerReferences && isEqualJson(metadata.ownerReferences, ownerReferences))
+    writable.ownerReferences = ownerReferences;
+  if (finalizers && isEqualJson(metadata.finalizers, finalizers)) writable.finalizers = finalizers;
+}
+
+type Metadata = DeepReadonly<KubeObject>["metadata"];
+
+/** Several times as fast as Node's `isDeepStrictEqual`. */
+function isEqualJson(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (Array.isArray(a)) return Array.isArray(b) && isEqualList(a, b);
+  if (!isRecord(a) || !isRecord(b)) return false;
+  for (const key in a) if (!isEqualJson(a[key], b[key])) return false;
+  for (const key in b) if (!Object.hasOwn(a, key)) return false;
+  return true;
+}
+
+function isEqualList(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((item, at) => isEqualJson(item, b[at]));
 }
 
 function ownerUid(object: DeepReadonly<KubeObject> | undefined): string | undefined {
