@@ -66,14 +66,23 @@ export interface ControllerOptions<T extends KubeObject, N extends string> {
 export interface Watch {
   readonly on: Source;
   map(object: DeepReadonly<KubeObject>): Iterable<ObjectRef>;
+  predicate?(object: DeepReadonly<KubeObject>, old: DeepReadonly<KubeObject>): boolean;
 }
 
-/** Watches a resource type. `map` returns the objects to reconcile after a change, and must be fast. */
+/**
+ * Watches a resource type. `map` returns the objects to reconcile after a change. Updates for which `predicate` returns false are ignored.
+ * Both must be fast.
+ */
 export function defineWatch<O extends KubeObject>(
   on: Source<O>,
   map: (object: DeepReadonly<O>) => Iterable<ObjectRef>,
+  predicate: (object: DeepReadonly<O>, old: DeepReadonly<O>) => boolean = () => true,
 ): Watch {
-  return { on, map: (object) => map(object as DeepReadonly<O>) };
+  return {
+    on,
+    map: (object) => map(object as DeepReadonly<O>),
+    predicate: (object, old) => predicate(object as DeepReadonly<O>, old as DeepReadonly<O>),
+  };
 }
 
 /** A change of an owned object. If the owner changed, both the old and the new owner get one. */

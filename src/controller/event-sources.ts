@@ -84,8 +84,8 @@ export class EventSources {
   }
 
   #watchedEvent(cached: CachedResource, watch: Watch, event: InformerEvent<KubeObject>): void {
-    if (event.cause === "resync") return;
     const { resource } = cached;
+    if (event.cause === "resync" || !this.#passes(watch, resource, event)) return;
     const keys: string[] = [];
     let threw = false;
     try {
@@ -99,6 +99,16 @@ export class EventSources {
     this.#sources.lostTriggers.watched(cached, event, threw);
     if (threw || keys.length === 0) return;
     for (const key of new Set(keys)) if (this.#selects(key)) this.#enqueue(key, resource, event);
+  }
+
+  /** True if the user's function throws, because an unnecessary reconcile is harmless. */
+  #passes(watch: Watch, resource: Resource, event: InformerEvent<KubeObject>): boolean {
+    try {
+      return event.type !== "update" || !watch.predicate || immediateResult(watch.predicate(event.object, event.old));
+    } catch (thrown) {
+      this.#failed("predicate", resource, event.object, thrown);
+      return true;
+    }
   }
 
   /** Whether the controller reconciles the object with this key. True if the object is not cached. */

@@ -70,8 +70,8 @@ export interface ControllerStatus {
   readonly lastError: { readonly key: string; readonly message: string; readonly at: number } | undefined;
 }
 
-/** Workers yield to the event loop after this time, in case no reconcile ever waits for anything. */
-const SLICE_MS = 10;
+/** Workers yield to the event loop after this time, in case no reconcile ever waits for anything. The slices of all workers add up. */
+const SLICE_MS = 1;
 
 /** A controller in a Manager: its caches, its queue and its workers. */
 export class RunningController {

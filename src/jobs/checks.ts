@@ -57,7 +57,12 @@ import type { ClusterView, Workload } from "./cluster-view.ts";
 import type { OwnerObject } from "./owners/owner.ts";
 import { captfOwners, type OwnerRules } from "./owners/rules.ts";
 import { isDeleting, isFinishing, isManagedElsewhere, isSuspended } from "./state/job.ts";
-import { hasUnfinishedPods, isTracked } from "./state/pod.ts";
+import { hasUnfinishedPods, isRunningNormally, isTracked } from "./state/pod.ts";
+
+const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
+  stage: "has pods that do not run normally",
+  applies: (job, cluster) => !cluster.podsOf(job.metadata.uid).every(isRunningNormally),
+};
 
 /**
  * The checks for a Job, from the most certain explanation to the least certain one. `evaluateObject` reports the first finding that is
@@ -83,11 +88,11 @@ export const jobOrder: readonly Stage<Job>[] = [
     checks: [quotaExceeded, serviceAccountMissing, admissionDenied, indexesBlocked, jobIgnored, noPods],
     final: false,
   },
-  { stage: "has pods", applies: hasPods, checks: [unkillableProcess, podNotTerminating], final: false },
-  { stage: "has pods", applies: hasPods, checks: [imagePull, containerConfig], final: false },
-  { stage: "has pods", applies: hasPods, checks: [volumeMount, unschedulable], final: false },
-  { stage: "has pods", applies: hasPods, checks: [initContainer], final: false },
-  { stage: "has pods", applies: hasPods, checks: [sidecarNotExiting], final: false },
+  { ...abnormalPods, checks: [unkillableProcess, podNotTerminating], final: false },
+  { ...abnormalPods, checks: [imagePull, containerConfig], final: false },
+  { ...abnormalPods, checks: [volumeMount, unschedulable], final: false },
+  { ...abnormalPods, checks: [initContainer], final: false },
+  { ...abnormalPods, checks: [sidecarNotExiting], final: false },
   { stage: "any", applies: () => true, checks: [staleStatus], final: false },
   { stage: "any", applies: () => true, checks: [deadlineIgnored], final: false },
   { stage: "any", applies: () => true, checks: [crashLoop], final: false },

@@ -144,6 +144,31 @@ describe("a watched object", () => {
     expect(reconciles.take().sort()).toEqual(["shop/after update", "shop/before update"]);
   });
 
+  test.each([
+    ["ignores an update that its predicate rejects", "old", []],
+    ["maps an update that its predicate accepts", "new", ["shop/export update"]],
+    ["maps an update if its predicate throws", "broken", ["shop/export update"]],
+  ])("%s", async (_, value, expected) => {
+    await using rig = await Rig.make();
+    const { metadata } = rig.createRun("export");
+    const watch = defineWatch(
+      configMaps,
+      () => [metadata],
+      ({ data }, old) => {
+        if (data?.["value"] === "broken") throw new Error("bug in predicate");
+        return data?.["value"] !== old.data?.["value"];
+      },
+    );
+    const reconciles = await watching(rig, { watches: [watch] });
+    const ref = { name: "map", namespace: "shop" };
+    rig.cluster.objects.create(configMaps, { metadata: ref, data: { value: "old" } });
+    await rig.settle();
+    expect(reconciles.take()).toEqual(["shop/export add"]);
+    rig.cluster.objects.patch(configMaps, ref, { data: { value, other: "changed" } });
+    await rig.settle();
+    expect(reconciles.take()).toEqual(expected);
+  });
+
   test("does not affect others if map throws", async () => {
     await using rig = await Rig.make();
     rig.createRun("export");

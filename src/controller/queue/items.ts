@@ -141,6 +141,10 @@ export class DelayedItems<K> {
     return this.#heap.size;
   }
 
+  get items(): readonly Item<K>[] {
+    return this.#heap.items;
+  }
+
   add(item: Item<K>, dueAt: number): void {
     this.#heap.push(item, dueAt);
     this.#setTimer();
@@ -190,6 +194,10 @@ class ItemHeap<K> {
 
   get size(): number {
     return this.#items.length;
+  }
+
+  get items(): readonly Item<K>[] {
+    return this.#items;
   }
 
   get first(): Item<K> | undefined {

@@ -92,6 +92,8 @@ export interface RunningWork {
  * them every 500 ms and stops at shutdown. Here they still show a stuck worker during shutdown, until `close` is called.
  */
 export class QueueMetrics {
+  /** Number of ready keys, for each priority that has any. */
+  readonly depthByPriority: Map<number, number> = new Map();
   readonly #labels: { readonly name: string; readonly controller: string };
   readonly #depth: Family<"name" | "controller" | "priority", Gauge>;
   readonly #depths: Map<number, Gauge> = new Map();
@@ -121,21 +123,21 @@ export class QueueMetrics {
 
   added(priority: number): void {
     this.#adds.inc();
-    this.#depthOf(priority).add(1);
+    this.#count(priority, 1);
   }
 
   taken(priority: number, queueMs: number): void {
-    this.#depthOf(priority).add(-1);
+    this.#count(priority, -1);
     this.#queueDuration.observe(queueMs / 1_000);
   }
 
   dropped(priority: number): void {
-    this.#depthOf(priority).add(-1);
+    this.#count(priority, -1);
   }
 
   priorityRaised(from: number, to: number): void {
-    this.#depthOf(from).add(-1);
-    this.#depthOf(to).add(1);
+    this.#count(from, -1);
+    this.#count(to, 1);
   }
 
   processed(workMs: number): void {
@@ -149,6 +151,13 @@ export class QueueMetrics {
   close(): void {
     this.#collect();
     this.#stopCollecting();
+  }
+
+  #count(priority: number, by: 1 | -1): void {
+    this.#depthOf(priority).add(by);
+    const depth = (this.depthByPriority.get(priority) ?? 0) + by;
+    if (depth > 0) this.depthByPriority.set(priority, depth);
+    else this.depthByPriority.delete(priority);
   }
 
   #depthOf(priority: number): Gauge {

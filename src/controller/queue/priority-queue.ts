@@ -91,7 +91,9 @@ export class PriorityQueue<K = string> {
     this.#delayed.release(now);
     const item = this.#itemFor(key, priority);
     const superseded = item.pending === "delayed" ? this.#cancelDelay(item) : undefined;
-    item.moreTriggers += mergeTrigger(item.triggers, trigger);
+    // `push` reserves space for 16 more triggers, which adds up for the keys of a first list.
+    if (item.triggers.length === 0) item.triggers = [trigger];
+    else item.moreTriggers += mergeTrigger(item.triggers, trigger);
     if (item.pending !== "ready") this.#becameReady(item, now, now);
     if (superseded) this.#onSuperseded(key, superseded);
   }
@@ -181,25 +183,21 @@ export class PriorityQueue<K = string> {
 
   /** The delayed keys, in no particular order. */
   *waiting(): Generator<WaitingEntry<K>> {
-    for (const { key, pending, priority, delayed } of this.#items.values()) {
-      if (pending === "delayed" && delayed) yield { ...delayed, key, priority };
+    for (const { key, priority, delayed } of this.#delayed.items) {
+      if (!delayed) continue;
+      const { trigger, addedAt, delayMs, dueAt } = delayed; // much faster than a spread
+      yield { trigger, addedAt, delayMs, dueAt, key, priority };
     }
   }
 
   status(): QueueStatus {
     const now = this.#clock.monotonic();
-    const depthByPriority: Record<number, number> = {};
-    let depth = 0;
-    for (const { pending, priority } of this.#items.values()) {
-      if (pending !== "ready") continue;
-      depth += 1;
-      depthByPriority[priority] = (depthByPriority[priority] ?? 0) + 1;
-    }
+    const { depthByPriority } = this.#metrics;
     return {
       name: this.name,
       controller: this.controller,
-      depth,
-      depthByPriority,
+      depth: depthByPriority.values().reduce((sum, depth) => sum + depth, 0),
+      depthByPriority: Object.fromEntries(depthByPriority),
       waiting: this.#delayed.size,
       running: this.#running.size,
       oldestReadyMs: now - (this.#available.oldest?.availableAt ?? now),

@@ -84,8 +84,19 @@ interface History {
 /** Returns undefined if the Job's owner has too few successful runs. */
 function historyOf(job: DeepReadonly<Job>, cluster: ClusterView): History | undefined {
   const owner = controllerOf(job);
-  const durations = (owner ? cluster.jobsOf(owner.uid) : [])
-    .flatMap((run) => runDuration(run) ?? [])
+  if (!owner) return undefined;
+  const runs = cluster.jobsOf(owner.uid);
+  if (last?.runs !== runs) last = { runs, history: historyIn(runs) };
+  return last.history;
+}
+
+/** Each evaluation of a healthy Job asks twice about the same list. */
+let last: { readonly runs: readonly DeepReadonly<Job>[]; readonly history: History | undefined } | undefined;
+
+function historyIn(runs: readonly DeepReadonly<Job>[]): History | undefined {
+  const durations = runs
+    .map(runDuration)
+    .filter((ms) => ms !== undefined)
     .sort((a, b) => a - b);
   const p95Ms = durations[Math.ceil(durations.length * 0.95) - 1];
   if (p95Ms === undefined || durations.length < MIN_RUNS) return undefined;

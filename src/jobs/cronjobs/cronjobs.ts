@@ -3,6 +3,7 @@ import { type Env, noopMeter, sleep } from "../../base/index.ts";
 import type { HandlerRegistration, Informer } from "../../cache/index.ts";
 import { resources } from "../../kube/index.ts";
 import { CachedObjects } from "../evaluator/cached-objects.ts";
+import { affectsOthers } from "../evaluator/dependencies.ts";
 import { asCacheOf, handleEvents } from "../event-handlers.ts";
 import { rfc3339 } from "../since.ts";
 import type { Snapshot } from "../snapshot.ts";
@@ -76,7 +77,12 @@ export class CronJobs {
 
   #register(informer: Informer): HandlerRegistration | undefined {
     const jobs = asCacheOf(informer, resources.jobs);
-    if (jobs) return jobs.addHandler((event) => this.#history.onJob(event, this.#now()));
+    if (jobs) {
+      return jobs.addHandler((event) => {
+        if (event.type === "update" && !affectsOthers(resources.jobs, event.object, event.old)) return;
+        this.#history.onJob(event, this.#now());
+      });
+    }
     const cronJobs = asCacheOf(informer, resources.cronJobs);
     return cronJobs?.addHandler((event) => this.#history.onCronJob(event, this.#now()));
   }

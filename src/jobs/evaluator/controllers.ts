@@ -23,6 +23,7 @@ import type { Findings } from "../findings.ts";
 import type { OwnerRules } from "../owners/rules.ts";
 import type { ThresholdRules } from "../thresholds.ts";
 import { CachedObjects } from "./cached-objects.ts";
+import { affectsOthers } from "./dependencies.ts";
 import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { SavedStates } from "./saved-states.ts";
@@ -119,7 +120,11 @@ export class EvaluationControllers {
       for: source(type.resource),
       watches: [
         ...type.reads.map((resource) => {
-          return defineWatch(source(resource), (object) => evaluator.affectedBy(resource, object));
+          return defineWatch(
+            source(resource),
+            (object) => evaluator.affectedBy(resource, object),
+            (object, old) => affectsOthers(resource, object, old),
+          );
         }),
         ...(isAwaited(type.resource)
           ? []

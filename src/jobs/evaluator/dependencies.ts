@@ -9,11 +9,13 @@ import {
   type KubeObject,
   type ObjectRef,
   type OwnerReference,
+  type Pod,
   refOf,
   type Resource,
   resources,
 } from "../../kube/index.ts";
 import { typeKey } from "../owners/owner-type.ts";
+import { isRunningNormally } from "../state/pod.ts";
 
 /**
  * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
@@ -47,6 +49,44 @@ export function isEvents(dependency: Dependency): boolean {
 
 export function typeOfOwner({ apiVersion, kind }: DeepReadonly<OwnerReference>): Type {
   return { group: groupVersionOf(apiVersion).group, kind };
+}
+
+/**
+ * Whether an update can change the findings of other objects. False for a Job or a pod that was running and still is: their counts, probes
+ * and addresses change often, and no check of another object reads those.
+ */
+export function affectsOthers(
+  resource: Resource,
+  object: DeepReadonly<KubeObject>,
+  old: DeepReadonly<KubeObject>,
+): boolean {
+  const keepsRunning =
+    resource === resources.jobs
+      ? jobKeepsRunning(object as DeepReadonly<Job>, old as DeepReadonly<Job>)
+      : resource === resources.pods &&
+        isRunningNormally(object as DeepReadonly<Pod>) &&
+        isRunningNormally(old as DeepReadonly<Pod>);
+  return !keepsRunning || !hasSameMetadata(object, old);
+}
+
+function jobKeepsRunning({ status: a }: DeepReadonly<Job>, { status: b }: DeepReadonly<Job>): boolean {
+  return Boolean(a.ready && b.ready) && a.startTime === b.startTime && a.conditions === b.conditions;
+}
+
+/** Ignores the resourceVersion. The generation covers the spec. Caches keep unchanged parts, so equal ones are identical. */
+function hasSameMetadata(
+  { metadata: a }: DeepReadonly<KubeObject>,
+  { metadata: b }: DeepReadonly<KubeObject>,
+): boolean {
+  return (
+    a.uid === b.uid &&
+    a.generation === b.generation &&
+    a.deletionTimestamp === b.deletionTimestamp &&
+    a.labels === b.labels &&
+    a.annotations === b.annotations &&
+    a.ownerReferences === b.ownerReferences &&
+    a.finalizers === b.finalizers
+  );
 }
 
 const JOB = typeKey(resources.jobs);

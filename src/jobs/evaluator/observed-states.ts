@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { DeepReadonly, KubeObject } from "../../kube/index.ts";
 
 /**
@@ -60,6 +60,15 @@ export function newestTimeIn(value: unknown, now: number): number {
   return newestMs;
 }
 
+/** All CronJobs have the same few states, and a hash takes longer than the rest of their evaluation. */
+const hashes: Map<string, string> = new Map();
+const MAX_HASHES = 100;
+
 function hashOf(text: string): string {
-  return createHash("sha256").update(text).digest("base64url").slice(0, 16);
+  const known = hashes.get(text);
+  if (known !== undefined) return known;
+  if (hashes.size === MAX_HASHES) hashes.clear();
+  const hashed = hash("sha256", text, "base64url").slice(0, 16);
+  hashes.set(text, hashed);
+  return hashed;
 }

@@ -21,6 +21,16 @@ export function hasUnfinishedPods(job: DeepReadonly<Job>, cluster: ClusterView):
   return cluster.podsOf(job.metadata.uid).some((pod) => !isFinishedPod(pod));
 }
 
+/** All containers run and have never restarted, so nothing about the pod can explain a stuck Job. */
+export function isRunningNormally(pod: DeepReadonly<Pod>): boolean {
+  const { phase, reason, containerStatuses, initContainerStatuses } = pod.status;
+  if (phase !== "Running" || reason !== undefined || isDeleting(pod) || !containerStatuses) return false;
+  return (
+    containerStatuses.every(({ state, restartCount }) => state?.running && !restartCount) &&
+    !initContainerStatuses?.some(({ state, restartCount }) => state?.waiting ?? restartCount)
+  );
+}
+
 /** When the kubelet accepted the pod, or else when the pod was created. */
 export function podStart({ status, metadata }: DeepReadonly<Pod>): Since | undefined {
   return (

@@ -80,3 +80,40 @@ it("a deadline needs one timer and no API request", async () => {
   expect(limited.waiting).toHaveLength(1);
   expect(callsBeyond(none, limited)).toEqual([]);
 });
+
+const running = { name: "main", state: { running: { startedAt: started.startTime } } };
+
+it.each<[string, object, number]>([
+  ["becomes ready", { status: { containerStatuses: [{ ...running, ready: true }] } }, 0],
+  ["has restarted", { status: { containerStatuses: [{ ...running, restartCount: 1 }] } }, 1],
+  ["has lost its node", { status: { reason: "NodeLost" } }, 1],
+  ["has another finalizer", { metadata: { finalizers: ["example.com/keep"] } }, 1],
+  ["has another label", { metadata: { labels: { team: "shop" } } }, 1],
+])("evaluates a Job only if it matters that its running pod %s", async (_, patch, evaluations) => {
+  await using cluster = await EmbeddedCluster.start();
+  const { uid } = addJob(cluster, "a", { status: { ...started, active: 1, ready: 1 } });
+  addPod(cluster, "a", uid, { status: { containerStatuses: [running] } });
+  await using live = await LiveEvaluation.start(cluster);
+  const before = live.reconciles("jobs");
+  cluster.objects.patch(resources.pods, "a-x", patch);
+  await cluster.settle();
+  expect(live.reconciles("jobs") - before).toBe(evaluations);
+});
+
+it.each<[string, object, number]>([
+  ["has another ready pod", { status: { ready: 2 } }, 0],
+  ["has no ready pod", { status: { ready: 0 } }, 1],
+  ["is suspended", { spec: { suspend: true } }, 1],
+  ["has failed", { status: { conditions: [{ type: "Failed", status: "True" }] } }, 1],
+])("evaluates a CronJob only if it matters that its run %s", async (_, patch, evaluations) => {
+  await using cluster = await EmbeddedCluster.start();
+  const draft = { metadata: { name: "export" }, spec: { schedule: "@yearly" } };
+  const { name, uid } = cluster.objects.create(resources.cronJobs, draft).metadata;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  addJob(cluster, "a", { metadata: { ownerReferences }, status: { ...started, active: 2, ready: 1 } });
+  await using live = await LiveEvaluation.start(cluster);
+  const before = live.reconciles("cronjobs");
+  cluster.objects.patch(resources.jobs, "a", patch);
+  await cluster.settle();
+  expect(live.reconciles("cronjobs") - before).toBe(evaluations);
+});
