@@ -26,8 +26,10 @@ export const start: Benchmark = {
       await using cluster = await BusyCluster.start({ cronJobs: 100, stuck: 0 });
       await cluster.changeRate(EVENTS_PER_SECOND);
       return [
-        ...figuresOf("version", 100, [command, "version"]),
-        ...figuresOf("jobs", 500, [command, "jobs", "--kubeconfig", cluster.kubeconfig]),
+        // Shows how much of the limits this machine needs for Node alone.
+        ...figuresOf("node without a program", 100, ["--input-type=module", "--eval=0"]),
+        ...figuresOf("stalewatch version", 100, [command, "version"]),
+        ...figuresOf("stalewatch jobs", 500, [command, "jobs", "--kubeconfig", cluster.kubeconfig]),
         ...(await figuresOfSidecar(command, cluster.kubeconfig)),
       ];
     } finally {
@@ -40,8 +42,8 @@ function figuresOf(name: string, mostMs: number, args: readonly string[]): reado
   runCommand(args); // fills Node's compile cache
   const runs = Array.from({ length: RUNS }, () => runCommand(args));
   return [
-    limit(`stalewatch ${name}`, "ms", median(runs.map(({ ms }) => ms)), mostMs),
-    limit(`stalewatch ${name}: resident memory`, "MiB", median(runs.map(({ mib }) => mib)), MOST_RESIDENT_MIB),
+    limit(name, "ms", median(runs.map(({ ms }) => ms)), mostMs),
+    limit(`${name}: resident memory`, "MiB", median(runs.map(({ mib }) => mib)), MOST_RESIDENT_MIB),
   ];
 }
 

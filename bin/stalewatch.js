@@ -1,24 +1,38 @@
 #!/usr/bin/env node
-import { existsSync } from "node:fs";
-import * as module from "node:module";
-import { setFlagsFromString } from "node:v8";
+// An import would call all getters of these modules, which load many others.
+const builtIn = (name) => process.getBuiltinModule?.(name);
+const module = builtIn("node:module");
 
 const source = new URL("../src/cli/main.ts", import.meta.url); // only in a clone; the package has dist
-const isClone = existsSync(source);
+const isClone = builtIn("node:fs")?.existsSync(source);
 const [major, minor] = process.versions.node.split(".").map(Number);
 // Node 22 does not support `await using`, which only the build replaces.
 if (!(major === 24 || major >= 26 || (major === 22 && minor >= 19 && !isClone))) {
   console.error(`error: Node ${process.versions.node} is not supported: use Node 24, as in npx -p node@24 stalewatch`);
   process.exit(2);
 }
-// Optimizing undici's HTTP parser takes 25 MB and 0.2 s of CPU. This delays it until there was a lot of traffic.
-setFlagsFromString("--wasm-tiering-budget=2000000000");
-// The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
-if (process.argv[2] === "run") setFlagsFromString("--semi-space-growth-factor=1");
+if (process.argv[2] !== "version") configureV8(process.argv[2]);
 module.enableCompileCache?.(); // halves the startup time
 if (isClone) module.registerHooks({ resolve: fromSource });
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));
+
+function configureV8(command) {
+  // Node's precompiled code is valid only with the default flags.
+  for (const name of ["child_process", "crypto", "https", "zlib"]) builtIn(`node:${name}`);
+  const { setFlagsFromString } = builtIn("node:v8");
+  // Optimizing undici's HTTP parser takes 25 MB and 0.2 s of CPU. This delays it until there was a lot of traffic.
+  setFlagsFromString("--wasm-tiering-budget=2000000000");
+  if (command !== "run") return;
+  // The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
+  setFlagsFromString("--semi-space-growth-factor=1");
+  // Waking other threads costs more than collecting so little.
+  setFlagsFromString("--no-parallel-scavenge");
+  // A full collection visits every cached object. In a small container, V8 would start one after each 10 % of growth.
+  setFlagsFromString("--heap-growing-percent=20");
+  // After the first lists, V8 would treat everything that the same code creates as long-lived.
+  setFlagsFromString("--no-allocation-site-pretenuring");
+}
 
 /** Resolves "stalewatch", which the example imports as users do, to the source instead of dist. */
 function fromSource(specifier, context, next) {

@@ -1,15 +1,17 @@
-// Loaded into `stalewatch run` with --import: measures the event loop from the start until a request for /used, and again from /measure on.
+// Loaded into `stalewatch run` with --import: measures the event loop from the first API request until a request for /used, and again from /measure on.
 // JavaScript, because Node would load a compiler for TypeScript, which needs memory.
+import { subscribe } from "node:diagnostics_channel";
 import { createServer } from "node:http";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 const RESOLUTION_MS = 5;
 
-let longestBlockMs = 0;
+let longestBlockMs = Number.NaN;
 let last = 0;
 let timer;
-measure();
+// Before that, Node loads the program, and nothing waits for the event loop.
+subscribe("undici:client:sendHeaders", () => timer ?? measure());
 
 createServer(({ url }, response) => {
   if (url === "/measure") {

@@ -10,6 +10,12 @@ const EXCLUDED = [/_total$/, /^nodejs_eventloop_utilization_/, /^nodejs_eventloo
 /** The longest interval of a timer. It turns the sampling of the event loop's utilization off. */
 const NEVER_MS = 2 ** 31 - 1;
 
+/** Each sample of the event loop's delay wakes the process, so the default of 10 ms is expensive for an idle one. */
+const SAMPLE_INTERVAL_MS = 100;
+
+/** Node reports the time between two samples, of which only the excess is a delay. */
+const INCLUDES_INTERVAL = /^nodejs_eventloop_lag_(max|mean|p\d+)_seconds$/;
+
 interface Sample {
   readonly metricName?: string;
   readonly labels: Readonly<Record<string, string | number>>;
@@ -38,7 +44,7 @@ function collect(): readonly ProcessFamily[] {
   collectDefaultMetrics({
     register: registry,
     eventLoopUtilizationTimeout: NEVER_MS,
-    eventLoopMonitoringPrecision: 20,
+    eventLoopMonitoringPrecision: SAMPLE_INTERVAL_MS,
   });
   return registry
     .getMetricsAsArray()
@@ -51,9 +57,13 @@ export async function processText(family: ProcessFamily, format: Format): Promis
   const { name, help, type } = family;
   const { values } = await family.get();
   const sampleName = format === "openmetrics" && type === "counter" ? `${counterName(name)}_total` : name;
+  const corrected = (value: number): number =>
+    INCLUDES_INTERVAL.test(name) ? Math.max(0, value - SAMPLE_INTERVAL_MS / 1_000) : value;
   const lines = values
     .filter(({ value }) => Number.isFinite(value))
-    .map(({ metricName = sampleName, labels, value }) => `${metricName}${braced(labels)} ${valueText(value)}\n`);
+    .map(
+      ({ metricName = sampleName, labels, value }) => `${metricName}${braced(labels)} ${valueText(corrected(value))}\n`,
+    );
   return headerText(format, { name, type }, help) + lines.join("");
 }
 
