@@ -19,9 +19,7 @@ const NAME = `cache${HOSTILE}`;
 // oxlint-disable-next-line no-control-regex -- control characters are what must not be there
 const VISIBLE = /^[^\u0000-\u0009\u000b-\u001f\u007f-\u009f\p{Cf}\p{Zl}\p{Zp}]*$/u;
 
-let scrapes = 0;
 const target = createServer((_request, response) => {
-  scrapes += 1;
   const labels = `name="${NAME}",group="batch",version="v1",resource="jobs"`;
   response.setHeader("content-type", "text/plain").end(`informer_store_resource_version{${labels}} 1\n`);
 });
@@ -73,12 +71,11 @@ describe("characters that a terminal obeys or hides are escaped", () => {
   });
 
   it.each(["table", "json", "yaml"])("by stalewatch lag as %s", async (format) => {
-    const terminal = memoryTerminal();
+    const terminal = { ...memoryTerminal(), interactive: true };
     const stop = new AbortController();
-    const before = scrapes;
-    const argv = ["lag", ...flags(), "--target-interval=50ms", `--output=${format}`];
+    const argv = ["lag", ...flags(), "--for=1h", `--output=${format}`];
     const running = main(argv, { terminal, signal: stop.signal });
-    await expect.poll(() => scrapes - before).toBeGreaterThan(1); // the first one was evaluated
+    await expect.poll(() => terminal.stderr()).toContain("of 5 caches"); // four are its own
     stop.abort();
     await running;
     const out = terminal.stdout();

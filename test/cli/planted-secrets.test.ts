@@ -233,7 +233,7 @@ describe("secrets that the process reads", () => {
 
   it.each<[string, readonly string[], readonly string[]]>([
     ["doctor", ["--watch-resource=v1/configmaps"], ["shown-target", "is reachable"]],
-    ["lag", ["--target-interval=100ms", "--output=json"], ["shown-target", "shown-cache"]],
+    ["lag", ["--for=1h", "--output=json"], ["shown-target", "shown-cache"]],
     ["jobs", ["--output=yaml"], ["shown-job", "shown-image", "shown-kubelet-message"]],
     ["record", [], ["shown-job", "shown-image", "shown-kubelet-message", "shown-cache", "run-overdue="]],
   ])("appear in no output or recording of stalewatch %s", async (command, options, shown) => {
@@ -246,11 +246,11 @@ describe("secrets that the process reads", () => {
       jobs: [kubeconfig, owners],
       record: [kubeconfig, owners, ...targets, `--output=${file}`],
     }[command];
-    const terminal = memoryTerminal();
+    const terminal = { ...memoryTerminal(), interactive: true };
     const stop = new AbortController();
     const running = main([command, ...(argv ?? []), ...options], { terminal, signal: stop.signal });
-    const scrapes = (): number => requests.filter(({ url }) => url?.includes("shown-path")).length;
-    if (command === "lag") await expect.poll(scrapes).toBeGreaterThan(1);
+    // Four caches are its own.
+    if (command === "lag") await expect.poll(() => terminal.stderr()).toMatch(/of [5-9] caches/);
     const recording = (): string => (command === "record" && existsSync(file) ? readFileSync(file, "utf8") : "");
     if (command === "record") await expect.poll(() => shown.filter((text) => !recording().includes(text))).toEqual([]);
     if (command === "lag" || command === "record") stop.abort();
