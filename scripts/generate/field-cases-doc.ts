@@ -71,7 +71,8 @@ stalewatch replay test/field/recordings/A08.ndjson
 \`\`\`
 
 The first line of a recording contains the address of the report and the expected findings. A test compares their check, object, owner, severity and
-start. It also replays each recording from the middle, as after a restart. The healthy recording must not cause a warning.
+start. It also replays each recording from the middle, as after a restart. The healthy recording must not cause a warning, except \`job-failed\`
+where the healthy behavior is that a Job fails (A15 and A38).
 
 If a case needs \`--owners\` or \`--thresholds\`, the first line contains these settings:
 

@@ -13,15 +13,23 @@ export function renderJobs(
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color">,
 ): string {
-  const { findings, healthy, objects } = answer;
+  const { findings, healthy, counts, objects } = answer;
   const { jobs = 0, pods = 0 } = objects;
+  const earlier = findings.some(({ state }) => state === "failed") ? "" : " earlier";
+  const summary = `${healthy} of ${pluralize(jobs, "Job")} healthy${counts.failed > 0 ? `, ${counts.failed} failed${earlier}` : ""}.\n`;
   if (findings.length > 0)
-    return `${renderFindings(findings, terminal)}\n${healthy} of ${pluralize(jobs, "Job")} healthy.\n`;
+    return `${renderFindings(findings, terminal)}${findings.map(renderLog).join("")}\n${summary}`;
   if (namespaces.length > 0 && jobs === 0 && pods === 0) {
     // The namespace may be misspelled.
     return `No Jobs found in ${namespaces.length === 1 ? "namespace" : "namespaces"} ${oneLine(namespaces.join(", "))}.\n`;
   }
-  return `No stuck Jobs found: ${healthy} of ${pluralize(jobs, "Job")} healthy.\n`;
+  return `No stuck Jobs found: ${summary}`;
+}
+
+function renderLog({ object, log }: Finding): string {
+  if (!log?.lines) return "";
+  const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
+  return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}`)}:\n${lines.join("")}`;
 }
 
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
@@ -51,11 +59,11 @@ function rowOf(findings: readonly Finding[]): readonly string[] {
     statusOf(first),
     first.ageSeconds === null ? "unknown" : formatDuration(first.ageSeconds * 1_000),
     first.check,
-    first.message,
+    first.terminationMessage === undefined ? first.message : `${first.message}: ${first.terminationMessage}`,
   ];
 }
 
 function statusOf({ state, severity, silencedUntil }: Finding): string {
   if (silencedUntil !== undefined) return "silenced";
-  return state === "stuck" ? severity : state;
+  return state === "stuck" || state === "failed" ? severity : state;
 }

@@ -20,7 +20,7 @@ export const commands: readonly CommandEntry[] = [
   { name: "demo", summary: "Show Stalewatch at work, without a cluster", load: () => import("./commands/demo.ts") },
   {
     name: "jobs",
-    summary: "List stuck Jobs in a cluster or in files",
+    summary: "List stuck and failed Jobs in a cluster or in files",
     load: () => import("./commands/jobs.ts"),
   },
   {

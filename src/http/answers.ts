@@ -1,4 +1,4 @@
-import type { CronJobList, Finding, FindingGroup } from "../jobs/index.ts";
+import type { CronJobList, Finding, FindingGroup, JobCounts } from "../jobs/index.ts";
 
 // The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
 
@@ -125,7 +125,7 @@ interface DurationView {
 }
 
 /** `/api/v1/jobs` and `stalewatch jobs -o json`. */
-export interface JobsAnswer {
+export interface JobsAnswer extends JobCounts {
   /** As of when the objects were evaluated. */
   readonly at: string;
   /** What `at` comes from. Only for dumps. */
@@ -134,8 +134,6 @@ export interface JobsAnswer {
   readonly oldestAt?: string;
   /** Number of evaluated objects by resource. */
   readonly objects: Readonly<Record<string, number>>;
-  /** Number of Jobs without a listed finding. */
-  readonly healthy: number;
   /** By severity, then by age. Includes pending findings with `?all`. */
   readonly findings: readonly Finding[];
   /** Causes that several findings share, the most frequent first. */

@@ -19,6 +19,7 @@ import { imagePull } from "./checks/image-pull.ts";
 import { indexesBlocked } from "./checks/indexes-blocked.ts";
 import { initContainer } from "./checks/init-container.ts";
 import { jobDeletionBlocked } from "./checks/job-deletion-blocked.ts";
+import { jobFailed } from "./checks/job-failed.ts";
 import { jobIgnored } from "./checks/job-ignored.ts";
 import { kueueQuotaLeak } from "./checks/kueue-quota-leak.ts";
 import { kueueSuspended } from "./checks/kueue-suspended.ts";
@@ -70,7 +71,8 @@ const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
  */
 export const jobOrder: readonly Stage<Job>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
-  { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: true },
+  { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: false },
+  { stage: "finished", applies: isFinishedJob, checks: [jobFailed], final: true },
   { stage: "finishing", applies: isFinishing, checks: [failureNotRecorded, successNotRecorded], final: true },
   { stage: "has uncounted pods", applies: hasUncountedPods, checks: [uncountedPods], final: false },
   { stage: "has terminating pods", applies: hasTerminatingPods, checks: [podReplacement], final: false },

@@ -14,6 +14,7 @@ import {
   type Shape,
   type Time,
 } from "../kube/index.ts";
+import type { PodFailure } from "./state/pod-failure.ts";
 
 /** Fields of a Node that show whether its kubelet is alive. */
 export interface Node extends KubeObject {
@@ -113,6 +114,8 @@ export const lookupResources: {
 export interface ClusterView {
   /** Pods whose controller has this UID, including pods that are being deleted. */
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
+  /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
+  lastFailureOf(uid: string): PodFailure | undefined;
   /** Jobs whose controller has this UID. */
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** Returns null if the object does not exist. Secrets are always unknown. */

@@ -16,7 +16,7 @@ import { checks as allChecks } from "./checks.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { ageSeconds, type Finding, type FindingState, type RawFinding } from "./finding.ts";
 import { rfc3339 } from "./since.ts";
-import { conditionOf, isDeleting } from "./state/job.ts";
+import { conditionOf, createdMs, isDeleting, isRunOfCronJob } from "./state/job.ts";
 import { nameOf } from "./text.ts";
 import { type AgeThresholds, nextThresholdAt, severityAt, thresholdsFor, type ThresholdRules } from "./thresholds.ts";
 
@@ -67,7 +67,7 @@ export function evaluateObject<T extends KubeObject>(
       const thresholds = thresholdsFor(object, { id, thresholds: raw.thresholds ?? defaults }, cluster, rules);
       const silence = silenceOf(object, id, now);
       const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
-      times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs);
+      times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs, raw.infoFromMs);
       if (finding.state !== "pending") return { finding, dueAt: earliest(times, now), isWhole: false };
       pending ??= finding;
       isWhole &&= check === checks.at(-1);
@@ -94,6 +94,7 @@ const HEADLINES: Readonly<Record<FindingState, string>> = {
   stuck: "is stuck",
   pending: "may be stuck",
   queued: "is queued",
+  failed: "has failed",
 };
 
 function findingOf<T extends KubeObject>(
@@ -105,16 +106,17 @@ function findingOf<T extends KubeObject>(
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;
   const severity = severityAt(now - raw.sinceMs, thresholds);
-  const state = raw.queued ? "queued" : severity ? "stuck" : "pending";
+  const state = severity || raw.state === "queued" ? (raw.state ?? "stuck") : "pending";
   // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
   const success = severity ? laterSuccessOf(resource, object, cluster) : undefined;
+  const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
   const owner = raw.owner ?? controllerOf(object) ?? { kind, name };
   return {
     check: check.id,
     reason: raw.reason,
-    severity: success ? "info" : (severity ?? (thresholds.infoMs === undefined ? "warning" : "info")),
+    severity: isOutdated ? "info" : (severity ?? (thresholds.infoMs === undefined ? "warning" : "info")),
     state,
-    headline: `${kind} ${oneLine(name)} ${HEADLINES[state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
+    headline: `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
     object: { apiVersion: apiVersionOf(resource), kind, namespace, name, uid },
     owner: { kind: owner.kind, name: owner.name },
     since: rfc3339(raw.sinceMs),
@@ -127,7 +129,7 @@ function findingOf<T extends KubeObject>(
       ...silence.mistakes,
     ],
     next: raw.next,
-    ...omitUndefined({ cause: raw.cause }),
+    ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
     ...(silence.untilMs === undefined ? {} : { silencedUntil: rfc3339(silence.untilMs) }),
   };
 }
@@ -159,11 +161,6 @@ function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now:
     }
   }
   return { untilMs, mistakes };
-}
-
-function isRunOfCronJob(job: DeepReadonly<Job>): boolean {
-  const owner = controllerOf(job);
-  return owner?.kind === resources.cronJobs.kind && owner.apiVersion === apiVersionOf(resources.cronJobs);
 }
 
 function hasSucceeded(job: DeepReadonly<Job>): boolean {
@@ -202,9 +199,4 @@ function newestSuccess(runs: readonly DeepReadonly<Job>[]): DeepReadonly<Job> | 
 
 function isNewer(a: DeepReadonly<Job>, b: DeepReadonly<Job>): boolean {
   return createdMs(a) > createdMs(b) || (createdMs(a) === createdMs(b) && keyOf(a.metadata) > keyOf(b.metadata));
-}
-
-/** Returns NaN if the time is missing or invalid. */
-function createdMs({ metadata }: DeepReadonly<Job>): number {
-  return Date.parse(metadata.creationTimestamp ?? "");
 }

@@ -11,7 +11,7 @@ export interface NextStep {
 }
 
 /** The result of a check, before its age decides how severe it is. */
-export interface RawFinding extends Since {
+export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log"> {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
@@ -19,8 +19,10 @@ export interface RawFinding extends Since {
   /** The observed facts, one line per object. */
   readonly evidence: readonly string[];
   readonly next: readonly NextStep[];
-  /** The object waits by design: it is listed as queued, and never counted as stuck. */
-  readonly queued?: true;
+  /** Defaults to `stuck`. */
+  readonly state?: "queued" | "failed";
+  /** When the finding is no longer urgent, wall time in milliseconds. */
+  readonly infoFromMs?: number;
   /** Replaces the check's thresholds if they follow from the object, such as from its schedule. */
   readonly thresholds?: AgeThresholds;
   /** When the finding ends although no object changes, wall time in milliseconds. */
@@ -33,9 +35,9 @@ export interface RawFinding extends Since {
 
 /**
  * stuck: makes no progress without help. pending: the same, but younger than the check's thresholds. queued: waits by design, and is
- * never counted as stuck.
+ * never counted as stuck. failed: the Job has finished without success.
  */
-export type FindingState = "stuck" | "pending" | "queued";
+export type FindingState = "stuck" | "pending" | "queued" | "failed";
 
 /** A problem of one object: an entry of `/api/v1/jobs` and `stalewatch jobs -o json`. */
 export interface Finding {
@@ -69,6 +71,24 @@ export interface Finding {
   readonly cause?: string;
   /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
   readonly silencedUntil?: string;
+  /** What a failed container wrote at its end. May contain secrets: never put it into metrics, alerts or logs. */
+  readonly terminationMessage?: string;
+  /** Where the log of a failed container is. Only `stalewatch jobs --logs` reads its last `lines`. */
+  readonly log?: {
+    readonly pod: string;
+    readonly container: string;
+    readonly previous: boolean;
+    readonly lines?: readonly string[];
+  };
+}
+
+/** The object is stuck or has failed, and no annotation silences that. */
+export function needsAttention({ state, silencedUntil }: Finding): boolean {
+  return (state === "stuck" || state === "failed") && silencedUntil === undefined;
+}
+
+export function withoutTerminationMessage({ terminationMessage: _, ...finding }: Finding): Finding {
+  return finding;
 }
 
 /** Returns the finding with its age at another time. Its severity changes only with the next evaluation. */

@@ -1,8 +1,8 @@
-import { type Env, type Family, type Gauge, type LabelValues, oneLine } from "../base/index.ts";
-import { type Resource, resourceName } from "../kube/index.ts";
+import { compareText, type Env, type Family, type Gauge, type LabelValues, oneLine } from "../base/index.ts";
+import { keyOf, type Resource, resourceName } from "../kube/index.ts";
 import { checks } from "./checks.ts";
 import { aged, byAge, type Finding } from "./finding.ts";
-import { checkThreshold, silencedObjects, stuckObjects, stuckSince } from "./metrics.ts";
+import { checkThreshold, failedSince, silencedObjects, stuckObjects, stuckSince } from "./metrics.ts";
 import { defaultThresholds, type Severity, type ThresholdRules } from "./thresholds.ts";
 
 type ResourceType = Pick<Resource, "group" | "version" | "resource">;
@@ -12,12 +12,12 @@ const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info
 /** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
 export class Findings {
   readonly #byType: Map<string, TypeFindings> = new Map();
-  readonly #since: Family<keyof typeof stuckSince.labels, Gauge>;
+  readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
   readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
 
   constructor(env: Pick<Env, "meter">, rules: ThresholdRules = []) {
-    this.#since = env.meter.gauge(stuckSince);
+    this.#since = { stuck: env.meter.gauge(stuckSince), failed: env.meter.gauge(failedSince) };
     this.#stuck = new Tally(env.meter.gauge(stuckObjects));
     this.#silenced = new Tally(env.meter.gauge(silencedObjects));
     const threshold = env.meter.gauge(checkThreshold);
@@ -51,7 +51,9 @@ export class Findings {
       .flatMap((findings) => [...findings.all()])
       .filter(({ state }) => options.all === true || state !== "pending")
       .map((finding) => (now === undefined ? finding : aged(finding, now)))
-      .toSorted((a, b) => RANK[a.severity] - RANK[b.severity] || byAge(a, b));
+      .toSorted(
+        (a, b) => RANK[a.severity] - RANK[b.severity] || byAge(a, b) || compareText(keyOf(a.object), keyOf(b.object)),
+      );
   }
 
   #publish(type: ResourceType, before: Finding | undefined, after: Finding | undefined): void {
@@ -61,14 +63,14 @@ export class Findings {
   }
 
   #count({ resource }: ResourceType, finding: Finding, by: 1 | -1): void {
-    if (finding.state !== "stuck") return;
-    const { check, reason } = finding;
+    const { check, reason, state } = finding;
+    if (state !== "stuck" && state !== "failed") return;
     const { namespace } = finding.object;
     if (finding.silencedUntil !== undefined) return this.#silenced.add({ check, namespace }, by);
-    this.#stuck.add({ check, reason, namespace }, by);
+    if (state === "stuck") this.#stuck.add({ check, reason, namespace }, by);
     const labels = labelsOf(resource, finding);
-    if (by === -1) this.#since.remove(labels);
-    else if (finding.since !== null) this.#since.labels(labels).set(Date.parse(finding.since) / 1_000);
+    if (by === -1) this.#since[state].remove(labels);
+    else if (finding.since !== null) this.#since[state].labels(labels).set(Date.parse(finding.since) / 1_000);
   }
 }
 

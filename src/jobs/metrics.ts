@@ -1,5 +1,6 @@
 import type { MetricDefinition } from "../base/index.ts";
 import { checks } from "./checks.ts";
+import { jobFailed } from "./checks/job-failed.ts";
 import { cronJobMetrics } from "./cronjobs/metrics.ts";
 import { delayMetrics } from "./delays/metrics.ts";
 
@@ -27,6 +28,13 @@ export const stuckSince: MetricDefinition<
   perObject: true,
 };
 
+export const failedSince: typeof stuckSince = {
+  ...stuckSince,
+  name: "stalewatch_failed_since_timestamp_seconds",
+  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or the Job is deleted.",
+  labels: { ...stuckSince.labels, check: [jobFailed.id], reason: Object.keys(jobFailed.reasons) },
+};
+
 export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = {
   name: "stalewatch_stuck_objects",
   type: "gauge",
@@ -38,7 +46,7 @@ export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = 
 export const silencedObjects: MetricDefinition<"check" | "namespace"> = {
   name: "stalewatch_silenced_objects",
   type: "gauge",
-  help: "Number of stuck objects that an annotation silences. No other metric counts them.",
+  help: "Number of stuck or failed objects that an annotation silences. No other metric counts them.",
   labels: { check: ids, namespace: "open" },
   stability: "BETA",
 };
@@ -61,6 +69,7 @@ export const lookupsTotal: MetricDefinition<"group" | "resource" | "result"> = {
 
 export const jobsMetrics: readonly MetricDefinition[] = [
   stuckSince,
+  failedSince,
   stuckObjects,
   silencedObjects,
   checkThreshold,

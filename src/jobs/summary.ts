@@ -1,8 +1,6 @@
 import { compareText } from "../base/index.ts";
-import { apiVersionOf, keyOf, type Resource, resourceName, resources } from "../kube/index.ts";
+import { type DeepReadonly, type Job, keyOf, type Resource, resourceName, resources } from "../kube/index.ts";
 import { byAge, type Finding } from "./finding.ts";
-
-const JOB_API_VERSION = apiVersionOf(resources.jobs);
 
 /** Counts evaluated objects by the plural name of their type: `jobs`, or `jobs.batch.volcano.sh` if another type has that name. */
 export class ObjectCounts {
@@ -26,15 +24,30 @@ export class ObjectCounts {
   byPlural(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#counts);
   }
+}
 
-  /** Returns the number of Jobs without a finding. Jobs with a pending finding count as healthy. */
-  healthyJobs(findings: readonly Finding[]): number {
-    const unhealthy = findings.filter(
-      ({ object, state }) =>
-        state !== "pending" && object.kind === resources.jobs.kind && object.apiVersion === JOB_API_VERSION,
-    );
-    return Math.max(0, (this.#counts.get(resources.jobs.resource) ?? 0) - unhealthy.length);
+export interface JobCounts {
+  /** Number of Jobs that are running or have succeeded. */
+  readonly healthy: number;
+  /** Each Job counts once. `failed` includes earlier runs, which have no finding. A pending finding does not count. */
+  readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued", number>>;
+}
+
+export function countJobs(lists: readonly (readonly DeepReadonly<Job>[])[], findings: readonly Finding[]): JobCounts {
+  const states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
+  const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0 };
+  for (const jobs of lists) for (const job of jobs) counts[states.get(job.metadata.uid) ?? resultOf(job)] += 1;
+  return { healthy: counts.running + counts.succeeded, counts };
+}
+
+function resultOf({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {
+  // An undecodable Job has only metadata.
+  for (const condition of status?.conditions ?? []) {
+    if (condition.status !== "True") continue;
+    if (condition.type === "Complete") return "succeeded";
+    if (condition.type === "Failed") return "failed";
   }
+  return "running";
 }
 
 /** Findings with the same root cause, which raise one alert. */

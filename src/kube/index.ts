@@ -91,3 +91,4 @@ export {
 } from "./shape.ts";
 export { JsonObjects } from "./wire/codec.ts";
 export { isRecord, type Json } from "./wire/json-reader.ts";
+export { readBody } from "./responses.ts";

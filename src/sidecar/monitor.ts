@@ -19,6 +19,8 @@ import {
   type TargetView,
 } from "../http/index.ts";
 import {
+  asCacheOf,
+  countJobs,
   CronJobs,
   Delays,
   FindingLog,
@@ -28,6 +30,7 @@ import {
   ObjectCounts,
   type OwnerDiscovery,
   SavedStates,
+  withoutTerminationMessage,
 } from "../jobs/index.ts";
 import { KubeClient, type Resource, resourceName, resources } from "../kube/index.ts";
 import { HeadSet, LocalCaches, Targets } from "../lag/index.ts";
@@ -58,6 +61,7 @@ interface RunOptions {
  */
 export class ClusterMonitor implements ControllerSources, ClusterSources {
   readonly #clock: Clock;
+  readonly #terminationMessages: boolean;
   readonly #watchLog: WatchLog;
   readonly #findings: Findings;
   readonly #findingLog: FindingLog;
@@ -83,6 +87,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
       ...omitUndefined({ qps, burst }),
     });
     this.#clock = env.clock;
+    this.#terminationMessages = options.terminationMessages ?? true;
     this.#watchLog = WatchLog.of(client, env);
     this.#findings = new Findings(env, options.thresholds);
     this.#findingLog = new FindingLog(env);
@@ -154,10 +159,12 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
     const informers = this.#evaluated();
     const counts = new ObjectCounts();
     for (const informer of informers) counts.add(informer.resource, informer.status().objects);
-    const findings = this.#findings.list(this.#clock.now(), { all: true });
+    const jobs = informers.map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
+    const listed = this.#findings.list(this.#clock.now(), { all: true });
+    const findings = this.#terminationMessages ? listed : listed.map(withoutTerminationMessage);
     return {
       objects: counts.byPlural(),
-      healthy: counts.healthyJobs(findings),
+      ...countJobs(jobs, findings),
       findings: all ? findings : findings.filter(({ state }) => state !== "pending"),
       groups: groupsOf(findings),
       notes: [

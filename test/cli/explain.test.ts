@@ -32,7 +32,7 @@ describe("stalewatch explain", () => {
 
   it.each([
     ["CrashLoopBackOff", ["crash-loop", "init-container"]],
-    ["OOMKilled", ["crash-loop", "init-container"]],
+    ["OOMKilled", ["crash-loop", "init-container", "job-failed"]],
     ["BackOff", ["crash-loop", "image-pull", "init-container"]],
     ["FailedScheduling", ["unschedulable", "volume-mount"]],
   ])("lists all checks for the reason %s", async (reason, expected) => {

@@ -84,7 +84,7 @@ describe("stalewatch jobs of a cluster", () => {
     cluster.objects.create(resources.jobs, job);
     const result = await jobs("--kubeconfig", kubeconfig(), "-o", "json", ...argv);
     const answer = JSON.parse(result.out) as JobsAnswer;
-    expect(answer.findings.map(({ object }) => object.kind)).toEqual(findings);
+    expect(answer.findings.map(({ object }) => object.kind)).toEqual([...findings, "Job"]);
     expect(result.err).toMatch(err);
   });
 
@@ -150,6 +150,7 @@ describe("stalewatch jobs --sidecar", () => {
     at: "2026-01-02T03:20:05.000Z",
     objects: { jobs: 2 },
     healthy: 1,
+    counts: { running: 1, succeeded: 0, failed: 0, stuck: 1, queued: 0 },
     findings: [finding],
     groups: [],
     notes: [],

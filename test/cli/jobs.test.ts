@@ -247,7 +247,10 @@ describe("--owners", () => {
     const { out } = await withOwners("- {group: example.com, version: v1, kind: Run, resource: runs}");
     expect(JSON.parse(out)).toMatchObject({ objects: { runs: 1 } });
     const { findings } = JSON.parse(out) as { findings: { check: string; object: { kind: string } }[] };
-    expect(findings.map(({ check, object }) => `${check} ${object.kind}`)).toEqual(["owner-status Run"]);
+    expect(findings.map(({ check, object }) => `${check} ${object.kind}`)).toEqual([
+      "owner-status Run",
+      "job-failed Job",
+    ]);
   });
 
   describe("generic", () => {
@@ -268,7 +271,7 @@ describe("--owners", () => {
     ])("evaluates types that own Jobs and ignores others, if they come %s their Jobs", async (_, objects) => {
       expect(await found(objects)).toEqual({
         objects: { jobs: 1, pods: 0, runs: 1 },
-        findings: ["owner-status Run run"],
+        findings: ["owner-status Run run", "job-failed Job apply"],
         notes: [expect.stringMatching(/: there are no pods/)],
       });
     });
@@ -278,11 +281,14 @@ describe("--owners", () => {
         { apiVersion: "apps/v1", kind: "Run", name: "run", uid: "uid-of-run", controller: true },
       ];
       const other = { ...failed, metadata: { ...failed.metadata, ownerReferences } };
-      expect(await found([cluster, other])).toMatchObject({ objects: { jobs: 1, pods: 0 }, findings: [] });
+      expect(await found([cluster, other])).toMatchObject({
+        objects: { jobs: 1, pods: 0 },
+        findings: ["job-failed Job apply"],
+      });
       const text = "- {group: example.com, version: v1, kind: Run, resource: runs, ready: [Done]}";
       const ownerRules = join(folderOf({ "owners.yaml": text }), "owners.yaml");
       const answer = await jobs(jsonList([cluster, failed]), "--owners", ownerRules, ...options);
-      expect(JSON.parse(answer.out)).toMatchObject({ objects: { runs: 1 }, findings: [] });
+      expect(JSON.parse(answer.out)).toMatchObject({ objects: { runs: 1 }, findings: [{ check: "job-failed" }] });
     });
 
     it("warns about types beyond the maximum", async () => {
@@ -301,7 +307,7 @@ describe("--owners", () => {
         ];
       });
       const { findings, notes } = await found(objects.flat());
-      expect(findings).toHaveLength(20);
+      expect(findings.filter((line) => line.startsWith("owner-status"))).toHaveLength(20);
       expect(notes[0]).toMatch(
         /too many types control Jobs; these are not evaluated: Kind21\.example\.com, Kind22\.example\.com$/,
       );

@@ -136,7 +136,7 @@ describe("stalewatch record", () => {
       const { final } = JSON.parse(terminal.stdout()) as { final: { check: string; object: { kind: string } }[] };
       return final.map(({ check, object }) => `${check} ${object.kind}`);
     };
-    expect(await replayed("--owners", "generic")).toEqual(["owner-status Run"]);
-    expect(await replayed()).toEqual([]);
+    expect(await replayed("--owners", "generic")).toEqual(["owner-status Run", "job-failed Job"]);
+    expect(await replayed()).toEqual(["job-failed Job"]);
   });
 });

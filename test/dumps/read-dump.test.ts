@@ -99,10 +99,10 @@ describe("a dump", () => {
     const dump = await readDump({ paths: [folder], stdin: Readable.from([]), now: NOW });
     expect(jobNames(dump)).toEqual(["a", "b"]);
     expect(dump.notes().map(({ file, message }) => `${basename(file)}: ${message}`)).toEqual([
+      expect.stringMatching(/^damaged\.yaml\.gz: cannot be read completely /),
       "broken.json: is truncated: it ends within an object or list",
       expect.stringMatching(/^broken\.yaml: is not valid YAML: /),
       "cut.yaml.gz: is truncated: it ends within a List, whose last object is skipped",
-      expect.stringMatching(/^damaged\.yaml\.gz: cannot be read completely: /),
     ]);
   });
 

@@ -10,6 +10,8 @@ export interface FieldCase {
   readonly problem: string;
   /** How a similar recording differs that is healthy. */
   readonly healthyCase: string;
+  /** A Job that fails in the healthy recording, too. Reporting that is not a false alarm. */
+  readonly failsInBoth?: string;
   /** How the recording differs from the report. */
   readonly difference?: string;
   /** Rules for the owners in the recording. */

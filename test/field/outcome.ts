@@ -81,6 +81,7 @@ async function alarmsIn(fieldCase: FieldCase, lines: readonly RecordingLine[]): 
   const { transitions } = await replay(fieldCase, lines, endOf(fieldCase, true));
   return transitions
     .filter(({ change, finding }) => change !== "cleared" && finding.severity !== "info")
+    .filter(({ finding }) => finding.check !== "job-failed" || nameOf(finding.object) !== fieldCase.failsInBoth)
     .map(({ at, finding }) => `${at}: ${foundLine(finding)}`);
 }
 
@@ -91,7 +92,7 @@ function isAsExpected(found: Finding, expected: ExpectedFinding): boolean {
     nameOf(found.object) === object &&
     nameOf(found.owner) === owner &&
     found.severity === severity &&
-    found.state === "stuck" &&
+    found.state === (check === "job-failed" ? "failed" : "stuck") &&
     Math.abs(Date.parse(found.since ?? "") - msAt(since)) <= TOLERANCE_MS &&
     (found.sinceSource === "observed") === observed &&
     (reason === undefined || found.reason === reason)

@@ -63,6 +63,8 @@ async function get(
   return { status: answer.statusCode, headers: answer.headers, body, text: body.toString() };
 }
 
+const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0 };
+
 describe("every app", () => {
   const failing = {
     contentType: () => "text/plain",
@@ -230,7 +232,7 @@ describe("/api/v1", () => {
     targets: () => [],
     queues: () => [],
     requeues: () => [],
-    jobs: () => ({ objects: {}, healthy: 0, findings: [], groups: [], notes: [] }),
+    jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [] }),
     cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [] }),
   };
   const cache: CacheView = {
@@ -287,13 +289,21 @@ describe("/api/v1", () => {
   ])("returns jobs for %j", async (query, all) => {
     const sources: AllSources = {
       ...nothing,
-      jobs: ({ all }) => ({ objects: { jobs: 3 }, healthy: all ? 2 : 3, findings: [], groups: [], notes: ["a note"] }),
+      jobs: ({ all }) => ({
+        objects: { jobs: 3 },
+        healthy: all ? 2 : 3,
+        counts,
+        findings: [],
+        groups: [],
+        notes: ["a note"],
+      }),
     };
     const answer = await get(`${await serve(statusApp(sourcesOf(sources), testEnv()))}/api/v1/jobs${query}`);
     expect(JSON.parse(answer.text) as JobsAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       objects: { jobs: 3 },
       healthy: all ? 2 : 3,
+      counts,
       findings: [],
       groups: [],
       notes: ["a note"],

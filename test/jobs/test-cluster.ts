@@ -5,6 +5,10 @@ import type { DeepReadonly, KubeObject } from "../../src/kube/index.ts";
 export class TestCluster extends Snapshot implements ClusterView {
   readonly #states: Map<string, { readonly token: string; readonly sinceMs: number }> = new Map();
 
+  lastFailureOf(): undefined {
+    return undefined;
+  }
+
   unchangedSince({ metadata }: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
     const key = `${metadata.uid} ${what}`;
     const before = this.#states.get(key);

@@ -24,10 +24,11 @@ it("counts jobs.batch.volcano.sh separately from jobs.batch", async () => {
   });
   await using sidecar = await startSidecar(cluster, { ownerRules: [genericOwner({ ...others, namespaced: true })] });
   await cluster.settle({ advance: 3_600_000 });
-  const { objects, healthy, findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+  const { objects, counts, findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
   expect(findings.map(({ object }) => `${object.apiVersion} ${object.kind} ${object.name}`)).toEqual([
     "batch.volcano.sh/v1alpha1 Job train",
+    "batch/v1 Job train-1",
   ]);
   expect(objects).toMatchObject({ jobs: 1, "jobs.batch.volcano.sh": 1 });
-  expect(healthy).toBe(1);
+  expect(counts).toEqual({ running: 0, succeeded: 0, failed: 1, stuck: 0, queued: 0 });
 });

@@ -1,18 +1,22 @@
 import { omitUndefined, StalewatchError, systemClock, version } from "../../base/index.ts";
 import type { JobsAnswer } from "../../http/index.ts";
 import {
+  CREATE_DUMP,
   type Dump,
   dumpName,
   type DumpProgress,
   evaluateCluster,
   evaluateDump,
   groupsOf,
+  needsAttention,
   type Note,
   type OwnerOptions,
   readDump,
+  withoutTerminationMessage,
 } from "../../jobs/index.ts";
 import { type Resource, resources } from "../../kube/index.ts";
 import type { Command, Context } from "../command.ts";
+import { withLogs } from "../container-logs.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import {
   checkFlags,
@@ -23,6 +27,7 @@ import {
   type ScopeSettings,
   sidecarFlags,
   type SidecarSettings,
+  terminationMessagesFlag,
 } from "../flags/common.ts";
 import { flag, type Flags, list, text, time, toggle } from "../flags/flag.ts";
 import { renderJobs } from "../jobs-table.ts";
@@ -38,7 +43,11 @@ export interface FileSettings {
 }
 
 export const fileFlags: Flags<FileSettings> = {
-  files: list("-f, --filename FILE", "files or directories to read instead of a cluster; - is standard input", text),
+  files: list(
+    "-f, --filename FILE",
+    "files, directories or archives to read instead of a cluster; - is standard input",
+    text,
+  ),
   at: flag("--at TIME", "evaluate files as of this time", time, { defaultHelp: "when they were made" }),
 };
 
@@ -49,6 +58,8 @@ type JobsSettings = ClusterSettings &
   OutputSettings &
   FileSettings & {
     readonly all: boolean;
+    readonly logs: boolean;
+    readonly terminationMessages: boolean;
     readonly exitCode: boolean;
   };
 
@@ -56,8 +67,10 @@ const flags: Flags<JobsSettings> = {
   ...scopeFlags,
   ...fileFlags,
   all: toggle("--all", "also list findings that are younger than their warning threshold"),
+  logs: toggle("--logs", "also print the last log lines of failed containers", { only: "flag" }),
+  terminationMessages: terminationMessagesFlag,
   ...outputFlags,
-  exitCode: toggle("--exit-code", "exit with 10 if something is stuck"),
+  exitCode: toggle("--exit-code", "exit with 10 if something is stuck or has failed"),
   ...checkFlags,
   ...clusterFlags,
   ...sidecarFlags(["filename", "at", "thresholds", "owners", "kubeconfig", "context"]),
@@ -68,22 +81,25 @@ export const command: Command<JobsSettings> = {
   examples: [
     "stalewatch jobs -n shop",
     "kubectl get jobs,pods,cronjobs,events,leases -A -o yaml | stalewatch jobs -f -",
-    "stalewatch jobs -f must-gather/ --at 2026-01-02T03:04:05Z -o json",
+    "stalewatch jobs -f must-gather.tar.gz --at 2026-01-02T03:04:05Z -o json",
   ],
   async run(settings, context) {
-    const answer = await findJobs(settings, context);
+    const found = await findJobs(settings, context);
+    const answer = settings.terminationMessages
+      ? found
+      : { ...found, findings: found.findings.map(withoutTerminationMessage) };
     for (const note of answer.notes) warn(context.terminal, note);
     await print(context.terminal, settings, answer, () => {
       return renderJobs(answer, namespacesOf(settings), context.terminal) + renderTime(answer);
     });
-    const isStuck = answer.findings.some(
-      ({ state, silencedUntil }) => state === "stuck" && silencedUntil === undefined,
-    );
-    return settings.exitCode && isStuck ? EXIT.found : EXIT.success;
+    return settings.exitCode && answer.findings.some(needsAttention) ? EXIT.found : EXIT.success;
   },
 };
 
 async function findJobs(settings: JobsSettings, context: Context): Promise<JobsAnswer> {
+  if (settings.logs && (settings.sidecar !== undefined || settings.files.length > 0)) {
+    throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
+  }
   if (settings.sidecar !== undefined) return await fromSidecar({ ...settings, url: settings.sidecar }, context);
   if (settings.files.length > 0) return await fromFiles(settings, context);
   if (settings.at !== undefined) throw new UsageError("--at requires --filename");
@@ -92,17 +108,19 @@ async function findJobs(settings: JobsSettings, context: Context): Promise<JobsA
 
 async function fromCluster(settings: JobsSettings, { terminal, signal }: Context): Promise<JobsAnswer> {
   await using cluster = await openCluster(settings, terminal);
-  const answer = await evaluateCluster({
+  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
+  const evaluation = await evaluateCluster({
     ...settings.owners,
     cluster,
     namespaces: namespacesOf(settings),
     thresholds: settings.thresholds,
     all: settings.all,
-    timeoutMs: settings.requestTimeoutMs ?? 30_000,
+    timeoutMs,
     userAgent: `stalewatch/${version}`,
     ...omitUndefined({ signal }),
   });
-  return { at: new Date(systemClock.now()).toISOString(), ...answer };
+  const answer = { at: new Date(systemClock.now()).toISOString(), ...evaluation };
+  return settings.logs ? await withLogs(answer, { transport: cluster.transport, timeoutMs, signal }) : answer;
 }
 
 async function fromSidecar(settings: JobsSettings & { readonly url: string }, context: Context): Promise<JobsAnswer> {
@@ -151,9 +169,10 @@ export async function readFiles(
   const notes = dump.notes().map(describe);
   if (dump.kept === 0) {
     // An empty result would look like a healthy cluster.
+    const [only = ""] = notes;
+    if (notes.length === 1 && only.endsWith(CREATE_DUMP)) throw new StalewatchError("NO_OBJECTS", only);
     for (const note of notes) warn(terminal, note);
-    const remedy = "create a dump with kubectl get jobs,pods,cronjobs,events,leases -A -o yaml";
-    throw new StalewatchError("NO_OBJECTS", `no Jobs or related objects in ${names}`, remedy);
+    throw new StalewatchError("NO_OBJECTS", `no Jobs or related objects in ${names}`, CREATE_DUMP);
   }
   return { dump, notes };
 }
@@ -175,10 +194,10 @@ function has(dump: Dump, resource: Resource): boolean {
   return [...dump.snapshot.list(resource)].length > 0;
 }
 
-function describe({ file, line, object, message, times }: Note): string {
+function describe({ file, line, object, message, times, files }: Note): string {
   const where = line === undefined ? file : `${file} line ${line}`;
   const what = object === undefined ? where : `${where}, ${object}`;
-  return `${what}: ${message}${times > 1 ? ` (${times} times)` : ""}`;
+  return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
 }
 
 /** Smaller files are read before a user notices a delay. */

@@ -1,5 +1,5 @@
 import type { OwnerOptions, ThresholdRules } from "../../jobs/index.ts";
-import { duration, flag, type Flags, list, text, toggle } from "./flag.ts";
+import { duration, flag, type Flag, type Flags, list, text, toggle } from "./flag.ts";
 import { ownersFlag } from "./owners.ts";
 import { thresholdsFlag } from "./thresholds.ts";
 
@@ -33,6 +33,12 @@ export interface CheckSettings {
 }
 
 export const checkFlags: Flags<CheckSettings> = { thresholds: thresholdsFlag, owners: ownersFlag };
+
+export const terminationMessagesFlag: Flag<boolean> = toggle(
+  "--termination-messages",
+  "show the termination messages of failed containers; set it to false if they may contain secrets",
+  { default: true },
+);
 
 /** Queries a running sidecar instead of the cluster. */
 export interface SidecarSettings {

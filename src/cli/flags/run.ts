@@ -4,7 +4,13 @@ import { type Cluster, isSecret, NEVER_READS_SECRETS } from "../../kube/index.ts
 import { defaults, type SidecarOptions, type WatchedResource } from "../../sidecar/index.ts";
 import { createLog } from "../../telemetry/index.ts";
 import type { Terminal } from "../terminal.ts";
-import { checkFlags, type CheckSettings, clusterFlags, type ClusterSettings } from "./common.ts";
+import {
+  checkFlags,
+  type CheckSettings,
+  clusterFlags,
+  type ClusterSettings,
+  terminationMessagesFlag,
+} from "./common.ts";
 import {
   defaultOf,
   duration,
@@ -109,6 +115,7 @@ export const runFlags: Flags<RunSettings> = {
     parse: (gates) => gates.join(","),
   },
   ...checkFlags,
+  terminationMessages: terminationMessagesFlag,
   ...targetFlags,
   metricsBindAddress: flag("--metrics-bind-address ADDRESS", "address for /metrics; 0 disables it", text, {
     defaultHelp: ":8444 in a pod, otherwise 127.0.0.1:8444",

@@ -58,7 +58,7 @@ export const queued: Check<Job> = {
               },
             ]),
       ],
-      queued: true,
+      state: "queued",
     };
   },
 };
@@ -90,7 +90,7 @@ export function queuedOwner(rules: OwnerRules): Check<OwnerObject> {
         message: `The owner waits (${quoted(wait.reason)}), and checks again after ${quoted(wait.interval)}`,
         evidence: [`${quoted(type)}=${quoted(status)} (${quoted(wait.reason)}): ${quoted(message)}`],
         next: [ownerEvents(owner, rules)],
-        queued: true,
+        state: "queued",
       };
     },
   };

@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { messageOf, omitUndefined, oneLine, pluralize } from "../../base/index.ts";
 import {
   compareVersions,
@@ -23,31 +24,35 @@ import { OwnerCandidates } from "./owner-candidates.ts";
 
 /** A problem in a file, such as an object that cannot be decoded or a time without a zone. */
 export interface Note {
+  /** First affected file. */
   readonly file: string;
   /** First affected line, from 1. Absent if the note is about the whole file. */
   readonly line?: number;
   /** First affected object, such as `Job shop/export-1`. Absent if the message names it. */
   readonly object?: string;
   readonly message: string;
-  /** Number of occurrences in the file. */
+  /** Number of occurrences in all files. */
   readonly times: number;
+  readonly files: number;
 }
 
 /** A file on disk or in an archive, or standard input. */
 export interface DumpFile {
   /** How notes refer to the file. */
   readonly name: string;
-  /** In bytes. Undefined for standard input. */
-  readonly size: number | undefined;
   /** When the file was last written, wall time in milliseconds. Undefined for standard input. */
   readonly modifiedMs: number | undefined;
-  open(): AsyncIterable<Uint8Array>;
 }
 
 /** Clocks of a cluster differ by less. */
 const MAX_SKEW_MS = 5 * 60_000;
 /** kubectl does not nest Lists at all. */
 const MAX_LIST_DEPTH = 3;
+/** Limits the memory for items whose kind is not known yet. */
+const MAX_UNTYPED_BYTES = 512 << 20;
+const MIN_ITEM_BYTES = 1_024;
+/** A file can have another problem in each of its objects. */
+const MAX_NOTES = 100;
 
 interface Position {
   readonly file: string;
@@ -68,7 +73,16 @@ export class Dump {
   readonly #types: TypeIndex;
   readonly #now: number;
   readonly #objects: JsonObjects = new JsonObjects();
-  readonly #notes: Notes = new Notes();
+  /** The most important first. Each has its own limit, so that many notes about objects cannot hide a truncated file. */
+  readonly #notes: Readonly<Record<"files" | "syntax" | "objects", Notes>> = {
+    files: new Notes(Number.POSITIVE_INFINITY),
+    syntax: new Notes(MAX_NOTES),
+    objects: new Notes(MAX_NOTES),
+  };
+  /** Items without a kind, whose List may name it at its end. As bytes, they need much less memory. */
+  #untyped: (Omit<FileObject, "json"> & { readonly bytes: Buffer })[] = [];
+  #untypedBytes = 0;
+
   readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
@@ -98,23 +112,23 @@ export class Dump {
   }
 
   notes(): readonly Note[] {
-    return this.#notes.list();
+    return Object.values(this.#notes).flatMap((notes) => notes.list());
   }
 
   note(file: string, line: number | undefined, message: string, object?: string): void {
-    this.#notes.add(file, line, message, object);
+    this.#notes[line === undefined ? "files" : "objects"].add(file, line, message, object);
   }
 
   /** Call this before the first object of each file. */
-  startFile({ name, modifiedMs }: Pick<DumpFile, "name" | "modifiedMs">): void {
+  startFile({ name, modifiedMs }: DumpFile): void {
     this.times.addFile(name, modifiedMs);
   }
 
   add(file: string, parsed: FileObject | ParseProblem): void {
-    if ("problem" in parsed) return this.note(file, parsed.line, parsed.problem);
+    if ("problem" in parsed) return this.#notes.syntax.add(file, parsed.line, parsed.problem);
     const position = { file, line: parsed.line };
     try {
-      this.#add(position, parsed.json, parsed.list, 0);
+      if (!this.#defer(parsed)) this.#add(position, parsed.json, parsed.list, 0);
     } catch (error) {
       // Deeply nested JSON overflows the stack.
       if (!(error instanceof RangeError)) throw error;
@@ -122,18 +136,34 @@ export class Dump {
     }
   }
 
-  /** Call this after the last object of each file. */
-  endFile(file: string): void {
-    if (this.#kept === 0 && this.#others > 0) {
-      this.note(file, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
-    }
-    this.#others = 0;
+  /** Returns false if the object's type is already known, or will never be. */
+  #defer({ json, line, list }: FileObject): boolean {
+    const isUntyped = isRecord(json) && json["kind"] === undefined && isRecord(list) && list["kind"] === undefined;
+    if (!isUntyped || this.#untypedBytes > MAX_UNTYPED_BYTES) return false;
+    const bytes = Buffer.from(JSON.stringify(json));
+    this.#untypedBytes += Math.max(bytes.length, MIN_ITEM_BYTES);
+    this.#untyped.push({ line, list, bytes });
+    return true;
   }
 
-  /** Call this after the last file. */
-  end(): void {
+  /** Call this after the last object of each file. */
+  async endFile(file: string): Promise<void> {
+    const untyped = this.#untyped;
+    this.#untyped = [];
+    this.#untypedBytes = 0;
+    for (const { line, list, bytes } of untyped) {
+      this.add(file, { line, json: JSON.parse(bytes.toString()), list: itemTypeOf(list) && list });
+      await setImmediate();
+    }
+  }
+
+  /** Call this after the last file. `name` refers to all of them. */
+  end(name: string): void {
     this.#addOwners();
     this.times.end();
+    if (this.#kept === 0 && this.#others > 0) {
+      this.note(name, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
+    }
   }
 
   #addOwners(): void {
@@ -244,26 +274,30 @@ function nameIn({ metadata }: Json): string {
   return oneLine(String(isRecord(metadata) ? metadata["name"] : ""));
 }
 
-/** A file can have a problem in each of its objects. */
-const MAX_NOTES = 100;
-
-/** Counts equal messages about a file as one note. */
+/** Counts equal messages as one note, across files: a must-gather has hundreds of them. */
 class Notes {
-  readonly #notes: Map<string, { readonly note: Omit<Note, "times">; times: number }> = new Map();
-  #omitted = 0;
+  readonly #max: number;
+  readonly #notes: Map<
+    string,
+    { readonly first: Omit<Note, "times" | "files">; readonly files: Set<string>; times: number }
+  > = new Map();
+
+  constructor(max: number) {
+    this.#max = max;
+  }
 
   add(file: string, line: number | undefined, message: string, object?: string): void {
-    const key = `${file}\n${message}`;
-    const known = this.#notes.get(key);
-    if (known) known.times += 1;
-    else if (this.#notes.size >= MAX_NOTES) this.#omitted += 1;
-    else this.#notes.set(key, { note: { file, message, ...omitUndefined({ line, object }) }, times: 1 });
+    const fits = this.#notes.size < this.#max || this.#notes.has(message);
+    const first = fits
+      ? { file, message, ...omitUndefined({ line, object }) }
+      : { file, message: "more notes like these are omitted" };
+    const note = this.#notes.get(first.message) ?? { first, files: new Set(), times: 0 };
+    this.#notes.set(first.message, note);
+    note.files.add(file);
+    note.times += 1;
   }
 
   list(): readonly Note[] {
-    const notes = [...this.#notes.values()].map(({ note, times }) => ({ ...note, times }));
-    const [first] = notes;
-    if (!first || this.#omitted === 0) return notes;
-    return [...notes, { file: first.file, message: "more notes like these are omitted", times: this.#omitted }];
+    return Array.from(this.#notes.values(), ({ first, files, times }) => ({ ...first, times, files: files.size }));
   }
 }

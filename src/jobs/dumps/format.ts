@@ -5,7 +5,7 @@ export interface FileObject {
   readonly json: unknown;
   /** First line, from 1. */
   readonly line: number;
-  /** Fields before `items` in the List that contains the object. */
+  /** Fields of the List that contains the object. Those after `items` are added when the parser gets to them. */
   readonly list?: unknown;
 }
 

@@ -79,7 +79,7 @@ class ObjectAssembler {
   #addListField(token: Token): void {
     if (token.name === "keyValue") this.#key = token.value;
     if (token.name !== "stringValue" || !LIST_FIELDS.has(this.#key)) return;
-    this.#list = { ...this.#list, [this.#key]: token.value };
+    this.#list[this.#key] = token.value;
   }
 
   #start(name: "startObject" | "startArray"): void {

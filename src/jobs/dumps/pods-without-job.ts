@@ -55,6 +55,7 @@ function jobOf(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
 function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
   return {
     podsOf: () => [pod],
+    lastFailureOf: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),
     find: (resource, ref) => cluster.find(resource, ref),
     byLabel: (resource, namespace, label, value) => cluster.byLabel(resource, namespace, label, value),

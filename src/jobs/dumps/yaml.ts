@@ -13,6 +13,7 @@ import {
   type YAMLException,
 } from "js-yaml";
 import { yamlProblem } from "../../base/index.ts";
+import { isRecord } from "../../kube/index.ts";
 import { type FileObject, MAX_OBJECT_LENGTH, type ParseProblem } from "./format.ts";
 
 type Parsed = FileObject | ParseProblem;
@@ -50,8 +51,8 @@ class Splitter {
   /** Column of the items' dashes. Undefined outside of `items:`, "first" before the first item. */
   #dashColumn: number | "first" | undefined;
   #isList = false;
-  /** Fields before `items:`. */
-  #list: unknown;
+  /** Fields of the List so far. */
+  #list: object = {};
   #objects: Parsed[] = [];
 
   /** Returns the objects that have been completed since the last call. */
@@ -97,8 +98,7 @@ class Splitter {
     if (SEPARATOR.test(line)) return this.#endDocument();
     if (this.#dashColumn !== undefined && this.#addItemLine(line)) return;
     if (ITEMS.test(line)) {
-      const list = this.#document.parse();
-      this.#list = list && "json" in list ? list.json : undefined;
+      this.#list = typeIn(this.#document.parse());
       this.#isList = true;
       this.#dashColumn = "first";
       return;
@@ -139,6 +139,7 @@ class Splitter {
   #endDocument(): void {
     this.#endItem();
     const document = this.#document.parse();
+    if (this.#isList) Object.assign(this.#list, typeIn(document));
     // The rest of a List is not an object.
     if (!this.#isList || (document && "problem" in document)) this.#push(document);
     this.#document = new Part(this.#line + 1);
@@ -149,6 +150,11 @@ class Splitter {
   #push(parsed: Parsed | undefined): void {
     if (parsed) this.#objects.push(parsed);
   }
+}
+
+function typeIn(parsed: Parsed | undefined): object {
+  const json = parsed && "json" in parsed ? parsed.json : undefined;
+  return isRecord(json) ? { apiVersion: json["apiVersion"], kind: json["kind"] } : {};
 }
 
 /** Lines that are parsed together. */

@@ -122,7 +122,10 @@ export class EvaluationControllers {
         ...type.reads.map((resource) => {
           return defineWatch(
             source(resource),
-            (object) => evaluator.affectedBy(resource, object),
+            (object) => {
+              evaluator.observe(resource, object);
+              return evaluator.affectedBy(resource, object);
+            },
             (object, old) => affectsOthers(resource, object, old),
           );
         }),

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -14,6 +15,7 @@ import type { ObjectReader, ClusterView, Gap } from "../cluster-view.ts";
 import { evaluateObject } from "../evaluate-object.ts";
 import type { Finding } from "../finding.ts";
 import type { Findings, TypeFindings } from "../findings.ts";
+import { failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
 import type { ThresholdRules } from "../thresholds.ts";
 import {
   byLabel,
@@ -41,11 +43,18 @@ export interface EvaluatorOptions {
   readonly once?: boolean;
 }
 
+/** About 2 MB. The Jobs that were evaluated longest ago are forgotten first. */
+const MAX_FAILURES = 5_000;
+
+/** The last failure of a pod, by the UID of its Job. */
+type Failures = BoundedMap<string, PodFailure>;
+
 /**
  * Evaluates the objects of one type and keeps their findings. Live clusters, dumps and recordings all use it, each with its own objects and
  * clock. It returns which objects a change affects, and when to evaluate an object that does not change.
  *
- * The same objects at the same time have the same findings. Only states without an API timestamp depend on when they were first observed.
+ * The same objects at the same time have the same findings. Only states without an API timestamp depend on when they were first observed,
+ * and why a deleted pod failed is known only if it was observed.
  */
 export class Evaluator {
   readonly type: EvaluatedType;
@@ -53,6 +62,7 @@ export class Evaluator {
   readonly #findings: TypeFindings;
   readonly #dependencies: Dependencies = new Dependencies();
   readonly #observed: Map<string, ObservedStates> = new Map();
+  readonly #failures: Failures = new BoundedMap(MAX_FAILURES);
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
@@ -69,7 +79,12 @@ export class Evaluator {
     const { objects, thresholds, once = false } = this.#options;
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
-    const view = new EvaluationView(object, objects, once ? undefined : new StateObservation(object, before));
+    const view = new EvaluationView(
+      object,
+      objects,
+      this.#failures,
+      once ? undefined : new StateObservation(object, before),
+    );
     const { finding, dueAt, isWhole } = evaluateObject({ resource, object, order }, view, now, thresholds);
     this.#dependencies.set(key, view.dependencies(finding !== undefined));
     const observed = view.observed(isWhole);
@@ -80,6 +95,14 @@ export class Evaluator {
     const known = once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
     this.#set(key, known && withNotes(known, view.gaps));
     return dueAt;
+  }
+
+  /** Call this for each state of another object. The Job controller may delete a failed pod before its Job is evaluated. */
+  observe(resource: Resource, object: DeepReadonly<KubeObject>): void {
+    if (resource !== resources.pods || this.type.resource !== resources.jobs) return;
+    const failure = failureOf(object as DeepReadonly<Pod>);
+    const job = failure && controllerOf(object)?.uid;
+    if (job && laterFailure(this.#failures.get(job), failure) === failure) this.#failures.set(job, failure);
   }
 
   /** States without an API timestamp, of all objects that have any. */
@@ -142,6 +165,7 @@ class EvaluationView implements ClusterView {
   readonly gaps: Gap[] = [];
   readonly #object: DeepReadonly<KubeObject>;
   readonly #objects: ObjectReader;
+  readonly #failures: Failures;
   /** Undefined if the object is evaluated only once. */
   readonly #states: StateObservation | undefined;
   readonly #dependencies: Set<Dependency> = new Set();
@@ -149,9 +173,15 @@ class EvaluationView implements ClusterView {
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
 
-  constructor(object: DeepReadonly<KubeObject>, objects: ObjectReader, states: StateObservation | undefined) {
+  constructor(
+    object: DeepReadonly<KubeObject>,
+    objects: ObjectReader,
+    failures: Failures,
+    states: StateObservation | undefined,
+  ) {
     this.#object = object;
     this.#objects = objects;
+    this.#failures = failures;
     this.#states = states;
   }
 
@@ -174,6 +204,10 @@ class EvaluationView implements ClusterView {
       this.#pods = { owner: uid, list: this.#objects.podsOf(uid, this.#object.metadata.namespace) };
     }
     return this.#pods.list;
+  }
+
+  lastFailureOf(uid: string): PodFailure | undefined {
+    return this.#failures.get(uid);
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {

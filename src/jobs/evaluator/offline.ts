@@ -1,11 +1,11 @@
 import { KeyedHeap, noopMeter } from "../../base/index.ts";
-import { type DeepReadonly, keyOf, type KubeObject, refOf, type Resource } from "../../kube/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, refOf, type Resource, resources } from "../../kube/index.ts";
 import type { ObjectReader } from "../cluster-view.ts";
 import type { Finding } from "../finding.ts";
 import { Findings } from "../findings.ts";
 import { typeKey } from "../owners/owner-type.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { type FindingGroup, groupsOf, ObjectCounts } from "../summary.ts";
+import { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "../summary.ts";
 import type { Dependency } from "./dependencies.ts";
 import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type EvaluatedType, lookupTypes } from "./types.ts";
@@ -26,11 +26,9 @@ export interface AnswerOptions {
 }
 
 /** Result in the shape of `/api/v1/jobs`. */
-export interface EvaluationAnswer {
+export interface EvaluationAnswer extends JobCounts {
   /** Number of objects by resource. */
   readonly objects: Readonly<Record<string, number>>;
-  /** Number of Jobs without a listed finding. */
-  readonly healthy: number;
   /** Worst first, then oldest. */
   readonly findings: readonly Finding[];
   readonly groups: readonly FindingGroup[];
@@ -86,6 +84,7 @@ export class OfflineEvaluation {
       const { evaluator } = schedule;
       const keys = new Set<string>();
       for (const [resource, object] of changes) {
+        evaluator.observe(resource, object);
         if (typeKey(resource) === typeKey(evaluator.type.resource)) keys.add(keyOf(object.metadata));
         for (const ref of evaluator.affectedBy(resource, object)) keys.add(keyOf(ref));
       }
@@ -120,8 +119,8 @@ export class OfflineEvaluation {
       const selected = [...this.#snapshot.list(resource)].filter(({ metadata }) => isSelected(metadata.namespace));
       if (selected.length > 0) counts.add(resource, selected.length);
     }
-    const healthy = counts.healthyJobs(findings);
-    return { objects: counts.byPlural(), healthy, findings, groups: groupsOf(findings) };
+    const jobs = [...this.#snapshot.list(resources.jobs)].filter(({ metadata }) => isSelected(metadata.namespace));
+    return { objects: counts.byPlural(), ...countJobs([jobs], findings), findings, groups: groupsOf(findings) };
   }
 
   #evaluate({ evaluator, due }: Schedule, key: string, now: number): void {

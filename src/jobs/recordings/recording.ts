@@ -6,6 +6,7 @@ import { finished, pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { type Clock, codesOf, fileProblem, oneLine, StalewatchError } from "../../base/index.ts";
 import { isRecord, type Json } from "../../kube/index.ts";
+import { decompressed } from "../dumps/bytes.ts";
 import { MAX_OBJECT_LENGTH } from "../dumps/format.ts";
 import { textPieces } from "../dumps/text.ts";
 
@@ -148,7 +149,7 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string
   // A list is one line. This is half of the longest string that Node supports.
   const maxLength = 16 * MAX_OBJECT_LENGTH;
   let line = "";
-  for await (const pieces of textPieces(bytes)) {
+  for await (const pieces of textPieces((await decompressed(bytes)).bytes)) {
     for (const piece of pieces) {
       line += piece;
       if (line.length > maxLength) throw new Error("the line is too long");

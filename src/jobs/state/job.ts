@@ -1,4 +1,12 @@
-import type { Condition, DeepReadonly, Job, KubeObject } from "../../kube/index.ts";
+import {
+  apiVersionOf,
+  type Condition,
+  controllerOf,
+  type DeepReadonly,
+  type Job,
+  type KubeObject,
+  resources,
+} from "../../kube/index.ts";
 import { type ClusterView, lookupResources, type Workload } from "../cluster-view.ts";
 import { type Since, sinceOf } from "../since.ts";
 
@@ -35,6 +43,16 @@ export function isManagedElsewhere(job: DeepReadonly<Job>): boolean {
 /** No controller has updated the status. The API server creates it empty. */
 export function hasEmptyStatus(job: DeepReadonly<Job>): boolean {
   return Object.values(job.status).every((value: unknown) => Array.isArray(value) && value.length === 0);
+}
+
+export function isRunOfCronJob(job: DeepReadonly<Job>): boolean {
+  const owner = controllerOf(job);
+  return owner?.kind === resources.cronJobs.kind && owner.apiVersion === apiVersionOf(resources.cronJobs);
+}
+
+/** Returns NaN if the time is missing or invalid. */
+export function createdMs({ metadata }: DeepReadonly<Job>): number {
+  return Date.parse(metadata.creationTimestamp ?? "");
 }
 
 /** When the Job became Complete or Failed. */

@@ -25,7 +25,7 @@ interface Kind {
 const jobs: Kind = {
   alert: "StalewatchJobStuck",
   resources: 'resource=~"jobs|pods"',
-  checks: checks.filter(({ id }) => jobChecks.has(id)),
+  checks: checks.filter(({ id }) => jobChecks.has(id) && id !== "job-failed"),
 };
 const owners: Kind = {
   alert: "StalewatchJobOwnerStuck",

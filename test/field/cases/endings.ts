@@ -19,6 +19,7 @@ export const endingCases: readonly FieldCase[] = [
     url: "https://github.com/kubernetes/kubernetes/issues/32149",
     problem: "The Job controller enforces a deadline only at the next resync, about ten minutes late.",
     healthyCase: "The Job fails one second after its deadline.",
+    failsInBoth: "Job/import-1",
     record(recording, healthy) {
       const work = job("import-1", 0, { spec: { activeDeadlineSeconds: 30 } });
       const runs = pod(work, 1, { status: running(2) });
@@ -36,7 +37,12 @@ export const endingCases: readonly FieldCase[] = [
         at: 9 * MINUTE,
         findings: [{ check: "deadline-ignored", object: "Job/import-1", since: 30, severity: "warning" }],
       },
-      { at: 10 * MINUTE + 5, findings: [] },
+      {
+        at: 10 * MINUTE + 5,
+        findings: [
+          { check: "job-failed", object: "Job/import-1", since: 600, severity: "warning", reason: "DeadlineExceeded" },
+        ],
+      },
     ],
   },
   {

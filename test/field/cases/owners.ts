@@ -29,6 +29,10 @@ function jobOf(parent: ApiObject, name: string, created: number, status?: object
   return job(name, created, { metadata: { ownerReferences: ownerReferences(parent) }, ...(status ? { status } : {}) });
 }
 
+const jobFailed = { check: "job-failed", severity: "warning" } as const;
+const failedApply = { ...jobFailed, object: "Job/network-apply", owner: "Configuration/network", since: 0 };
+const failedDestroy = { ...jobFailed, object: "Job/network-destroy", owner: "Terraform/network", since: 150 };
+
 export const ownerCases: readonly FieldCase[] = [
   {
     id: "A26",
@@ -61,6 +65,7 @@ export const ownerCases: readonly FieldCase[] = [
     url: "https://github.com/kubevela/terraform-controller/issues/383",
     problem: "The Job has failed, but its owner reports forever that it is being provisioned.",
     healthyCase: "The owner reports the failure after 30 s.",
+    failsInBoth: "Job/network-apply",
     ownerRules: rules("Configuration", { phase: "status.apply.state" }),
     record(recording, healthy) {
       const status = { apply: { state: "ProvisioningAndChecking" } };
@@ -74,14 +79,20 @@ export const ownerCases: readonly FieldCase[] = [
     end: HOUR,
     restartAt: 20 * MINUTE,
     expected: [
-      { at: 4 * MINUTE, findings: [] },
+      { at: 4 * MINUTE, findings: [failedApply] },
       {
         at: 6 * MINUTE,
-        findings: [{ check: "owner-status", object: "Configuration/network", since: 0, severity: "warning" }],
+        findings: [
+          { check: "owner-status", object: "Configuration/network", since: 0, severity: "warning" },
+          failedApply,
+        ],
       },
       {
         at: HOUR,
-        findings: [{ check: "owner-status", object: "Configuration/network", since: 0, severity: "critical" }],
+        findings: [
+          { check: "owner-status", object: "Configuration/network", since: 0, severity: "critical" },
+          failedApply,
+        ],
       },
     ],
   },
@@ -143,9 +154,9 @@ export const ownerCases: readonly FieldCase[] = [
     end: 3 * HOUR,
     restartAt: HOUR,
     expected: [
-      { at: 16 * MINUTE, findings: [] },
-      { at: 18 * MINUTE, findings: [deletionFinding("Terraform/network", 150, "warning")] },
-      { at: 3 * HOUR, findings: [deletionFinding("Terraform/network", 150, "critical")] },
+      { at: 16 * MINUTE, findings: [failedDestroy] },
+      { at: 18 * MINUTE, findings: [deletionFinding("Terraform/network", 150, "warning"), failedDestroy] },
+      { at: 3 * HOUR, findings: [deletionFinding("Terraform/network", 150, "critical"), failedDestroy] },
     ],
   },
   {

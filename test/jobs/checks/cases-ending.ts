@@ -34,6 +34,19 @@ const withinGrace = "the pod is within its grace period";
 
 export const casesEnding: readonly CheckCase[] = [
   {
+    id: "job-failed",
+    scene: {
+      job: job({ status: { conditions: [condition("Failed", 100)] } }),
+      pods: [endedPod(90, { phase: "Failed" })],
+    },
+    reason: "Error",
+    since: 100,
+    healthy: {
+      because: "a retry has succeeded",
+      scene: { job: complete(), pods: [endedPod(90, { phase: "Failed" })] },
+    },
+  },
+  {
     id: "pod-not-terminating",
     case: "on a ready node",
     scene: withNode(ending(40), "True"),

@@ -51,7 +51,7 @@ describe("every check", () => {
   it.each(named.filter(([, { shownFrom }]) => shownFrom === undefined))(
     "%s changes its severity exactly at its thresholds",
     (_, one) => {
-      const state = one.id === "queued" ? "queued" : "stuck";
+      const state = { queued: "queued", "job-failed": "failed" }[one.id] ?? "stuck";
       for (const [severity, second] of severitiesOf(one)) {
         const before = findingAt(one.scene, one.since, second - 1);
         if (second > one.since) expect([before?.state, before?.severity]).not.toEqual([state, severity]);

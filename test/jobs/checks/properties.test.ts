@@ -97,6 +97,7 @@ test("a healthy Job needs no lookup", () => {
   const cluster = clusterOf({ job: healthy, pods: [podOf()] });
   const recording: ClusterView = {
     podsOf: (uid) => cluster.podsOf(uid),
+    lastFailureOf: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),
     ownerOf: (object) => cluster.ownerOf(object),
     unchangedSince: (object, what, token, now) => cluster.unchangedSince(object, what, token, now),

@@ -9,7 +9,7 @@ const started = { startTime: "2026-01-01T00:00:00Z" };
 const fates = [
   { job: { ...started, active: 1, ready: 1 }, pod: "Running" },
   { job: { ...started, succeeded: 1, conditions: [{ type: "Complete", status: "True" }] }, pod: "Succeeded" },
-  { job: { ...started, failed: 1, conditions: [{ type: "Failed", status: "True" }] }, pod: "Failed" },
+  { job: { ...started, failed: 1, succeeded: 1, conditions: [{ type: "Complete", status: "True" }] }, pod: "Failed" },
 ];
 
 interface Cost {

@@ -1,13 +1,13 @@
 import { beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, eventually, type Json, pause, RealCluster, Sidecar } from "../harness/index.ts";
 import { endOf } from "../jobs.ts";
-import { deployedPermissions } from "../stuck-jobs/findings.ts";
+import { deployedPermissions, type Finding } from "../stuck-jobs/findings.ts";
 import { lives } from "./lives.ts";
 import { JOBS, load, LoadNamespace } from "./load.ts";
 
 interface Answer {
   readonly objects: Readonly<Record<string, number>>;
-  readonly findings: readonly object[];
+  readonly findings: readonly Finding[];
 }
 
 interface Run {
@@ -16,7 +16,7 @@ interface Run {
   /** Maximum number of Jobs that the sidecar counted. */
   readonly seen: number;
   /** All findings that the sidecar reported. */
-  readonly findings: readonly object[];
+  readonly findings: readonly Finding[];
   /** Log lines about stuck objects. */
   readonly told: readonly string[];
 }
@@ -28,7 +28,7 @@ async function watchLoad(seconds: number): Promise<Run> {
   await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
   const place = new LoadNamespace(cluster, await cluster.namespace("load"));
   const over = new AbortController();
-  const findings: object[] = [];
+  const findings: Finding[] = [];
   let seen = 0;
   const evaluate = async (): Promise<void> => {
     while (!over.signal.aborted) {
@@ -40,11 +40,13 @@ async function watchLoad(seconds: number): Promise<Run> {
   };
   const looking = evaluate();
   await Promise.all([load(cluster, place, seconds).finally(() => over.abort()), looking]);
+  await pause(2_000);
+  findings.push(...(await sidecar.api<Answer>("jobs")).findings);
   const told = sidecar.log.split("\n").filter((line) => line.includes("is stuck"));
   return { jobs: await place.jobs(), seen, findings, told };
 }
 
-/** Runs healthy Jobs that succeed, fail, are suspended, wait for resources or are deleted. The sidecar must not report any of them. */
+/** Runs Jobs that succeed, fail, are suspended, wait for resources or are deleted. The sidecar reports only those that failed. */
 export function healthyLoad(seconds: number): void {
   describeReal(`${JOBS} healthy Jobs for ${seconds} s`, clusterTools, () => {
     let run: Run;
@@ -55,9 +57,12 @@ export function healthyLoad(seconds: number): void {
       (seconds + 120) * 1_000,
     );
 
-    test("there were no findings", () => {
+    test("the only findings were about the Jobs that failed", () => {
       expect(run.told).toEqual([]);
-      expect(run.findings).toEqual([]);
+      const failed = run.jobs
+        .filter((job) => endOf(job) === "Failed")
+        .map(({ metadata }) => `job-failed ${metadata.name}`);
+      expect(new Set(run.findings.map(({ check, object }) => `${check} ${object.name}`))).toEqual(new Set(failed));
     });
 
     test("the sidecar counted all Jobs", () => {

@@ -15,16 +15,6 @@ export const healthy: readonly Setup[] = [
     },
   },
   {
-    name: "healthy-failed",
-    async create(namespace) {
-      await namespace.createJob({ backoffLimit: 0 });
-      const pod = await namespace.waitForPod();
-      await namespace.start(pod);
-      await namespace.finish(pod, "Failed");
-      await namespace.waitForJob("it is Failed", (job) => transitionOf(job, "Failed"));
-    },
-  },
-  {
     name: "healthy-native-sidecar",
     async create(namespace) {
       const sidecar = { name: "proxy", image: "registry.example.com/proxy:1", restartPolicy: "Always" };

@@ -1,0 +1,152 @@
+import { formatDuration, pluralize } from "../../base/index.ts";
+import {
+  type Condition,
+  controllerOf,
+  type CronJob,
+  type DeepReadonly,
+  isFinishedJob,
+  type Job,
+} from "../../kube/index.ts";
+import type { Check } from "../check.ts";
+import type { ClusterView } from "../cluster-view.ts";
+import type { NextStep, RawFinding } from "../finding.ts";
+import { conditionOf, createdMs, finishedSince, isRunOfCronJob, startedSince } from "../state/job.ts";
+import { type ContainerFailure, failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
+import { nameOf, quoted, readEvents, shell } from "../text.ts";
+
+const INFO_AFTER_MS = 24 * 60 * 60_000;
+
+export const jobFailed: Check<Job> = {
+  id: "job-failed",
+  title: "Job has failed",
+  description: "The newest finished run of an owner has failed, or a Job without an owner has.",
+  detects: "The Job has the condition `Failed`, and no Job that its owner created later has finished.",
+  healthyCase: "A pod has failed and its retry has succeeded, or a later run has succeeded.",
+  explanation:
+    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when the Job is deleted.",
+  remedy: [
+    "Read the log of the failed container: `stalewatch jobs --logs`.",
+    "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
+    "Run the Job again, for a CronJob with `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
+  ],
+  thresholds: { warningMs: 0, criticalMs: Number.POSITIVE_INFINITY },
+  severity: "warning immediately, info after 24h",
+  sources: [
+    "https://github.com/kubernetes/kube-state-metrics/issues/947",
+    "https://github.com/apache/airflow/issues/22693",
+  ],
+  reasons: {
+    OOMKilled: "a container ran out of memory",
+    Error: "a container exited with an error",
+    DeadlineExceeded: "it did not finish before its deadline",
+    Evicted: "its pod was evicted",
+    PodFailed: "Kubernetes stopped or rejected its pod",
+    BackoffLimitExceeded: "its pods failed too often",
+    Failed: "its controller has stopped it",
+  },
+  kubectlReasons: ["PodFailurePolicy", "FailedIndexes", "StartError"],
+  evaluate(job, cluster) {
+    const failed = conditionOf(job, "Failed");
+    const since = failed && (finishedSince(job) ?? startedSince(job));
+    if (!failed || !since || hasLaterRun(job, since.sinceMs, cluster)) return undefined;
+    const { uid, namespace = "" } = job.metadata;
+    const pods = cluster.podsOf(uid);
+    const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(uid));
+    const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+    const container = failure?.container;
+    const log = pod && container && { pod: failure.pod, container: container.name, previous: container.previous };
+    return {
+      ...whyFailed(job, failed, failure),
+      ...since,
+      state: "failed",
+      infoFromMs: since.sinceMs + INFO_AFTER_MS,
+      evidence: [
+        `${nameOf("Job", job)}: ${conditionText(failed)}`,
+        ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
+      ],
+      next: [...(log ? [readContainerLog(namespace, log)] : []), pod ? readEvents("Pod", pod) : readEvents("Job", job)],
+      ...(log && { log }),
+      ...(container?.terminationMessage && { terminationMessage: container.terminationMessage }),
+    };
+  },
+};
+
+/** Whether a later run of the Job's owner has finished. Jobs from the same second are parts of one run. */
+function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {
+  const owner = controllerOf(job);
+  if (!owner) return false;
+  const created = createdMs(job);
+  if (cluster.jobsOf(owner.uid).findLast((run) => isFinishedJob(run) && createdMs(run) > created)) return true;
+  // A CronJob may keep its failed Jobs longer than its successful ones.
+  const cronJob = isRunOfCronJob(job) ? (cluster.ownerOf(job) as DeepReadonly<CronJob> | undefined) : undefined;
+  const succeededAt = cronJob?.status.lastSuccessfulTime ?? "";
+  const isEarlierRun = cluster.jobsOf(owner.uid).some(({ status }) => status.completionTime === succeededAt);
+  return Date.parse(succeededAt) > failedMs && !isEarlierRun;
+}
+
+type Why = Pick<RawFinding, "reason" | "message">;
+
+function whyFailed(
+  { spec, status }: DeepReadonly<Job>,
+  failed: DeepReadonly<Condition>,
+  failure: PodFailure | undefined,
+): Why {
+  const { reason } = failed;
+  if (reason === "DeadlineExceeded") {
+    const { activeDeadlineSeconds: seconds } = spec;
+    return {
+      reason,
+      message: `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`,
+    };
+  }
+  if (failure) return whyPodFailed(failure);
+  if (reason !== "BackoffLimitExceeded")
+    return { reason: "Failed", message: `The Job has failed with ${conditionText(failed)}` };
+  const pods = pluralize(status.failed ?? 0, "failed pod");
+  return { reason, message: `The Job reached its backoff limit with ${pods}; no pod shows the exit code` };
+}
+
+function conditionText({ reason, message }: DeepReadonly<Condition>): string {
+  return `${quoted(reason) || "no reason"}${message ? `: ${quoted(message)}` : ""}`;
+}
+
+function whyPodFailed({ stopped, container }: PodFailure): Why {
+  if (container && !stopped) return whyContainerFailed(container);
+  const { reason = "", message = "" } = stopped ?? {};
+  if (reason === "DeadlineExceeded") return { reason, message: "The pod exceeded its own activeDeadlineSeconds" };
+  const details = message && `: ${message}`;
+  if (reason.startsWith("Evict")) return { reason: "Evicted", message: `The pod was evicted${details}` };
+  return { reason: "PodFailed", message: `The pod failed with ${reason}${details}` };
+}
+
+/** Conventions of shells and container runtimes. A process that a signal ends has 128 plus its number. */
+const EXIT_CODES: Readonly<Record<number, string>> = {
+  126: "command is not executable",
+  127: "command not found",
+  130: "interrupted by SIGINT",
+  132: "illegal instruction",
+  134: "aborted by SIGABRT",
+  135: "bus error",
+  137: "killed by SIGKILL",
+  139: "segmentation fault",
+  141: "broken pipe",
+  143: "stopped by SIGTERM",
+};
+
+/** The kubelet makes up an exit code for these reasons. */
+const NO_PROCESS: ReadonlyMap<string, string> = new Map([
+  ["StartError", "it could not start"],
+  ["ContainerCannotRun", "it could not start"],
+  ["ContainerStatusUnknown", "the kubelet has lost it"],
+]);
+
+function whyContainerFailed({ name, exitCode, reason }: ContainerFailure): Why {
+  if (reason === "OOMKilled") return { reason, message: `Container ${name} ran out of memory (exit code ${exitCode})` };
+  const meaning = NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error";
+  return { reason: "Error", message: `Container ${name} exited with code ${exitCode} (${meaning})` };
+}
+
+function readContainerLog(namespace: string, { pod, container, previous }: NonNullable<RawFinding["log"]>): NextStep {
+  const command = shell`kubectl -n ${namespace} logs ${pod} -c ${container} --tail=50`;
+  return { text: "Read the log of the failed container.", command: previous ? `${command} --previous` : command };
+}

@@ -1,0 +1,65 @@
+import { pipeline, Readable } from "node:stream";
+import { crc32 } from "node:zlib";
+import type { Bytes } from "./bytes.ts";
+
+/** A regular file in an archive. It can be read until the next one is requested. Nothing is written to disk. */
+export interface ArchivedFile {
+  /** Untrusted: it may be absolute, or contain "..". */
+  readonly path: string;
+  /** Wall time in milliseconds. */
+  readonly modifiedMs: number;
+  open(): Bytes;
+}
+
+/** Returns the format of an archive that starts with these bytes. */
+export function archiveFormat(start: string): "tar" | "zip" | undefined {
+  if (start.startsWith("PK\u0003\u0004")) return "zip";
+  return start.startsWith("ustar", 257) && start.includes("\0") ? "tar" : undefined;
+}
+
+/** Throws where the archive is damaged, after the files before that. */
+export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void, void> {
+  const { extract } = await import("tar-stream");
+  const entries = extract();
+  // A failed stream drops what it has buffered, so the error has to wait.
+  let failure: Error | undefined;
+  async function* untilFailure(): Bytes {
+    try {
+      yield* bytes;
+    } catch (error) {
+      failure = error as Error;
+    }
+  }
+  // The iteration throws the errors of the archive.
+  pipeline(Readable.from(untilFailure()), entries as unknown as NodeJS.WritableStream, () => {});
+  for await (const entry of entries) {
+    const { name, type, mtime } = entry.header;
+    const chunks = entry[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
+    // Without `return`: a reader that stops early would destroy the whole archive.
+    const content: Bytes = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
+    if (type === "file") yield { path: name, modifiedMs: mtime.getTime(), open: () => content };
+    for await (const _ of content); // the next file comes after the rest of this one
+  }
+  if (failure) throw failure;
+}
+
+/** Needs a file on disk, because the list of contents is at its end. */
+export async function* zipFiles(path: string): AsyncGenerator<ArchivedFile, void, void> {
+  const { openPromise } = await import("yauzl");
+  // With decoded names, one path outside the root would end the whole archive.
+  const zip = await openPromise(path, { decodeStrings: false });
+  for await (const entry of zip.eachEntry()) {
+    yield {
+      path: entry.fileNameRaw.toString(),
+      modifiedMs: entry.getLastModDate().getTime(),
+      async *open() {
+        let checksum = 0;
+        for await (const chunk of (await zip.openReadStreamPromise(entry)) as Bytes) {
+          checksum = crc32(chunk, checksum);
+          yield chunk;
+        }
+        if (checksum !== entry.crc32) throw new Error("wrong checksum");
+      },
+    };
+  }
+}

@@ -1,0 +1,83 @@
+import { compareText } from "../../base/index.ts";
+import type { ContainerStatus, DeepReadonly, Pod } from "../../kube/index.ts";
+import { sinceOf } from "../since.ts";
+import { quoted } from "../text.ts";
+import { conditionOf, isDeleting } from "./job.ts";
+import { endOf } from "./pod.ts";
+
+/** Why a pod or one of its containers failed. Small enough to keep after the pod is deleted. All strings are safe to print. */
+export interface PodFailure {
+  readonly pod: string;
+  /** Wall time in milliseconds, 0 if unknown. */
+  readonly atMs: number;
+  /** Set if Kubernetes has stopped or rejected the pod. That explains how its containers ended. */
+  readonly stopped: { readonly reason: string; readonly message: string } | undefined;
+  readonly container: ContainerFailure | undefined;
+}
+
+export interface ContainerFailure {
+  readonly name: string;
+  readonly atMs: number;
+  readonly exitCode: number;
+  /** The kubelet's reason, such as `OOMKilled`. */
+  readonly reason: string;
+  /** The end of what the container wrote. May contain secrets. */
+  readonly terminationMessage: string;
+  /** The container has started again since then. */
+  readonly previous: boolean;
+}
+
+/** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
+export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = pod.status;
+  const hasFailed = phase === "Failed" || containerStatuses.some(hasExited) || initContainerStatuses.some(hasExited);
+  if (phase === "Succeeded" || !hasFailed) return undefined;
+  // Sidecar containers cannot fail a pod, and are killed at its end.
+  const isSidecar = ({ name }: DeepReadonly<ContainerStatus>): boolean =>
+    pod.spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
+  // The first container to fail often makes the others fail.
+  const [container] = [...initContainerStatuses.filter((status) => !isSidecar(status)), ...containerStatuses]
+    .flatMap((status) => containerFailure(status, pod) ?? [])
+    .toSorted((a, b) => a.atMs - b.atMs || compareText(a.name, b.name));
+  const { reason, message } = pod.status.reason ? pod.status : (conditionOf(pod, "DisruptionTarget") ?? {});
+  const stopped = phase === "Failed" && reason ? { reason: quoted(reason), message: quoted(message) } : undefined;
+  if (!stopped && !container) return undefined;
+  const atMs = (stopped ? endOf(pod)?.sinceMs : container?.atMs) ?? 0;
+  return { pod: quoted(pod.metadata.name), atMs, stopped, container };
+}
+
+/** Returns the later one. For the same failure of the same pod, returns `b`. */
+export function laterFailure(a: PodFailure | undefined, b: PodFailure | undefined): PodFailure | undefined {
+  if (!a || !b) return a ?? b;
+  return (a.atMs - b.atMs || compareText(a.pod, b.pod)) > 0 ? a : b;
+}
+
+function hasExited({ state, lastState }: DeepReadonly<ContainerStatus>): boolean {
+  return Boolean(state?.terminated?.exitCode || lastState?.terminated?.exitCode);
+}
+
+/** Exit codes after SIGKILL and SIGTERM. */
+const KILLED: ReadonlySet<number> = new Set([137, 143]);
+/** With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
+const MAX_MESSAGE_LENGTH = 250;
+
+function containerFailure(
+  { name, state, lastState }: DeepReadonly<ContainerStatus>,
+  pod: DeepReadonly<Pod>,
+): ContainerFailure | undefined {
+  const ended = [state?.terminated, lastState?.terminated].find(
+    (end) => end && !(isDeleting(pod) && KILLED.has(end.exitCode ?? 0) && end.reason !== "OOMKilled"),
+  );
+  if (!ended?.exitCode) return undefined;
+  const message = ended.message?.trim() ?? "";
+  return {
+    name: quoted(name),
+    atMs: sinceOf(ended.finishedAt, "")?.sinceMs ?? 0,
+    exitCode: ended.exitCode,
+    reason: quoted(ended.reason),
+    terminationMessage: quoted(
+      message.length > MAX_MESSAGE_LENGTH ? `...${message.slice(-MAX_MESSAGE_LENGTH)}` : message,
+    ),
+    previous: ended !== state?.terminated,
+  };
+}

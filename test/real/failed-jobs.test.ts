@@ -1,0 +1,117 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { clusterTools, describeReal, eventually, type Json, pause, RealCluster, Sidecar } from "./harness/index.ts";
+import { deployedPermissions } from "./stuck-jobs/findings.ts";
+import { podStatus, running, TestNamespace, timestamp, transitionOf } from "./stuck-jobs/test-namespace.ts";
+
+const ended = (exitCode: number, more: object = {}): object => ({
+  terminated: { exitCode, reason: "Error", finishedAt: timestamp(), ...more },
+});
+
+async function jobs({ name }: TestNamespace, ...args: string[]): Promise<string> {
+  const terminal = memoryTerminal();
+  await main(["jobs", "-n", name, ...args], { terminal });
+  return terminal.stdout() + terminal.stderr();
+}
+
+async function startPod(namespace: TestNamespace, number = 1): Promise<Json> {
+  const pod = (await namespace.waitForPods(number)).find(({ spec }) => spec.nodeName === undefined) as Json;
+  await namespace.start(pod);
+  return pod;
+}
+
+/** Acts as the kubelet after the Job controller has deleted the pod. */
+async function kill(namespace: TestNamespace, pod: Json, container: object = {}): Promise<void> {
+  await eventually(
+    "the pod is deleted",
+    async () => (await namespace.waitForPod()).metadata.deletionTimestamp !== undefined,
+  );
+  await namespace.report(pod, podStatus("Failed", { main: { ...container, state: ended(137) } }));
+  await namespace.cluster.raw.delete(`${namespace.core}/pods/${pod.metadata.name}`, { gracePeriodSeconds: 0 });
+  await eventually("the pod is gone", async () => (await namespace.pods()).length === 0);
+}
+
+describeReal("failed Jobs on a real cluster", clusterTools, () => {
+  let cluster: RealCluster;
+  let sidecar: Sidecar;
+
+  beforeAll(async () => {
+    cluster = await RealCluster.start();
+    // Without it, pods are deleted after 40 s.
+    await cluster.raw.post("/api/v1/nodes", { metadata: { name: "worker-1" } });
+    const credentials = await cluster.user("stalewatch", deployedPermissions());
+    sidecar = await Sidecar.start({ kubeconfig: cluster.kubeconfig({ credentials }) });
+    await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
+  });
+  afterAll(async () => {
+    await sidecar?.[Symbol.asyncDispose]();
+    await cluster?.stop();
+  });
+
+  async function expectOutput(namespace: TestNamespace, expected: RegExp): Promise<void> {
+    await expect.poll(() => jobs(namespace, `--sidecar=${sidecar.urls.status}`), { timeout: 30_000 }).toMatch(expected);
+  }
+
+  test("an OOM kill is reported until a later run succeeds", async () => {
+    const namespace = await TestNamespace.create(cluster, "oom");
+    const { name, uid } = (await namespace.createCronJob({ schedule: "@yearly", suspend: true })).metadata;
+    const metadata = { ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }] };
+    await namespace.createJob({ backoffLimit: 0 }, { metadata });
+    await namespace.report(
+      await startPod(namespace),
+      podStatus("Failed", { main: { state: ended(137, { reason: "OOMKilled" }) } }),
+    );
+    const line = /Job\/job +warning .* job-failed +Container main ran out of memory \(exit code 137\)\n/;
+    await expectOutput(namespace, line);
+    await pause(1_000); // creation times have whole seconds
+    await namespace.createJob({}, { name: "later", metadata });
+    const pod = await startPod(namespace, 2);
+    const credentials = await cluster.user("without-logs", deployedPermissions());
+    const direct = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig({ credentials })}`, "--logs");
+    expect(direct).toMatch(line);
+    expect(direct).toContain("you need permission to get pods/log");
+    await namespace.finish(pod);
+    await expectOutput(namespace, /^No stuck Jobs/);
+  });
+
+  test("an exit code and message are reported after the Job controller has deleted the pod", async () => {
+    const namespace = await TestNamespace.create(cluster, "exit");
+    await namespace.createJob({ backoffLimit: 1 }, { template: { spec: { restartPolicy: "OnFailure" } } });
+    const pod = await startPod(namespace);
+    const crashed = { restartCount: 1, lastState: ended(3, { message: "table orders is missing" }) };
+    await namespace.report(pod, podStatus("Running", { main: { ...crashed, ...running() } }));
+    await kill(namespace, pod, crashed);
+    await expectOutput(
+      namespace,
+      /job-failed +Container main exited with code 3 \(application error\): table orders is missing\n/,
+    );
+    expect((await sidecar.metrics()) + sidecar.log).not.toContain("table orders");
+    await namespace.deleteJob("Background");
+    await expectOutput(namespace, /^No (stuck )?Jobs/);
+  });
+
+  test("a deadline is reported instead of the signal that enforced it", async () => {
+    const namespace = await TestNamespace.create(cluster, "deadline");
+    await namespace.createJob();
+    const pod = await startPod(namespace);
+    await cluster.raw.patch(`${namespace.batch}/jobs/job`, { spec: { activeDeadlineSeconds: 2 } });
+    await kill(namespace, pod);
+    await expectOutput(namespace, /job-failed +The Job exceeded its deadline of 2s\n/);
+    await namespace.deleteJob("Background");
+    await expectOutput(namespace, /^No (stuck )?Jobs/);
+  });
+
+  test("a Job whose retry succeeds is not reported", async () => {
+    const namespace = await TestNamespace.create(cluster, "retry");
+    await namespace.createJob({ backoffLimit: 1 });
+    await namespace.finish(await startPod(namespace), "Failed");
+    const retry = await startPod(namespace, 2);
+    await expectOutput(namespace, /^No stuck Jobs/);
+    await namespace.finish(retry);
+    await namespace.waitForJob("it is Complete", (job) => transitionOf(job, "Complete"));
+    expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`)).toBe(
+      "No stuck Jobs found: 1 of 1 Job healthy.\n",
+    );
+  });
+});

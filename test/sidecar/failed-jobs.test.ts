@@ -1,0 +1,204 @@
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import type { JobsAnswer } from "../../src/http/index.ts";
+import { resources } from "../../src/kube/index.ts";
+import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { folderOf } from "../dumps/files.ts";
+import { addJob, addPod, type PodDraft } from "../jobs/evaluator/rig.ts";
+import { LoopbackServer } from "../kube/loopback-server.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+let cluster: EmbeddedCluster;
+let sidecar: Rig;
+let ownerReferences: object[];
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  const { name, uid } = cluster.objects.create(resources.cronJobs, {
+    metadata: { name: "export" },
+    spec: { schedule: "@yearly" },
+  }).metadata;
+  ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  sidecar = await startSidecar(cluster);
+});
+afterEach(async () => {
+  await sidecar.stop();
+  await cluster[Symbol.asyncDispose]();
+});
+
+const time = (agoMs = 0): string => `${new Date(cluster.clock.now() - agoMs).toISOString().slice(0, 19)}Z`;
+const ended = (exitCode: number, more: object = {}): object => ({ terminated: { exitCode, ...more } });
+const failedWith = (state: object, more: object = {}): PodDraft => ({
+  status: { phase: "Failed", containerStatuses: [{ name: "main", state }], ...more },
+});
+const WITH_MESSAGE = failedWith(ended(3, { message: "wrong password hunter2\u001b[2J\n" }));
+
+async function start(name: string, pod: PodDraft = {}): Promise<void> {
+  const { uid } = addJob(cluster, name, { metadata: { ownerReferences }, status: { startTime: time(), active: 1 } });
+  addPod(cluster, name, uid, pod);
+  await cluster.settle({ advance: 1_000 });
+}
+
+async function finish(
+  name: string,
+  type = "Failed",
+  { reason = "BackoffLimitExceeded", agoMs = 0 } = {},
+): Promise<void> {
+  const conditions = [{ type, status: "True", reason, lastTransitionTime: time(agoMs) }];
+  cluster.objects.patch(resources.jobs, name, { status: { active: null, failed: 1, conditions } });
+  await cluster.settle({ advance: 1_000 });
+}
+
+const answer = (rig = sidecar): Promise<JobsAnswer> => rig.json("/api/v1/jobs");
+const reported = async (rig = sidecar): Promise<string[]> =>
+  (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
+const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
+
+async function jobs(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  const terminal = memoryTerminal();
+  const code = await main(["jobs", ...argv], { terminal });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+describe("a failed Job", () => {
+  const proxy = { initContainerStatuses: [{ name: "a-proxy", state: ended(143) }] };
+  it.each<[string, string, PodDraft]>([
+    ["OOMKilled", "Container main ran out of memory (exit code 137)", failedWith(ended(137, { reason: "OOMKilled" }))],
+    ["Error", "Container main exited with code 137 (killed by SIGKILL)", failedWith(ended(137))],
+    [
+      "Error",
+      "Container main exited with code 128 (it could not start)",
+      failedWith(ended(128, { reason: "StartError" })),
+    ],
+    [
+      "Evicted",
+      "The pod was evicted: low on disk",
+      failedWith(ended(137), { reason: "Evicted", message: "low on disk" }),
+    ],
+    ["PodFailed", "The pod failed with OutOfcpu", failedWith({}, { reason: "OutOfcpu" })],
+    ["Error", "Container a-proxy exited with code 143 (stopped by SIGTERM)", failedWith(ended(127), proxy)],
+    [
+      "Error",
+      "Container main exited with code 127 (command not found)",
+      { ...failedWith(ended(127), proxy), spec: { initContainers: [{ name: "a-proxy", restartPolicy: "Always" }] } },
+    ],
+  ])("has the reason %s: %s", async (reason, message, pod) => {
+    await start("a", pod);
+    await finish("a");
+    expect((await answer()).findings).toMatchObject([
+      { check: "job-failed", reason, message, owner: { name: "export" } },
+    ]);
+  });
+
+  it("is reported while the next run is in progress, until that has succeeded", async () => {
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    await start("b");
+    expect(await reported()).toEqual(["a failed warning"]);
+    expect(await answer()).toMatchObject({ healthy: 1, counts: { running: 1, failed: 1, stuck: 0 } });
+    expect(await metrics()).toMatch(
+      /^stalewatch_failed_since_timestamp_seconds\{check="job-failed",reason="Error",.*name="a"/m,
+    );
+    expect(await metrics()).not.toMatch(/^stalewatch_stuck_/m);
+    await finish("b", "Complete");
+    expect(await answer()).toMatchObject({ findings: [], healthy: 1, counts: { succeeded: 1, failed: 1 } });
+    expect(await metrics()).not.toMatch(/^stalewatch_failed_/m);
+  });
+
+  it("is replaced by a later failure, but not by an earlier run that succeeds later", async () => {
+    for (const name of ["a", "b", "c"]) await start(name);
+    await finish("b");
+    await finish("a", "Complete");
+    expect(await reported()).toEqual(["b failed warning"]);
+    await finish("c");
+    expect(await reported()).toEqual(["c failed warning"]);
+  });
+
+  it("is no longer reported if only the CronJob's status shows a later success", async () => {
+    await start("a");
+    await finish("a");
+    cluster.objects.patch(resources.cronJobs, "export", { status: { lastSuccessfulTime: time() } });
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
+  it("is info after 24 hours, and ends with its deletion", async () => {
+    await start("a");
+    await finish("a", "Failed", { agoMs: 24 * 3_600_000 - 2_000 });
+    expect(await reported()).toEqual(["a failed warning"]);
+    await cluster.settle({ advance: 1_000 });
+    expect(await reported()).toEqual(["a failed info"]);
+    cluster.objects.delete(resources.jobs, "a");
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
+  it("keeps the exit code of a pod that was deleted before the Job failed", async () => {
+    await start("a");
+    cluster.objects.patch(resources.pods, "a-x", { status: WITH_MESSAGE.status });
+    cluster.objects.delete(resources.pods, "a-x", { gracePeriodSeconds: 0 });
+    await finish("a");
+    const [finding] = (await answer()).findings;
+    expect(finding?.message).toContain("code 3");
+    expect(finding?.next).toMatchObject([{ command: "kubectl -n default describe job a" }]);
+    await using later = await startSidecar(cluster);
+    expect((await answer(later)).findings).toMatchObject([{ reason: "BackoffLimitExceeded" }]);
+  });
+
+  it("shows its termination message only in the API and the command, unless it is turned off", async () => {
+    await using without = await startSidecar(cluster, { terminationMessages: false });
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    const url = `--sidecar=${sidecar.urls.status}`;
+    const { code, out } = await jobs(url, "--exit-code");
+    expect(code).toBe(10);
+    expect(out).toContain("code 3 (application error): wrong password hunter2\\x1b[2J\n");
+    expect(await reported(without)).toEqual(["a failed warning"]);
+    const others = [
+      await metrics(),
+      sidecar.lines,
+      await answer(without),
+      await jobs(url, "--output=json", "--termination-messages=false"),
+    ];
+    expect(JSON.stringify(others)).not.toContain("hunter2");
+  });
+});
+
+describe("stalewatch jobs", () => {
+  it.each([
+    ["reads no log by default", [], 200, /--tail=50\n\n0 of 1/],
+    [
+      "prints the log with --logs",
+      ["--logs"],
+      200,
+      /Log of default\/a-x, container main:\n {2}first\n {2}\\x1b\[2Jlast\n/,
+    ],
+    ["warns if it may not read the log", ["--logs"], 403, /^warning: .* permission to get pods\/log\n[^]*job-failed/],
+  ])("%s", async (_, flags, logStatus, expected) => {
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    // The embedded API server has no logs.
+    await using server = await LoopbackServer.start(({ url: path = "" }, response) => {
+      if (path.includes("/pods/a-x/log?container=main"))
+        return void response.writeHead(logStatus).end("first\n\u001b[2Jlast\n");
+      const forward = async (): Promise<void> => {
+        const { status, headers, body } = await cluster
+          .transport()
+          .exchange({ method: "GET", path, headers: {}, pool: "requests" });
+        response.writeHead(status, headers);
+        for await (const chunk of body) response.write(chunk);
+        response.end();
+      };
+      void forward();
+    });
+    const kubeconfig = JSON.stringify({
+      clusters: [{ name: "a", cluster: { server: server.url, "insecure-skip-tls-verify": true } }],
+      contexts: [{ name: "a", context: { cluster: "a" } }],
+      "current-context": "a",
+    });
+    const { out, err } = await jobs("--kubeconfig", join(folderOf({ kubeconfig }), "kubeconfig"), ...flags);
+    expect(err + out).toMatch(expected);
+    expect(server.requests.filter(({ path }) => path.includes("/log"))).toHaveLength(flags.length);
+  });
+});
