@@ -131,6 +131,10 @@ it.each([
   expect([dump.kept, dump.notes()]).toEqual([2, []]);
 });
 
+it("warns if kubectl cluster-info dump ends within a log", async () => {
+  expect((await jobs(fileOf(jsonList([job, pod]) + LOG.slice(0, 60)))).err).toContain("is truncated within the log");
+});
+
 it("skips only the part of a file in another encoding", async () => {
   const parts = [
     Buffer.from(yamlList([job])),

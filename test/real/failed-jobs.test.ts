@@ -27,7 +27,7 @@ async function kill(namespace: TestNamespace, pod: Json, container: object = {})
     "the pod is deleted",
     async () => (await namespace.waitForPod()).metadata.deletionTimestamp !== undefined,
   );
-  await namespace.report(pod, podStatus("Failed", { main: { ...container, state: ended(137) } }));
+  await namespace.report(pod, podStatus("Failed", { main: { ...container, state: ended(1) } }));
   await namespace.cluster.raw.delete(`${namespace.core}/pods/${pod.metadata.name}`, { gracePeriodSeconds: 0 });
   await eventually("the pod is gone", async () => (await namespace.pods()).length === 0);
 }

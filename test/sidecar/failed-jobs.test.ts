@@ -123,6 +123,18 @@ describe("a failed Job", () => {
     expect(await reported()).toEqual([]);
   });
 
+  it("of another owner is ended by a Job that was created after the failure, but not by one that ran beside it", async () => {
+    const { name, uid } = cluster.objects.create(resources.configMaps, { metadata: { name: "training" } }).metadata;
+    ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid, controller: true }];
+    for (const job of ["a", "beside"]) await start(job);
+    await finish("a");
+    await finish("beside", "Complete");
+    expect(await reported()).toEqual(["a failed warning"]);
+    await start("after");
+    await finish("after", "Complete");
+    expect(await reported()).toEqual([]);
+  });
+
   it("is info after 24 hours, and ends with its deletion", async () => {
     await start("a");
     await finish("a", "Failed", { agoMs: 24 * 3_600_000 - 2_000 });

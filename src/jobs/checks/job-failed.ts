@@ -53,8 +53,9 @@ export const jobFailed: Check<Job> = {
     const pods = cluster.podsOf(uid);
     const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(uid));
     const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
-    const container = failure?.container;
-    const log = pod && container && { pod: failure.pod, container: container.name, previous: container.previous };
+    // An earlier attempt does not explain a deadline.
+    const container = failed.reason === "DeadlineExceeded" ? undefined : failure?.container;
+    const log = pod && container && { pod: pod.metadata.name, container: container.name, previous: container.previous };
     return {
       ...whyFailed(job, failed, failure),
       ...since,
@@ -71,11 +72,12 @@ export const jobFailed: Check<Job> = {
   },
 };
 
-/** Whether a later run of the Job's owner has finished. Jobs from the same second are parts of one run. */
+/** Whether a later run of the Job's owner has finished. */
 function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {
   const owner = controllerOf(job);
   if (!owner) return false;
-  const created = createdMs(job);
+  // Other owners may create several Jobs for one run, so only those after the failure count.
+  const created = isRunOfCronJob(job) ? createdMs(job) : Math.max(createdMs(job), failedMs - 1);
   if (cluster.jobsOf(owner.uid).findLast((run) => isFinishedJob(run) && createdMs(run) > created)) return true;
   // A CronJob may keep its failed Jobs longer than its successful ones.
   const cronJob = isRunOfCronJob(job) ? (cluster.ownerOf(job) as DeepReadonly<CronJob> | undefined) : undefined;

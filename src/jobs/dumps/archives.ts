@@ -6,8 +6,8 @@ import type { Bytes } from "./bytes.ts";
 export interface ArchivedFile {
   /** Untrusted: it may be absolute, or contain "..". */
   readonly path: string;
-  /** Wall time in milliseconds. */
-  readonly modifiedMs: number;
+  /** Wall time in milliseconds. Undefined if it is invalid or was left out. */
+  readonly modifiedMs: number | undefined;
   open(): Bytes;
 }
 
@@ -34,10 +34,11 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
   pipeline(Readable.from(untilFailure()), entries as unknown as NodeJS.WritableStream, () => {});
   for await (const entry of entries) {
     const { name, type, mtime } = entry.header;
+    if (type === "directory") continue; // has no content, whatever its size says
     const chunks = entry[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
     // Without `return`: a reader that stops early would destroy the whole archive.
     const content: Bytes = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
-    if (type === "file") yield { path: name, modifiedMs: mtime.getTime(), open: () => content };
+    if (type === "file") yield { path: name, modifiedMs: mtime.getTime() || undefined, open: () => content };
     for await (const _ of content); // the next file comes after the rest of this one
   }
   if (failure) throw failure;

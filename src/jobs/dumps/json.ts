@@ -59,7 +59,8 @@ class ObjectAssembler {
   add(piece: string, tokens: ReturnType<ReturnType<typeof jsonParser>>): void {
     if (typeof tokens === "object") for (const token of tokens.values) this.#add(token);
     if (piece.endsWith("\n")) this.line += 1;
-    if (this.depth === 0) return;
+    if (this.depth === 0 && typeof tokens === "object") this.#length = 0;
+    if (piece === "\n") return;
     this.#length += piece.length;
     if (this.#length > MAX_OBJECT_LENGTH) throw new Error(`object larger than ${MAX_OBJECT_LENGTH >> 20} MiB`);
   }

@@ -125,10 +125,14 @@ async function readArchive(
   dump: Dump,
   signal: AbortSignal | undefined,
 ): Promise<void> {
+  let count = 0;
   for await (const file of files) {
     signal?.throwIfAborted();
     if (!isPartOfDump(file.path)) continue;
-    const name = `${archive}/${oneLine(file.path.slice(-MAX_PATH_LENGTH))}`;
+    count += 1;
+    if (count > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
+    // A slice alone would keep the whole path in memory.
+    const name = `${archive}/${oneLine(structuredClone(file.path.slice(-MAX_PATH_LENGTH)))}`;
     if (OUTSIDE_ROOT.test(file.path)) {
       dump.note(
         name,
@@ -147,6 +151,8 @@ async function readArchive(
   }
 }
 
+/** A must-gather has a file per pod, and a cluster has at most 150,000 pods. */
+const MAX_FILES = 500_000;
 const MAX_PATH_LENGTH = 1_024;
 
 function noteDamage(file: string, error: unknown, dump: Dump, signal: AbortSignal | undefined): void {
@@ -175,9 +181,7 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void>
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
     const [, mistake] = NOT_A_DUMP.find(([pattern]) => pattern.test(start)) ?? [];
     if (mistake !== undefined) return dump.note(name, undefined, `${mistake}: ${CREATE_DUMP}`);
-    const lines = objectLines(pieces, () =>
-      dump.note(name, undefined, `has lines in another encoding, which are skipped: ${CREATE_DUMP}`),
-    );
+    const lines = objectLines(pieces, (problem) => dump.note(name, undefined, `${problem}: ${CREATE_DUMP}`));
     const objects = /^[[{]/.test(start) ? jsonObjects(lines) : yamlObjects(lines);
     for await (const object of objects) dump.add(name, object);
   } finally {
@@ -194,7 +198,7 @@ const LOG_END = "==== END logs for container ";
 const UTF_16 = /\0[^\0]\0|^\0\n$/;
 
 /** Empties the lines that are not part of objects, so that the others keep their numbers. */
-async function* objectLines(batches: Batches, onOtherEncoding: () => void): Batches {
+async function* objectLines(batches: Batches, onProblem: (problem: string) => void): Batches {
   let isInLog = false;
   let hasOtherEncoding = false;
   const filter = (piece: string): string => {
@@ -205,7 +209,8 @@ async function* objectLines(batches: Batches, onOtherEncoding: () => void): Batc
     return piece.endsWith("\n") ? "\n" : "";
   };
   for await (const pieces of batches) yield pieces.map(filter);
-  if (hasOtherEncoding) onOtherEncoding();
+  if (hasOtherEncoding) onProblem("has lines in another encoding, which are skipped");
+  if (isInLog) onProblem("is truncated within the log of a container");
 }
 
 /** Parses a time such as "2026-01-02 03:04:05.123456789 +0000 UTC m=+0.123456789". Returns NaN for any other text. */

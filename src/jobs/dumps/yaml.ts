@@ -98,7 +98,7 @@ class Splitter {
     if (SEPARATOR.test(line)) return this.#endDocument();
     if (this.#dashColumn !== undefined && this.#addItemLine(line)) return;
     if (ITEMS.test(line)) {
-      this.#list = typeIn(this.#document.parse());
+      if (!this.#isList) this.#list = typeIn(this.#document.parse());
       this.#isList = true;
       this.#dashColumn = "first";
       return;

@@ -2,7 +2,7 @@ import { compareText } from "../../base/index.ts";
 import type { ContainerStatus, DeepReadonly, Pod } from "../../kube/index.ts";
 import { sinceOf } from "../since.ts";
 import { quoted } from "../text.ts";
-import { conditionOf, isDeleting } from "./job.ts";
+import { conditionOf } from "./job.ts";
 import { endOf } from "./pod.ts";
 
 /** Why a pod or one of its containers failed. Small enough to keep after the pod is deleted. All strings are safe to print. */
@@ -56,8 +56,6 @@ function hasExited({ state, lastState }: DeepReadonly<ContainerStatus>): boolean
   return Boolean(state?.terminated?.exitCode || lastState?.terminated?.exitCode);
 }
 
-/** Exit codes after SIGKILL and SIGTERM. */
-const KILLED: ReadonlySet<number> = new Set([137, 143]);
 /** With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
 const MAX_MESSAGE_LENGTH = 250;
 
@@ -65,9 +63,11 @@ function containerFailure(
   { name, state, lastState }: DeepReadonly<ContainerStatus>,
   pod: DeepReadonly<Pod>,
 ): ContainerFailure | undefined {
-  const ended = [state?.terminated, lastState?.terminated].find(
-    (end) => end && !(isDeleting(pod) && KILLED.has(end.exitCode ?? 0) && end.reason !== "OOMKilled"),
-  );
+  // A container that is told to stop may exit with any code.
+  const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = pod.metadata;
+  const deletedMs = Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1_000;
+  const wasStopped = Date.parse(state?.terminated?.finishedAt ?? "") >= deletedMs;
+  const ended = (wasStopped ? undefined : state?.terminated) ?? lastState?.terminated;
   if (!ended?.exitCode) return undefined;
   const message = ended.message?.trim() ?? "";
   return {
