@@ -95,8 +95,9 @@ async function slowestFinding(cluster: BusyCluster, sidecar: BuiltSidecar): Prom
   await cluster.changeRate(EVENTS_PER_SECOND);
   const times: number[] = [];
   while (times.length < NEWLY_STUCK) {
-    const start = performance.now();
+    // The event exists only afterwards: the embedded API server may first be busy with a list.
     const name = await cluster.expireJob();
+    const start = performance.now();
     const isFound = async (): Promise<boolean> =>
       (await sidecar.jobs()).findings.some(({ object }) => object.name === name);
     await eventually(`the sidecar finds ${name}`, isFound, { everyMs: FINDING_LOOK_MS });
