@@ -7,6 +7,7 @@ const idle = [
   "test/real/healthy-load.test.ts",
   "test/real/stuck-jobs.test.ts",
   "test/real/secure-metrics.test.ts",
+  "test/real/tune.test.ts",
 ];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({

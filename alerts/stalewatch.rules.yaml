@@ -335,6 +335,16 @@ groups:
           description: "{{ $value | humanizePercentage }} of its reconciles wait longer than 100 seconds for a worker. Changes take effect late. Next: stalewatch explain StalewatchQueueWaitLong"
           runbook_url: https://github.com/stalewatch/stalewatch/blob/main/docs/runbooks/StalewatchQueueWaitLong.md
           dashboard_url: https://grafana.example.com/d/stalewatch-controllers?var-controller={{ $labels.controller }}
+      - alert: StalewatchQueueOftenDeep
+        expr: sum_over_time((sum without (priority) (workqueue_depth{controller!=""}) > bool 20)[6h:1m]) / 360 > 0.5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The queue of controller {{ $labels.controller }} is rarely empty
+          description: "More than 20 objects were waiting during more than half of the last 6 hours. The sync period is too short, or there are too few workers. Next: stalewatch tune {{ $labels.controller }} --prometheus URL"
+          runbook_url: https://github.com/stalewatch/stalewatch/blob/main/docs/runbooks/StalewatchQueueOftenDeep.md
+          dashboard_url: https://grafana.example.com/d/stalewatch-controllers?var-controller={{ $labels.controller }}
       - alert: StalewatchLowPriorityStarved
         expr: |-
           (

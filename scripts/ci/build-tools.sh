@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the components that test/real starts, kube-state-metrics for a benchmark, and Vale. The programs come from their Go modules and go
 # into ${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin.
-# Skips modules whose go.mod, go.sum and sources have not changed. The first run takes 10 to 20 minutes on 2 cores.
+# Skips modules whose go.mod, go.sum and sources have not changed. The first run takes 20 to 40 minutes on 2 cores.
 set -euo pipefail
 
 tools="$(cd "$(dirname "${BASH_SOURCE[0]}")/../../tools" && pwd)"
@@ -41,17 +41,20 @@ build real-components "$stamps" \
   kube-controller-manager=k8s.io/kubernetes/cmd/kube-controller-manager \
   kubectl=k8s.io/kubernetes/cmd/kubectl \
   informer-bench=./cmd/informer-bench \
-  elector=./cmd/elector
+  elector=./cmd/elector \
+  resync-peer=./cmd/resync-peer
 build jaeger "" jaeger=github.com/jaegertracing/jaeger/cmd/all-in-one
 
-# install_program NAME PACKAGE@VERSION: builds a program with the dependencies of its own module.
+# install_program NAME PACKAGE@VERSION [TAGS]: builds a program with the dependencies of its own module.
 install_program() {
   [ "$(cat "$bin/.$1" 2>/dev/null)" = "$2" ] && [ -x "$bin/$1" ] && return
   echo "$1: building $2"
-  GOBIN="$work" go install -ldflags="-s -w" "$2"
-  mv "$work/$1" "$bin/$1"
+  GOBIN="$work/$1" go install -tags "${3:-}" -ldflags="-s -w" "$2"
+  mv "$work/$1"/* "$bin/$1"
   echo "$2" >"$bin/.$1"
 }
 
 install_program vale github.com/vale-cli/vale/v3/cmd/vale@v3.22.0
 install_program kube-state-metrics k8s.io/kube-state-metrics/v2@v2.20.0
+# Without service discovery, whose cloud clients take most of the time to build.
+install_program prometheus-3 github.com/prometheus/prometheus/cmd/prometheus@v0.316.0 remove_all_sd

@@ -34,6 +34,11 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/lag.ts"),
   },
   {
+    name: "tune",
+    summary: "Recommend a sync period and a number of workers",
+    load: () => import("./commands/tune.ts"),
+  },
+  {
     name: "explain",
     summary: "Explain a check, a reason or an alert",
     load: () => import("./commands/explain.ts"),

@@ -19,7 +19,7 @@ interface SidecarQuery {
  */
 export async function querySidecar<T>(path: string, list: keyof T & string, query: SidecarQuery): Promise<T> {
   const { requestTimeoutMs = 30_000, signal } = query;
-  const url = addressOf(query.url, path);
+  const url = addressOf(query.url, path, { flag: "--sidecar", port: 8083 });
   const timeout = AbortSignal.timeout(requestTimeoutMs);
   try {
     const response = await fetch(url, {
@@ -28,7 +28,7 @@ export async function querySidecar<T>(path: string, list: keyof T & string, quer
     });
     const text = await bodyOf(response);
     if (!response.ok) throw invalidResponse(url, `status ${response.status}: ${oneLine(text.slice(0, 200))}`);
-    const answer = parse(text);
+    const answer = parseJson(text);
     if (isRecord(answer) && Array.isArray(answer[list])) return answer as T;
     throw invalidResponse(url, `no ${list} in the response`);
   } catch (error) {
@@ -39,13 +39,14 @@ export async function querySidecar<T>(path: string, list: keyof T & string, quer
   }
 }
 
-function addressOf(text: string, path: string): URL {
+/** Returns the address of a path under /api/v1/. Throws `USAGE`. */
+export function addressOf(text: string, path: string, { flag, port }: { flag: string; port: number }): URL {
   const base = URL.parse(text.endsWith("/") ? text : `${text}/`);
   if (base && /^https?:$/.test(base.protocol) && base.username === "" && base.password === "") {
     return new URL(`api/v1/${path}`, base);
   }
   // Does not quote credentials.
-  throw new UsageError(`invalid --sidecar ${oneLine(base?.host ?? text)}`, "use a URL such as http://127.0.0.1:8083");
+  throw new UsageError(`invalid ${flag} ${oneLine(base?.host ?? text)}`, `use a URL such as http://127.0.0.1:${port}`);
 }
 
 async function bodyOf(response: Response): Promise<string> {
@@ -59,7 +60,8 @@ async function bodyOf(response: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-function parse(text: string): unknown {
+/** Returns undefined for any other text. */
+export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

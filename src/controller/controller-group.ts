@@ -186,7 +186,7 @@ export class ControllerGroup {
     const host: ControllerHost = {
       client: leadership?.client ?? client,
       env,
-      sweepPeriodMs: this.#syncPeriodMs,
+      syncPeriodMs: this.#syncPeriodMs,
       writeSpans: new WriteSpans(),
       cacheOf: (resource, scope) => informers.get(resource, scope),
       waitsForOwnWrites: (kind) => this.#gates.get(consistencyGate(kind)) ?? true,

@@ -29,10 +29,19 @@ export interface EventSourcesOptions {
 export class EventSources {
   readonly #sources: EventSourcesOptions;
   readonly #resource: Resource;
+  #objects = 0;
+  /** Events of lists and resyncs, which cover all objects alike. */
+  readonly #sampled: { all: number; selected: number } = { all: 0, selected: 0 };
 
   constructor(sources: EventSourcesOptions) {
     this.#sources = sources;
     this.#resource = resourceOf(sources.options.for);
+  }
+
+  /** Estimates how many cached objects match `select`, without calling it again. */
+  get selectedObjects(): number {
+    const { all, selected } = this.#sampled;
+    return Math.round(this.#objects * (all === 0 ? 1 : selected / all));
   }
 
   /** Registers the event handlers. They receive all cached objects first, then every change. */
@@ -63,9 +72,12 @@ export class EventSources {
     if (event.type === "delete") gate.clear(key, uid);
     if (event.type === "update" && event.old.metadata.uid !== uid) gate.clear(key, event.old.metadata.uid);
     // `onDeleted` must always run, and the controller forgets the object then.
-    if (event.type === "delete" || statesOf(event).some((object) => this.#matches(object))) {
-      this.#enqueue(key, this.#resource, event);
-    }
+    const isSelected = event.type === "delete" || statesOf(event).some((object) => this.#matches(object));
+    if (isSelected) this.#enqueue(key, this.#resource, event);
+    if (event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
+    if (event.cause !== "list" && event.cause !== "resync") return;
+    this.#sampled.all += 1;
+    if (isSelected) this.#sampled.selected += 1;
   }
 
   /** Enqueues the owner of the object, and the previous one if it changed. A resync of the owners' own type already covers them. */

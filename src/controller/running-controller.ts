@@ -15,7 +15,7 @@ import { ConsistencyGate } from "./consistency/gate.ts";
 import { EventRecorder } from "./event-recorder.ts";
 import { EventSources } from "./event-sources.ts";
 import type { ReconcileOutcome } from "./metrics.ts";
-import { type AddOptions, PriorityQueue } from "./queue/priority-queue.ts";
+import { type AddOptions, LOW_PRIORITY, PriorityQueue } from "./queue/priority-queue.ts";
 import type { QueueEntry, QueueStatus, Trigger, TriggerType, WaitingEntry } from "./queue/triggers.ts";
 import { type FailedReconcile, type ReconcileCompletion, ReconcileMetrics } from "./reconcile/completion.ts";
 import { ReconcileRunner } from "./reconcile/runner.ts";
@@ -32,8 +32,8 @@ export interface ControllerHost {
   cacheOf(resource: Resource, scope: Scope): SharedCache;
   /** Whether controllers of this kind wait until the caches contain their own writes. */
   waitsForOwnWrites(kind: string): boolean;
-  /** Time between sweeps in milliseconds; 0 disables them. */
-  readonly sweepPeriodMs: number;
+  /** Time between resyncs, and between sweeps, in milliseconds; 0 disables them. */
+  readonly syncPeriodMs: number;
   readonly writeSpans: WriteSpans;
   readonly env: Env;
 }
@@ -67,7 +67,18 @@ export interface ControllerStatus {
   readonly intervals: readonly IntervalAccount[];
   /** Number of changes whose trigger was lost, by what reconciled them in the end. */
   readonly recoveredTriggers: Readonly<Record<FallbackType, number>>;
+  readonly load: ControllerLoad;
   readonly lastError: { readonly key: string; readonly message: string; readonly at: number } | undefined;
+}
+
+type WorkType = "firstList" | "resyncs" | "changes";
+
+/** Number and total duration of reconciles since the start, without retries. `changes` includes requeues. */
+interface ControllerLoad extends Readonly<Record<WorkType, { readonly count: number; readonly ms: number }>> {
+  readonly runningMs: number;
+  readonly syncPeriodMs: number;
+  /** Number of objects that a resync enqueues. An estimate if the controller has `select`. */
+  readonly objects: number;
 }
 
 /** Workers yield to the event loop after this time, in case no reconcile ever waits for anything. The slices of all workers add up. */
@@ -90,6 +101,13 @@ export class RunningController {
   readonly #sweeper: Sweeper | undefined;
   readonly #stop: AbortController = new AbortController();
   readonly #running: Map<string, number> = new Map();
+  readonly #syncPeriodMs: number;
+  readonly #load: Record<WorkType, { count: number; ms: number }> = {
+    firstList: { count: 0, ms: 0 },
+    resyncs: { count: 0, ms: 0 },
+    changes: { count: 0, ms: 0 },
+  };
+  #startedAt: number | undefined;
   #registrations: readonly HandlerRegistration[] = [];
 
   constructor({ name, options, intervals, concurrency, timeoutMs, host }: RunningControllerOptions) {
@@ -100,6 +118,7 @@ export class RunningController {
     this.#resource = resource;
     this.#concurrency = concurrency;
     this.#env = env;
+    this.#syncPeriodMs = host.syncPeriodMs;
     const sources = [options.for, ...owns, ...watches.map(({ on }) => on)];
     const caches = new ControllerCaches(name, sources, (other, scope) => host.cacheOf(other, scope));
     this.#caches = caches;
@@ -147,11 +166,11 @@ export class RunningController {
       metrics: this.#metrics,
       env,
     });
-    if (options.sweep && host.sweepPeriodMs > 0) {
+    if (options.sweep && host.syncPeriodMs > 0) {
       this.#sweeper = new Sweeper({
         controller: name,
         sweep: (context) => options.sweep?.(context),
-        periodMs: host.sweepPeriodMs,
+        periodMs: host.syncPeriodMs,
         access: { cached: (other) => caches.lister(other), live: client, write: client },
         env,
       });
@@ -177,6 +196,7 @@ export class RunningController {
   async run(): Promise<void> {
     // Not earlier: without workers, the queue would look stuck.
     this.#registrations = this.#sources.listen();
+    this.#startedAt = this.#env.clock.monotonic();
     const workers = Array.from({ length: this.#concurrency }, () => this.#work());
     await Promise.all([...workers, this.#sweeper?.run(this.#stop.signal)]);
   }
@@ -215,6 +235,12 @@ export class RunningController {
       reconciles: { ...this.#metrics.outcomes },
       intervals: this.#requeues.accounts(),
       recoveredTriggers: { ...this.#metrics.recoveredTriggers },
+      load: {
+        ...structuredClone(this.#load),
+        runningMs: this.#startedAt === undefined ? 0 : this.#env.clock.monotonic() - this.#startedAt,
+        syncPeriodMs: this.#syncPeriodMs,
+        objects: this.#sources.selectedObjects,
+      },
       lastError: this.#metrics.lastError,
     };
   }
@@ -243,10 +269,20 @@ export class RunningController {
       this.#metrics.completed(entry.key, completion, clock.now());
       this.#addAgain(entry, completion, span);
     } finally {
+      this.#countWork(entry, clock.monotonic() - startedAt);
       this.#metrics.ended();
       this.#running.delete(entry.key);
       this.#queue.done(entry.key);
     }
+  }
+
+  #countWork({ triggers, priority }: QueueEntry, ms: number): void {
+    const type = triggers.find((trigger) => trigger.type !== "resync")?.type;
+    if (type === "retry") return;
+    const isListed = type === "add" && priority === LOW_PRIORITY;
+    const work = this.#load[type === undefined ? "resyncs" : isListed ? "firstList" : "changes"];
+    work.count += 1;
+    work.ms += ms;
   }
 
   /** Retries or requeues the key, as the reconcile's completion requires. */

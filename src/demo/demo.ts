@@ -1,7 +1,9 @@
 import { styleText } from "node:util";
 import { isAbort, pluralize, sleep, StalewatchError, systemClock, whenAborted } from "../base/index.ts";
-import type { CachesAnswer, CacheView, JobsAnswer } from "../http/index.ts";
+import type { CachesAnswer, CacheView, JobsAnswer, SyncPeriodAnswer } from "../http/index.ts";
 import { resources } from "../kube/index.ts";
+import type { Manager } from "../manager/index.ts";
+import { exactText, type Recommendation } from "../tuning/index.ts";
 import {
   countJobs,
   createStuckJob,
@@ -25,11 +27,13 @@ export interface DemoOptions extends StageOptions {
   readonly renderJobs: (answer: JobsAnswer) => string;
   /** Renders an answer like `stalewatch lag`. */
   readonly renderLag: (answer: Pick<CachesAnswer, "caches" | "delays">) => string;
+  /** Renders an answer like `stalewatch tune`. */
+  readonly renderAdvice: (answer: Recommendation) => string;
 }
 
 /**
- * Shows how Stalewatch finds a stuck Job and stale caches, then keeps running for users who want to look around. Stops everything before it
- * returns. Rejects with `DEMO_TIMEOUT` if something does not happen in time.
+ * Shows how Stalewatch finds a stuck Job, stale caches and a better sync period, then keeps running for users who want to look around.
+ * Stops everything before it returns. Rejects with `DEMO_TIMEOUT` if something does not happen in time.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { forMs, signal } = options;
@@ -41,6 +45,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     await demo.tolerateStaleCache();
     await demo.findStaleCache();
     await demo.recover();
+    await demo.tuneSyncPeriod();
     demo.printAddresses();
     await whenAborted(stop);
   } catch (error) {
@@ -128,6 +133,31 @@ class Demo {
     this.#command("jobs", this.#options.renderJobs(answer));
   }
 
+  async tuneSyncPeriod(): Promise<void> {
+    this.#title("A sync period that is too short");
+    this.#say("The controller orders reconciles all of its 100 objects every second.");
+    const seconds = await this.#recommendedSeconds();
+    await using manager = this.#stage.startOrders(seconds * 1_000);
+    await manager.whenListening();
+    const depths: number[] = [];
+    await this.#until("the queue to drain", () => Promise.resolve(noteDepth(manager, depths) === 0));
+    this.#say(`\nWaiting objects at ${exactText(seconds)}: ${chartOf(depths)}. The queue drains.`);
+  }
+
+  async #recommendedSeconds(): Promise<number> {
+    await using manager = this.#stage.startOrders(1_000);
+    const { status } = await manager.whenListening();
+    const depths: number[] = [];
+    const answer = await this.#until("the recommendation", async () => {
+      noteDepth(manager, depths);
+      const response = await fetch(`${status}/api/v1/sync-period`, { signal: this.#signal });
+      return ((await response.json()) as SyncPeriodAnswer).controllers.find(({ decision }) => decision === "change");
+    });
+    this.#say(`Waiting objects at 1s: ${chartOf(depths)}. The queue never drains.`);
+    this.#command("tune orders", this.#options.renderAdvice(answer), status);
+    return answer.recommendedSeconds ?? 0;
+  }
+
   printAddresses(): void {
     const { urls, kubeconfig } = this.#stage;
     this.#title("Look around until you press Ctrl-C");
@@ -148,8 +178,8 @@ class Demo {
     this.#options.write(`${text}\n`);
   }
 
-  #command(name: string, output: string): void {
-    this.#options.write(`\n$ npx stalewatch ${name} --sidecar ${this.#stage.urls.status}\n${output}`);
+  #command(name: string, output: string, url: string = this.#stage.urls.status): void {
+    this.#options.write(`\n$ npx stalewatch ${name} --sidecar ${url}\n${output}`);
   }
 
   /** Polls until the result is neither undefined nor false. */
@@ -192,4 +222,17 @@ class Demo {
   #get(listener: "runner" | "runnerMetrics" | "status", path: string): Promise<Response> {
     return fetch(`${this.#stage.urls[listener]}${path}`, { signal: this.#signal });
   }
+}
+
+/** Adds the depth of the queue to `depths` and returns it, once the controller has started. */
+function noteDepth(manager: Manager, depths: number[]): number | undefined {
+  const [controller] = manager.status().controllers;
+  if (!controller?.reconciles.unchanged) return undefined;
+  depths.push(controller.queue.depth);
+  return controller.queue.depth;
+}
+
+/** Returns up to eight values, including the last one. */
+function chartOf(depths: readonly number[]): string {
+  return depths.filter((_, at) => (depths.length - 1 - at) % Math.ceil(depths.length / 8) === 0).join(" ");
 }

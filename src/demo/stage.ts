@@ -2,10 +2,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { jobRunner } from "../../examples/job-runner/job-runner.ts";
-import type { Log } from "../base/index.ts";
+import { type Log, sleep, systemClock } from "../base/index.ts";
+import { Controller } from "../controller/index.ts";
 import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../kube/index.ts";
 import { MetricsEndpoint, type Target } from "../lag/index.ts";
-import { Manager } from "../manager/index.ts";
+import { Manager, type ManagerOptions } from "../manager/index.ts";
 import { Sidecar } from "../sidecar/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/index.ts";
 import { ExternalController } from "./external-controller.ts";
@@ -28,6 +29,8 @@ export interface Stage extends AsyncDisposable {
   readonly kubeconfig: string;
   readonly urls: Readonly<Record<"metrics" | "health" | "status" | "runner" | "runnerMetrics", string>>;
   readonly external: ExternalController;
+  /** Runs a controller with 100 objects and slow reconciles. The caller stops it. */
+  startOrders(syncPeriodMs: number): Manager;
   /** Aborts if the sidecar fails. */
   readonly failed: AbortSignal;
 }
@@ -72,7 +75,8 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
     });
     const { metrics = "", health = "", status = "" } = await sidecar.whenListening();
     const urls = { metrics, health, status, runner: runner.status, runnerMetrics: runner.metrics };
-    return { cluster, kubeconfig, urls, external, failed: failed.signal, [Symbol.asyncDispose]: close };
+    const startOrders = ordersController(cluster, connection, log);
+    return { cluster, kubeconfig, urls, external, startOrders, failed: failed.signal, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;
@@ -101,18 +105,35 @@ async function startRunner(
   log: Log,
   closers: (() => unknown)[],
 ): Promise<{ readonly metrics: string; readonly status: string }> {
-  const manager = new Manager({
-    controllers: [jobRunner()],
-    cluster,
-    metricsBindAddress: "127.0.0.1:0",
-    healthProbeBindAddress: "0",
-    statusBindAddress: "127.0.0.1:0",
-    env: { log },
-  });
-  void manager.run({ signal: new AbortController().signal }).catch(() => {}); // `whenListening` rejects too
+  const manager = startManager({ controllers: [jobRunner()], cluster, env: { log } });
   closers.push(() => manager[Symbol.asyncDispose]());
   const { metrics = "", status = "" } = await manager.whenListening();
   return { metrics, status };
+}
+
+function startManager(options: ManagerOptions): Manager {
+  const manager = new Manager({
+    metricsBindAddress: "127.0.0.1:0",
+    healthProbeBindAddress: "0",
+    statusBindAddress: "127.0.0.1:0",
+    ...options,
+  });
+  void manager.run({ signal: new AbortController().signal }).catch(() => {}); // `whenListening` rejects too
+  return manager;
+}
+
+function ordersController({ objects }: EmbeddedCluster, cluster: Cluster, log: Log): Stage["startOrders"] {
+  const namespace = "orders";
+  for (let at = 0; at < 100; at += 1)
+    objects.create(resources.configMaps, { metadata: { name: `order-${at}`, namespace } });
+  return (syncPeriod) => {
+    const orders = new Controller("orders", {
+      for: { resource: resources.configMaps, scope: { namespace } },
+      concurrency: 2,
+      reconcile: () => sleep(systemClock, 30),
+    });
+    return startManager({ controllers: [orders], cluster, syncPeriod, env: { log } });
+  };
 }
 
 /** Creates a Job whose image does not exist. */

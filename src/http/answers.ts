@@ -1,4 +1,5 @@
 import type { CronJobList, Finding, FindingGroup, JobCounts } from "../jobs/index.ts";
+import type { Recommendation } from "../tuning/index.ts";
 
 // The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
 
@@ -140,6 +141,12 @@ export interface JobsAnswer extends JobCounts {
   readonly groups: readonly FindingGroup[];
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];
+}
+
+/** `/api/v1/sync-period`. */
+export interface SyncPeriodAnswer {
+  readonly at: string;
+  readonly controllers: readonly Recommendation[];
 }
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */

@@ -8,6 +8,7 @@ export type {
   JobsAnswer,
   QueuesAnswer,
   RequeuesAnswer,
+  SyncPeriodAnswer,
   TargetsAnswer,
   TargetView,
 } from "./answers.ts";

@@ -13,6 +13,7 @@ import type {
   QueueView,
   RequeuesAnswer,
   RequeuesView,
+  SyncPeriodAnswer,
   TargetsAnswer,
   TargetView,
   WaitingView,
@@ -27,6 +28,7 @@ export interface ControllerSources {
   delays(): readonly DelayView[];
   queues(): readonly QueueSource[];
   requeues(): readonly RequeuesSource[];
+  syncPeriods(): SyncPeriodAnswer["controllers"];
 }
 
 /** Provides the data about the cluster. Called for every request. */
@@ -98,6 +100,7 @@ export function statusApp({ controllers, cluster }: StatusSources, env: AppEnv):
     get<RequeuesAnswer>("requeues", (limit) => ({
       controllers: controllers.requeues().map((source) => requeuesView(source, clock, limit)),
     }));
+    get<SyncPeriodAnswer>("sync-period", () => ({ controllers: controllers.syncPeriods() }));
     if (!cluster) return;
     get<TargetsAnswer>("targets", () => ({ targets: cluster.targets() }));
     get<JobsAnswer>("jobs", (_limit, all) => cluster.jobs({ all }));

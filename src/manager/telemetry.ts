@@ -15,6 +15,7 @@ import {
 } from "../http/index.ts";
 import { type Cluster, KubeClient } from "../kube/index.ts";
 import { createLog, PrometheusMeter, startOpenTelemetry } from "../telemetry/index.ts";
+import { publishSyncPeriods, recommendLive } from "../tuning/index.ts";
 import { guardTelemetry } from "./guard.ts";
 import { healthChecks } from "./health.ts";
 import type { ManagerOptions } from "./manager.ts";
@@ -40,6 +41,7 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
   const serviceName = telemetry.options.controllers[0]?.name;
   const otel = await startOpenTelemetry({ version, ...omitUndefined({ serviceName }), ...given, meter: metrics });
   const env = resolveEnv({ meter: metrics, ...given, tracer: otel.tracer });
+  const unpublish = publishSyncPeriods(env.meter, () => telemetry.group.status().controllers);
   try {
     const listeners = await listen(telemetry, metrics, env);
     try {
@@ -49,6 +51,7 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
     }
   } finally {
     await otel.stop(FLUSH_TIMEOUT_MS);
+    unpublish();
   }
 }
 
@@ -88,5 +91,6 @@ function sourcesOf(group: ControllerGroup, { clock }: Env): ControllerSources {
     delays: () => [],
     queues: () => group.status().controllers.map(queueSource),
     requeues: () => group.status().controllers.map(requeuesSource),
+    syncPeriods: () => group.status().controllers.map(recommendLive),
   };
 }

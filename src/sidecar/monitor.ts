@@ -1,4 +1,4 @@
-import { type Clock, type Env, omitUndefined } from "../base/index.ts";
+import { type Clock, type Env, omitUndefined, whenAborted } from "../base/index.ts";
 import { type Informer, WatchLog } from "../cache/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import {
@@ -34,6 +34,7 @@ import {
 } from "../jobs/index.ts";
 import { KubeClient, type Resource, resourceName, resources } from "../kube/index.ts";
 import { HeadSet, LocalCaches, Targets } from "../lag/index.ts";
+import { publishSyncPeriods, type Recommendation, recommendLive } from "../tuning/index.ts";
 import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "./evaluators.ts";
 import type { CacheHealth } from "./health.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
@@ -122,6 +123,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
       this.#targets,
       this.#delays,
       this.#cronJobs,
+      { run: ({ signal }) => whenAborted(signal).then(publishSyncPeriods(env.meter, () => this.#controllers())) },
     ];
   }
 
@@ -202,6 +204,10 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
 
   requeues(): readonly RequeuesSource[] {
     return this.#controllers().map(requeuesSource);
+  }
+
+  syncPeriods(): readonly Recommendation[] {
+    return this.#controllers().map(recommendLive);
   }
 
   /** Caches of one resource type, for health checks. */

@@ -5,6 +5,7 @@ import { jobsMetrics } from "../jobs/index.ts";
 import { kubeMetrics } from "../kube/index.ts";
 import { headMetrics, lagMetrics, targetMetrics } from "../lag/index.ts";
 import { patternsMetrics } from "../patterns/index.ts";
+import { tuningMetrics } from "../tuning/index.ts";
 
 export const buildInfo: MetricDefinition<"version" | "node_version"> = {
   name: "stalewatch_build_info",
@@ -32,6 +33,7 @@ export const catalog: readonly MetricDefinition[] = [
   ...workqueueMetrics,
   ...patternsMetrics,
   ...controllerMetrics,
+  ...tuningMetrics,
   ...lagMetrics,
   ...targetMetrics,
   ...jobsMetrics,

@@ -50,6 +50,9 @@ describe("stalewatch demo", () => {
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
 
     expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
+    expect(fourth).toMatch(
+      /Waiting objects at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Waiting objects at \2:[ \d]* 0\./,
+    );
     for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
     expect(existsSync(kubeconfigIn(output))).toBe(false);
   });

@@ -13,8 +13,6 @@ const kubernetes = (path: string): string => `https://github.com/kubernetes/kube
 const runtime = (path: string): string => `https://github.com/kubernetes-sigs/controller-runtime/${path}`;
 const javascript = (path: string): string => `https://github.com/kubernetes-client/javascript/${path}`;
 
-const ADVISOR = "Stalewatch does not recommend sync periods and workers yet";
-
 export const unrecordedCases: readonly UnrecordedCase[] = [
   {
     id: "B01",
@@ -147,25 +145,25 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "C12",
     url: "https://github.com/crossplane/upjet/issues/116",
     problem: "With one worker and a poll interval of a minute, new objects wait longer the more objects exist.",
-    why: ADVISOR,
+    testedBy: "test/tuning/tune.test.ts",
   },
   {
     id: "C13",
     url: "https://github.com/crossplane-contrib/provider-kubernetes/issues/32",
     problem: "300 claims take half an hour.",
-    why: ADVISOR,
+    testedBy: "test/tuning/tune.test.ts",
   },
   {
     id: "C15",
     url: "https://github.com/open-policy-agent/kube-mgmt/pull/45",
     problem: "The sync period is too short, so the controller never finishes a resync.",
-    why: ADVISOR,
+    testedBy: "test/tuning/tune.test.ts",
   },
   {
     id: "C16",
     url: "https://github.com/kubernetes-sigs/cluster-api/issues/8052",
     problem: "600 clusters with a sync period of ten minutes cause a constant load.",
-    why: ADVISOR,
+    testedBy: "test/tuning/tune.test.ts",
   },
   {
     id: "C18",
@@ -177,7 +175,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "C19",
     url: "https://github.com/crossplane-contrib/provider-terraform/issues/73",
     problem: "With one worker, ten seconds per object and a poll interval of a minute, 20 objects are too many.",
-    why: ADVISOR,
+    testedBy: "test/tuning/tune.test.ts",
   },
   {
     id: "D03",

@@ -232,6 +232,7 @@ describe("/api/v1", () => {
     targets: () => [],
     queues: () => [],
     requeues: () => [],
+    syncPeriods: () => [],
     jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [] }),
     cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [] }),
   };

@@ -47,7 +47,13 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
     },
     env,
   );
-  const controllers = { caches: none, delays: none, requeues: none, queues: () => (rendered.push("queues"), []) };
+  const controllers = {
+    caches: none,
+    syncPeriods: () => [],
+    delays: none,
+    requeues: none,
+    queues: () => (rendered.push("queues"), []),
+  };
   const listener = (app: RequestListener): { address: string; setBy: string; app: RequestListener } => ({
     address,
     setBy: "--test",

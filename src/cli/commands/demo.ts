@@ -7,6 +7,7 @@ import { duration, flag } from "../flags/flag.ts";
 import { logFlags, type LogSettings, openLog } from "../flags/run.ts";
 import { renderJobs } from "../jobs-table.ts";
 import { renderLag } from "../lag-table.ts";
+import { renderAdvice } from "../tune-text.ts";
 
 type DemoSettings = LogSettings & { readonly forMs?: number };
 
@@ -25,6 +26,7 @@ export const command: Command<DemoSettings> = {
       signal: signal ?? stopOnSignals(),
       write: (text) => terminal.out(text),
       color: terminal.color,
+      renderAdvice,
       renderJobs: (answer) => renderJobs(answer, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
     });

@@ -31,7 +31,7 @@ export type Flags<S> = { readonly [K in keyof S]-?: Flag<Exclude<S[K], undefined
 export type FlagTable = Readonly<Record<string, Flag<unknown>>>;
 
 /** Converts between a value and its text. */
-interface ValueType<T> {
+export interface ValueType<T> {
   readonly parse: (text: string) => T;
   readonly format?: (value: T) => string;
 }

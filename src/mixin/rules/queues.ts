@@ -31,6 +31,17 @@ rate(workqueue_work_duration_seconds_count{controller!=""}[10m]) > 0`,
         "{{ $value | humanizePercentage }} of its reconciles wait longer than 100 seconds for a worker. Changes take effect late.",
     },
     {
+      name: "StalewatchQueueOftenDeep",
+      severity: "warning",
+      // Not avg_over_time: the first list of a new process would be all of its history.
+      expr: `sum_over_time((sum without (priority) (workqueue_depth{controller!=""}) > bool 20)[6h:1m]) / 360 > 0.5`,
+      for: "15m",
+      summary: "The queue of controller {{ $labels.controller }} is rarely empty",
+      description:
+        "More than 20 objects were waiting during more than half of the last 6 hours. The sync period is too short, or there are too few workers.",
+      next: "stalewatch tune {{ $labels.controller }} --prometheus URL",
+    },
+    {
       name: "StalewatchLowPriorityStarved",
       severity: "warning",
       expr: `(

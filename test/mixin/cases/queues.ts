@@ -45,6 +45,18 @@ export const queueCases: readonly RuleCase[] = [
     ],
   })),
   {
+    alert: "StalewatchQueueOftenDeep",
+    name: "the queue is deep for two of three minutes",
+    series: { [depth("-100")]: "21 21 0 ".repeat(130).trim() },
+    at: "380m",
+    fires: [{ severity: "warning", labels }],
+    silent: [
+      { name: "for one of three", series: depth("-100"), values: "21 0 0 ".repeat(130).trim() },
+      { name: "20 keys are waiting", series: depth("-100"), values: "20 20 0 ".repeat(130).trim() },
+      { name: "the process started an hour ago", series: depth("-100"), values: "_x320 21x70" },
+    ],
+  },
+  {
     alert: "StalewatchLowPriorityStarved",
     name: "keys of a resync are waiting while others are processed",
     series: { [depth("-100")]: "40x90", [depth("0")]: "2x90", [finished]: "0+5x90" },

@@ -12,6 +12,8 @@ export interface PrometheusOptions {
   labels?: Readonly<Record<string, string>>;
   /** File with the token to send. Then the targets use HTTPS with any certificate. */
   tokenFile?: string;
+  /** Starts Prometheus 3, which then stores only the native form of histograms that have one. */
+  nativeHistograms?: boolean;
   /** Absolute paths. */
   ruleFiles?: readonly string[];
 }
@@ -43,6 +45,7 @@ export class Prometheus implements AsyncDisposable {
       scrape_configs: [
         {
           job_name: "stalewatch",
+          ...(options.nativeHistograms && { scrape_native_histograms: true }),
           static_configs: [{ targets: options.targets, labels: options.labels }],
           ...(options.tokenFile === undefined ? {} : securely(options.tokenFile)),
         },
@@ -51,7 +54,7 @@ export class Prometheus implements AsyncDisposable {
     writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(config)); // YAML is a superset of JSON
     const daemon = new Daemon({
       name: "prometheus",
-      command: requireTool("prometheus"),
+      command: requireTool(options.nativeHistograms ? "prometheus-3" : "prometheus"),
       directory,
       args: [
         `--config.file=${join(directory, "prometheus.yml")}`,

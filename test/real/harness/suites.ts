@@ -14,6 +14,8 @@ export type Tool =
   | "jaeger"
   | "kube-state-metrics"
   | "prometheus"
+  | "prometheus-3"
+  | "resync-peer"
   | "promtool"
   | "openssl";
 

@@ -1,0 +1,65 @@
+import type { Workload } from "./model.ts";
+
+/** Everything that a recommendation depends on. */
+export interface Values extends Workload {
+  /** Today's period. 0 means that resyncs are off. */
+  readonly syncPeriodSeconds?: number;
+  /** How long the controller was observed. */
+  readonly historySeconds: number;
+  /** Changes that only a resync found during that time. Only this library counts them. */
+  readonly recoveredTriggers?: number;
+  /** How long a missed change may stay unrepaired. */
+  readonly repairWithinSeconds?: number;
+  /** What resyncs may use of a paid or throttled API. */
+  readonly callBudgetPerSecond?: number;
+  /** Resyncs find changes outside of Kubernetes, which have no events. */
+  readonly externalDrift: boolean;
+}
+
+/** Values with their source: "flag", "assumed", or what was measured. */
+export type Inputs = {
+  readonly [K in keyof Values]?: { readonly value: NonNullable<Values[K]>; readonly source: string };
+};
+
+/** What is known about a controller. */
+export interface Measurement {
+  readonly inputs: Inputs;
+  /** Why the inputs cannot be trusted, and what to do: one entry each. With any, there is no recommendation. */
+  readonly missing: readonly string[];
+  /** How long recent resyncs took. Infinity if they did not end. */
+  readonly drainSeconds?: number | undefined;
+}
+
+/** Leaves out values that are undefined, or the result of a division by zero. */
+export function inputsFrom(source: string, values: { readonly [K in keyof Values]?: Values[K] | undefined }): Inputs {
+  const known = Object.entries(values).filter(([, value]) =>
+    typeof value === "number" ? Number.isFinite(value) : value !== undefined,
+  );
+  return Object.fromEntries(known.map(([name, value]) => [name, { value, source }]));
+}
+
+export function valuesOf(inputs: Inputs): Partial<Values> {
+  return Object.fromEntries(Object.entries(inputs).map(([name, { value }]) => [name, value]));
+}
+
+const MIN_RECONCILES = 100;
+
+/** Returns what an observation lacks to be representative. */
+export function missingHistory(seconds: number, reconciles: number, periodSeconds = 0): readonly string[] {
+  if (seconds < 2 * periodSeconds) {
+    return [
+      `Two sync periods of history (${durationText(2 * periodSeconds)}); there is ${durationText(seconds)}. Try again later.`,
+    ];
+  }
+  return reconciles < MIN_RECONCILES ? [`${MIN_RECONCILES} reconciles; there are ${reconciles}. Try again later.`] : [];
+}
+
+/** Formats a duration with one unit, so that Go and this library can parse it. */
+export function durationText(seconds: number): string {
+  if (seconds === 0) return "0";
+  const inUnit = (size: number, unit: string): string =>
+    `${Number((seconds / size).toPrecision(seconds / size < 100 ? 2 : 3))}${unit}`;
+  if (seconds >= 7_200 || seconds === 3_600) return inUnit(3_600, "h");
+  if (seconds >= 120 || seconds === 60) return inUnit(60, "m");
+  return seconds >= 1 ? inUnit(1, "s") : inUnit(0.001, "ms");
+}

@@ -1,0 +1,327 @@
+import { pluralize } from "../base/index.ts";
+import { durationText, type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
+import { type Settings, settingsOf } from "./known-controllers.ts";
+import {
+  baseLoad,
+  type Behavior,
+  capacityFor,
+  mostObjects,
+  predict,
+  resyncWorkSeconds,
+  shortestSafeRequeueSeconds,
+  shortestSafeSeconds,
+} from "./model.ts";
+
+/** `stalewatch tune -o json`, and an entry of `/api/v1/sync-period`. Unknown values are null. It is advice for today's load only. */
+export interface Recommendation {
+  readonly controller: string;
+  readonly decision: "change" | "keep" | "add-workers" | "not-enough-data";
+  readonly syncPeriodSeconds: number | null;
+  readonly recommendedSeconds: number | null;
+  readonly rangeSeconds: readonly [number, number] | null;
+  readonly shortestSafeSeconds: number | null;
+  /** These three describe today's period. */
+  readonly drains: boolean | null;
+  readonly utilization: number | null;
+  readonly drainSeconds: number | null;
+  readonly measuredDrainSeconds: number | null;
+  /** For `add-workers`: the number to set, and the requeue interval that would also help. */
+  readonly workers: number | null;
+  readonly requeueAfterSeconds: number | null;
+  /** The workers that today's period needs, and the objects that today's workers allow at the recommended period. */
+  readonly workersNeeded: number | null;
+  readonly mostObjects: number | null;
+  readonly reasons: readonly string[];
+  /** The setting to paste. */
+  readonly apply: string | null;
+  readonly inputs: Inputs;
+  readonly missing: readonly string[];
+}
+
+const HOUR = 3_600;
+const DAY = 24 * HOUR;
+export const WEEK_SECONDS: number = 7 * DAY;
+/** controller-runtime's default. */
+const DEFAULT_PERIOD = 10 * HOUR;
+const USUAL_PERIODS = [
+  10,
+  15,
+  20,
+  30,
+  ...[1, 2, 3, 5, 10, 15, 20, 30].map((m) => m * 60),
+  ...[1, 2, 3, 4, 6, 8, 10, 12, 24].map((h) => h * HOUR),
+];
+
+/** Rounds up to a period that people would set, unless that exceeds `most`. */
+export function usualPeriod(seconds: number, most: number): number {
+  return Math.min(USUAL_PERIODS.find((usual) => usual >= seconds) ?? seconds, Math.max(most, seconds));
+}
+
+/** Decides about the sync period of a controller. `behaviorOf` can replace the formulas with a simulation. */
+export function recommend(
+  controller: string,
+  measurement: Measurement,
+  behaviorOf: typeof predict = predict,
+): Recommendation {
+  const settings = settingsOf(controller, measurement.inputs);
+  const inputs = { ...measurement.inputs, ...assumptions(measurement.inputs, settings), ...measurement.inputs };
+  const missing = measurement.missing.length > 0 ? measurement.missing : missingValues(valuesOf(inputs));
+  const unknown: Recommendation = {
+    controller,
+    decision: "not-enough-data",
+    syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
+    recommendedSeconds: null,
+    rangeSeconds: null,
+    shortestSafeSeconds: null,
+    drains: null,
+    utilization: null,
+    drainSeconds: null,
+    measuredDrainSeconds: rounded(measurement.drainSeconds),
+    workers: null,
+    requeueAfterSeconds: null,
+    workersNeeded: null,
+    mostObjects: null,
+    reasons: [],
+    apply: null,
+    inputs,
+    missing,
+  };
+  if (missing.length > 0) return unknown;
+
+  const values = valuesOf(inputs) as Values;
+  const today = values.syncPeriodSeconds || undefined;
+  const predicted = behaviorOf(values, today ?? DEFAULT_PERIOD);
+  // What was seen counts more than the model.
+  const behavior = { ...predicted, drains: predicted.drains && measurement.drainSeconds !== Infinity };
+  const [safe, longest] = [shortestSafeSeconds(values), longestSeconds(values)];
+  const situation = { values, settings, today, safe, longest, behavior };
+  const { reasons, ...advice } = safe > longest ? moreCapacity(situation) : bestPeriod(situation);
+  return {
+    ...unknown,
+    shortestSafeSeconds: rounded(safe),
+    drainSeconds: rounded(behavior.drainSeconds),
+    ...(today && {
+      drains: behavior.drains,
+      utilization: rounded(behavior.utilization),
+      workersNeeded: capacityFor(values, today).workers,
+    }),
+    ...advice,
+    reasons: [drainReason(situation, measurement.drainSeconds), ...reasons],
+  };
+}
+
+function assumptions(
+  { reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs,
+  { externalDrift = false }: Settings,
+): Inputs {
+  return inputsFrom("assumed", {
+    workers: 1,
+    changeSeconds: reconcileSeconds?.value,
+    changesPerSecond: 0,
+    errorShare: 0,
+    resync: "batch",
+    priorityQueue: true,
+    callsPerReconcile: (kubeApiQps ?? callBudgetPerSecond) && 1,
+    kubeApiBurst: kubeApiQps && Math.ceil(kubeApiQps.value),
+    historySeconds: WEEK_SECONDS,
+    externalDrift,
+  });
+}
+
+const MAX_ERROR_SHARE = 0.2;
+
+function missingValues(values: Partial<Values>): readonly string[] {
+  const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
+  if (objects === 0)
+    return ["Objects. Without any, every period works. To plan ahead, set --objects to the number that you expect."];
+  return [
+    objects === undefined && "The number of objects. Set --objects, or measure it with --prometheus.",
+    reconcileSeconds === undefined &&
+      "The duration of a reconcile. Set --reconcile-time, or measure it with --prometheus.",
+    errorShare > MAX_ERROR_SHARE && `Normal reconciles: ${percent(errorShare)} of them fail. Fix the errors first.`,
+    externalDrift === true &&
+      !repairWithinSeconds &&
+      !syncPeriodSeconds &&
+      "How long drift in the external system may last. Set --repair-within.",
+  ].filter((text) => text !== false);
+}
+
+interface Situation {
+  readonly values: Values;
+  readonly settings: Settings;
+  /** Undefined if it is unknown, or if resyncs are off. All periods are seconds. */
+  readonly today: number | undefined;
+  readonly safe: number;
+  readonly longest: number;
+  readonly behavior: Behavior;
+}
+
+type Advice = Partial<Recommendation> & Pick<Recommendation, "decision" | "reasons">;
+
+/** Informers choose up to 110 % of the period. */
+const LONGEST_SHARE = 1.1;
+
+function longestSeconds(values: Values): number {
+  const { repairWithinSeconds = Infinity, recoveredTriggers = 0, historySeconds, syncPeriodSeconds = DAY } = values;
+  // On average, at most one missed change waits for a resync.
+  const byMissedChanges = (2 * historySeconds) / recoveredTriggers;
+  return Math.min(
+    DAY,
+    repairWithinSeconds / LONGEST_SHARE,
+    byMissedChanges,
+    mustNotLengthen(values) ? syncPeriodSeconds : DAY,
+  );
+}
+
+function mustNotLengthen({ externalDrift, repairWithinSeconds }: Values): boolean {
+  return externalDrift && repairWithinSeconds === undefined;
+}
+
+/** The shortest period at which resyncs are worth their cost. */
+function worthwhileSeconds(values: Values): number {
+  const { recoveredTriggers, repairWithinSeconds, historySeconds, externalDrift } = values;
+  const isUseful = Boolean(recoveredTriggers) || repairWithinSeconds !== undefined || externalDrift;
+  const shareOfTime = recoveredTriggers === 0 && historySeconds >= WEEK_SECONDS ? 0.01 : 0.2;
+  return Math.max(isUseful ? 0 : resyncWorkSeconds(values) / shareOfTime, budgetSeconds(values));
+}
+
+function budgetSeconds({ objects, callsPerReconcile = 0, callBudgetPerSecond = Infinity }: Values): number {
+  return (objects * callsPerReconcile) / callBudgetPerSecond;
+}
+
+function bestPeriod({ values, settings, today, safe, longest, behavior }: Situation): Advice {
+  const { historySeconds, repairWithinSeconds = Infinity } = values;
+  const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
+  // A short history is a weak reason for a change. It does not weaken what the user requires.
+  const doubt = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
+  const isKept =
+    today !== undefined &&
+    behavior.drains &&
+    today > shortest / doubt &&
+    today < Math.min(longest * doubt, repairWithinSeconds);
+  const distance = (period: number): number => Math.abs(Math.log(period / (today ?? DEFAULT_PERIOD)));
+  const fitting = USUAL_PERIODS.filter(
+    (usual) => usual >= shortest && usual <= longest && (behavior.drains || usual > (today ?? 0)),
+  );
+  const period = isKept
+    ? today
+    : (fitting.toSorted((a, b) => distance(a) - distance(b))[0] ?? wholeUnits(longest, safe));
+  return {
+    decision: period === today ? "keep" : "change",
+    recommendedSeconds: period,
+    rangeSeconds: [rounded(shortest) ?? 0, rounded(longest) ?? 0],
+    mostObjects: mostObjects(values, period),
+    apply: period === today ? null : settings.period(exactText(period)),
+    reasons: [loadReason(values, period, today), benefitReason(values, period)],
+  };
+}
+
+/** Rounds down to minutes, or else to seconds, as long as that is not below `least`. */
+function wholeUnits(seconds: number, least: number): number {
+  return (
+    [60, 1].map((unit) => Math.floor(seconds / unit) * unit).find((whole) => whole > 0 && whole >= least) ?? seconds
+  );
+}
+
+/** Like `durationText`, but not rounded: for settings. */
+export function exactText(seconds: number): string {
+  if (seconds % 60 !== 0 || seconds === 0) return `${Number(seconds.toFixed(3))}s`;
+  return seconds % HOUR === 0 ? `${seconds / HOUR}h` : `${seconds / 60}m`;
+}
+
+/** No period is both safe and short enough. */
+function moreCapacity({ values, settings, today, safe, longest }: Situation): Advice {
+  const period = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
+  const capacity = capacityFor(values, period);
+  const workers = capacity.workers > values.workers ? capacity.workers : undefined;
+  const requeue = shortestSafeRequeueSeconds(values);
+  const helpsToRequeue = requeue > (values.requeueAfterSeconds ?? Infinity) && requeue < period;
+  const remedies = [
+    workers && `${workers} workers`,
+    capacity.qps && `a client rate limit of ${capacity.qps} calls per second`,
+  ];
+  const lines = [
+    workers && settings.workers(workers),
+    capacity.qps && `--kube-api-qps=${capacity.qps}`,
+    period !== today && settings.period(exactText(period)),
+  ];
+  const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${durationText(requeue)}.` : "";
+  return {
+    decision: "add-workers",
+    workers: workers ?? values.workers,
+    requeueAfterSeconds: helpsToRequeue ? rounded(requeue) : null,
+    mostObjects: mostObjects(values, period),
+    apply: lines.filter(Boolean).join("\n"),
+    reasons: [
+      noPeriodReason(values, safe, longest),
+      `With ${remedies.filter(Boolean).join(" and ")}, ${exactText(period)} is safe.${alternative}`,
+    ],
+  };
+}
+
+function noPeriodReason(values: Values, safe: number, longest: number): string {
+  if (safe === Infinity) {
+    const work = values.requeueAfterSeconds === undefined ? "Changes" : "Requeues and changes";
+    return `${work} alone need ${percent(baseLoad(values))} of what the controller can do. Up to 70% is safe.`;
+  }
+  const start = `The period would have to be at least ${durationText(safe)}`;
+  return mustNotLengthen(values)
+    ? `${start}, but drift in the external system would then last longer. If it may, set --repair-within.`
+    : `${start}, but above ${durationText(longest)} missed changes wait too long.`;
+}
+
+function drainReason({ values, today, behavior }: Situation, measured: number | undefined): string {
+  const { drainSeconds, drains } = behavior;
+  if (drainSeconds === Infinity) return "The queue never becomes empty, even without resyncs.";
+  const seen =
+    measured === undefined ? "" : `; measured: ${measured === Infinity ? "it never ends" : durationText(measured)}`;
+  const takes = `A resync takes ${durationText(drainSeconds)}${values.resync === "spread" ? " of work" : ""} by the model${seen}.`;
+  if (today === undefined) return takes;
+  if (drains) return `${takes} That is ${percent(drainSeconds / today)} of today's period.`;
+  return `${takes} At ${exactText(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has ended.`;
+}
+
+function loadReason(values: Values, period: number, today: number | undefined): string {
+  const { utilization, drainSeconds } = predict(values, period);
+  const needs = today === undefined || today === period ? undefined : capacityFor(values, today);
+  const isThrottled = capacityFor(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
+  const blocksChanges = values.resync === "batch" && !values.priorityQueue;
+  return [
+    `At ${exactText(period)}, the ${values.workers === 1 ? "worker is" : "workers are"} busy ${percent(utilization)} of the time.`,
+    needs &&
+      needs.workers > values.workers &&
+      !needs.qps &&
+      `With ${needs.workers} workers, ${exactText(today ?? 0)} would be safe.`,
+    blocksChanges && `At any period, a change during a resync waits up to ${durationText(drainSeconds)}.`,
+    isThrottled
+      ? "The client's rate limit sets the pace, so more workers do not help."
+      : blocksChanges && "More workers shorten that.",
+    values.callBudgetPerSecond !== undefined &&
+      `The call budget needs at least ${durationText(budgetSeconds(values))}.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+function benefitReason(
+  { syncPeriodSeconds: today, recoveredTriggers, historySeconds }: Values,
+  period: number,
+): string {
+  const before = today && today !== period ? ` instead of ${durationText(today / 2)}` : "";
+  const found =
+    recoveredTriggers === undefined
+      ? ""
+      : ` Resyncs found ${pluralize(recoveredTriggers, "such change")} in ${durationText(historySeconds)}.`;
+  const off = today === 0 ? " Today it waits forever, because resyncs are off." : "";
+  return `A change whose event was lost is found after ${durationText(period / 2)} on average${before}.${off || found}`;
+}
+
+function percent(share: number): string {
+  return share < 0.01 ? "less than 1%" : `${Math.round(share * 100)}%`;
+}
+
+/** More digits would claim a precision that the inputs do not have. */
+function rounded(value: number | undefined): number | null {
+  if (value === undefined || !Number.isFinite(value)) return null;
+  return value >= 10 ? Math.round(value) : Number(value.toPrecision(2));
+}
