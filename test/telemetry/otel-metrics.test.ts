@@ -96,8 +96,9 @@ it("exports periodically, and stops to export removed series", async () => {
   meter.gauge(depth).labels({ name: "b" }).set(2);
   await expect.poll(names).toEqual(["name=a", "name=b"]);
   meter.gauge(depth).remove({ name: "a" });
+  // An export from before the removal may still be in progress.
+  await expect.poll(names).toEqual(["name=b"]);
   await otel.stop(5_000);
-  expect(names()).toEqual(["name=b"]);
   expect(receiver.headers.at(-1)?.["x-tenant"]).toBe("shop");
 });
 
