@@ -106,7 +106,7 @@ function findingOf<T extends KubeObject>(
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;
   const severity = severityAt(now - raw.sinceMs, thresholds);
-  const state = severity || raw.state === "queued" ? (raw.state ?? "stuck") : "pending";
+  const state = stateOf(raw, severity !== undefined);
   // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
   const success = severity ? laterSuccessOf(resource, object, cluster) : undefined;
   const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
@@ -132,6 +132,10 @@ function findingOf<T extends KubeObject>(
     ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
     ...(silence.untilMs === undefined ? {} : { silencedUntil: rfc3339(silence.untilMs) }),
   };
+}
+
+function stateOf({ state }: RawFinding, isOldEnough: boolean): FindingState {
+  return isOldEnough || state === "queued" ? (state ?? "stuck") : "pending";
 }
 
 const SILENCE_ENTRY = /^([a-z-]+)=(\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2})?(?:Z|[+-]\d{2}:\d{2}))?)$/;

@@ -71,7 +71,7 @@ export interface Finding {
   readonly cause?: string;
   /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
   readonly silencedUntil?: string;
-  /** What a failed container wrote at its end. May contain secrets: never put it into metrics, alerts or logs. */
+  /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
   /** Where the log of a failed container is. Only `stalewatch jobs --logs` reads its last `lines`. */
   readonly log?: {
@@ -87,8 +87,9 @@ export function needsAttention({ state, silencedUntil }: Finding): boolean {
   return (state === "stuck" || state === "failed") && silencedUntil === undefined;
 }
 
-export function withoutTerminationMessage({ terminationMessage: _, ...finding }: Finding): Finding {
-  return finding;
+export function withoutTerminationMessage(finding: Finding): Finding {
+  const { terminationMessage: _, ...rest } = finding;
+  return rest;
 }
 
 /** Returns the finding with its age at another time. Its severity changes only with the next evaluation. */

@@ -123,7 +123,7 @@ describe("a failed Job", () => {
     expect(await reported()).toEqual([]);
   });
 
-  it("of another owner is ended by a Job that was created after the failure, but not by one that ran beside it", async () => {
+  it("of another owner is ended by a Job that was created after the failure, but not by one that ran at the same time", async () => {
     const { name, uid } = cluster.objects.create(resources.configMaps, { metadata: { name: "training" } }).metadata;
     ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid, controller: true }];
     for (const job of ["a", "beside"]) await start(job);
@@ -202,7 +202,7 @@ describe("stalewatch jobs", () => {
         for await (const chunk of body) response.write(chunk);
         response.end();
       };
-      void forward();
+      return void forward();
     });
     const kubeconfig = JSON.stringify({
       clusters: [{ name: "a", cluster: { server: server.url, "insecure-skip-tls-verify": true } }],

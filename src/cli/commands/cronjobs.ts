@@ -19,7 +19,7 @@ import { querySidecar } from "../sidecar-client.ts";
 import { warn } from "../terminal.ts";
 import { fileFlags, type FileSettings, namespacesOf, readFiles } from "./jobs.ts";
 
-/** What the answer is based on. */
+/** The source of the answer. */
 const types = [resources.cronJobs, resources.jobs] as const;
 
 type CronJobsSettings = ClusterSettings & ScopeSettings & FileSettings & SidecarSettings & OutputSettings;

@@ -10,6 +10,7 @@ import {
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { NextStep, RawFinding } from "../finding.ts";
+import type { Since } from "../since.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob, startedSince } from "../state/job.ts";
 import { type ContainerFailure, failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
@@ -49,28 +50,38 @@ export const jobFailed: Check<Job> = {
     const failed = conditionOf(job, "Failed");
     const since = failed && (finishedSince(job) ?? startedSince(job));
     if (!failed || !since || hasLaterRun(job, since.sinceMs, cluster)) return undefined;
-    const { uid, namespace = "" } = job.metadata;
-    const pods = cluster.podsOf(uid);
-    const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(uid));
-    const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
-    // An earlier attempt does not explain a deadline.
-    const container = failed.reason === "DeadlineExceeded" ? undefined : failure?.container;
-    const log = pod && container && { pod: pod.metadata.name, container: container.name, previous: container.previous };
     return {
-      ...whyFailed(job, failed, failure),
+      ...describeFailure(job, failed, cluster),
       ...since,
       state: "failed",
       infoFromMs: since.sinceMs + INFO_AFTER_MS,
-      evidence: [
-        `${nameOf("Job", job)}: ${conditionText(failed)}`,
-        ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
-      ],
-      next: [...(log ? [readContainerLog(namespace, log)] : []), pod ? readEvents("Pod", pod) : readEvents("Job", job)],
-      ...(log && { log }),
-      ...(container?.terminationMessage && { terminationMessage: container.terminationMessage }),
     };
   },
 };
+
+function describeFailure(
+  job: DeepReadonly<Job>,
+  failed: DeepReadonly<Condition>,
+  cluster: ClusterView,
+): Omit<RawFinding, keyof Since> {
+  const { uid, namespace = "" } = job.metadata;
+  const pods = cluster.podsOf(uid);
+  const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(uid));
+  const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+  // An earlier attempt does not explain a deadline.
+  const container = failed.reason === "DeadlineExceeded" ? undefined : failure?.container;
+  const log = pod && container && { pod: pod.metadata.name, container: container.name, previous: container.previous };
+  return {
+    ...whyFailed(job, failed, failure),
+    evidence: [
+      `${nameOf("Job", job)}: ${conditionText(failed)}`,
+      ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
+    ],
+    next: [...(log ? [readContainerLog(namespace, log)] : []), pod ? readEvents("Pod", pod) : readEvents("Job", job)],
+    ...(log && { log }),
+    ...(container?.terminationMessage && { terminationMessage: container.terminationMessage }),
+  };
+}
 
 /** Whether a later run of the Job's owner has finished. */
 function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {

@@ -39,8 +39,7 @@ export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   const [container] = [...initContainerStatuses.filter((status) => !isSidecar(status)), ...containerStatuses]
     .flatMap((status) => containerFailure(status, pod) ?? [])
     .toSorted((a, b) => a.atMs - b.atMs || compareText(a.name, b.name));
-  const { reason, message } = pod.status.reason ? pod.status : (conditionOf(pod, "DisruptionTarget") ?? {});
-  const stopped = phase === "Failed" && reason ? { reason: quoted(reason), message: quoted(message) } : undefined;
+  const stopped = phase === "Failed" ? whyStopped(pod) : undefined;
   if (!stopped && !container) return undefined;
   const atMs = (stopped ? endOf(pod)?.sinceMs : container?.atMs) ?? 0;
   return { pod: quoted(pod.metadata.name), atMs, stopped, container };
@@ -63,10 +62,8 @@ function containerFailure(
   { name, state, lastState }: DeepReadonly<ContainerStatus>,
   pod: DeepReadonly<Pod>,
 ): ContainerFailure | undefined {
-  // A container that is told to stop may exit with any code.
-  const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = pod.metadata;
-  const deletedMs = Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1_000;
-  const wasStopped = Date.parse(state?.terminated?.finishedAt ?? "") >= deletedMs;
+  // A container that has to stop may exit with any code.
+  const wasStopped = endedAfterDeletion(state, pod);
   const ended = (wasStopped ? undefined : state?.terminated) ?? lastState?.terminated;
   if (!ended?.exitCode) return undefined;
   const message = ended.message?.trim() ?? "";
@@ -80,4 +77,17 @@ function containerFailure(
     ),
     previous: ended !== state?.terminated,
   };
+}
+
+function endedAfterDeletion(state: DeepReadonly<ContainerStatus>["state"], { metadata }: DeepReadonly<Pod>): boolean {
+  const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = metadata;
+  return (
+    Date.parse(state?.terminated?.finishedAt ?? "") >=
+    Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1_000
+  );
+}
+
+function whyStopped(pod: DeepReadonly<Pod>): PodFailure["stopped"] {
+  const { reason, message } = pod.status.reason ? pod.status : (conditionOf(pod, "DisruptionTarget") ?? {});
+  return reason ? { reason: quoted(reason), message: quoted(message) } : undefined;
 }

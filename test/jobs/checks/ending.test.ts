@@ -160,7 +160,10 @@ describe("job-deletion-blocked and orphan-finalizer", () => {
 
 describe("ttl-ignored", () => {
   it("is due when the TTL expires", () => {
-    const subject = job({ spec: { ttlSecondsAfterFinished: 60 }, status: { conditions: [condition("Failed", 100)] } });
+    const subject = job({
+      spec: { ttlSecondsAfterFinished: 60 },
+      status: { conditions: [condition("Complete", 100)] },
+    });
     expect(evaluationAt({ job: subject }, 110)).toEqual({
       finding: undefined,
       dueAt: Date.parse(time(160)),
@@ -168,7 +171,7 @@ describe("ttl-ignored", () => {
     });
     expect(findingAt({ job: subject }, 460)).toMatchObject({
       check: "ttl-ignored",
-      sinceSource: "Job condition Failed + spec.ttlSecondsAfterFinished",
+      sinceSource: "Job condition Complete + spec.ttlSecondsAfterFinished",
     });
   });
 

@@ -73,9 +73,9 @@ describe("the evaluator", () => {
       await cluster.settle({ advance: 3_600_000 });
       expect(live.list()).toEqual([]);
       const lastTransitionTime = new Date(cluster.clock.now()).toISOString();
-      cluster.objects.patch(resources.pods, "plan-x", { status: { phase: "Failed" } });
+      cluster.objects.patch(resources.pods, "plan-x", { status: { phase: "Succeeded" } });
       cluster.objects.patch(resources.jobs, "plan", {
-        status: { conditions: [{ type: "Failed", status: "True", lastTransitionTime }] },
+        status: { conditions: [{ type: "Complete", status: "True", lastTransitionTime }] },
       });
       await cluster.settle();
       expect(live.states()).toEqual(["run stale-lock pending warning"]);
@@ -163,9 +163,9 @@ describe("an owner", () => {
     expect(live.list()).toEqual([]);
     addJob(cluster, "export-1", { metadata, status: { conditions: [condition("Failed")] } });
     await cluster.settle();
-    expect(live.states()).toEqual(["export owner-status pending warning"]);
+    expect(live.states()).toEqual(["export owner-status pending warning", "export-1 job-failed failed warning"]);
     await cluster.settle({ advance: 300_000 });
-    expect(live.states()).toEqual(["export owner-status stuck warning"]);
+    expect(live.states()).toEqual(["export owner-status stuck warning", "export-1 job-failed failed warning"]);
     expect(live.list()[0]?.owner).toEqual({ kind: "Run", name: "export" });
   });
 });

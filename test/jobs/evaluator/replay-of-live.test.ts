@@ -95,11 +95,11 @@ async function recordLive(path: string, story: readonly Step[]): Promise<readonl
 function alertsOf({ transitions }: ReplayAnswer): readonly Alert[] {
   return transitions.map(({ at, change, finding }) => {
     const { object, check, reason, severity, since, state } = finding;
-    const isStuck = change !== "cleared" && state === "stuck";
+    const isReported = change !== "cleared" && (state === "stuck" || state === "failed");
     return {
       at: Date.parse(at),
       object: `${object.kind} ${keyOf(object)}`,
-      finding: isStuck ? [check, reason, severity, since].join(" ") : undefined,
+      finding: isReported ? [check, reason, severity, since].join(" ") : undefined,
     };
   });
 }

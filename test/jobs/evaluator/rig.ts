@@ -6,6 +6,7 @@ import {
   FindingLog,
   Findings,
   LookupReader,
+  needsAttention,
   optionalTypes,
   type OwnerRules,
 } from "../../../src/jobs/index.ts";
@@ -132,7 +133,7 @@ export class LiveEvaluation implements AsyncDisposable {
   }
 
   #noteAlert(before: Finding | undefined, after: Finding | undefined): void {
-    const [was, is] = [before, after].map((finding) => (finding?.state === "stuck" ? finding : undefined));
+    const [was, is] = [before, after].map((finding) => (finding && needsAttention(finding) ? finding : undefined));
     const object = (is ?? was)?.object;
     if (!object || (was?.check === is?.check && was?.reason === is?.reason && was?.severity === is?.severity)) return;
     const finding = is && [is.check, is.reason, is.severity, is.since].join(" ");
