@@ -9,7 +9,7 @@ const WIDTH = 80;
 /** Renders the answer first, then its reasons, the setting to paste and the inputs, for a terminal of 80 columns. */
 export function renderRecommendation(answer: Recommendation): string {
   if (answer.decision === "not-enough-data") return `No recommendation. This is missing:\n${bullets(answer.missing)}`;
-  return `${renderAdvice(answer)}\n${renderCapacity(answer)}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
+  return `${renderAdvice(answer)}${renderCapacity(answer)}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
 }
 
 export function renderAdvice(answer: Recommendation): string {
@@ -32,11 +32,11 @@ function headline(answer: Recommendation): string {
   } = answer;
   if (recommendedSeconds === null || rangeSeconds === null) {
     const before = inputs.workers?.value;
-    return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (no sync period helps)`;
+    return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (no sync period alone helps)`;
   }
   const [shortest, longest] = rangeSeconds;
   const roundedUp = (seconds: number): string =>
-    durationText(usualPeriod(seconds, seconds <= recommendedSeconds ? recommendedSeconds : longest));
+    durationText(usualPeriod(seconds, seconds <= recommendedSeconds ? Math.min(recommendedSeconds, longest) : longest));
   const range = [...new Set([roundedUp(shortest), durationText(longest)])].join(" to ");
   const before = today === null ? "unknown" : today === 0 ? "off" : exactText(today);
   const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactText(recommendedSeconds)}`;
@@ -44,11 +44,10 @@ function headline(answer: Recommendation): string {
 }
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {
-  const at = recommendedSeconds === null ? "" : ` at ${exactText(recommendedSeconds)}`;
-  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects ?? 0, "object")}${at}.`;
-  return wrapped(
-    workersNeeded === null ? objects : `${objects} Today's period needs ${pluralize(workersNeeded, "worker")}.`,
-  );
+  if (recommendedSeconds === null || mostObjects === null) return "";
+  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactText(recommendedSeconds)}.`;
+  const workers = workersNeeded === null ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
+  return `\n${wrapped(objects + workers)}`;
 }
 
 /** What could change the answer, and is not known. */
@@ -59,6 +58,8 @@ function renderGaps({ inputs, recommendedSeconds, syncPeriodSeconds }: Recommend
       !inputs.repairWithinSeconds &&
       inputs.externalDrift?.source === "assumed" &&
       "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
+    inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
+      "The configured period. Requeues can look like resyncs: set --sync-period.",
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);

@@ -1,6 +1,7 @@
 // Derives the inputs of the model from what a controller's metrics were at each scrape. PromQL cannot do this well: increase() stretches the
 // jump of a resync, and offsets break at every restart.
 import { type Inputs, inputsFrom, type Measurement, missingHistory, type Values } from "./inputs.ts";
+import { SHORTEST_SHARE } from "./model.ts";
 
 /** Counters of one process. Those that it does not export are 0. */
 const counters = ["adds", "reconciles", "workSeconds", "errors", "changes", "recoveredTriggers"] as const;
@@ -23,14 +24,12 @@ const WORK = "workqueue_work_duration_seconds";
 
 /** `instances` has the scrapes of each replica, oldest first. `known` are values from flags and gauges. */
 export function measureHistory(instances: readonly (readonly Scrape[])[], known: Partial<Values>): Measurement {
-  const lives = instances
-    .flatMap(livesOf)
-    .map(stepsOf)
-    .filter(({ length }) => length > 0);
+  const processes = instances.flatMap(livesOf);
+  const lives = processes.map(stepsOf).filter(({ length }) => length > 0);
   const steps = lives.flat();
   const times = instances.flat().map(({ atSeconds }) => atSeconds);
   const scrapes = new Set(times).size;
-  const historySeconds = scrapes * (steps[0]?.seconds ?? 0);
+  const historySeconds = scrapes * intervalOf(steps);
   const reconciles = total(steps, "reconciles");
   const working = steps.filter((step) => step.reconciles > 0);
   if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
@@ -38,6 +37,14 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
       inputs: {},
       missing: [
         `One controller: several processes work under this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
+      ],
+    };
+  }
+  if (restartsBeforeResync(processes, known)) {
+    return {
+      inputs: {},
+      missing: [
+        "A resync: no process was observed for a whole period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
       ],
     };
   }
@@ -49,7 +56,7 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
 
   const errorShare = total(steps, "errors") / reconciles;
   const { inputs, missing, drainSeconds } =
-    known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, { errorShare, ...known });
+    known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, known);
   // While keys wait, all workers are busy.
   const busy = steps.filter(({ depthBefore, depth }) => Math.min(depthBefore, depth) > MIN_BATCH);
   const workers = Math.round(total(busy, "workSeconds") / total(busy, "seconds")) || undefined;
@@ -84,6 +91,17 @@ function livesOf(scrapes: readonly Scrape[]): readonly (readonly Scrape[])[] {
   return lives;
 }
 
+function restartsBeforeResync(
+  lives: readonly (readonly Scrape[])[],
+  { syncPeriodSeconds = 0, resync }: Partial<Values>,
+): boolean {
+  // Missed scrapes also end a life, but the counters continue.
+  const restarts = lives.filter(([first], at) => (first?.adds ?? 0) <= (lives[at - 1]?.at(-1)?.adds ?? -1));
+  const isShort = (life: readonly Scrape[]): boolean =>
+    (life.at(-1)?.atSeconds ?? 0) - (life[0]?.atSeconds ?? 0) < SHORTEST_SHARE * syncPeriodSeconds;
+  return resync !== "spread" && restarts.length > lives.length / 2 && lives.every(isShort);
+}
+
 /** Omits the first list, whose reconciles often do more than later ones, and the time as a standby. */
 function stepsOf(life: readonly Scrape[]): readonly Step[] {
   const firstList = life.find(({ adds }) => adds > 0)?.adds ?? Infinity;
@@ -112,7 +130,7 @@ function spreadResyncs(steps: readonly Step[], known: Partial<Values>): Measurem
   return { inputs, missing: [] };
 }
 
-/** Fewer keys cannot be told from changes. */
+/** Fewer keys look like changes. */
 const MIN_BATCH = 10;
 
 /** A jump of the adds, and the steps until the queue is empty or the next jump comes. */
@@ -127,48 +145,59 @@ interface Batch {
 
 function batchResyncs(lives: readonly (readonly Step[])[], known: Partial<Values>): Measurement {
   const steps = lives.flat();
-  const { syncPeriodSeconds: period, errorShare = 0 } = known;
+  const { batches, syncPeriodSeconds, perPeriod } = findResyncs(lives, known.syncPeriodSeconds);
+  const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
+  const sizes = recent.map(({ keys }) => keys);
+  const { objects = Math.round(quantile(sizes, 0.5)) } = known;
+  if (Number.isNaN(objects)) return { inputs: {}, missing: [whyNoObjects(steps, known.syncPeriodSeconds, perPeriod)] };
+
+  const during = batches.flatMap((batch) => batch.steps);
+  // The history of a process may begin within its first list or a resync.
+  const busy = new Set(perPeriod > 0 ? [...during, ...lives.flatMap(untilEmpty)] : []);
+  const between = steps.filter((step) => !busy.has(step));
+  const unseenResyncs = perPeriod === 0 && syncPeriodSeconds ? objects / syncPeriodSeconds : 0;
+  const adds = between.length > 0 ? addsPerSecond(between) - unseenResyncs : addsDuring(batches, objects);
+  const changesPerSecond = withoutRequeues(adds, { ...known, objects });
+  const drains = recent.flatMap((batch) => batch.drainSeconds ?? []);
+  const drainSeconds = quantile(drains, 0.5);
+  return {
+    inputs: { ...inputsFrom(ADDS, { objects, syncPeriodSeconds, changesPerSecond }), ...durations(during, between) },
+    missing: [],
+    // Scrapes cannot time a shorter resync.
+    drainSeconds: drainSeconds >= 2 * intervalOf(steps) ? drainSeconds : undefined,
+  };
+}
+
+interface Resyncs {
+  /** Oldest first. Empty if they are too rare to be resyncs. */
+  readonly batches: readonly Batch[];
+  readonly perPeriod: number;
+  readonly syncPeriodSeconds: number | undefined;
+}
+
+function findResyncs(lives: readonly (readonly Step[])[], period: number | undefined): Resyncs {
+  const steps = lives.flat();
   const byLife = period === 0 ? [] : batchesOf(lives, period);
   const batches = byLife.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
-  const syncPeriodSeconds = period ?? regularGap(byLife.flatMap(gapsOf), steps[0]?.seconds ?? 0);
-  const periods = total(steps, "seconds") / (syncPeriodSeconds ?? Number.NaN);
-  // Each watched resource type has a batch of its own.
-  const types = Math.max(1, Math.round((batches.length - lives.length) / periods) || 1);
-  const hasResyncs = batches.length > 0.4 * periods;
-  const objects = hasResyncs
-    ? Math.round(
-        types *
-          quantile(
-            batches.map(({ keys }) => keys),
-            0.5,
-          ),
-      )
-    : undefined;
-  const keys = known.objects ?? objects;
-  if (keys === undefined) return { inputs: {}, missing: [whyNoResyncs(steps, period)] };
+  const syncPeriodSeconds = period ?? regularGap(byLife.flatMap(gapsOf), intervalOf(steps));
+  const periods = total(steps, "seconds") / (syncPeriodSeconds ?? 0);
+  // kube-controller-manager waits up to twice its period.
+  if (batches.length <= 0.4 * periods) return { batches: [], perPeriod: 0, syncPeriodSeconds };
+  return { batches, perPeriod: Math.max(1, Math.round((batches.length - lives.length) / periods)), syncPeriodSeconds };
+}
 
-  const during = new Set(hasResyncs ? batches.flatMap((batch) => batch.steps) : []);
-  // The history of a process may begin within its first list or a resync.
-  const first = new Set(lives.flatMap((life) => (hasResyncs ? untilEmpty(life) : [])));
-  const between = steps.filter((step) => !during.has(step) && !first.has(step));
-  // If the queue is never empty, only changes of the objects that are not waiting add a key.
-  const calm = between.length > 0 ? between : batches.flatMap((batch) => batch.steps.slice(2));
-  const openShare = between.length > 0 ? 1 : Math.max(0.1, 1 - total(calm, "depth") / calm.length / keys);
-  const addsPerSecond =
-    Math.max(0, total(calm, "adds") - errorShare * total(calm, "reconciles")) / total(calm, "seconds") / openShare;
-  const recent = hasResyncs ? batches.flatMap(({ drainSeconds }) => drainSeconds ?? []).slice(-RECENT_BATCHES) : [];
-  const drainSeconds = quantile(recent, 0.5);
-  const inputs = {
-    ...inputsFrom(ADDS, {
-      objects,
-      syncPeriodSeconds,
-      changesPerSecond: withoutRequeues(addsPerSecond, { ...known, objects: keys }),
-    }),
-    ...durations([...during], between),
-  };
-  // Scrapes cannot time a shorter resync, nor those of several types that overlap.
-  const isTimed = drainSeconds >= 2 * (steps[0]?.seconds ?? 0) && (types === 1 || drainSeconds < Infinity);
-  return { inputs, missing: [], drainSeconds: isTimed ? types * drainSeconds : undefined };
+function addsPerSecond(steps: readonly Step[]): number {
+  return (total(steps, "adds") - total(steps, "errors")) / total(steps, "seconds");
+}
+
+/** For a queue that is never empty. Only changes of the objects that are not waiting add a key. */
+function addsDuring(batches: readonly Batch[], objects: number): number {
+  const steps = batches.flatMap((batch) => batch.steps.slice(2));
+  return addsPerSecond(steps) / Math.max(0.1, 1 - total(steps, "depth") / steps.length / objects);
+}
+
+function intervalOf([first]: readonly Step[]): number {
+  return first?.seconds ?? 0;
 }
 
 function untilEmpty(steps: readonly Step[]): readonly Step[] {
@@ -176,7 +205,7 @@ function untilEmpty(steps: readonly Step[]): readonly Step[] {
   return empty < 0 ? steps : steps.slice(0, empty);
 }
 
-/** Earlier ones may be from before a change of the settings. */
+/** Earlier ones may be from when there were fewer objects or workers. */
 const RECENT_BATCHES = 5;
 
 function batchesOf(
@@ -248,7 +277,10 @@ function withoutRequeues(
   return Math.max(0, addsPerSecond - objects / requeueAfterSeconds);
 }
 
-function whyNoResyncs(steps: readonly Step[], periodSeconds: number | undefined): string {
+function whyNoObjects(steps: readonly Step[], periodSeconds: number | undefined, perPeriod: number): string {
+  if (perPeriod > 1) {
+    return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;
+  }
   if (periodSeconds === 0) return "The number of objects, which only a resync shows. Set --objects.";
   if (
     quantile(

@@ -21,7 +21,7 @@ export type Inputs = {
   readonly [K in keyof Values]?: { readonly value: NonNullable<Values[K]>; readonly source: string };
 };
 
-/** What is known about a controller. */
+/** The known facts about a controller. */
 export interface Measurement {
   readonly inputs: Inputs;
   /** Why the inputs cannot be trusted, and what to do: one entry each. With any, there is no recommendation. */

@@ -1,4 +1,4 @@
-// What a resync costs. A resync enqueues every cached object, and the workers reconcile them with the time that changes leave over.
+// The cost of a resync. A resync enqueues every cached object, and the workers reconcile them with the time that changes leave over.
 // `npm run tune:check` compares these formulas with a simulation of the real queue.
 
 /** A controller and its work, whatever its sync period is. Changes arrive independently of each other, for all objects alike. */
@@ -106,7 +106,7 @@ export function resyncWorkSeconds(workload: Workload): number {
   return (workload.objects * workerLimit(workload).resyncCost) / workload.workers;
 }
 
-// What is safe
+// Safe settings
 
 /** Infinity if changes and requeues alone leave no margin. */
 export function shortestSafeSeconds(workload: Workload): number {
@@ -154,7 +154,7 @@ export function shortestSafeRequeueSeconds(workload: Workload): number {
   });
 }
 
-// What happens
+// Behavior at one period
 
 export function predict(workload: Workload, periodSeconds: number): Behavior {
   const { objects, priorityQueue, resync } = workload;

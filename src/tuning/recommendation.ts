@@ -89,11 +89,17 @@ export function recommend(
   if (missing.length > 0) return unknown;
 
   const values = valuesOf(inputs) as Values;
+  const conflict = conflictIn(values);
+  if (conflict !== undefined) return { ...unknown, missing: [conflict] };
   const today = values.syncPeriodSeconds || undefined;
   const predicted = behaviorOf(values, today ?? DEFAULT_PERIOD);
-  // What was seen counts more than the model.
-  const behavior = { ...predicted, drains: predicted.drains && measurement.drainSeconds !== Infinity };
-  const [safe, longest] = [shortestSafeSeconds(values), longestSeconds(values)];
+  // A measurement counts more than the model. A resync is not over before its first reconcile.
+  const behavior = {
+    ...predicted,
+    drainSeconds: Math.max(predicted.drainSeconds, values.reconcileSeconds),
+    drains: predicted.drains && measurement.drainSeconds !== Infinity,
+  };
+  const [safe, longest] = [Math.max(shortestSafeSeconds(values), values.reconcileSeconds), longestSeconds(values)];
   const situation = { values, settings, today, safe, longest, behavior };
   const { reasons, ...advice } = safe > longest ? moreCapacity(situation) : bestPeriod(situation);
   return {
@@ -146,6 +152,18 @@ function missingValues(values: Partial<Values>): readonly string[] {
   ].filter((text) => text !== false);
 }
 
+/** Returns why no number of workers meets the requirements. */
+function conflictIn(values: Values): string | undefined {
+  const longest = longestSeconds(values);
+  const limit = `the period must not exceed ${durationText(longest)} (see --repair-within)`;
+  if (values.reconcileSeconds > longest)
+    return `Faster reconciles. One takes ${durationText(values.reconcileSeconds)}, but ${limit}.`;
+  const budget = budgetSeconds(values);
+  return budget > longest
+    ? `A larger --call-budget. This one needs a period of ${durationText(budget)}, but ${limit}.`
+    : undefined;
+}
+
 interface Situation {
   readonly values: Values;
   readonly settings: Settings;
@@ -162,15 +180,15 @@ type Advice = Partial<Recommendation> & Pick<Recommendation, "decision" | "reaso
 const LONGEST_SHARE = 1.1;
 
 function longestSeconds(values: Values): number {
-  const { repairWithinSeconds = Infinity, recoveredTriggers = 0, historySeconds, syncPeriodSeconds = DAY } = values;
+  const { recoveredTriggers = 0, historySeconds, syncPeriodSeconds = DAY } = values;
   // On average, at most one missed change waits for a resync.
   const byMissedChanges = (2 * historySeconds) / recoveredTriggers;
-  return Math.min(
-    DAY,
-    repairWithinSeconds / LONGEST_SHARE,
-    byMissedChanges,
-    mustNotLengthen(values) ? syncPeriodSeconds : DAY,
-  );
+  return Math.min(DAY, repairLimitSeconds(values), byMissedChanges, mustNotLengthen(values) ? syncPeriodSeconds : DAY);
+}
+
+/** The longest period that repairs in time. Requeues may already do that. */
+function repairLimitSeconds({ repairWithinSeconds = Infinity, requeueAfterSeconds = Infinity }: Values): number {
+  return requeueAfterSeconds <= repairWithinSeconds ? Infinity : repairWithinSeconds / LONGEST_SHARE;
 }
 
 function mustNotLengthen({ externalDrift, repairWithinSeconds }: Values): boolean {
@@ -190,22 +208,23 @@ function budgetSeconds({ objects, callsPerReconcile = 0, callBudgetPerSecond = I
 }
 
 function bestPeriod({ values, settings, today, safe, longest, behavior }: Situation): Advice {
-  const { historySeconds, repairWithinSeconds = Infinity } = values;
+  const { historySeconds } = values;
   const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
-  // A short history is a weak reason for a change. It does not weaken what the user requires.
+  // A short history is a weak reason for a change. It weakens neither the minimum nor what the user requires.
   const doubt = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
   const isKept =
     today !== undefined &&
     behavior.drains &&
-    today > shortest / doubt &&
-    today < Math.min(longest * doubt, repairWithinSeconds);
+    today >= Math.max(shortest / doubt, safe, budgetSeconds(values)) &&
+    today <= Math.min(longest * doubt, repairLimitSeconds(values));
   const distance = (period: number): number => Math.abs(Math.log(period / (today ?? DEFAULT_PERIOD)));
   const fitting = USUAL_PERIODS.filter(
     (usual) => usual >= shortest && usual <= longest && (behavior.drains || usual > (today ?? 0)),
   );
   const period = isKept
     ? today
-    : (fitting.toSorted((a, b) => distance(a) - distance(b))[0] ?? wholeUnits(longest, safe));
+    : (fitting.toSorted((a, b) => distance(a) - distance(b))[0] ??
+      wholeUnits(longest, Math.max(safe, budgetSeconds(values))));
   return {
     decision: period === today ? "keep" : "change",
     recommendedSeconds: period,
@@ -235,7 +254,9 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const capacity = capacityFor(values, period);
   const workers = capacity.workers > values.workers ? capacity.workers : undefined;
   const requeue = shortestSafeRequeueSeconds(values);
-  const helpsToRequeue = requeue > (values.requeueAfterSeconds ?? Infinity) && requeue < period;
+  const helpsToRequeue =
+    requeue > (values.requeueAfterSeconds ?? Infinity) &&
+    requeue < Math.min(period, values.repairWithinSeconds ?? Infinity);
   const remedies = [
     workers && `${workers} workers`,
     capacity.qps && `a client rate limit of ${capacity.qps} calls per second`,
@@ -250,7 +271,6 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
     decision: "add-workers",
     workers: workers ?? values.workers,
     requeueAfterSeconds: helpsToRequeue ? rounded(requeue) : null,
-    mostObjects: mostObjects(values, period),
     apply: lines.filter(Boolean).join("\n"),
     reasons: [
       noPeriodReason(values, safe, longest),
@@ -304,9 +324,11 @@ function loadReason(values: Values, period: number, today: number | undefined): 
 }
 
 function benefitReason(
-  { syncPeriodSeconds: today, recoveredTriggers, historySeconds }: Values,
+  { syncPeriodSeconds: today, recoveredTriggers, historySeconds, requeueAfterSeconds = Infinity }: Values,
   period: number,
 ): string {
+  if (requeueAfterSeconds < period)
+    return `Requeues find a change whose event was lost within ${durationText(requeueAfterSeconds)}, so resyncs hardly matter.`;
   const before = today && today !== period ? ` instead of ${durationText(today / 2)}` : "";
   const found =
     recoveredTriggers === undefined

@@ -60,7 +60,9 @@ describe("commands in the docs", () => {
   it.each(documents())("%s uses existing flags", (document) => {
     const foreign = ["--enable-feature"]; // of Prometheus
     const known = new Set([...flags.values(), foreign].flat());
-    const named = codeSpans(read(document)).filter((code) => code.startsWith("--"));
+    // This table lists the flags of other programs.
+    const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
+    const named = codeSpans(text).filter((code) => code.startsWith("--"));
     expect(named.filter((flag) => !known.has(flag.replace(/[= ].*/, "")))).toEqual([]);
   });
 

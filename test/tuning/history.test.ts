@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import { measureHistory, recommend, type Scrape } from "../../src/tuning/index.ts";
 
 /** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */
-function life(from: number, seconds: number, resyncsAt = [0]): Scrape[] {
+function life(from: number, seconds: number, resyncsAt = [0], keys = 3_000): Scrape[] {
   const scrapes: Scrape[] = [];
   const now = { adds: 0, reconciles: 0, workSeconds: 0, errors: 0, changes: 0, recoveredTriggers: 0, depth: 0 };
   for (let second = 0; second < seconds; second += 1) {
-    const added = second === 0 || resyncsAt.includes(second % 600) ? 3_000 - now.depth : 0;
+    const added = second === 0 || resyncsAt.includes(second % 600) ? keys - now.depth : 0;
     const done = Math.min(15, now.depth + added);
     now.adds += added + 1;
     now.depth += added - done;
@@ -38,16 +38,17 @@ describe("the history of a controller", () => {
     expect(answer).toMatchObject({ decision: "keep", rangeSeconds: [750, 86_400], measuredDrainSeconds: 210 });
   });
 
-  it("adds up the resyncs of two resource types", () => {
-    expect(measureHistory([life(0, 14_400, [0, 240])], { syncPeriodSeconds: 600 }).inputs.objects).toMatchObject(
-      near(6_000),
-    );
+  it("has the objects of its latest resyncs", () => {
+    const { inputs } = measureHistory([life(0, 14_400), life(14_400, 3_600, [0], 6_000)], { syncPeriodSeconds: 600 });
+    expect(inputs.objects).toMatchObject(near(6_000));
   });
 
   it.each([
     ["120 scrapes", [life(0, 3_570)], 600],
     ["Two sync periods", [life(0, 14_400)], 7_300],
     ["GenerationChangedPredicate", [life(0, 14_400, [])], 600],
+    ["jumps 2 times per period", [life(0, 14_400, [0, 240])], 600],
+    ["a whole period", Array.from({ length: 20 }, (_, at) => life(at * 480, 480)), 600],
     ["several processes", [life(0, 14_400), life(0, 14_400)], 600],
   ])("is not enough, and names %s", (expected, instances, syncPeriodSeconds) => {
     expect(measureHistory(instances, { syncPeriodSeconds, workers: 1 }).missing).toEqual([

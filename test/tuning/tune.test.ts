@@ -109,6 +109,10 @@ describe("stalewatch tune with flags", () => {
     [`${overloaded} --objects=0`, 1, /every period works/],
     [`${overloaded} --errors=0.21`, 1, /Fix the errors first/],
     [`${overloaded} --reconcile-time=120`, 2, /add a unit, such as 120ms/],
+    [`${overloaded} --repair-within=1h --call-budget=1`, 1, /A larger --call-budget/],
+    [`${overloaded} --sync-period=59m --repair-within=1h`, 0, /^--sync-period: 59m -> 30m/],
+    [`${overloaded} --sync-period=59m --repair-within=1h --requeue-after=10m`, 0, /^--sync-period: keep 59m/],
+    [load(3, "10m", 50, "5m", "--repair-within=5m"), 1, /Faster reconciles/],
     ["--objects=5", 1, /Set --reconcile-time/],
   ])("%s exits with %i and prints %s", async (flags, code, text) => {
     expect(await tune(flags)).toEqual({ code, text: expect.stringMatching(text) });
