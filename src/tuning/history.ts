@@ -181,8 +181,8 @@ function findResyncs(lives: readonly (readonly Step[])[], period: number | undef
   const batches = byLife.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
   const syncPeriodSeconds = period ?? regularGap(byLife.flatMap(gapsOf), intervalOf(steps));
   const periods = total(steps, "seconds") / (syncPeriodSeconds ?? 0);
-  // kube-controller-manager waits up to twice its period.
-  if (batches.length <= 0.4 * periods) return { batches: [], perPeriod: 0, syncPeriodSeconds };
+  // kube-controller-manager waits up to twice its period, and controller-runtime skips the first resync after its start.
+  if (batches.length <= Math.max(0, 0.4 * (periods - 1))) return { batches: [], perPeriod: 0, syncPeriodSeconds };
   return { batches, perPeriod: Math.max(1, Math.round((batches.length - lives.length) / periods)), syncPeriodSeconds };
 }
 
@@ -292,7 +292,7 @@ function whyNoObjects(steps: readonly Step[], periodSeconds: number | undefined,
   }
   if (periodSeconds === undefined)
     return `Regular resyncs in ${ADDS}. Set --sync-period to today's value, so that they can be found.`;
-  return `Resyncs in ${ADDS}. A predicate such as GenerationChangedPredicate may drop them; then the period has no effect. If there are few objects, or less than three scrapes per period, set --objects.`;
+  return `Resyncs in ${ADDS}. The first one comes two periods after the start. A predicate such as GenerationChangedPredicate may drop them; then the period has no effect. If there are few objects, or less than three scrapes per period, set --objects.`;
 }
 
 function gapsOf(events: readonly { readonly atSeconds: number }[]): readonly number[] {

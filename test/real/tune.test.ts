@@ -32,7 +32,7 @@ const CASES = [
 
 interface Result {
   readonly answer: Recommendation;
-  /** Share of the last minute in which no key waited. */
+  /** Share of the last 45 s in which hardly a key waited. Before that, controller-runtime has skipped its first resync. */
   readonly emptyShare: number;
 }
 
@@ -54,12 +54,13 @@ async function resultOf(prometheus: Prometheus, controller: string, period: stri
       expect(err).toBe("");
       const parsed = JSON.parse(out) as Recommendation;
       expect(parsed.missing).toEqual([]);
+      if (controller === "orders" && parsed.drains) expect(parsed.measuredDrainSeconds).not.toBeNull();
       return parsed;
     },
     { timeoutMs: 120_000, everyMs: 5_000 },
   );
   const [empty] = await prometheus.query(
-    `avg_over_time((sum(workqueue_depth{name="${controller}"}) <= bool 3)[60s:1s])`,
+    `avg_over_time((sum(workqueue_depth{name="${controller}"}) <= bool 3)[45s:1s])`,
   );
   return { answer, emptyShare: Number(empty?.value[1]) };
 }
