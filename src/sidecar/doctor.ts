@@ -16,6 +16,7 @@ import {
 } from "../kube/index.ts";
 import {
   type AggregatedApi,
+  apiServices,
   endsInitialEvents,
   listAggregatedApis,
   NEVER_ENDS,
@@ -105,9 +106,11 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
     const found = findServed(served, type);
     if (found) for (const needed of cachePermissions(found, namespaces)) yield await access(needed);
   }
-  for (const type of lookupTypes) {
-    for (const needed of lookupPermissions(type, namespaces)) yield await access(needed);
-  }
+  const lookups = [
+    ...lookupTypes.flatMap((type) => lookupPermissions(type, namespaces, "to explain stuck Jobs")),
+    ...lookupPermissions(apiServices, namespaces, "to explain caches that never sync"),
+  ];
+  for (const needed of lookups) yield await access(needed);
   for (const { group, resource } of options.reviewsTokens ? reviewTypes : []) {
     const permission = { verbs: ["create"], group, resource, namespace: undefined };
     yield await access({ permission, namespaced: false, purpose: "to check the tokens of scrapes" });
@@ -181,11 +184,14 @@ function cachePermissions(type: NamespacedType, namespaces: readonly string[]): 
 }
 
 /** Cluster-scoped types are only looked up if all namespaces are watched. */
-function lookupPermissions(type: NamespacedType, namespaces: readonly string[]): readonly NeededPermission[] {
+function lookupPermissions(
+  type: NamespacedType,
+  namespaces: readonly string[],
+  purpose: string,
+): readonly NeededPermission[] {
   const { group, resource, namespaced } = type;
   if (!namespaced && namespaces.length > 0) return [];
   const scopes = namespaces.length > 0 ? namespaces : [undefined];
-  const purpose = "to explain stuck Jobs";
   return scopes.map((namespace) => ({
     permission: { verbs: ["list"], group, resource, namespace },
     namespaced,

@@ -235,7 +235,7 @@ describe("stalewatch doctor", () => {
       "ok    cluster",
       "ok    version",
       "ok    clock",
-      ...Array.from({ length: 7 }, () => "ok    access"),
+      ...Array.from({ length: 8 }, () => "ok    access"),
     ]);
   });
 
@@ -260,12 +260,12 @@ describe("stalewatch doctor", () => {
       out: expect.stringContaining(`FAIL  access       ${message}: ${rule}\n`) as string,
     });
     const json = JSON.parse((await doctor("-o", "json")).out) as unknown[];
-    expect(json.at(-1)).toEqual({
+    expect(json.at(-2)).toEqual({
       check: "access",
       ok: false,
       message,
       remedy: rule,
     });
-    expect((parse((await doctor("-o", "yaml")).out) as unknown[]).at(-1)).toEqual(json.at(-1));
+    expect((parse((await doctor("-o", "yaml")).out) as unknown[]).at(-2)).toEqual(json.at(-2));
   });
 });

@@ -64,6 +64,11 @@ describe("stalewatch doctor", () => {
       { check: "access", ok: true, message: "can list events in all namespaces to explain stuck Jobs" },
       { check: "access", ok: true, message: "can list nodes in the cluster to explain stuck Jobs" },
       { check: "access", ok: true, message: "can list namespaces in the cluster to explain stuck Jobs" },
+      {
+        check: "access",
+        ok: true,
+        message: "can list apiservices.apiregistration.k8s.io in the cluster to explain caches that never sync",
+      },
       { check: "access", ok: true, message: "can list and watch configmaps in all namespaces" },
     ]);
   });
