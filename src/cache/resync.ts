@@ -27,7 +27,8 @@ export async function resyncPeriodically(options: ResyncOptions, signal: AbortSi
     const lengthMs = options.periodMs * (0.9 + 0.2 * random());
     for (let elapsed = 0, done = 0; elapsed < 1;) {
       const nextAt = startedAt + Math.min((done + 1) / Math.max(size, 1), 1) * lengthMs;
-      await sleep(clock, Math.max(nextAt - clock.monotonic(), Math.min(SHORTEST_STEP_MS, lengthMs)), signal);
+      const leftMs = Math.max(1, startedAt + lengthMs - clock.monotonic());
+      await sleep(clock, Math.max(nextAt - clock.monotonic(), Math.min(SHORTEST_STEP_MS, leftMs)), signal);
       elapsed = Math.min((clock.monotonic() - startedAt) / lengthMs, 1);
       const due = Math.floor(elapsed * size);
       options.resync(Array.from({ length: due - done }, () => refs.next().value as ObjectRef));

@@ -130,7 +130,7 @@ function ordersController({ objects }: EmbeddedCluster, cluster: Cluster, log: L
     const orders = new Controller("orders", {
       for: { resource: resources.configMaps, scope: { namespace } },
       concurrency: 2,
-      reconcile: () => sleep(systemClock, 30),
+      reconcile: () => sleep(systemClock, 60),
     });
     return startManager({ controllers: [orders], cluster, syncPeriod, env: { log } });
   };
