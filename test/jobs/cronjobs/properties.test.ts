@@ -104,7 +104,10 @@ describe("an evaluation of a random CronJob", () => {
         fc.pre(running.finding?.sinceSource !== "observed");
         const restarted = evaluationAt(object, { jobs: some }, now);
         fc.pre(restarted.finding?.sinceSource !== "observed");
-        expect(restarted).toEqual(running);
+        expect(restarted.finding).toEqual(running.finding);
+        // A missing Job is an observed state too. Its age decides the next evaluation, even while another finding is reported.
+        const lacksJob = object.status.active?.some(({ uid }) => !some.some(({ metadata }) => metadata.uid === uid));
+        if (!lacksJob) expect(restarted).toEqual(running);
       }),
       RUNS,
     );
