@@ -26,7 +26,7 @@ export class ScriptedTransport implements Transport {
     return Promise.resolve({
       status,
       headers: { "content-type": "application/json", ...headers },
-      body: chunks(body),
+      body: chunks(body, Boolean(request.readIntervalMs)),
     });
   }
 
@@ -35,10 +35,15 @@ export class ScriptedTransport implements Transport {
   }
 }
 
-async function* chunks(body: readonly (string | Uint8Array | Error)[]): AsyncGenerator<Uint8Array, void, void> {
+async function* chunks(
+  body: readonly (string | Uint8Array | Error)[],
+  overwrites: boolean,
+): AsyncGenerator<Uint8Array, void, void> {
   for (const chunk of body) {
     if (chunk instanceof Error) throw chunk;
-    yield typeof chunk === "string" ? Buffer.from(chunk) : chunk;
+    const bytes = Buffer.from(chunk);
+    yield bytes;
+    if (overwrites) bytes.fill(0); // as the real transport may
   }
 }
 
