@@ -113,7 +113,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
       const at = new Date(Date.parse(live.at) + ms).toISOString();
       const { findings } = await jobsInFile(dump, `--at=${at}`);
       const pending = findings.filter(({ state }) => state === "pending");
-      const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "observed").map(({ check }) => check));
+      const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "unknown").map(({ check }) => check));
       expect([...names].toSorted()).toEqual(young.toSorted());
       expect(new Set(findings.map(({ object }) => object.namespace))).toEqual(
         new Set(scenarios.map(({ name }) => name)),

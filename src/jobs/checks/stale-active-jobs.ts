@@ -77,9 +77,10 @@ function staleSince(
 ): Since {
   const finished = job && finishedSince(job);
   if (finished) return finished;
-  const sinceMs = cluster.unchangedSince(cronJob, `stale entry ${entry.uid}`, "absent", now);
+  const state = [cronJob, `stale entry ${entry.uid}`, "absent", now] as const;
+  const sinceMs = cluster.unchangedSince(...state);
   const blocked = forbidsOverlap(cronJob) ? overdueRuns(cronJob, lastRun(cronJob), now)?.since : undefined;
-  return blocked && blocked.sinceMs <= sinceMs ? blocked : { sinceMs, sinceSource: "observed" };
+  return blocked && blocked.sinceMs <= cluster.seenSince(...state) ? blocked : { sinceMs, sinceSource: "observed" };
 }
 
 function entryLine({ entry, job }: ActiveRun): string {

@@ -33,7 +33,9 @@ export function noFalseAlarm(seconds: number): void {
     test("forbidden resource types have no lag, and the answer says why", () => {
       const forbidden = idle.readings.filter(({ resource }) => FORBIDDEN.includes(resource));
       const answers = new Set(
-        forbidden.map(({ target, resource, state, message }) => `${target} ${resource}: ${state}, ${message}`),
+        forbidden.map(({ target, resource, state, message }) => {
+          return `${target} ${resource}: ${state}, ${message}`.replace(/at least [\w.]+/, "at least AGE");
+        }),
       );
       expect([...answers].sort()).toEqual([
         expect.stringMatching(

@@ -47,12 +47,13 @@ export async function jobsInFile(file: string, ...args: readonly string[]): Prom
   return JSON.parse(stdout) as Answer;
 }
 
-/** Returns one line per finding, without age and severity. `observed` states have no timestamp in the API. */
+/** Returns one line per finding, without age and severity. A time that is `observed` in a cluster is `unknown` in a dump. */
 export function linesOf({ findings }: Answer): string[] {
   return findings
     .map(({ check, reason, object, owner, since, sinceSource, message }) => {
       const what = `${object.namespace} ${object.kind}/${object.name} of ${owner.kind}/${owner.name}`;
-      return `${what}: ${check} ${reason}, since ${sinceSource === "observed" ? "" : since} ${sinceSource}: ${message}`;
+      const when = ["observed", "unknown"].includes(sinceSource) ? "no timestamp" : `since ${since} ${sinceSource}`;
+      return `${what}: ${check} ${reason}, ${when}: ${message}`;
     })
     .toSorted();
 }

@@ -110,6 +110,9 @@ export const leftAlone: readonly Scenario[] = [
       await namespace.waitForJob("an index has failed", ({ status }) => status.failedIndexes === "0");
       await namespace.cluster.raw.patch(`${namespace.batch}/jobs/job`, { spec: { parallelism: 0 } });
       await eventually("only the failed pod is left", async () => (await namespace.pods()).length === 1);
+      await namespace.waitForJob("the status counts no other pod", ({ status }) => {
+        return !status.active && !status.terminating && !status.uncountedTerminatedPods?.failed;
+      });
     },
   },
 ];
