@@ -93,7 +93,7 @@ export const REPORTED_AFTER_MS = 2_000;
 
 /** With the defaults, the demo would take more than 10 minutes. */
 const SHORT_TIMES = {
-  thresholds: [{ check: "image-pull", ages: { warningMs: REPORTED_AFTER_MS, criticalMs: 600_000 } }],
+  thresholds: [{ check: "image-pull", ages: { warningMs: REPORTED_AFTER_MS } }],
   probeIntervalMs: 2_000,
   lagBudgetMs: 5_000,
   targetIntervalMs: 500,

@@ -76,13 +76,14 @@ ${remedy.map((step, index) => `  ${index + 1}. ${step}`).join("\n")}
 `;
 }
 
-/** Returns a text such as "warning after 5m, critical after 1h". */
+/** Returns a text such as "critical after 3m" or "info after 1h, warning after 1d". */
 export function describeThresholds({
   infoMs = Number.POSITIVE_INFINITY,
   warningMs,
   criticalMs,
 }: AgeThresholds): string {
-  return Object.entries({ info: infoMs, warning: warningMs, critical: criticalMs })
+  const warning = warningMs < criticalMs ? warningMs : Number.POSITIVE_INFINITY;
+  return Object.entries({ info: infoMs, warning, critical: criticalMs })
     .filter(([, ms]) => Number.isFinite(ms))
     .map(([severity, ms]) => (ms === 0 ? `${severity} immediately` : `${severity} after ${formatDuration(ms)}`))
     .join(", ");

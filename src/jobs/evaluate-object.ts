@@ -18,7 +18,14 @@ import { ageSeconds, type Finding, type FindingState, type RawFinding } from "./
 import { rfc3339 } from "./since.ts";
 import { conditionOf, createdMs, isDeleting, isRunOfCronJob } from "./state/job.ts";
 import { nameOf } from "./text.ts";
-import { type AgeThresholds, nextThresholdAt, severityAt, thresholdsFor, type ThresholdRules } from "./thresholds.ts";
+import {
+  type AgeThresholds,
+  nextThresholdAt,
+  pendingSeverity,
+  severityAt,
+  thresholdsFor,
+  type ThresholdRules,
+} from "./thresholds.ts";
 
 /** An object, and the checks for its type. */
 export interface Subject<T extends KubeObject> {
@@ -114,7 +121,7 @@ function findingOf<T extends KubeObject>(
   return {
     check: check.id,
     reason: raw.reason,
-    severity: isOutdated ? "info" : (severity ?? (thresholds.infoMs === undefined ? "warning" : "info")),
+    severity: isOutdated ? "info" : (severity ?? pendingSeverity(thresholds)),
     state,
     headline: `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
     object: { apiVersion: apiVersionOf(resource), kind, namespace, name, uid },

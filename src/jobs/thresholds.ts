@@ -12,6 +12,16 @@ export interface AgeThresholds {
   readonly criticalMs: number;
 }
 
+/** For problems of a workload, which its team can fix. They never become critical, because that would send a second notification. */
+export function warningAfter(ms: number): AgeThresholds {
+  return { warningMs: ms, criticalMs: Number.POSITIVE_INFINITY };
+}
+
+/** For problems of the cluster or a controller. Also sets the warning age, so that `critical: never` leaves a warning. */
+export function criticalAfter(ms: number): AgeThresholds {
+  return { warningMs: ms, criticalMs: ms };
+}
+
 /** Replaces thresholds of a check. Applies to every object unless it names a namespace or labels. */
 export interface ThresholdRule {
   /** Id of the check. */
@@ -57,7 +67,10 @@ function override(
 ): AgeThresholds {
   const applying = rules.filter(applies);
   if (applying.length === 0) return thresholds;
-  return Object.assign({ ...thresholds }, ...applying.map(({ ages }) => omitUndefined(ages)));
+  const custom: Partial<AgeThresholds> = Object.assign({}, ...applying.map(({ ages }) => omitUndefined(ages)));
+  // The default critical age follows the user's warning age. Otherwise, a later warning age would have no effect.
+  const isCritical = Number.isFinite(thresholds.criticalMs);
+  return { ...thresholds, ...(isCritical ? criticalAfter(custom.warningMs ?? thresholds.criticalMs) : {}), ...custom };
 }
 
 /** Returns the severity at this age, or undefined if the finding is younger than every threshold. */
@@ -66,6 +79,11 @@ export function severityAt(ageMs: number, thresholds: AgeThresholds): Severity |
   if (ageMs >= criticalMs) return "critical";
   if (ageMs >= warningMs) return "warning";
   return ageMs >= infoMs ? "info" : undefined;
+}
+
+/** Returns the severity of a finding that is younger than every threshold: `info` unless its first threshold raises an alert. */
+export function pendingSeverity({ infoMs, warningMs, criticalMs }: AgeThresholds): Severity {
+  return infoMs === undefined && Number.isFinite(Math.min(warningMs, criticalMs)) ? "warning" : "info";
 }
 
 /** Returns when the age reaches the next threshold, or undefined if it has passed all of them. */

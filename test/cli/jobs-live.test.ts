@@ -57,7 +57,7 @@ describe("stalewatch jobs of a cluster", () => {
     expect({ code, err }).toEqual({ code: 10, err: "" });
     const answer = JSON.parse(out) as { findings: object[] };
     expect(answer).toMatchObject({ objects: { jobs: 1, pods: 1 }, healthy: 0, groups: [], notes: [] });
-    expect(answer.findings).toMatchObject([{ check: "image-pull", severity: "critical", object: { name: "a" } }]);
+    expect(answer.findings).toMatchObject([{ check: "image-pull", severity: "warning", object: { name: "a" } }]);
     const all = JSON.parse((await jobs("--kubeconfig", kubeconfig(), "-o", "json", "-A")).out) as {
       findings: object[];
     };

@@ -128,7 +128,7 @@ describe("stalewatch jobs -f", () => {
   it("warns if a dump has no Jobs", async () => {
     const { err, out } = await jobs(jsonList([wirePod("a-x", wireJob("a"), "ImagePullBackOff")]));
     expect(err).toMatch(/^warning: standard input: there are no Jobs, [^\n]+\n$/);
-    expect(out).toMatch(/^shop +Pod\/a-x +critical +\S+ +image-pull /m);
+    expect(out).toMatch(/^shop +Pod\/a-x +warning +\S+ +image-pull /m);
   });
 
   it("prints that an age is unknown", async () => {

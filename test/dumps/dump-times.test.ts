@@ -169,7 +169,7 @@ describe("a dump is evaluated as of", () => {
     expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
     expect(times.source).toBe("timestamp file");
     const later = await answerOf(files, { modifiedMs, at: CREATED_MS + HOUR });
-    expect(linesOf(later.answer)).toEqual(["Job a image-pull critical 3600"]);
+    expect(linesOf(later.answer)).toEqual(["Job a image-pull warning 3600"]);
   });
 
   it("its modification time if a file named timestamp contains something else", async () => {
@@ -297,7 +297,7 @@ describe("a Job alone in a dump", () => {
     [
       "is kept by a finalizer",
       { metadata: { ...metadata, deletionTimestamp, finalizers: ["foregroundDeletion"] }, status: {} },
-      "Job a job-deletion-blocked critical 82800",
+      "Job a job-deletion-blocked warning 82800",
     ],
     [
       "waits for quota",

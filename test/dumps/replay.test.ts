@@ -21,10 +21,11 @@ function seconds(time: string): string {
 const job = wireJob("a");
 const pulling = wirePod("a-x", job, "ImagePullBackOff");
 const starting = wirePod("a-x", job, "ContainerCreating");
+const escalating = { thresholds: [{ check: "image-pull", ages: { criticalMs: 30 * 60_000 } }] };
 
 describe("a replay", () => {
   it("raises and escalates a finding with time, and clears it with an event", async () => {
-    const replayed = await replay([listed(0, [job, pulling]), event(41, "MODIFIED", starting), end(60)]);
+    const replayed = await replay([listed(0, [job, pulling]), event(41, "MODIFIED", starting), end(60)], escalating);
     expect(changesIn(replayed)).toEqual([
       "raised image-pull warning 10",
       "escalated image-pull critical 30",
@@ -52,7 +53,7 @@ describe("a replay", () => {
   it("can end before or after the end of the recording", async () => {
     const lines = [listed(0, [job, pulling]), event(41, "MODIFIED", starting), end(41)];
     expect(changesIn(await replay(lines, until(20)))).toEqual(["raised image-pull warning 10"]);
-    expect(changesIn(await replay(lines.slice(0, 1), until(31)))).toEqual([
+    expect(changesIn(await replay(lines.slice(0, 1), { ...until(31), ...escalating }))).toEqual([
       "raised image-pull warning 10",
       "escalated image-pull critical 30",
     ]);
@@ -139,7 +140,7 @@ describe("a replay", () => {
     };
     expect(changesIn(await replay([listed(0, [lock]), pods, end(1)]))).toEqual([]);
     expect(changesIn(await replay([listed(0, [lock]), pods, listed(0.5, [], "JobList"), end(1)]))).toEqual([
-      "raised stale-lock critical 0.5",
+      "raised stale-lock warning 0.5",
     ]);
   });
 

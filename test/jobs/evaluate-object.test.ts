@@ -48,7 +48,7 @@ it("reports the controller as owner, or the Job itself", () => {
   expect(evaluateJob(owned, [], at(61)).finding).toEqual({
     check: "job-ignored",
     reason: "StatusEmpty",
-    severity: "warning",
+    severity: "critical",
     state: "stuck",
     headline: "Job export-1 is stuck: the Job controller has not started it",
     object: { apiVersion: "batch/v1", kind: "Job", namespace: "shop", name: "export-1", uid: "uid-of-export-1" },

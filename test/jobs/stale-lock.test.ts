@@ -126,7 +126,7 @@ describe("stale-lock for run leases", () => {
       owner: { kind: "TerraformCluster", name: "network" },
     });
     expect(findingAt(runLease, around, 2 * HOUR - 1)?.severity).toBe("warning");
-    expect(findingAt(runLease, around, 2 * HOUR)?.severity).toBe("critical");
+    expect(findingAt(runLease, around, 2 * HOUR)?.severity).toBe("warning");
   });
 
   it("reports nothing while the Job runs, even if the lease has expired", () => {
@@ -248,11 +248,10 @@ describe("stale-lock for leader election", () => {
     expect(findingAt(election(60), around, 60 + 25 + 30)).toMatchObject({
       check: "stale-lock",
       reason: "LeaseNotRenewed",
-      severity: "warning",
+      severity: "critical",
       since: time(85),
       sinceSource: "Lease spec.renewTime + leaseDurationSeconds",
     });
-    expect(findingAt(election(60), around, 85 + 300 - 1)?.severity).toBe("warning");
     expect(findingAt(election(60), around, 85 + 300)?.severity).toBe("critical");
     expect(evaluationAt(election(60), around, 60).dueAt).toBe(at(85 + 30));
   });

@@ -5,7 +5,7 @@ import { at, job, evaluateJob, meta } from "./objects.ts";
 import { TestCluster } from "./test-cluster.ts";
 
 const untouched = job({ metadata: { labels: { team: "data" } }, status: {} });
-/** The default thresholds of job-ignored are 60 s and 300 s. */
+/** By default, job-ignored is critical after 60 s. */
 const severityAt = (seconds: number, rules: ThresholdRules): string | undefined => {
   const { finding } = evaluateJob(untouched, [], at(seconds), rules);
   return finding?.state === "stuck" ? finding.severity : finding?.state;
@@ -30,10 +30,13 @@ describe("threshold rules", () => {
     expect(severityAt(4, rules)).toBe(holds ? "critical" : "pending");
   });
 
-  it("keep the other thresholds", () => {
-    const rules = [{ check: "job-ignored", ages: { warningMs: 2_000 } }];
-    expect(severityAt(299, rules)).toBe("warning");
-    expect(severityAt(300, rules)).toBe("critical");
+  it.each([
+    ["warning: 5m", { warningMs: 300_000 }, ["pending", "pending", "critical"]],
+    ["warning: never", { warningMs: Number.POSITIVE_INFINITY }, ["pending", "pending", "pending"]],
+    ["critical: 5m", { criticalMs: 300_000 }, ["warning", "warning", "critical"]],
+    ["critical: never", { criticalMs: Number.POSITIVE_INFINITY }, ["warning", "warning", "warning"]],
+  ])("change a check that is critical by default with only %s", (_, ages, expected) => {
+    expect([60, 299, 300].map((seconds) => severityAt(seconds, [{ check: "job-ignored", ages }]))).toEqual(expected);
   });
 
   it("override earlier rules", () => {

@@ -139,7 +139,7 @@ describe("findings", () => {
       {
         level: "warn",
         message: "Objects are stuck",
-        fields: { count: 500, checks: ["500 job-ignored warning"], remedy: "run stalewatch jobs to list them" },
+        fields: { count: 500, checks: ["500 job-ignored critical"], remedy: "run stalewatch jobs to list them" },
       },
     ]);
     addJobs("single", 1);
@@ -148,7 +148,7 @@ describe("findings", () => {
       {
         level: "warn",
         message: "Object is stuck",
-        fields: expect.objectContaining({ key: "shop/single-0", check: "job-ignored", severity: "warning" }) as object,
+        fields: expect.objectContaining({ key: "shop/single-0", check: "job-ignored", severity: "critical" }) as object,
       },
     ]);
   });

@@ -99,7 +99,7 @@ const incidents: readonly Incident[] = [
 ];
 
 function start(stateDir: string = dir): Promise<Rig> {
-  const thresholds = [{ check: "kueue-quota-leak", ages: { criticalMs: 10 * MINUTE } }];
+  const thresholds = incidents.map(({ check }) => ({ check, ages: { criticalMs: 10 * MINUTE } }));
   return startSidecar(cluster, { stateDir, ownerRules: captfOwners, thresholds });
 }
 

@@ -58,7 +58,9 @@ function recorded(transport: Transport): { transport: Transport; received: () =>
 describe("a sidecar", () => {
   it("reports cached, queued and stuck objects", async () => {
     addJob("export-1");
-    await using sidecar = await startSidecar(cluster);
+    // The second threshold keeps the stuck Job in the queue.
+    const thresholds = [{ check: "job-ignored", ages: { criticalMs: 300_000 } }];
+    await using sidecar = await startSidecar(cluster, { thresholds });
     await cluster.settle({ advance: 90_000 });
     const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
     expect(caches.map(({ group, resource, informer }) => [group, resource, informer?.objects])).toEqual([

@@ -4,20 +4,19 @@ import { type Check, describeThresholds } from "../check.ts";
 import type { NextStep, RawFinding } from "../finding.ts";
 import { attemptsFrom, type Rejection, rejectionLine, rejectionOf } from "../state/rejected-pods.ts";
 import { readEvents, shell } from "../text.ts";
-import type { AgeThresholds } from "../thresholds.ts";
+import { type AgeThresholds, criticalAfter, warningAfter } from "../thresholds.ts";
 
-const WEBHOOK_FAILED: AgeThresholds = { warningMs: 3 * 60_000, criticalMs: 10 * 60_000 };
+const WEBHOOK_FAILED: AgeThresholds = criticalAfter(3 * 60_000);
 
 /** A rule that rejects one Job is less urgent than a webhook that blocks all of them. */
-const DENIED: AgeThresholds = { infoMs: 3 * 60_000, warningMs: 30 * 60_000, criticalMs: 4 * 60 * 60_000 };
+const DENIED: AgeThresholds = warningAfter(5 * 60_000);
 
 export const admissionDenied: Check<Job> = {
   id: "admission-denied",
   title: "Admission rejects the Job's pods",
   description: "A webhook, admission policy, Pod Security level or LimitRange rejects the Job's pods.",
   detects: "The Job has no pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
-  healthyCase:
-    "An admission rule that rejects a single Job usually means that its pod template is wrong. That is `info` for the first 30 minutes.",
+  healthyCase: "A webhook restarts, and the next attempt of the Job controller succeeds.",
   explanation:
     "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`.",
   remedy: [

@@ -2,6 +2,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { waitingContainers, waitingLine } from "../state/waiting-containers.ts";
 import { firstLines, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 const REASONS = {
   CreateContainerConfigError: "CreateContainerConfigError",
@@ -21,7 +22,7 @@ export const containerConfig: Check<Job> = {
     "Create it in the pod's namespace. The kubelet retries without help.",
     "If the reference is wrong, correct it where the Job comes from, and delete this Job: its template cannot change.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 20 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/103643",
     "https://github.com/kubernetes/kubernetes/issues/62816",

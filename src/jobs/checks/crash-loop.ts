@@ -6,6 +6,7 @@ import { bySince, sinceOf } from "../since.ts";
 import { isDeleting, startedSince } from "../state/job.ts";
 import { podStart } from "../state/pod.ts";
 import { firstLines, nameOf, readEvents, readLog, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** A few failures are normal. */
 const MAX_FAILURES = 5;
@@ -30,7 +31,7 @@ export const crashLoop: Check<Job> = {
     "Correct the image or the pod template where the Job comes from, and delete this Job.",
     "Set a `backoffLimit` and an `activeDeadlineSeconds` that end such a Job.",
   ],
-  thresholds: { warningMs: 30 * 60_000, criticalMs: 2 * 60 * 60_000 },
+  thresholds: warningAfter(30 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/54870",
     "https://github.com/kubevela/terraform-controller/pull/94",

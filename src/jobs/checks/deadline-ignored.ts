@@ -5,6 +5,7 @@ import { afterSince, rfc3339, type Since, sinceOf } from "../since.ts";
 import { isFinishing, isSuspended } from "../state/job.ts";
 import { inGraceUntil } from "../state/lingering-pods.ts";
 import { controllerCause, controllerSteps, nameOf } from "../text.ts";
+import { criticalAfter } from "../thresholds.ts";
 
 export const deadlineIgnored: Check<Job> = {
   id: "deadline-ignored",
@@ -19,7 +20,7 @@ export const deadlineIgnored: Check<Job> = {
     "Change the Job, for example by adding an annotation. The Job controller then checks the deadline.",
     "Delete the Job if it must stop immediately.",
   ],
-  thresholds: { warningMs: 2 * 60_000, criticalMs: 10 * 60_000 },
+  thresholds: criticalAfter(2 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/32149",
     "https://github.com/kubernetes/kubernetes/issues/62134",

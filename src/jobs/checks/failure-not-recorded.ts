@@ -16,6 +16,9 @@ import {
   nodeOf,
 } from "../state/lingering-pods.ts";
 import { controllerCause, controllerSteps, firstLines, nameOf } from "../text.ts";
+import { criticalAfter, warningAfter } from "../thresholds.ts";
+
+const GRACE_MS = 5 * 60_000;
 
 export const failureNotRecorded: Check<Job> = {
   id: "failure-not-recorded",
@@ -49,7 +52,8 @@ export function endingCheck(
       "Find the pod that does not terminate, and check its node.",
       "If no pod is left, check that kube-controller-manager has a leader and can update the Job's status.",
     ],
-    thresholds: { warningMs: 5 * 60_000, criticalMs: 20 * 60_000 },
+    thresholds: criticalAfter(GRACE_MS),
+    severity: "critical after 5m. `PodsTerminating` is a warning",
     reasons: {
       PodsTerminating: `it has ${result}, but a pod does not terminate`,
       UncountedPods: `it has ${result}, but its finished pods are not counted`,
@@ -74,6 +78,7 @@ export function endingCheck(
         ...(first
           ? {
               reason: "PodsTerminating",
+              thresholds: warningAfter(GRACE_MS),
               message: `${nameOf("Pod", first.pod)} still runs after its grace period${nodeClause(nodeOf(first.pod, cluster))}`,
               next: lingeringSteps(first),
               ...nodeCause(first.pod),

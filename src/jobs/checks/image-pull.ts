@@ -2,6 +2,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { waitingContainers, waitingLine } from "../state/waiting-containers.ts";
 import { firstLines, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /**
  * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
@@ -27,7 +28,7 @@ export const imagePull: Check<Job> = {
     "Correct the image or the pull secret where the Job comes from, such as its CronJob.",
     "Delete the Job if its owner creates a new one: the template of an existing Job cannot change.",
   ],
-  thresholds: { warningMs: 10 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: warningAfter(10 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/66756",
     "https://github.com/kubernetes/kubernetes/issues/101584",

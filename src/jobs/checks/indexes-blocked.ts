@@ -5,6 +5,7 @@ import { latestOf, type Since } from "../since.ts";
 import { startedSince } from "../state/job.ts";
 import { endOf } from "../state/pod.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const indexesBlocked: Check<Job> = {
   id: "indexes-blocked",
@@ -19,7 +20,7 @@ export const indexesBlocked: Check<Job> = {
     "Read the log of kube-controller-manager for this Job.",
     "If that does not help, run the remaining indexes in a new Job.",
   ],
-  thresholds: { warningMs: 3_600_000, criticalMs: 4 * 3_600_000 },
+  thresholds: warningAfter(3_600_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/118085",
     "https://github.com/kubernetes/kubernetes/issues/109712",

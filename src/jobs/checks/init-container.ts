@@ -5,6 +5,7 @@ import { bySince, latestOf, type Since, sinceOf } from "../since.ts";
 import { isDeleting } from "../state/job.ts";
 import { podStart } from "../state/pod.ts";
 import { firstLines, nameOf, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const initContainer: Check<Job> = {
   id: "init-container",
@@ -19,7 +20,7 @@ export const initContainer: Check<Job> = {
     "Check that what it waits for, such as a database or a migration, is available.",
     "Set an `activeDeadlineSeconds` that ends such a Job.",
   ],
-  thresholds: { warningMs: 15 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: warningAfter(15 * 60_000),
   sources: ["https://github.com/y-scope/clp/issues/2043", "https://github.com/argoproj/argo-workflows/issues/14495"],
   reasons: {
     InitContainerCrashLoop: "its init container keeps crashing",

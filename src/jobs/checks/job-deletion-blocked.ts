@@ -5,6 +5,7 @@ import { latestOf, sinceOf } from "../since.ts";
 import { graceEndOf, inGraceUntil, isTerminating, nodeCause } from "../state/lingering-pods.ts";
 import { byName } from "../state/pod.ts";
 import { firstLines, nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** Keeps an object that was deleted with propagationPolicy Foreground until the garbage collector has deleted its dependents. */
 const FOREGROUND = "foregroundDeletion";
@@ -22,7 +23,7 @@ export const jobDeletionBlocked: Check<Job> = {
     "For any other finalizer, check that its controller runs.",
     "Remove a finalizer by hand only if its controller no longer exists.",
   ],
-  thresholds: { warningMs: 10 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: warningAfter(10 * 60_000),
   sources: [
     "https://github.com/k8up-io/k8up/issues/689",
     "https://github.com/k8up-io/k8up/issues/554",

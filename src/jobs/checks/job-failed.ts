@@ -14,6 +14,7 @@ import type { Since } from "../since.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob, startedSince } from "../state/job.ts";
 import { type ContainerFailure, failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 const INFO_AFTER_MS = 24 * 60 * 60_000;
 
@@ -30,7 +31,7 @@ export const jobFailed: Check<Job> = {
     "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
     "Run the Job again, for a CronJob with `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
   ],
-  thresholds: { warningMs: 0, criticalMs: Number.POSITIVE_INFINITY },
+  thresholds: warningAfter(0),
   severity: "warning immediately, info after 24h",
   sources: [
     "https://github.com/kubernetes/kube-state-metrics/issues/947",

@@ -3,6 +3,7 @@ import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
 import { hasEmptyStatus, isManagedElsewhere, isSuspended } from "../state/job.ts";
 import { controllerCause, controllerSteps, nameOf, readEvents } from "../text.ts";
+import { criticalAfter } from "../thresholds.ts";
 
 export const jobIgnored: Check<Job> = {
   id: "job-ignored",
@@ -17,7 +18,7 @@ export const jobIgnored: Check<Job> = {
     "Read its log for errors of the Job controller.",
     'If only some Jobs are affected, compare the metric `workqueue_depth{name="job"}` with its usual value.',
   ],
-  thresholds: { warningMs: 60_000, criticalMs: 5 * 60_000 },
+  thresholds: criticalAfter(60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/126510",
     "https://github.com/kubernetes/kubernetes/issues/80397",

@@ -14,6 +14,7 @@ import type { RawFinding } from "../finding.ts";
 import { latestOf, type Since, sinceOf } from "../since.ts";
 import { conditionOf, finishedSince } from "../state/job.ts";
 import { nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const kueueQuotaLeak: Check<Workload> = {
   id: "kueue-quota-leak",
@@ -28,7 +29,7 @@ export const kueueQuotaLeak: Check<Workload> = {
     "Delete the Workload. This releases its quota.",
     "If the Workload remains, check its finalizers and whether kueue-controller-manager runs.",
   ],
-  thresholds: { warningMs: 15 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: warningAfter(15 * 60_000),
   sources: [
     "https://github.com/kubernetes-sigs/kueue/issues/10407",
     "https://github.com/kubernetes-sigs/kueue/issues/14811",

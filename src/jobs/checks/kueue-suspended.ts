@@ -4,6 +4,7 @@ import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
 import { conditionOf, workloadFrom, workloadOf } from "../state/job.ts";
 import { nameOf, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const kueueSuspended: Check<Job> = {
   id: "kueue-suspended",
@@ -18,7 +19,7 @@ export const kueueSuspended: Check<Job> = {
     "Check that no webhook or policy rejects updates of the Job.",
     "Evict the Workload (set `spec.active` to false, then to true), so that Kueue admits it again.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 15 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes-sigs/kueue/issues/1726",
     "https://github.com/kubernetes-sigs/kueue/issues/3936",

@@ -5,16 +5,16 @@ import type { ClusterView } from "../cluster-view.ts";
 import { type Since, sinceOf } from "../since.ts";
 import { runDuration } from "../state/job.ts";
 import { nameOf, readLog, shell } from "../text.ts";
-import type { AgeThresholds } from "../thresholds.ts";
+import { type AgeThresholds, warningAfter } from "../thresholds.ts";
 
 /** The default of successfulJobsHistoryLimit. Fewer runs are not representative. */
 const MIN_RUNS = 3;
 
-/** Multiples of the usual duration. */
-const FACTORS = { warning: 3, critical: 10 };
+/** Multiple of the usual duration. */
+const FACTOR = 3;
 
 /** The duration of short runs varies more. */
-const MIN_THRESHOLDS = { warningMs: 15 * 60_000, criticalMs: 60 * 60_000 };
+const MIN_WARNING_MS = 15 * 60_000;
 
 export const longRunning: Check<Job> = {
   id: "long-running",
@@ -30,9 +30,8 @@ export const longRunning: Check<Job> = {
     "If the process hangs, delete the pod. The Job creates another one.",
     "Set an `activeDeadlineSeconds` that fits the usual duration.",
   ],
-  thresholds: MIN_THRESHOLDS,
-  severity:
-    "warning after three times the usual duration (at least 15m), critical after ten times the usual duration (at least 1h)",
+  thresholds: warningAfter(MIN_WARNING_MS),
+  severity: "warning after three times the usual duration (at least 15m)",
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: { LongerThanUsual: "it runs much longer than earlier runs" },
   startsAt(job, cluster) {
@@ -42,7 +41,7 @@ export const longRunning: Check<Job> = {
   },
   evaluate(job, cluster, now) {
     const since = runningSince(job);
-    if (!since || now - since.sinceMs < MIN_THRESHOLDS.warningMs) return undefined;
+    if (!since || now - since.sinceMs < MIN_WARNING_MS) return undefined;
     const history = historyOf(job, cluster);
     if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
     const { namespace = "" } = job.metadata;
@@ -103,9 +102,6 @@ function historyIn(runs: readonly DeepReadonly<Job>[]): History | undefined {
   return {
     runs: durations.length,
     p95Ms,
-    thresholds: {
-      warningMs: Math.max(MIN_THRESHOLDS.warningMs, FACTORS.warning * p95Ms),
-      criticalMs: Math.max(MIN_THRESHOLDS.criticalMs, FACTORS.critical * p95Ms),
-    },
+    thresholds: warningAfter(Math.max(MIN_WARNING_MS, FACTOR * p95Ms)),
   };
 }

@@ -4,6 +4,7 @@ import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
 import { hasEmptyStatus, isManagedElsewhere } from "../state/job.ts";
 import { nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const managerInactive: Check<Job> = {
   id: "manager-inactive",
@@ -18,7 +19,7 @@ export const managerInactive: Check<Job> = {
     "Check that the controller is installed and runs.",
     "If the value is wrong, delete the Job and create it again: the field is immutable.",
   ],
-  thresholds: { warningMs: 10 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: warningAfter(10 * 60_000),
   sources: [
     "https://github.com/kubernetes/enhancements/tree/master/keps/sig-apps/4368-support-managed-by-for-batch-jobs",
     "https://github.com/kubernetes-sigs/kueue/issues/1787",

@@ -3,6 +3,7 @@ import type { Check } from "../check.ts";
 import { bySince, firstSeen, lastSeen, latestOf, type Since } from "../since.ts";
 import { activeRuns, forbidsOverlap, observedMissedFrom, scheduleOf } from "../state/cronjob.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** Event reasons since Kubernetes 1.21 and before. */
 const REASONS: ReadonlySet<string> = new Set(["TooManyMissedTimes", "FailedNeedsStart"]);
@@ -20,7 +21,7 @@ export const missedRuns: Check<CronJob> = {
     "Set `spec.startingDeadlineSeconds`, so that only recent runs count as missed.",
     "On old versions, delete the CronJob and create it again.",
   ],
-  thresholds: { warningMs: 0, criticalMs: 3_600_000 },
+  thresholds: warningAfter(0),
   sources: [
     "https://github.com/thoth-station/core/issues/82",
     "https://github.com/kubernetes/kubernetes/issues/36311",

@@ -3,6 +3,7 @@ import type { Check } from "../check.ts";
 import { isBehind, isPaused, ownerEvents, type OwnerObject, textAt } from "../owners/owner.ts";
 import type { OwnerRules } from "../owners/rules.ts";
 import { nameOf, quoted, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export function missingJob(rules: OwnerRules): Check<OwnerObject> {
   return {
@@ -19,7 +20,7 @@ export function missingJob(rules: OwnerRules): Check<OwnerObject> {
       "Read the owner's events and the controller's log for the result of the Job.",
       "Change the owner, for example by adding an annotation, so that its controller reconciles it.",
     ],
-    thresholds: { warningMs: 2 * 60_000, criticalMs: 10 * 60_000 },
+    thresholds: warningAfter(2 * 60_000),
     sources: [
       "https://github.com/argoproj/argo-cd/issues/21055",
       "https://github.com/argoproj/argo-cd/issues/6880",

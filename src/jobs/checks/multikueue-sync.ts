@@ -4,6 +4,7 @@ import type { Workload } from "../cluster-view.ts";
 import { latestOf, type Since, sinceOf } from "../since.ts";
 import { conditionOf, MULTIKUEUE, workloadFrom, workloadOf } from "../state/job.ts";
 import { nameOf, quoted, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const multikueueSync: Check<Job> = {
   id: "multikueue-sync",
@@ -19,7 +20,7 @@ export const multikueueSync: Check<Job> = {
     "In the worker cluster, look for a Job with the same name but without the label `kueue.x-k8s.io/multikueue-origin`.",
     "After all its copies have finished, delete the Workload so that Kueue dispatches the Job again.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes-sigs/kueue/issues/5613",
     "https://github.com/kubernetes-sigs/kueue/issues/1787",

@@ -6,6 +6,7 @@ import type { OwnerRules } from "../owners/rules.ts";
 import { bySince, firstSeen, type Since } from "../since.ts";
 import { conditionOf } from "../state/job.ts";
 import { nameOf, quoted, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** An owner that has just become unready is not worth a lookup. */
 const WARNING_MS = 5 * 60_000;
@@ -25,7 +26,7 @@ export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
       "Delete the old Job. The controller creates the new one when it retries.",
       "If the old Job belongs to something else, rename one of the two owners.",
     ],
-    thresholds: { warningMs: WARNING_MS, criticalMs: 30 * 60_000 },
+    thresholds: warningAfter(WARNING_MS),
     sources: ["https://github.com/kubevela/terraform-controller/issues/84"],
     reasons: { JobAlreadyExists: "an older Job has the name of the Job that it must create" },
     kubectlReasons: ["AlreadyExists", "FailedCreate"],

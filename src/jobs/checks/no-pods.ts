@@ -7,6 +7,9 @@ import { startedSince } from "../state/job.ts";
 import { endOf, unnoticedPods } from "../state/pod.ts";
 import { attemptsFrom, createAttempts } from "../state/rejected-pods.ts";
 import { controllerCause, controllerSteps, nameOf, readEvents } from "../text.ts";
+import { criticalAfter, warningAfter } from "../thresholds.ts";
+
+const GRACE_MS = 10 * 60_000;
 
 export const noPods: Check<Job> = {
   id: "no-pods",
@@ -22,7 +25,8 @@ export const noPods: Check<Job> = {
     "Change the Job, for example by adding an annotation. The Job controller then reconciles it.",
     "If other Jobs make no progress either, restart kube-controller-manager.",
   ],
-  thresholds: { warningMs: 10 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: criticalAfter(GRACE_MS),
+  severity: "critical after 10m. `PodsNotCreated` is a warning",
   sources: ["https://github.com/kubernetes/kubernetes/issues/78796"],
   reasons: { NoCreateAttempt: "the Job controller does not create its pods", PodsNotCreated: "it has no pods" },
   startsAt(job, cluster, now) {
@@ -46,7 +50,7 @@ export const noPods: Check<Job> = {
       ],
       next: [...controllerSteps, readEvents("Job", job)],
       // If the events are not known, a quota or a webhook may reject the pods.
-      ...(attempts ? { cause: controllerCause.job } : {}),
+      ...(attempts ? { cause: controllerCause.job } : { thresholds: warningAfter(GRACE_MS) }),
     };
   },
 };

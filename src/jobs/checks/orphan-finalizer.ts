@@ -3,6 +3,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
 import { controllerSteps, nameOf } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** Keeps an object that was deleted with propagationPolicy Orphan until the garbage collector has updated its dependents. */
 const ORPHAN = "orphan";
@@ -19,7 +20,7 @@ export const orphanFinalizer: Check<Job> = {
     "Check that kube-controller-manager has a leader, and that its garbage collector has synced. Its log names the types that it cannot list.",
     "Remove the finalizer by hand after the pods are deleted or have no owner reference to the Job.",
   ],
-  thresholds: { warningMs: 10 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: warningAfter(10 * 60_000),
   sources: ["https://github.com/kubernetes/kubernetes/issues/59676"],
   reasons: { OrphanFinalizer: "the garbage collector does not remove its finalizer" },
   kubectlReasons: ["Terminating"],

@@ -6,6 +6,7 @@ import type { OwnerRules } from "../owners/rules.ts";
 import { latestOf, type Since, sinceOf } from "../since.ts";
 import { conditionOf, finishedSince } from "../state/job.ts";
 import { nameOf, quoted, readLog } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
   return {
@@ -22,7 +23,7 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
       "In a terminating namespace nothing can be created. Destroy the resources by hand.",
       "Remove the finalizer only after all resources are destroyed.",
     ],
-    thresholds: { warningMs: 15 * 60_000, criticalMs: 2 * 3_600_000 },
+    thresholds: warningAfter(15 * 60_000),
     sources: [
       "https://github.com/GalleyBytes/terraform-operator/issues/104",
       "https://github.com/ray-project/kuberay/issues/3388",

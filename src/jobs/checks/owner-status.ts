@@ -19,6 +19,7 @@ import type { OwnerRules } from "../owners/rules.ts";
 import { latestOf, type Since } from "../since.ts";
 import { conditionOf, finishedSince } from "../state/job.ts";
 import { nameOf, quoted, readLog } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
   return {
@@ -36,7 +37,7 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
       "Change the owner, for example by adding an annotation, so that its controller reconciles it.",
       "If the Job has failed, read its log, and correct the owner's spec or the image.",
     ],
-    thresholds: { warningMs: 5 * 60_000, criticalMs: 30 * 60_000 },
+    thresholds: warningAfter(5 * 60_000),
     sources: [
       "https://github.com/kubevela/terraform-controller/issues/383",
       "https://github.com/kubevela/terraform-controller/issues/126",

@@ -14,6 +14,7 @@ import {
   nodeOf,
 } from "../state/lingering-pods.ts";
 import { firstLines, nameOf } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 const info: CheckInfo = {
   id: "pod-not-terminating",
@@ -29,7 +30,7 @@ const info: CheckInfo = {
     "If the node is lost for good, delete the Node object or add the taint `node.kubernetes.io/out-of-service`. Its pods are then removed.",
     "If the node is ready, read the kubelet's log for the pod. Force the deletion only if none of its processes can still run.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/72226",
     "https://github.com/kubernetes/kubernetes/issues/118286",

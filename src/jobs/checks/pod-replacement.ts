@@ -11,6 +11,7 @@ import {
   nodeOf,
 } from "../state/lingering-pods.ts";
 import { firstLines, nameOf } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const podReplacement: Check<Job> = {
   id: "pod-replacement",
@@ -26,7 +27,7 @@ export const podReplacement: Check<Job> = {
     "If the node is lost for good, delete the Node object or add the taint `node.kubernetes.io/out-of-service`.",
     "Force the deletion of the pod only if none of its processes can still run: the policy prevents two pods at the same time.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/pull/117015",
     "https://github.com/kubernetes/enhancements/tree/master/keps/sig-apps/3939-allow-replacement-when-fully-terminated",

@@ -3,6 +3,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { attemptsFrom, rejectionLine, rejectionOf } from "../state/rejected-pods.ts";
 import { readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const quotaExceeded: Check<Job> = {
   id: "quota-exceeded",
@@ -17,7 +18,7 @@ export const quotaExceeded: Check<Job> = {
     "Delete unused objects, or raise the quota.",
     "If the quota requires requests or limits that the pod does not have, add them where the Job comes from.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/90124",
     "https://github.com/kubernetes/kubernetes/issues/45213",

@@ -14,6 +14,7 @@ import {
 } from "../state/cronjob.ts";
 import { runDuration, startedSince } from "../state/job.ts";
 import { firstLines, nameOf, quoted, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const runBlocked: Check<CronJob> = {
   id: "run-blocked",
@@ -28,9 +29,9 @@ export const runBlocked: Check<CronJob> = {
     "If it hangs, delete it. The next run then starts immediately.",
     "Set an `activeDeadlineSeconds` in the Job template that is shorter than the schedule's interval.",
   ],
-  thresholds: { warningMs: CONTROLLER_GRACE_MS, criticalMs: 2 * 3_600_000 },
+  thresholds: warningAfter(CONTROLLER_GRACE_MS),
   severity:
-    "warning 10s after the next run was due, critical when three runs are due, but not before the active run has taken longer than the longest earlier run",
+    "warning 10s after the next run was due, but not before the active run has taken longer than the longest earlier run",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/101584",
     "https://github.com/kubernetes/kubernetes/issues/128358",
@@ -47,7 +48,7 @@ export const runBlocked: Check<CronJob> = {
     const runs = activeRuns(cronJob, cluster);
     const overdue = isBlocked(cronJob, runs) ? overdueRuns(cronJob, from, now) : undefined;
     if (!overdue) return undefined;
-    const { since, thirdMs = Number.POSITIVE_INFINITY } = overdue;
+    const { since } = overdue;
     const longest = longestRun(cronJob, cluster);
     const usualEnd = longest === undefined ? since.sinceMs : Math.max(...runs.map(startOf)) + longest;
     const warningMs = Math.max(CONTROLLER_GRACE_MS, usualEnd - since.sinceMs);
@@ -56,7 +57,7 @@ export const runBlocked: Check<CronJob> = {
     return {
       reason: "JobAlreadyActive",
       ...since,
-      thresholds: { warningMs, criticalMs: Math.max(warningMs, thirdMs - since.sinceMs) },
+      thresholds: warningAfter(warningMs),
       message: `${active[0]} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,

@@ -26,9 +26,9 @@ import {
   overdueRuns,
 } from "../state/cronjob.ts";
 import { controllerCause, controllerSteps, nameOf, quoted, readEvents, shell } from "../text.ts";
-import type { AgeThresholds } from "../thresholds.ts";
+import { criticalAfter, warningAfter } from "../thresholds.ts";
 
-const WARNING_MS = 2 * 60_000;
+const GRACE_MS = 2 * 60_000;
 
 const info: CheckInfo = {
   id: "run-overdue",
@@ -44,9 +44,9 @@ const info: CheckInfo = {
     "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",
     "To run a missed Job now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
   ],
-  thresholds: { warningMs: WARNING_MS, criticalMs: 2 * 3_600_000 },
+  thresholds: warningAfter(GRACE_MS),
   severity:
-    "warning after 2m, critical when three runs are due. With `startingDeadlineSeconds`, the warning starts 2m after the second run was due. An invalid schedule is critical after 2h, and `ScheduleOverdue` after two intervals",
+    "warning after 2m. With `startingDeadlineSeconds`, the warning starts 2m after the second run was due. Without it, `RunNotStarted` is critical if the events of the CronJob are known",
   sources: [
     "https://github.com/mitodl/ol-infrastructure/pull/5457",
     "https://github.com/kubernetes/kube-state-metrics/blob/main/docs/metrics/workload/cronjob-metrics.md",
@@ -109,14 +109,16 @@ function overdueRun(
   now: number,
 ): RawFinding {
   const { since } = overdue;
-  const thresholds = thresholdsOf(cronJob, overdue);
+  const graceMs = graceOf(cronJob, overdue);
   // A run that is a little late is not worth a lookup.
-  const events = now < since.sinceMs + thresholds.warningMs ? [] : (cluster.eventsAbout(cronJob) ?? []);
-  const rejection = newestRejection(events, since.sinceMs);
+  const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
+  const rejection = newestRejection(events ?? [], since.sinceMs);
+  // A short starting deadline can skip every run. If the events are not known, a quota may reject the Job.
+  const isControllerAtFault = events !== undefined && !rejection && cronJob.spec.startingDeadlineSeconds === undefined;
   const due = `The run that was due at ${rfc3339(since.sinceMs)}`;
   return {
     ...since,
-    thresholds,
+    thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
     ...(rejection
       ? {
           reason: "FailedCreate",
@@ -147,10 +149,8 @@ function seenMs(event: DeepReadonly<Event>): number {
 }
 
 /** With a starting deadline, the CronJob may skip a run. Only then is the next one evidence of a problem. */
-function thresholdsOf({ spec }: DeepReadonly<CronJob>, { since, secondMs, thirdMs }: OverdueRuns): AgeThresholds {
-  const ageOf = (dueMs: number | undefined): number => (dueMs ?? Number.POSITIVE_INFINITY) - since.sinceMs;
-  const warningMs = spec.startingDeadlineSeconds === undefined ? WARNING_MS : ageOf(secondMs) + WARNING_MS;
-  return { warningMs, criticalMs: Math.max(warningMs, ageOf(thirdMs)) };
+function graceOf({ spec }: DeepReadonly<CronJob>, { since, secondMs = Number.POSITIVE_INFINITY }: OverdueRuns): number {
+  return spec.startingDeadlineSeconds === undefined ? GRACE_MS : secondMs - since.sinceMs + GRACE_MS;
 }
 
 /** For work that an owner's controller repeats, such as drift checks. */
@@ -173,7 +173,6 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
         reason: "ScheduleOverdue",
         sinceMs,
         sinceSource,
-        thresholds: { warningMs: WARNING_MS, criticalMs: Math.max(WARNING_MS, 2 * intervalMs) },
         message: `The ${schedule.name} that was due at ${rfc3339(sinceMs)} has not run`,
         evidence: [`${schedule.every} ${intervalMs / 1_000}, ${schedule.last} ${quoted(last)}`],
         next: [

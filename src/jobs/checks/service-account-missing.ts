@@ -3,6 +3,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { attemptsFrom, rejectionLine, rejectionOf } from "../state/rejected-pods.ts";
 import { readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const serviceAccountMissing: Check<Job> = {
   id: "service-account-missing",
@@ -16,7 +17,7 @@ export const serviceAccountMissing: Check<Job> = {
     "Create the ServiceAccount, or correct its name where the Job comes from.",
     "If a chart or an operator should have created it, check why that failed.",
   ],
-  thresholds: { warningMs: 2 * 60_000, criticalMs: 10 * 60_000 },
+  thresholds: warningAfter(2 * 60_000),
   sources: ["https://github.com/kubernetes/kubernetes/issues/100726"],
   reasons: { ServiceAccountMissing: "its ServiceAccount does not exist" },
   kubectlReasons: ["FailedCreate"],

@@ -4,6 +4,7 @@ import type { Check } from "../check.ts";
 import { bySince, latestOf, type Since, sinceOf } from "../since.ts";
 import { isDeleting } from "../state/job.ts";
 import { firstLines, nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
@@ -19,7 +20,7 @@ export const sidecarNotExiting: Check<Job> = {
     "Or stop it when the work is done. Service meshes have an endpoint for that.",
     "Do not delete the pod: the Job would repeat the work. Stop the sidecar's process instead.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 15 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/istio/istio/issues/6324",
     "https://github.com/istio/istio/issues/11045",

@@ -15,6 +15,7 @@ import {
 } from "../state/cronjob.ts";
 import { finishedSince } from "../state/job.ts";
 import { controllerCause, controllerSteps, firstLines, nameOf, quoted, shell } from "../text.ts";
+import { criticalAfter } from "../thresholds.ts";
 
 export const staleActiveJobs: Check<CronJob> = {
   id: "stale-active-jobs",
@@ -31,7 +32,7 @@ export const staleActiveJobs: Check<CronJob> = {
     "Change the CronJob, for example by adding an annotation. The controller then corrects the list.",
     "If that does not help, remove the entry with `kubectl edit cronjob NAME --subresource=status`.",
   ],
-  thresholds: { warningMs: 2 * 60_000, criticalMs: 10 * 60_000 },
+  thresholds: criticalAfter(2 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/82753",
     "https://github.com/kubernetes/kubernetes/issues/37957",

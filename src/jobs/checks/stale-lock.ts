@@ -14,11 +14,12 @@ import {
   leaseClassOf,
 } from "../state/lease.ts";
 import { nameOf, quoted, shell } from "../text.ts";
+import { criticalAfter, warningAfter } from "../thresholds.ts";
 
-const HOLDER_THRESHOLDS = { warningMs: 10 * 60_000, criticalMs: 3_600_000 };
+const HOLDER_THRESHOLDS = warningAfter(10 * 60_000);
 
 /** client-go retries every two seconds, and each replica may be in the middle of a request. */
-const LEADER_THRESHOLDS = { warningMs: 30_000, criticalMs: 5 * 60_000 };
+const LEADER_THRESHOLDS = criticalAfter(30_000);
 
 const info: CheckInfo = {
   id: "stale-lock",

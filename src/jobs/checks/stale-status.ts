@@ -7,6 +7,7 @@ import { isFinishing } from "../state/job.ts";
 import { isTerminating } from "../state/lingering-pods.ts";
 import { byName, endOf, hasUnfinishedPods, unnoticedPods } from "../state/pod.ts";
 import { controllerCause, controllerSteps, firstLines, nameOf, shell } from "../text.ts";
+import { criticalAfter } from "../thresholds.ts";
 
 export const staleStatus: Check<Job> = {
   id: "stale-status",
@@ -21,7 +22,7 @@ export const staleStatus: Check<Job> = {
     "Change the Job, for example by adding an annotation. The Job controller then reconciles it.",
     "If other Jobs make no progress either, restart kube-controller-manager.",
   ],
-  thresholds: { warningMs: 60_000, criticalMs: 5 * 60_000 },
+  thresholds: criticalAfter(60_000),
   sources: [
     "https://github.com/ministryofjustice/cloud-platform/issues/8442",
     "https://github.com/kubernetes/kubernetes/issues/80397",

@@ -4,6 +4,7 @@ import type { Check } from "../check.ts";
 import { bySince, type Since, sinceOf } from "../since.ts";
 import { finishedSince, isSuspended } from "../state/job.ts";
 import { firstLines, nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** Kubernetes' defaults. */
 const DEFAULT_LIMITS = { successful: 3, failed: 1 };
@@ -25,7 +26,7 @@ export const tooManyJobs: Check<CronJob> = {
     "Suspend the CronJob until the problem is solved, and then delete the remaining Jobs.",
     "Set `concurrencyPolicy: Forbid` and an `activeDeadlineSeconds` to prevent it in the future.",
   ],
-  thresholds: { warningMs: 60_000, criticalMs: 24 * 3_600_000 },
+  thresholds: warningAfter(60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/58748",
     "https://github.com/kubernetes/kubernetes/issues/93783",

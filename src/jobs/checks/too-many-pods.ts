@@ -2,6 +2,7 @@ import type { DeepReadonly, Job, Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
 import { nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** Multiple of the number of pods that the spec explains. */
 const FACTOR = 10;
@@ -22,7 +23,7 @@ export const tooManyPods: Check<Job> = {
     "Check whether something deletes or relabels its pods, or whether a node rejects them.",
     "Delete the Job, and then its pods in batches.",
   ],
-  thresholds: { warningMs: 60_000, criticalMs: 10 * 60_000 },
+  thresholds: warningAfter(60_000),
   sources: ["https://github.com/kubernetes/kubernetes/issues/27997"],
   reasons: { TooManyPods: "it creates far more pods than its spec allows" },
   kubectlReasons: ["Evicted", "OutOfcpu", "OutOfmemory", "NodeAffinity", "UnexpectedAdmissionError"],

@@ -7,6 +7,7 @@ import { finishedSince, isDeleting } from "../state/job.ts";
 import { inGraceUntil } from "../state/lingering-pods.ts";
 import { byName, endOf, isTracked, TRACKING_FINALIZER } from "../state/pod.ts";
 import { firstLines, nameOf, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 const info: CheckInfo = {
   id: "tracking-finalizer",
@@ -20,7 +21,7 @@ const info: CheckInfo = {
     "Check that kube-controller-manager has a leader, and that no webhook or policy rejects its updates of pods.",
     "Remove the finalizer by hand. It has no purpose after the Job has finished.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 30 * 60_000 },
+  thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/109429",
     "https://github.com/kubernetes/kubernetes/issues/121828",

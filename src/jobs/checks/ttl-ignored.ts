@@ -4,6 +4,7 @@ import type { Check } from "../check.ts";
 import { afterSince, rfc3339, type Since } from "../since.ts";
 import { conditionOf, finishedSince, isDeleting } from "../state/job.ts";
 import { controllerCause, controllerSteps, nameOf } from "../text.ts";
+import { criticalAfter } from "../thresholds.ts";
 
 export const ttlIgnored: Check<Job> = {
   id: "ttl-ignored",
@@ -18,7 +19,7 @@ export const ttlIgnored: Check<Job> = {
     "Check that no webhook or policy rejects the deletion.",
     "Delete the Job by hand.",
   ],
-  thresholds: { warningMs: 5 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: criticalAfter(5 * 60_000),
   sources: ["https://github.com/kubeflow/trainer/issues/1533"],
   reasons: { TTLExpired: "it was not deleted after its TTL" },
   startsAt: (job) => expiryOf(job)?.sinceMs,

@@ -3,6 +3,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { byName, isTracked } from "../state/pod.ts";
 import { controllerCause, controllerSteps, firstLines, nameOf } from "../text.ts";
+import { criticalAfter } from "../thresholds.ts";
 
 export const uncountedPods: Check<Job> = {
   id: "uncounted-pods",
@@ -16,7 +17,7 @@ export const uncountedPods: Check<Job> = {
     "Read the log of kube-controller-manager for this Job: it contains the error of each attempt.",
     "Check that no webhook or policy rejects updates of pods or of the Job's status.",
   ],
-  thresholds: { warningMs: 2 * 60_000, criticalMs: 10 * 60_000 },
+  thresholds: criticalAfter(2 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/109164",
     "https://github.com/kubernetes/kubernetes/issues/125410",

@@ -11,6 +11,7 @@ import {
   nodeOf,
 } from "../state/lingering-pods.ts";
 import { firstLines, nameOf } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 /** Until then, pod-not-terminating reports the pod. */
 const UNKILLABLE_AFTER_MS = 24 * 60 * 60_000;
@@ -28,8 +29,7 @@ const info: CheckInfo = {
     "Repair the mount, or unmount it by force.",
     "If that does not help, drain and restart the node.",
   ],
-  thresholds: { warningMs: UNKILLABLE_AFTER_MS, criticalMs: UNKILLABLE_AFTER_MS },
-  severity: "critical after 1d",
+  thresholds: warningAfter(UNKILLABLE_AFTER_MS),
   sources: ["https://github.com/kubevirt/project-infra/issues/5070"],
   reasons: { UnkillableProcess: "a process of the pod cannot be killed" },
   kubectlReasons: ["Terminating", "FailedKillPod"],

@@ -4,6 +4,7 @@ import type { ClusterView } from "../cluster-view.ts";
 import { lastSeen, latestOf, type Since } from "../since.ts";
 import { claimProblem, unschedulablePods } from "../state/pod.ts";
 import { firstLines, nameOf, quoted, readEvents } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const unschedulable: Check<Job> = {
   id: "unschedulable",
@@ -19,7 +20,7 @@ export const unschedulable: Check<Job> = {
     "Free or add nodes, or correct the requests, selectors or tolerations where the Job comes from.",
     "If an autoscaler should have added a node, read its events and its status.",
   ],
-  thresholds: { warningMs: 15 * 60_000, criticalMs: 60 * 60_000 },
+  thresholds: warningAfter(15 * 60_000),
   sources: [
     "https://github.com/kubernetes-monitoring/kubernetes-mixin/blob/master/alerts/apps_alerts.libsonnet",
     "https://github.com/openshift/cluster-monitoring-operator/pull/72",

@@ -7,6 +7,7 @@ import { bySince, firstSeen, lastSeen, latestOf, sinceOf } from "../since.ts";
 import { isDeleting } from "../state/job.ts";
 import { claimProblem, podStart, unschedulablePods } from "../state/pod.ts";
 import { firstLines, nameOf, quoted, readEvents, shell } from "../text.ts";
+import { warningAfter } from "../thresholds.ts";
 
 export const volumeMount: Check<Job> = {
   id: "volume-mount",
@@ -23,7 +24,7 @@ export const volumeMount: Check<Job> = {
     "If a claim is not bound, check its events, its storage class and whether the provisioner runs.",
     "If a disk is attached to another node that is lost, add the taint `node.kubernetes.io/out-of-service` to that node.",
   ],
-  thresholds: { warningMs: 15 * 60_000, criticalMs: 45 * 60_000 },
+  thresholds: warningAfter(15 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/62816",
     "https://github.com/kubernetes/kubernetes/issues/53059",

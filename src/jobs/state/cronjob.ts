@@ -73,9 +73,8 @@ export function dueAfter(cronJob: DeepReadonly<CronJob>, from: Since | undefined
 export interface OverdueRuns {
   /** When the first one was due. */
   readonly since: Since;
-  /** When the second and the third were or will be due. */
+  /** When the second one was or will be due. */
   readonly secondMs: number | undefined;
-  readonly thirdMs: number | undefined;
 }
 
 /** Returns the runs that are due after this time. Undefined if there are none. */
@@ -87,11 +86,9 @@ export function overdueRuns(
   const schedule = scheduleOf(cronJob);
   const firstMs = dueAfter(cronJob, from);
   if (!schedule || !from || firstMs === undefined || firstMs > now) return undefined;
-  const secondMs = schedule.next(firstMs);
   return {
     since: { sinceMs: firstMs, sinceSource: `${from.sinceSource} + spec.schedule` },
-    secondMs,
-    thirdMs: secondMs === undefined ? undefined : schedule.next(secondMs),
+    secondMs: schedule.next(firstMs),
   };
 }
 

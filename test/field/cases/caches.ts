@@ -15,7 +15,7 @@ function pullFindings(indexes: readonly number[]): readonly ExpectedFinding[] {
     check: "image-pull",
     object: `Job/import-${index}`,
     since: -30 * MINUTE,
-    severity: "critical",
+    severity: "warning",
   }));
 }
 

@@ -74,7 +74,7 @@ export const cronJobCases: readonly FieldCase[] = [
             observed: true,
             severity: "critical",
           },
-          { check: "run-blocked", object: "CronJob/sync", since: 300, severity: "critical" },
+          { check: "run-blocked", object: "CronJob/sync", since: 300, severity: "warning" },
         ],
       },
     ],
@@ -135,7 +135,7 @@ export const cronJobCases: readonly FieldCase[] = [
       },
       {
         at: 12 * HOUR + MINUTE,
-        findings: [{ check: "run-blocked", object: "CronJob/sync", since: HOUR, severity: "critical" }],
+        findings: [{ check: "run-blocked", object: "CronJob/sync", since: HOUR, severity: "warning" }],
       },
     ],
   },
@@ -164,9 +164,9 @@ export const cronJobCases: readonly FieldCase[] = [
     restartAt: 3 * DAY,
     expected: [
       { at: 700, findings: [] },
-      { at: 800, findings: [staleEntryFinding("warning")] },
-      { at: 7 * DAY + 5, findings: [staleEntryFinding("critical")] },
-      { at: 7 * DAY + HOUR, findings: [staleEntryFinding("critical")] },
+      { at: 800, findings: [staleEntryFinding()] },
+      { at: 7 * DAY + 5, findings: [staleEntryFinding()] },
+      { at: 7 * DAY + HOUR, findings: [staleEntryFinding()] },
     ],
   },
   {
@@ -199,7 +199,7 @@ export const cronJobCases: readonly FieldCase[] = [
       { at: 110, findings: [] },
       {
         at: 3 * MINUTE,
-        findings: [{ check: "stale-active-jobs", object: "CronJob/sync", since: 0, severity: "warning" }],
+        findings: [{ check: "stale-active-jobs", object: "CronJob/sync", since: 0, severity: "critical" }],
       },
       {
         at: 15 * MINUTE,
@@ -223,6 +223,6 @@ function pullFindings(at: number): readonly ExpectedFinding[] {
     }));
 }
 
-function staleEntryFinding(severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "stale-active-jobs", object: "CronJob/sync", since: 600, observed: true, severity };
+function staleEntryFinding(): ExpectedFinding {
+  return { check: "stale-active-jobs", object: "CronJob/sync", since: 600, observed: true, severity: "critical" };
 }

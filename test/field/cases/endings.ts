@@ -35,7 +35,7 @@ export const endingCases: readonly FieldCase[] = [
       { at: 140, findings: [] },
       {
         at: 9 * MINUTE,
-        findings: [{ check: "deadline-ignored", object: "Job/import-1", since: 30, severity: "warning" }],
+        findings: [{ check: "deadline-ignored", object: "Job/import-1", since: 30, severity: "critical" }],
       },
       {
         at: 10 * MINUTE + 5,
@@ -67,7 +67,7 @@ export const endingCases: readonly FieldCase[] = [
       { at: 140, findings: [] },
       {
         at: 5 * MINUTE,
-        findings: [{ check: "deadline-ignored", object: "Job/import-1", since: 30, severity: "warning" }],
+        findings: [{ check: "deadline-ignored", object: "Job/import-1", since: 30, severity: "critical" }],
       },
       { at: HOUR, findings: [{ check: "deadline-ignored", object: "Job/import-1", since: 30, severity: "critical" }] },
     ],
@@ -96,8 +96,8 @@ export const endingCases: readonly FieldCase[] = [
     restartAt: 10 * MINUTE,
     expected: [
       { at: 6 * MINUTE, findings: [] },
-      { at: 8 * MINUTE, findings: [orphanFinding("warning")] },
-      { at: HOUR, findings: [orphanFinding("critical")] },
+      { at: 8 * MINUTE, findings: [orphanFinding()] },
+      { at: HOUR, findings: [orphanFinding()] },
     ],
   },
   {
@@ -133,7 +133,7 @@ export const endingCases: readonly FieldCase[] = [
       },
       {
         at: 3 * DAY,
-        findings: [{ check: "job-deletion-blocked", object: "Job/backup-1", since: 60, severity: "critical" }],
+        findings: [{ check: "job-deletion-blocked", object: "Job/backup-1", since: 60, severity: "warning" }],
       },
     ],
   },
@@ -162,7 +162,7 @@ export const endingCases: readonly FieldCase[] = [
       },
       {
         at: 2 * HOUR,
-        findings: [{ check: "job-deletion-blocked", object: "Job/backup-1", since: 300, severity: "critical" }],
+        findings: [{ check: "job-deletion-blocked", object: "Job/backup-1", since: 300, severity: "warning" }],
       },
     ],
   },
@@ -194,7 +194,9 @@ export const endingCases: readonly FieldCase[] = [
       { at: 150, findings: [] },
       {
         at: 5 * MINUTE,
-        findings: [{ check: "uncounted-pods", object: "Job/import-1", since: 61, observed: true, severity: "warning" }],
+        findings: [
+          { check: "uncounted-pods", object: "Job/import-1", since: 61, observed: true, severity: "critical" },
+        ],
       },
     ],
   },
@@ -215,8 +217,8 @@ export const endingCases: readonly FieldCase[] = [
     restartAt: 30 * MINUTE,
     expected: [
       { at: 9 * MINUTE, findings: [] },
-      { at: 15 * MINUTE, findings: orphanFinalizerFindings("warning") },
-      { at: 2 * HOUR, findings: orphanFinalizerFindings("critical") },
+      { at: 15 * MINUTE, findings: orphanFinalizerFindings() },
+      { at: 2 * HOUR, findings: orphanFinalizerFindings() },
     ],
   },
   {
@@ -248,22 +250,28 @@ export const endingCases: readonly FieldCase[] = [
       { at: 330, findings: [] },
       {
         at: 355,
-        findings: [{ check: "stale-status", object: "Job/import-1", since: 305, observed: true, severity: "warning" }],
+        findings: [{ check: "stale-status", object: "Job/import-1", since: 305, observed: true, severity: "critical" }],
       },
       { at: 365, findings: [] },
     ],
   },
 ];
 
-function orphanFinding(severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "tracking-finalizer", object: "Pod/import-1-p13", owner: "Job/import-1", since: 101, severity };
+function orphanFinding(): ExpectedFinding {
+  return {
+    check: "tracking-finalizer",
+    object: "Pod/import-1-p13",
+    owner: "Job/import-1",
+    since: 101,
+    severity: "warning",
+  };
 }
 
-function orphanFinalizerFindings(severity: "warning" | "critical"): readonly ExpectedFinding[] {
+function orphanFinalizerFindings(): readonly ExpectedFinding[] {
   return orphaned.map(({ metadata: { name } }) => ({
     check: "orphan-finalizer",
     object: `Job/${name}`,
     since: 10,
-    severity,
+    severity: "warning",
   }));
 }

@@ -92,8 +92,8 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: 5 * MINUTE,
     expected: [
       { at: 100, findings: [] },
-      { at: 3 * MINUTE, findings: [leaderFinding(75, "warning")] },
-      { at: 19 * HOUR, findings: [leaderFinding(75, "critical")] },
+      { at: 3 * MINUTE, findings: [leaderFinding(75)] },
+      { at: 19 * HOUR, findings: [leaderFinding(75)] },
     ],
   },
   {
@@ -107,8 +107,8 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: 2 * HOUR,
     expected: [
       { at: HOUR - 1, findings: [] },
-      { at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR, "warning")] },
-      { at: 3 * HOUR, findings: [lockFinding(HOUR, "critical")] },
+      { at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR)] },
+      { at: 3 * HOUR, findings: [lockFinding(HOUR)] },
     ],
   },
   {
@@ -120,7 +120,7 @@ export const leaseCases: readonly FieldCase[] = [
     record: (recording, healthy) => lockForLife(recording, healthy, { ...ended(HOUR, 143), reason: "Preempting" }),
     end: 3 * HOUR,
     restartAt: 2 * HOUR,
-    expected: [{ at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR, "warning")] }],
+    expected: [{ at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR)] }],
   },
   {
     id: "D08",
@@ -134,7 +134,7 @@ export const leaseCases: readonly FieldCase[] = [
     },
     end: 3 * HOUR,
     restartAt: 2 * HOUR,
-    expected: [{ at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR, "warning")] }],
+    expected: [{ at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR)] }],
   },
   {
     id: "D10",
@@ -153,7 +153,7 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: 40,
     expected: [
       { at: 50, findings: [] },
-      { at: 59, findings: [leaderFinding(25, "warning")] },
+      { at: 59, findings: [leaderFinding(25)] },
       { at: 61, findings: [] },
     ],
   },
@@ -169,7 +169,7 @@ export const leaseCases: readonly FieldCase[] = [
     },
     end: DAY,
     restartAt: HOUR,
-    expected: [{ at: DAY, findings: [leaderFinding(15 - HOUR, "critical")] }],
+    expected: [{ at: DAY, findings: [leaderFinding(15 - HOUR)] }],
   },
   {
     id: "D17",
@@ -187,8 +187,8 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: DAY,
     expected: [
       { at: 290, findings: [] },
-      { at: 30 * MINUTE, findings: [stateFinding("HolderNotFound", 30, "warning")] },
-      { at: 3 * DAY, findings: [stateFinding("HolderNotFound", 30, "critical")] },
+      { at: 30 * MINUTE, findings: [stateFinding("HolderNotFound", 30)] },
+      { at: 3 * DAY, findings: [stateFinding("HolderNotFound", 30)] },
     ],
   },
   {
@@ -222,8 +222,8 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: 2 * HOUR,
     expected: [
       { at: 10 * MINUTE, findings: [] },
-      { at: 20 * MINUTE, findings: [lockedFinding("warning")] },
-      { at: DAY, findings: [lockedFinding("critical")] },
+      { at: 20 * MINUTE, findings: [lockedFinding()] },
+      { at: DAY, findings: [lockedFinding()] },
     ],
   },
   {
@@ -242,8 +242,8 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: 2 * HOUR,
     expected: [
       { at: 14 * MINUTE, findings: [] },
-      { at: 16 * MINUTE, findings: [stateFinding("HolderFinished", 300, "warning")] },
-      { at: DAY, findings: [stateFinding("HolderFinished", 300, "critical")] },
+      { at: 16 * MINUTE, findings: [stateFinding("HolderFinished", 300)] },
+      { at: DAY, findings: [stateFinding("HolderFinished", 300)] },
     ],
   },
   {
@@ -266,34 +266,46 @@ export const leaseCases: readonly FieldCase[] = [
     restartAt: 20 * MINUTE,
     expected: [
       { at: 59, findings: [] },
-      { at: 30 * MINUTE, findings: workspaceFindings("warning") },
-      { at: 2 * HOUR, findings: workspaceFindings("critical") },
+      { at: 30 * MINUTE, findings: workspaceFindings() },
+      { at: 2 * HOUR, findings: workspaceFindings() },
     ],
   },
 ];
 
-function leaderFinding(since: number, severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "stale-lock", reason: "LeaseNotRenewed", object: "Lease/operator-leader", since, severity };
+function leaderFinding(since: number): ExpectedFinding {
+  return {
+    check: "stale-lock",
+    reason: "LeaseNotRenewed",
+    object: "Lease/operator-leader",
+    since,
+    severity: "critical",
+  };
 }
 
-function lockFinding(since: number, severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "stale-lock", reason: "HolderFinished", object: "Lease/operator-lock", since, severity };
+function lockFinding(since: number): ExpectedFinding {
+  return { check: "stale-lock", reason: "HolderFinished", object: "Lease/operator-lock", since, severity: "warning" };
 }
 
-function stateFinding(reason: string, since: number, severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "stale-lock", reason, object: `Lease/${LOCK}`, since, severity };
+function stateFinding(reason: string, since: number): ExpectedFinding {
+  return { check: "stale-lock", reason, object: `Lease/${LOCK}`, since, severity: "warning" };
 }
 
-function lockedFinding(severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "stale-lock", reason: "HolderRestarted", object: "Terraform/network", since: 300, severity };
+function lockedFinding(): ExpectedFinding {
+  return {
+    check: "stale-lock",
+    reason: "HolderRestarted",
+    object: "Terraform/network",
+    since: 300,
+    severity: "warning",
+  };
 }
 
-function workspaceFindings(severity: "warning" | "critical"): readonly ExpectedFinding[] {
+function workspaceFindings(): readonly ExpectedFinding[] {
   return Array.from({ length: 40 }, (_, index) => ({
     check: "stale-lock",
     reason: "HolderNotFound",
     object: `Lease/lock-tfstate-default-w${index}`,
     since: index + 1,
-    severity,
+    severity: "warning",
   }));
 }

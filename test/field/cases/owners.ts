@@ -56,8 +56,8 @@ export const ownerCases: readonly FieldCase[] = [
     restartAt: MINUTE,
     expected: [
       { at: 110, findings: [] },
-      { at: 5 * MINUTE, findings: [missingJobFinding("warning")] },
-      { at: 15 * MINUTE, findings: [missingJobFinding("critical")] },
+      { at: 5 * MINUTE, findings: [missingJobFinding()] },
+      { at: 15 * MINUTE, findings: [missingJobFinding()] },
     ],
   },
   {
@@ -90,7 +90,7 @@ export const ownerCases: readonly FieldCase[] = [
       {
         at: HOUR,
         findings: [
-          { check: "owner-status", object: "Configuration/network", since: 0, severity: "critical" },
+          { check: "owner-status", object: "Configuration/network", since: 0, severity: "warning" },
           failedApply,
         ],
       },
@@ -118,8 +118,8 @@ export const ownerCases: readonly FieldCase[] = [
     restartAt: HOUR,
     expected: [
       { at: 14 * MINUTE, findings: [] },
-      { at: 16 * MINUTE, findings: [deletionFinding("Configuration/network", 0, "warning")] },
-      { at: 2 * HOUR, findings: [deletionFinding("Configuration/network", 0, "critical")] },
+      { at: 16 * MINUTE, findings: [deletionFinding("Configuration/network", 0)] },
+      { at: 2 * HOUR, findings: [deletionFinding("Configuration/network", 0)] },
     ],
   },
   {
@@ -155,8 +155,8 @@ export const ownerCases: readonly FieldCase[] = [
     restartAt: HOUR,
     expected: [
       { at: 16 * MINUTE, findings: [failedDestroy] },
-      { at: 18 * MINUTE, findings: [deletionFinding("Terraform/network", 150, "warning"), failedDestroy] },
-      { at: 3 * HOUR, findings: [deletionFinding("Terraform/network", 150, "critical"), failedDestroy] },
+      { at: 18 * MINUTE, findings: [deletionFinding("Terraform/network", 150), failedDestroy] },
+      { at: 3 * HOUR, findings: [deletionFinding("Terraform/network", 150), failedDestroy] },
     ],
   },
   {
@@ -193,11 +193,11 @@ export const ownerCases: readonly FieldCase[] = [
       { at: 14 * MINUTE, findings: [] },
       {
         at: 16 * MINUTE,
-        findings: [{ ...deletionFinding("RayCluster/train", 5, "warning"), reason: "NamespaceTerminating" }],
+        findings: [{ ...deletionFinding("RayCluster/train", 5), reason: "NamespaceTerminating" }],
       },
       {
         at: 3 * HOUR,
-        findings: [{ ...deletionFinding("RayCluster/train", 5, "critical"), reason: "NamespaceTerminating" }],
+        findings: [{ ...deletionFinding("RayCluster/train", 5), reason: "NamespaceTerminating" }],
       },
     ],
   },
@@ -226,25 +226,25 @@ export const ownerCases: readonly FieldCase[] = [
     restartAt: 20 * MINUTE,
     expected: [
       { at: 4 * MINUTE, findings: [] },
-      { at: 6 * MINUTE, findings: bucketFindings("warning") },
-      { at: HOUR, findings: bucketFindings("critical") },
+      { at: 6 * MINUTE, findings: bucketFindings() },
+      { at: HOUR, findings: bucketFindings() },
     ],
   },
 ];
 
-function missingJobFinding(severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "missing-job", object: "Application/shop", since: 3, observed: true, severity };
+function missingJobFinding(): ExpectedFinding {
+  return { check: "missing-job", object: "Application/shop", since: 3, observed: true, severity: "warning" };
 }
 
-function deletionFinding(object: string, since: number, severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "owner-deletion-blocked", object, since, severity };
+function deletionFinding(object: string, since: number): ExpectedFinding {
+  return { check: "owner-deletion-blocked", object, since, severity: "warning" };
 }
 
-function bucketFindings(severity: "warning" | "critical"): readonly ExpectedFinding[] {
+function bucketFindings(): readonly ExpectedFinding[] {
   return Array.from({ length: 17 }, (_, index) => ({
     check: "owner-status",
     object: `Bucket/bucket-${index}`,
     since: 0,
-    severity,
+    severity: "warning",
   }));
 }

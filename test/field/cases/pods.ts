@@ -68,7 +68,7 @@ export const podCases: readonly FieldCase[] = [
     expected: [
       { at: 9 * MINUTE, findings: [] },
       { at: 11 * MINUTE, findings: [{ check: "image-pull", object: "Job/import-1", since: 1, severity: "warning" }] },
-      { at: 2 * DAY, findings: [{ check: "image-pull", object: "Job/import-1", since: 1, severity: "critical" }] },
+      { at: 2 * DAY, findings: [{ check: "image-pull", object: "Job/import-1", since: 1, severity: "warning" }] },
     ],
   },
   {
@@ -93,7 +93,7 @@ export const podCases: readonly FieldCase[] = [
         at: 6 * MINUTE,
         findings: [{ check: "container-config", object: "Job/import-1", since: 1, severity: "warning" }],
       },
-      { at: HOUR, findings: [{ check: "container-config", object: "Job/import-1", since: 1, severity: "critical" }] },
+      { at: HOUR, findings: [{ check: "container-config", object: "Job/import-1", since: 1, severity: "warning" }] },
     ],
   },
   {
@@ -140,7 +140,7 @@ export const podCases: readonly FieldCase[] = [
       },
       {
         at: HOUR,
-        findings: [{ check: "sidecar-not-exiting", object: "Job/import-1", since: 60, severity: "critical" }],
+        findings: [{ check: "sidecar-not-exiting", object: "Job/import-1", since: 60, severity: "warning" }],
       },
     ],
   },
@@ -167,7 +167,7 @@ export const podCases: readonly FieldCase[] = [
     expected: [
       { at: 26 * MINUTE, findings: [] },
       { at: 32 * MINUTE, findings: [{ check: "crash-loop", object: "Job/import-1", since: 1, severity: "warning" }] },
-      { at: 5 * HOUR, findings: [{ check: "crash-loop", object: "Job/import-1", since: 1, severity: "critical" }] },
+      { at: 5 * HOUR, findings: [{ check: "crash-loop", object: "Job/import-1", since: 1, severity: "warning" }] },
     ],
   },
   {
@@ -194,9 +194,9 @@ export const podCases: readonly FieldCase[] = [
     restartAt: 3 * DAY,
     expected: [
       { at: 5 * MINUTE, findings: [] },
-      { at: 10 * MINUTE, findings: terminatingFindings("pod-not-terminating", "warning") },
-      { at: 2 * HOUR, findings: terminatingFindings("pod-not-terminating", "critical") },
-      { at: 7 * DAY, findings: terminatingFindings("unkillable-process", "critical") },
+      { at: 10 * MINUTE, findings: terminatingFindings("pod-not-terminating") },
+      { at: 2 * HOUR, findings: terminatingFindings("pod-not-terminating") },
+      { at: 7 * DAY, findings: terminatingFindings("unkillable-process") },
     ],
   },
   {
@@ -241,7 +241,7 @@ export const podCases: readonly FieldCase[] = [
             reason: "NodeLost",
             object: "Job/import-1",
             since: 330,
-            severity: "critical",
+            severity: "warning",
           },
         ],
       },
@@ -274,18 +274,18 @@ export const podCases: readonly FieldCase[] = [
       },
       {
         at: 12 * MINUTE,
-        findings: [{ check: "too-many-pods", object: "Job/import-1", since: 71, severity: "critical" }],
+        findings: [{ check: "too-many-pods", object: "Job/import-1", since: 71, severity: "warning" }],
       },
     ],
   },
 ];
 
-function terminatingFindings(check: string, severity: "warning" | "critical"): readonly ExpectedFinding[] {
+function terminatingFindings(check: string): readonly ExpectedFinding[] {
   return lostJobs.map(({ metadata: { name } }) => ({
     check,
     object: `Pod/${name}-k7w2p`,
     owner: `Job/${name}`,
     since: 90,
-    severity,
+    severity: "warning",
   }));
 }

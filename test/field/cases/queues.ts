@@ -52,7 +52,7 @@ export const queueCases: readonly FieldCase[] = [
       },
       {
         at: 30 * MINUTE,
-        findings: [{ check: "kueue-suspended", object: "Job/train-1", since: 10, severity: "critical" }],
+        findings: [{ check: "kueue-suspended", object: "Job/train-1", since: 10, severity: "warning" }],
       },
     ],
   },
@@ -77,8 +77,8 @@ export const queueCases: readonly FieldCase[] = [
     end: HOUR,
     restartAt: 20 * MINUTE,
     expected: [
-      { at: 6 * MINUTE, findings: [multikueueFinding(10, "warning")] },
-      { at: HOUR, findings: [multikueueFinding(10, "critical")] },
+      { at: 6 * MINUTE, findings: [multikueueFinding(10)] },
+      { at: HOUR, findings: [multikueueFinding(10)] },
     ],
   },
   {
@@ -99,8 +99,8 @@ export const queueCases: readonly FieldCase[] = [
     end: HOUR,
     restartAt: 20 * MINUTE,
     expected: [
-      { at: 8 * MINUTE, findings: [multikueueFinding(120, "warning")] },
-      { at: HOUR, findings: [multikueueFinding(120, "critical")] },
+      { at: 8 * MINUTE, findings: [multikueueFinding(120)] },
+      { at: HOUR, findings: [multikueueFinding(120)] },
     ],
   },
   {
@@ -122,12 +122,12 @@ export const queueCases: readonly FieldCase[] = [
     end: HOUR,
     restartAt: 20 * MINUTE,
     expected: [
-      { at: 7 * MINUTE, findings: [multikueueFinding(15, "warning")] },
-      { at: HOUR, findings: [multikueueFinding(15, "critical")] },
+      { at: 7 * MINUTE, findings: [multikueueFinding(15)] },
+      { at: HOUR, findings: [multikueueFinding(15)] },
     ],
   },
 ];
 
-function multikueueFinding(since: number, severity: "warning" | "critical"): ExpectedFinding {
-  return { check: "multikueue-sync", object: "Job/train-1", since, severity };
+function multikueueFinding(since: number): ExpectedFinding {
+  return { check: "multikueue-sync", object: "Job/train-1", since, severity: "warning" };
 }

@@ -19,8 +19,6 @@ const QUOTA_TEXT =
   'Error creating: pods "export-1-k7w2p" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=20, limited: pods=20';
 const WEBHOOK_TEXT =
   'Error creating: Internal error occurred: failed calling webhook "mpod.operator.example.com": failed to call webhook: Post "https://operator.platform.svc:443/mutate": connect: connection rejected';
-const DENIED_TEXT =
-  'Error creating: admission webhook "mpod.operator.example.com" denied the request: label team is missing';
 const ACCOUNT_TEXT =
   'Error creating: pods "export-1-" is forbidden: error looking up service account shop/exporter: serviceaccount "exporter" not found';
 const POLICY_TEXT =
@@ -76,7 +74,7 @@ export const withoutPodsCases: readonly FieldCase[] = [
       },
       {
         at: 31 * MINUTE,
-        findings: [{ check: "quota-exceeded", object: "Job/export-1", since: 1, severity: "critical" }],
+        findings: [{ check: "quota-exceeded", object: "Job/export-1", since: 1, severity: "warning" }],
       },
     ],
   },
@@ -84,17 +82,22 @@ export const withoutPodsCases: readonly FieldCase[] = [
     id: "A04",
     url: "https://github.com/kubernetes-sigs/jobset/issues/361",
     problem: "The webhook of one operator does not answer, so unrelated Jobs cannot start.",
-    healthyCase: "The same webhook rejects the pods of a single owner.",
+    healthyCase: "The webhook answers again after two minutes, and the pods start.",
     record(recording, healthy) {
-      for (const index of healthy ? [1] : [1, 2, 3, 4, 5]) {
+      for (const index of [1, 2, 3, 4, 5]) {
         const [owner, work] = ownedJob(index, "JobSet");
-        const text = healthy ? DENIED_TEXT : WEBHOOK_TEXT;
         const first = index * 20;
         recording.add(index, owner, work);
-        recording.add(first, warning(work, "FailedCreate", text, { first }));
+        recording.add(first, warning(work, "FailedCreate", WEBHOOK_TEXT, { first }));
+        if (healthy) {
+          const recovered = first + 2 * MINUTE;
+          recording.add(recovered, pod(work, recovered, { status: running(recovered) }));
+          recording.change(recovered, changed(work, { status: { active: 1, ready: 1 } }));
+          continue;
+        }
         for (let count = 2; count <= 5; count += 1) {
           const last = first + count * 2 * MINUTE;
-          recording.change(last, warning(work, "FailedCreate", text, { first, last, count }));
+          recording.change(last, warning(work, "FailedCreate", WEBHOOK_TEXT, { first, last, count }));
         }
       }
     },
@@ -102,8 +105,8 @@ export const withoutPodsCases: readonly FieldCase[] = [
     restartAt: 6 * MINUTE,
     expected: [
       { at: 3 * MINUTE, findings: [] },
-      { at: 8 * MINUTE, findings: webhookFindings("warning") },
-      { at: 15 * MINUTE, findings: webhookFindings("critical") },
+      { at: 8 * MINUTE, findings: webhookFindings() },
+      { at: 15 * MINUTE, findings: webhookFindings() },
     ],
   },
   {
@@ -135,7 +138,7 @@ export const withoutPodsCases: readonly FieldCase[] = [
       },
       {
         at: 11 * MINUTE,
-        findings: [{ check: "service-account-missing", object: "Job/export-1", since: 1, severity: "critical" }],
+        findings: [{ check: "service-account-missing", object: "Job/export-1", since: 1, severity: "warning" }],
       },
     ],
   },
@@ -166,8 +169,8 @@ export const withoutPodsCases: readonly FieldCase[] = [
     end: 40 * MINUTE,
     restartAt: 20 * MINUTE,
     expected: [
-      { at: 10 * MINUTE, findings: policyFindings("info") },
-      { at: 40 * MINUTE, findings: policyFindings("warning") },
+      { at: 10 * MINUTE, findings: policyFindings() },
+      { at: 40 * MINUTE, findings: policyFindings() },
     ],
   },
   {
@@ -192,25 +195,25 @@ export const withoutPodsCases: readonly FieldCase[] = [
     restartAt: 5 * MINUTE,
     expected: [
       // The first five Jobs have started. The next one was created at 150 s.
-      { at: 325, findings: ignoredFindings([5, 6, 7, 8], 325) },
+      { at: 325, findings: ignoredFindings([5, 6, 7, 8]) },
       { at: 11 * MINUTE, findings: [] },
     ],
   },
 ];
 
-function webhookFindings(severity: "warning" | "critical"): readonly ExpectedFinding[] {
+function webhookFindings(): readonly ExpectedFinding[] {
   return [1, 2, 3, 4, 5].map((index) => ({
     check: "admission-denied",
     reason: "WebhookFailed",
     object: `Job/work-${index}`,
     owner: `JobSet/owner-${index}`,
     since: index * 20,
-    severity,
+    severity: "critical",
   }));
 }
 
-/** Only the newest Job has events. Its finding is `info` for half an hour. */
-function policyFindings(severity: "info" | "warning"): readonly ExpectedFinding[] {
+/** Only the newest Job has events. */
+function policyFindings(): readonly ExpectedFinding[] {
   const owner = "CronJob/report";
   const untouched = policyJobs.slice(0, -1).map((_, index): ExpectedFinding => ({
     check: "job-ignored",
@@ -221,17 +224,24 @@ function policyFindings(severity: "info" | "warning"): readonly ExpectedFinding[
   }));
   return [
     ...untouched,
-    { check: "admission-denied", reason: "WebhookDenied", object: "Job/report-49", owner, since: 1, severity },
+    {
+      check: "admission-denied",
+      reason: "WebhookDenied",
+      object: "Job/report-49",
+      owner,
+      since: 1,
+      severity: "warning",
+    },
     // The history limits are 3 + 1, so the thirteenth Job exceeds three times their sum.
-    { check: "too-many-jobs", object: "CronJob/report", since: (12 - 49) * HOUR, severity: "critical" },
+    { check: "too-many-jobs", object: "CronJob/report", since: (12 - 49) * HOUR, severity: "warning" },
   ];
 }
 
-function ignoredFindings(indexes: readonly number[], at: number): readonly ExpectedFinding[] {
+function ignoredFindings(indexes: readonly number[]): readonly ExpectedFinding[] {
   return indexes.map((index) => ({
     check: "job-ignored",
     object: `Job/batch-${index}`,
     since: index * 30,
-    severity: at - index * 30 >= 5 * MINUTE ? "critical" : "warning",
+    severity: "critical",
   }));
 }

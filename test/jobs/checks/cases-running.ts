@@ -119,7 +119,7 @@ export const casesRunning: readonly CheckCase[] = [
     scene: longRun(3),
     reason: "LongerThanUsual",
     since: 0,
-    thresholds: { warningMs: 30 * 60_000, criticalMs: 100 * 60_000 },
+    thresholds: { warningMs: 30 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
     healthy: { because: "there are only two earlier runs", scene: longRun(2) },
   },
   {

@@ -80,7 +80,7 @@ export const casesWithoutPods: readonly CheckCase[] = [
     reason: "WebhookDenied",
     since: 1,
     cause: "webhook images.example.com",
-    thresholds: { infoMs: 180_000, warningMs: 1_800_000, criticalMs: 14_400_000 },
+    thresholds: { warningMs: 300_000, criticalMs: Number.POSITIVE_INFINITY },
     healthy: admittedLater(denied),
   },
   {

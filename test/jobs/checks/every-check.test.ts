@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { type AgeThresholds, type CheckInfo, jobOrder, podOrder, workloadOrder } from "../../../src/jobs/index.ts";
+import {
+  type AgeThresholds,
+  type CheckInfo,
+  checks,
+  jobOrder,
+  podOrder,
+  workloadOrder,
+} from "../../../src/jobs/index.ts";
 import { at } from "../objects.ts";
 import { casesEnding } from "./cases-ending.ts";
 import { casesRunning } from "./cases-running.ts";
@@ -26,7 +33,8 @@ function thresholdsOf({ id, thresholds }: CheckCase): AgeThresholds {
 /** Returns each severity with the second after `CREATED` from which the case has it. */
 function severitiesOf(one: CheckCase): readonly (readonly [string, number])[] {
   const { infoMs = Number.POSITIVE_INFINITY, warningMs, criticalMs } = thresholdsOf(one);
-  const ages = Object.entries({ info: infoMs, warning: warningMs, critical: criticalMs });
+  const warning = warningMs < criticalMs ? warningMs : Number.POSITIVE_INFINITY;
+  const ages = Object.entries({ info: infoMs, warning, critical: criticalMs });
   return ages.filter(([, ms]) => Number.isFinite(ms)).map(([severity, ms]) => [severity, one.since + ms / 1_000]);
 }
 
@@ -45,6 +53,32 @@ describe("the cases", () => {
       expect(info.remedy.length).toBeGreaterThan(0);
     },
   );
+});
+
+describe("default severities", () => {
+  it("are critical only for checks of the cluster and its controllers, and then from the start", () => {
+    const critical = checks.filter(({ thresholds }) => Number.isFinite(thresholds.criticalMs));
+    expect(critical.map(({ id }) => id).toSorted()).toEqual([
+      "admission-denied",
+      "deadline-ignored",
+      "failure-not-recorded",
+      "job-ignored",
+      "no-pods",
+      "stale-active-jobs",
+      "stale-status",
+      "success-not-recorded",
+      "ttl-ignored",
+      "uncounted-pods",
+    ]);
+    for (const { thresholds } of critical) expect(thresholds.criticalMs).toBe(thresholds.warningMs);
+  });
+
+  it.each(named)("%s is critical only if a webhook or a controller is at fault, however old it is", (_, one) => {
+    for (const age of [DAY / 4, 2 * DAY, 365 * DAY]) {
+      const { severity, reason, cause = "" } = findingAt(one.scene, one.since, one.since + age) ?? {};
+      expect(severity === "critical").toBe(reason === "WebhookFailed" || /\b(Job|TTL) controller$/.test(cause));
+    }
+  });
 });
 
 describe("every check", () => {

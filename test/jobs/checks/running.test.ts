@@ -78,9 +78,9 @@ describe("crash-loop", () => {
     }
   });
 
-  it("needs no further evaluation once it is critical and the container waits", () => {
+  it("needs no further evaluation once it is reported and the container waits", () => {
     const { finding, dueAt } = evaluationAt({ job: job(), pods: [restarted(7)] }, 40 * DAY);
-    expect([finding?.severity, dueAt]).toEqual(["critical", undefined]);
+    expect([finding?.severity, dueAt]).toEqual(["warning", undefined]);
   });
 
   it("ends when the container has run for ten minutes", () => {

@@ -235,7 +235,7 @@ describe("no-pods", () => {
     expect(findingAt({ job: started }, 3_600)).toMatchObject({
       check: "no-pods",
       reason: "PodsNotCreated",
-      severity: "critical",
+      severity: "warning",
     });
   });
 

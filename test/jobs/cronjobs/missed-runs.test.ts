@@ -29,7 +29,7 @@ describe("missed-runs", () => {
       sinceSource: "event TooManyMissedTimes firstTimestamp",
     });
     expect(missedAt(firstEvent + 60 * MINUTE - 1_000)?.severity).toBe("warning");
-    expect(missedAt(firstEvent + 60 * MINUTE)?.severity).toBe("critical");
+    expect(missedAt(firstEvent + 60 * MINUTE)?.severity).toBe("warning");
   });
 
   it("reports run-overdue for 100 missed runs", () => {

@@ -19,7 +19,7 @@ function blockedDueAt(ms: number) {
 }
 
 describe("run-blocked", () => {
-  it("counts from the first run that was due, and becomes critical at the third", () => {
+  it("counts from the first run that was due, and stays a warning", () => {
     expect(blockedAt(due - 1_000)).toBeUndefined();
     expect(blockedAt(due + 9_000)).toMatchObject({ check: "run-blocked", state: "pending" });
     expect(blockedAt(due + 10_000)).toMatchObject({
@@ -29,8 +29,7 @@ describe("run-blocked", () => {
       since: iso(due),
       sinceSource: "CronJob status.lastScheduleTime + spec.schedule",
     });
-    expect(blockedAt(due + 2 * HOUR - 1_000)?.severity).toBe("warning");
-    expect(blockedAt(due + 2 * HOUR)).toMatchObject({ severity: "critical", since: iso(due) });
+    expect(blockedAt(due + 2 * HOUR)).toMatchObject({ severity: "warning", since: iso(due) });
   });
 
   it("keeps its message", () => {
@@ -39,11 +38,10 @@ describe("run-blocked", () => {
     expect(messages[0]).toContain("Job export-1");
   });
 
-  it("is due at the next run and at each threshold", () => {
+  it("is due at the next run and at its threshold", () => {
     expect(blockedDueAt(LAST_MS)).toBe(due);
     expect(blockedDueAt(due)).toBe(due + 10_000);
-    expect(blockedDueAt(due + 10_000)).toBe(due + 2 * HOUR);
-    expect(blockedDueAt(due + 2 * HOUR)).toBeUndefined();
+    expect(blockedDueAt(due + 10_000)).toBeUndefined();
   });
 
   it.each([
@@ -73,16 +71,13 @@ describe("run-blocked", () => {
   });
 
   it("uses the time zone of the CronJob", () => {
-    const last = Date.parse("2026-10-24T01:30:00+02:00");
+    const last = Date.parse("2026-10-25T01:30:00+02:00");
     const daily = cronJob({
       spec: { concurrencyPolicy: "Forbid", schedule: "30 1 * * *", timeZone: "Europe/Berlin" },
       status: { ...active("export-1"), lastScheduleTime: iso(last) },
     });
-    const critical = (ms: number) => findingAt(daily, { jobs: [running] }, ms)?.severity === "critical";
-    // 25 hours pass from the second run to the third.
-    expect(findingAt(daily, { jobs: [running] }, last + 24 * HOUR + 10_000)?.since).toBe(iso(last + 24 * HOUR));
-    expect(critical(last + 73 * HOUR - 1_000)).toBe(false);
-    expect(critical(last + 73 * HOUR)).toBe(true);
+    // 25 hours pass until the next run.
+    expect(findingAt(daily, { jobs: [running] }, last + 25 * HOUR + 10_000)?.since).toBe(iso(last + 25 * HOUR));
   });
 
   it("uses thresholds of the user", () => {

@@ -10,7 +10,7 @@ function lateAt(ms: number) {
 }
 
 describe("run-overdue for a run that has not started", () => {
-  it("counts from the run that was due, and becomes critical at the third", () => {
+  it("counts from the run that was due", () => {
     expect(lateAt(due + 9_000)).toBeUndefined();
     expect(lateAt(due + 2 * MINUTE - 1_000)).toMatchObject({ check: "run-overdue", state: "pending" });
     expect(lateAt(due + 2 * MINUTE)).toMatchObject({
@@ -20,8 +20,20 @@ describe("run-overdue for a run that has not started", () => {
       since: iso(due),
       cause: "CronJob controller",
     });
-    expect(lateAt(due + 2 * HOUR - 1_000)?.severity).toBe("warning");
-    expect(lateAt(due + 2 * HOUR)?.severity).toBe("critical");
+  });
+
+  it.each([
+    ["critical", "no event explains it", {}, { events: [] }],
+    ["warning", "the events are not known", {}, {}],
+    ["warning", "a starting deadline may skip every run", { startingDeadlineSeconds: 1 }, { events: [] }],
+  ])("is %s at any age if %s", (severity, _, spec, around) => {
+    for (const ageMs of [HOUR + 2 * MINUTE, 100 * HOUR]) {
+      expect(findingAt(cronJob({ spec }), around, due, due + ageMs)).toMatchObject({
+        reason: "RunNotStarted",
+        state: "stuck",
+        severity,
+      });
+    }
   });
 
   it("is due ten seconds after the next run", () => {
@@ -66,14 +78,14 @@ describe("run-overdue for a run that has not started", () => {
           [object, ms],
         ]);
       expect(at(resumed)).toMatchObject({ finding: undefined, dueAt: next + 10_000 });
-      expect(at(resumed, false).finding).toMatchObject({ severity: "critical", since: iso(due) });
+      expect(at(resumed, false).finding).toMatchObject({ state: "stuck", since: iso(due) });
       expect(at(next + 9_000).finding).toBeUndefined();
-      expect(at(next + 2 * HOUR + 2 * MINUTE).finding).toMatchObject({ severity: "critical", since: iso(next) });
+      expect(at(next + 2 * HOUR + 2 * MINUTE).finding).toMatchObject({ state: "stuck", since: iso(next) });
     });
 
     it("is possible in a dump only if the controller skips old runs", () => {
       expect(evaluationAt(strict, {}, resumed)).toMatchObject({ finding: undefined, dueAt: next + 10_000 });
-      expect(findingAt(cronJob(), {}, resumed)).toMatchObject({ severity: "critical", since: iso(due) });
+      expect(findingAt(cronJob(), {}, resumed)).toMatchObject({ state: "stuck", since: iso(due) });
     });
   });
 
@@ -119,7 +131,7 @@ describe("run-overdue for an invalid schedule", () => {
       severity: "warning",
       since: iso(LAST_MS),
     });
-    expect(at(LAST_MS + 2 * HOUR)?.severity).toBe("critical");
+    expect(at(LAST_MS + 2 * HOUR)?.severity).toBe("warning");
   });
 
   it("reports nothing if the CronJob is suspended", () => {

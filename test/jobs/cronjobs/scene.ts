@@ -92,6 +92,7 @@ export function evaluationAt(object: CronJob, around: Around, ...times: readonly
 export function evaluationOf(states: readonly (readonly [CronJob, number])[], around: Around = {}): Evaluation {
   const cluster = new TestCluster();
   for (const job of around.jobs ?? []) cluster.set(resources.jobs, job);
+  if (around.events) cluster.declare(resources.events);
   for (const event of around.events ?? []) cluster.set(resources.events, event);
   const subject = { resource: resources.cronJobs, order: cronJobOrder };
   return states

@@ -21,12 +21,12 @@ describe("stale-active-jobs", () => {
     expect(at(end + 2 * MINUTE)).toMatchObject({
       check: "stale-active-jobs",
       reason: "JobFinished",
-      severity: "warning",
+      severity: "critical",
       since: iso(end),
       sinceSource: "Job condition Complete",
       cause: "CronJob controller",
     });
-    expect(at(end + 10 * MINUTE - 1_000)?.severity).toBe("warning");
+    expect(at(end + 10 * MINUTE - 1_000)?.severity).toBe("critical");
     expect(at(end + 10 * MINUTE)?.severity).toBe("critical");
   });
 
@@ -74,7 +74,7 @@ describe("stale-active-jobs", () => {
       expect(at([runAt(due)], due + 2 * MINUTE)).toMatchObject({
         check: "stale-active-jobs",
         reason: "JobNotInStatus",
-        severity: "warning",
+        severity: "critical",
         since: iso(due),
         sinceSource: "Job metadata.creationTimestamp",
       });

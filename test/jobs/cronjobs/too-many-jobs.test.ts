@@ -33,7 +33,7 @@ describe("too-many-jobs", () => {
       owner: { kind: "CronJob", name: "export" },
     });
     expect(at(DAY - 1_000)?.severity).toBe("warning");
-    expect(at(DAY)?.severity).toBe("critical");
+    expect(at(DAY)?.severity).toBe("warning");
     expect(at(DAY)?.evidence).toHaveLength(6);
   });
 

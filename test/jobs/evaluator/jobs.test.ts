@@ -31,11 +31,9 @@ describe("a Job", () => {
     await cluster.settle({ advance: 59_999 });
     expect(live.logged).toEqual([]);
     await cluster.settle({ advance: 1 });
-    expect(live.logged).toEqual(["warn Object is stuck Job job-ignored warning"]);
-    await cluster.settle({ advance: 239_999 });
+    expect(live.logged).toEqual(["warn Object is stuck Job job-ignored critical"]);
+    await cluster.settle({ advance: 600_000 });
     expect(live.logged).toHaveLength(1);
-    await cluster.settle({ advance: 1 });
-    expect(live.logged.at(-1)).toBe("warn Object is stuck Job job-ignored critical");
   });
 
   it("needs a timer only if time alone can change its finding", async () => {
@@ -49,7 +47,7 @@ describe("a Job", () => {
     await cluster.settle();
     expect(live.waiting()).toEqual(["jobs default/limited NextThreshold 600000"]);
     await cluster.settle({ advance: 720_000 });
-    expect(live.states()).toEqual(["limited deadline-ignored stuck warning"]);
+    expect(live.states()).toEqual(["limited deadline-ignored stuck critical"]);
   });
 
   it.each([
@@ -114,7 +112,7 @@ describe("a Job", () => {
     await cluster.settle({ advance: 60_000 });
     cluster.objects.patch(resources.jobs, "untouched", { metadata: { labels: { broken: "yes" } } });
     await cluster.settle({ advance: 60_000 });
-    expect(other.states()).toEqual(["untouched job-ignored stuck warning"]);
+    expect(other.states()).toEqual(["untouched job-ignored stuck critical"]);
     expect(other.waiting()).toEqual([]);
     vi.restoreAllMocks();
   });

@@ -93,7 +93,7 @@ describe("lookups", () => {
     cluster.faults.slowRequests({ match: { resource: "events" }, ms: 60_000, times: 1 });
     addJob(cluster, "a");
     await cluster.settle({ advance: 60_000 });
-    expect(live.states()).toEqual(["a job-ignored stuck warning"]);
+    expect(live.states()).toEqual(["a job-ignored stuck critical"]);
   });
 
   it("do not reset the age of a state that another finding hides for a while", async () => {

@@ -31,7 +31,7 @@ describe("missing-job", () => {
       message: "Job shop/network-apply does not exist",
     });
     expect(findingAfter(waiting, [], 60, 659)?.severity).toBe("warning");
-    expect(findingAfter(waiting, [], 60, 660)?.severity).toBe("critical");
+    expect(findingAfter(waiting, [], 60, 660)?.severity).toBe("warning");
   });
 
   it.each<[string, OwnerObject, readonly Job[]]>([

@@ -29,7 +29,7 @@ describe("name-conflict", () => {
       sinceSource: "condition Ready",
     });
     expect(findingAt(blocked, { jobs: [old] }, 100 + 30 * MINUTE - 1)?.severity).toBe("warning");
-    expect(findingAt(blocked, { jobs: [old] }, 100 + 30 * MINUTE)?.severity).toBe("critical");
+    expect(findingAt(blocked, { jobs: [old] }, 100 + 30 * MINUTE)?.severity).toBe("warning");
   });
 
   it("reports nothing if the old Job is deleted or the owner is ready", () => {

@@ -23,7 +23,7 @@ describe("owner-deletion-blocked", () => {
       sinceSource: "metadata.deletionTimestamp",
     });
     expect(deletingAt(DELETED + 2 * HOUR - 1)?.severity).toBe("warning");
-    expect(deletingAt(DELETED + 2 * HOUR)?.severity).toBe("critical");
+    expect(deletingAt(DELETED + 2 * HOUR)?.severity).toBe("warning");
   });
 
   it("reports nothing while a destroy Job runs", () => {

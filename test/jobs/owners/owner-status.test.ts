@@ -36,7 +36,7 @@ describe("owner-status", () => {
       owner: { kind: "Configuration", name: "network" },
     });
     expect(provisioningAt(HOUR + 30 * MINUTE - 1)?.severity).toBe("warning");
-    expect(provisioningAt(HOUR + 30 * MINUTE)?.severity).toBe("critical");
+    expect(provisioningAt(HOUR + 30 * MINUTE)?.severity).toBe("warning");
   });
 
   it.each([

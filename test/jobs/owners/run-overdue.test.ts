@@ -41,7 +41,7 @@ describe("run-overdue for owners", () => {
       sinceSource: "status.lastDriftCheck + spec.drift.intervalSeconds + 10%",
     });
     expect(found(due + 2 * HOUR - 1)?.severity).toBe("warning");
-    expect(found(due + 2 * HOUR)?.severity).toBe("critical");
+    expect(found(due + 2 * HOUR)?.severity).toBe("warning");
     expect(evaluationAt(ownerObject(checked, {}, hourly), { rules: cluster }, 0).dueAt).toBe(at(due));
   });
 

@@ -44,7 +44,7 @@ describe("stale-lock for owners with a locked state", () => {
       sinceSource: "pod status.startTime",
       owner: { kind: "Configuration", name: "network" },
     });
-    expect(findingAt(locked, [runner(HOUR)], 2 * HOUR)?.severity).toBe("critical");
+    expect(findingAt(locked, [runner(HOUR)], 2 * HOUR)?.severity).toBe("warning");
   });
 
   it("reports nothing while the lock holder runs", () => {
