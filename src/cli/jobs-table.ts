@@ -39,7 +39,7 @@ export function renderFindings(findings: readonly Finding[], terminal: Pick<Term
     const style = column === "STATUS" ? COLORS[cell] : undefined;
     return style === undefined ? cell : styled(terminal, style, cell);
   });
-  const next = findings[0]?.next[0];
+  const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
   if (!next) return table;
   return `${table}\nNext: ${oneLine(next.text)}\n${next.command === undefined ? "" : `  ${oneLine(next.command)}\n`}`;
 }
@@ -59,8 +59,13 @@ function rowOf(findings: readonly Finding[]): readonly string[] {
     statusOf(first),
     first.ageSeconds === null ? "unknown" : formatDuration(first.ageSeconds * 1_000),
     first.check,
-    first.terminationMessage === undefined ? first.message : `${first.message}: ${first.terminationMessage}`,
+    whyOf(first),
   ];
+}
+
+function whyOf({ message, terminationMessage, causedBy }: Finding): string {
+  if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
+  return terminationMessage === undefined ? message : `${message}: ${terminationMessage}`;
 }
 
 function statusOf({ state, severity, silencedUntil }: Finding): string {

@@ -69,6 +69,13 @@ export interface Finding {
   readonly next: readonly NextStep[];
   /** Findings with the same cause form a group. */
   readonly cause?: string;
+  /** The finding that this one follows from. This one is listed, but raises no alert. */
+  readonly causedBy?: {
+    readonly check: string;
+    readonly kind: string;
+    readonly namespace: string;
+    readonly name: string;
+  };
   /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
   readonly silencedUntil?: string;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */

@@ -2,7 +2,8 @@ import { compareText, type Env, type Family, type Gauge, type LabelValues, oneLi
 import { keyOf, type Resource, resourceName } from "../kube/index.ts";
 import { checks } from "./checks.ts";
 import { aged, byAge, type Finding } from "./finding.ts";
-import { checkThreshold, failedSince, silencedObjects, stuckObjects, stuckSince } from "./metrics.ts";
+import { checkThreshold, failedSince, findingInfo, silencedObjects, stuckObjects, stuckSince } from "./metrics.ts";
+import { RootCauses } from "./root-causes.ts";
 import { defaultThresholds, type Severity, type ThresholdRules } from "./thresholds.ts";
 
 type ResourceType = Pick<Resource, "group" | "version" | "resource">;
@@ -13,11 +14,15 @@ const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info
 export class Findings {
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
+  readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
   readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
   readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
+  #areCausesLinked = true;
 
   constructor(env: Pick<Env, "meter">, rules: ThresholdRules = []) {
     this.#since = { stuck: env.meter.gauge(stuckSince), failed: env.meter.gauge(failedSince) };
+    this.#info = env.meter.gauge(findingInfo);
+    env.meter.onCollect(() => this.#linkCauses());
     this.#stuck = new Tally(env.meter.gauge(stuckObjects));
     this.#silenced = new Tally(env.meter.gauge(silencedObjects));
     const threshold = env.meter.gauge(checkThreshold);
@@ -47,8 +52,8 @@ export class Findings {
    * last evaluation.
    */
   list(now: number | undefined, options: { all?: boolean } = {}): readonly Finding[] {
-    return [...this.#byType.values()]
-      .flatMap((findings) => [...findings.all()])
+    this.#linkCauses();
+    return this.#all()
       .filter(({ state }) => options.all === true || state !== "pending")
       .map((finding) => (now === undefined ? finding : aged(finding, now)))
       .toSorted(
@@ -56,7 +61,25 @@ export class Findings {
       );
   }
 
+  #all(): readonly Finding[] {
+    return [...this.#byType.values()].flatMap((findings) => [...findings.all()]);
+  }
+
+  /** Objects are evaluated in any order, so findings are linked only when they are read. */
+  #linkCauses(): void {
+    if (this.#areCausesLinked) return;
+    const causes = new RootCauses(this.#all());
+    for (const findings of this.#byType.values()) {
+      for (const finding of findings.all()) {
+        const linked = causes.link(finding);
+        if (linked !== finding) findings.set(keyOf(finding.object), linked);
+      }
+    }
+    this.#areCausesLinked = true;
+  }
+
   #publish(type: ResourceType, before: Finding | undefined, after: Finding | undefined): void {
+    if (before !== after) this.#areCausesLinked = false;
     if (before && after && haveSameSeries(before, after)) return;
     if (before) this.#count(type, before, -1);
     if (after) this.#count(type, after, 1);
@@ -71,11 +94,20 @@ export class Findings {
     const labels = labelsOf(resource, finding);
     if (by === -1) this.#since[state].remove(labels);
     else if (finding.since !== null) this.#since[state].labels(labels).set(Date.parse(finding.since) / 1_000);
+    if (finding.severity === "info" || finding.causedBy) return;
+    const info = { ...labels, message: labelText(finding.message, MAX_MESSAGE_LENGTH) };
+    if (by === -1) this.#info.remove(info);
+    else this.#info.labels(info).set(1);
   }
 }
 
-/** Limits the length of the label `cause`. */
 const MAX_CAUSE_LENGTH = 120;
+const MAX_MESSAGE_LENGTH = 200;
+
+/** Labels end up in chat messages, where angle brackets create links and mentions. */
+function labelText(text: string, maxLength: number): string {
+  return oneLine(text).replaceAll("<", "(").replaceAll(">", ")").slice(0, maxLength);
+}
 
 function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
   const { check, reason, severity, owner, object, cause = "" } = finding;
@@ -88,12 +120,13 @@ function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof 
     owner_name: owner.name,
     resource,
     name: object.name,
-    cause: oneLine(cause).slice(0, MAX_CAUSE_LENGTH),
+    cause: labelText(cause, MAX_CAUSE_LENGTH),
+    caused_by: finding.causedBy?.check ?? "",
   };
 }
 
 /** Fields that the metrics depend on. */
-const PUBLISHED = ["state", "check", "reason", "severity", "since", "cause"] as const;
+const PUBLISHED = ["state", "check", "reason", "severity", "since", "cause", "causedBy", "message"] as const;
 
 /** Compares two findings about the same object. */
 function haveSameSeries(a: Finding, b: Finding): boolean {

@@ -7,9 +7,9 @@ import { delayMetrics } from "./delays/metrics.ts";
 const ids = checks.map(({ id }) => id);
 const reasons = [...new Set(checks.flatMap((check) => Object.keys(check.reasons)))];
 
-export const stuckSince: MetricDefinition<
-  "check" | "reason" | "severity" | "namespace" | "owner_kind" | "owner_name" | "resource" | "name" | "cause"
-> = {
+type FindingLabel = "check" | "namespace" | "owner_kind" | "owner_name" | "resource" | "name" | "cause";
+
+export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" | "caused_by"> = {
   name: "stalewatch_stuck_since_timestamp_seconds",
   type: "gauge",
   help: "Unix time at which the object became stuck. Present only while it is stuck.",
@@ -23,6 +23,7 @@ export const stuckSince: MetricDefinition<
     resource: "open",
     name: "open",
     cause: "open",
+    caused_by: "open",
   },
   stability: "BETA",
   perObject: true,
@@ -33,6 +34,24 @@ export const failedSince: typeof stuckSince = {
   name: "stalewatch_failed_since_timestamp_seconds",
   help: "Unix time at which the Job failed. Present until a later run of its owner finishes or the Job is deleted.",
   labels: { ...stuckSince.labels, check: [jobFailed.id], reason: Object.keys(jobFailed.reasons) },
+};
+
+export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
+  name: "stalewatch_finding_info",
+  type: "gauge",
+  help: "Always 1. The message says why the object is stuck or has failed. Present for findings that raise an alert.",
+  labels: {
+    check: ids,
+    namespace: "open",
+    owner_kind: "open",
+    owner_name: "open",
+    resource: "open",
+    name: "open",
+    cause: "open",
+    message: "open",
+  },
+  stability: "ALPHA",
+  perObject: true,
 };
 
 export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = {
@@ -70,6 +89,7 @@ export const lookupsTotal: MetricDefinition<"group" | "resource" | "result"> = {
 export const jobsMetrics: readonly MetricDefinition[] = [
   stuckSince,
   failedSince,
+  findingInfo,
   stuckObjects,
   silencedObjects,
   checkThreshold,

@@ -29,7 +29,8 @@ function stuckJob(name: string, seconds: number, createdAfter = 0): Finding {
     metadata: { name, uid: name, creationTimestamp: new Date(at(createdAfter)).toISOString() },
     status: {},
   });
-  return evaluateJob(subject, [], at(seconds)).finding as Finding;
+  const escalating = [{ check: "job-ignored", ages: { criticalMs: 300_000 } }];
+  return evaluateJob(subject, [], at(seconds), escalating).finding as Finding;
 }
 
 describe("Findings", () => {
@@ -52,6 +53,7 @@ describe("Findings", () => {
         resource: "jobs",
         name: "a",
         cause: "Job controller",
+        caused_by: "",
       })}`,
       createdMs / 1_000,
     ]);

@@ -167,6 +167,9 @@ describe("a failed Job", () => {
     expect(code).toBe(10);
     expect(out).toContain("code 3 (application error): wrong password hunter2\\x1b[2J\n");
     expect(await reported(without)).toEqual(["a failed warning"]);
+    expect(await metrics()).toMatch(
+      /^stalewatch_finding_info\{.*message="Container main exited with code 3 \(application error\)"\} 1$/m,
+    );
     const others = [
       await metrics(),
       sidecar.lines,
