@@ -10,6 +10,9 @@ const idle = [
   "test/real/tune.test.ts",
 ];
 
+/** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */
+const alerts = ["test/real/alerts.test.ts", "test/real/other-prometheus.test.ts"];
+
 const config: ReturnType<typeof defineConfig> = defineConfig({
   resolve: { conditions: sourceConditions },
   ssr: { resolve: { conditions: sourceConditions } },
@@ -23,11 +26,12 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "busy",
           include: ["test/real/**/*.test.ts"],
-          exclude: idle,
+          exclude: [...idle, ...alerts],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
       { extends: true, test: { name: "idle", include: idle, fileParallelism: true, maxWorkers: idle.length } },
+      { extends: true, test: { name: "alerts", include: alerts } },
     ],
   },
 });

@@ -3,8 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { renderFlagsPage } from "../src/cli/index.ts";
-import { controllersDashboard } from "../src/mixin/dashboards/controllers.ts";
-import { prometheusRule, ruleFile } from "../src/mixin/index.ts";
+import { dashboardFiles, operatorRules, ruleFile } from "../src/mixin/index.ts";
 import { recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
@@ -17,9 +16,9 @@ import { checksDoc } from "./generate/checks-doc.ts";
 /** Every generated file by its path, as its whole text. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.rules.yaml": () => yaml(ruleFile()),
-  "alerts/stalewatch.prometheusrule.yaml": () => yaml(prometheusRule()),
-  "dashboards/stalewatch-controllers.json": () => `${JSON.stringify(controllersDashboard(), undefined, 2)}\n`,
-  "docs/alerts.md": alertsDoc,
+  "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
+  ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
+  "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
   "docs/field-cases.md": fieldCasesDoc,
   "docs/metrics.md": metricsDoc,
   "docs/flags.md": renderFlagsPage,

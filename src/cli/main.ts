@@ -50,6 +50,12 @@ export const commands: readonly CommandEntry[] = [
   },
   { name: "record", summary: "Save watch events to a file", load: () => import("./commands/record.ts") },
   { name: "replay", summary: "Evaluate a recording", load: () => import("./commands/replay.ts") },
+  { name: "rules", summary: "Print the alert rules with your settings", load: () => import("./commands/rules.ts") },
+  {
+    name: "dashboards",
+    summary: "Print the Grafana dashboards with your settings",
+    load: () => import("./commands/dashboards.ts"),
+  },
   { name: "version", summary: "Print version information", load: () => import("./commands/version.ts") },
 ];
 

@@ -31,4 +31,4 @@ export { type ReplayAnswer, type Replayed, type ReplayOptions, replayRecording }
 export { Snapshot } from "./snapshot.ts";
 export { leaseClassOf } from "./state/lease.ts";
 export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
-export type { AgeThresholds, ThresholdRule, ThresholdRules } from "./thresholds.ts";
+export type { AgeThresholds, Severity, ThresholdRule, ThresholdRules } from "./thresholds.ts";

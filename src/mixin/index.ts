@@ -1,4 +1,5 @@
-// mixin/: alert rules and dashboards as data. `npm run generate` writes them to alerts/ and dashboards/.
-// Start with rules/jobs.ts. Only scripts and tests import dashboards/, which needs a development dependency.
-export { runbookUrl } from "./alert-rule.ts";
-export { prometheusRule, ruleFile, ruleGroups } from "./rules.ts";
+// mixin/: alert rules and dashboards as data. `npm run generate` writes them to alerts/ and dashboards/. Start with rules/jobs.ts.
+export type { AlertRule } from "./alert-rule.ts";
+export { dashboardFiles } from "./dashboards.ts";
+export { alerts, operatorRules, type PrometheusRule, type RuleFile, ruleFile, type RuleSettings } from "./rules.ts";
+export { isSelector, type MixinSettings } from "./settings.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { checks } from "../../src/jobs/index.ts";
-import { ruleGroups } from "../../src/mixin/index.ts";
+import { alerts } from "../../src/mixin/index.ts";
 import { read } from "../docs/markdown.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
@@ -43,13 +43,13 @@ describe("stalewatch explain", () => {
   });
 
   it("prints the runbook of each alert, with absolute links", async () => {
-    for (const { name } of ruleGroups.flatMap(({ rules }) => rules)) {
+    for (const { name } of alerts) {
       const { code, out, err } = await explain(name);
       expect({ code, err }).toEqual({ code: 0, err: "" });
-      const docs = "https://github.com/stalewatch/stalewatch/blob/main/docs/";
+      const docs = `${process.cwd()}/docs/`;
       const local = out.replaceAll(`](${docs}runbooks/`, "](").replaceAll(`](${docs}`, "](../");
       expect(local).toBe(read(`docs/runbooks/${name}.md`));
-      expect(out).not.toMatch(/\]\((?!https:)/);
+      expect(out).not.toMatch(/\]\((?!https:|\/)/);
     }
   });
 
@@ -59,13 +59,13 @@ describe("stalewatch explain", () => {
     expect(check).toMatchObject({
       id: "image-pull",
       title: expect.any(String) as string,
-      ageSeconds: { info: null, warning: 600, critical: 1_800 },
+      ageSeconds: { info: null, warning: 600, critical: null },
       reasons: { ImagePullBackOff: expect.any(String) as string },
     });
     expect(parse((await explain("image-pull", "-o", "yaml")).out)).toEqual(check);
     expect(await json("StalewatchJobStuck")).toMatchObject({
       alert: "StalewatchJobStuck",
-      rules: ruleGroups.flatMap(({ rules }) => rules.filter(({ name }) => name === "StalewatchJobStuck")),
+      rules: [{ alert: "StalewatchJobStuck", for: "2m" }],
       runbook: (await explain("StalewatchJobStuck")).out,
     });
     expect(await json()).toEqual({

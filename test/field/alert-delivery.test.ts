@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { prometheusRule, ruleGroups } from "../../src/mixin/index.ts";
+import { alerts, operatorRules } from "../../src/mixin/index.ts";
 
 interface Route {
   readonly receiver: string;
@@ -29,11 +29,12 @@ function selects(selector: Readonly<Record<string, string>>, labels: Readonly<Re
 }
 
 describe("Alertmanager routes", () => {
-  const alerts = ruleGroups.flatMap(({ rules }) => rules);
-
-  it.each(alerts.map(({ name, severity }) => [name, severity] as const))("deliver %s (%s)", (alertname, severity) => {
-    expect(receiverOf({ alertname, severity })).toBe(severity === "critical" ? "critical" : "default");
-  });
+  it.each(alerts.map(({ name, severity = "warning" }) => [name, severity] as const))(
+    "deliver %s (%s)",
+    (alertname, severity) => {
+      expect(receiverOf({ alertname, severity })).toBe(severity === "critical" ? "critical" : "default");
+    },
+  );
 
   it("mute alerts whose name starts with Kube", () => {
     expect(receiverOf({ alertname: "KubeJobFailed", severity: "critical" })).toBe("null");
@@ -41,7 +42,7 @@ describe("Alertmanager routes", () => {
 });
 
 describe("PrometheusRule", () => {
-  const { labels } = (prometheusRule() as { metadata: { labels: Record<string, string> } }).metadata;
+  const { labels } = (operatorRules() as { metadata: { labels: Record<string, string> } }).metadata;
 
   it("is selected by an empty ruleSelector and by its name", () => {
     expect(selects({}, labels)).toBe(true);

@@ -55,7 +55,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "B10",
     url: kubernetes("pull/137210"),
     problem: "Reconciles with a stale cache are skipped and counted. An alert needs a rate and a duration.",
-    testedBy: "test/mixin/cases/caches.ts",
+    testedBy: "test/mixin/cases/controllers.ts",
   },
   {
     id: "B12",
@@ -169,7 +169,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "C18",
     url: "https://github.com/fluxcd/kustomize-controller/issues/1624",
     problem: "A reconcile hangs. Nothing makes progress, and nothing fails.",
-    testedBy: "test/mixin/cases/queues.ts",
+    testedBy: "test/mixin/cases/controllers.ts",
   },
   {
     id: "C19",

@@ -42,7 +42,7 @@ export function unknownIn(query: string, families: ReadonlyMap<string, MetricDef
   const { errors, selectors, grouping } = parseQuery(query);
   const unknown = [...errors];
   const known = new Set(TARGET_LABELS);
-  for (const { metric, matchers } of selectors) {
+  for (const { metric, matchers } of selectors.flatMap((selector) => withNames(selector, [...families.keys()]))) {
     const labels = families.get(metric);
     if (!labels) unknown.push(`metric ${metric}`);
     for (const label of Object.keys(labels ?? {})) known.add(label);
@@ -60,14 +60,23 @@ export function unknownIn(query: string, families: ReadonlyMap<string, MetricDef
   return unknown;
 }
 
+/** Replaces a pattern for `__name__` with the metrics that match it. */
+function withNames(selector: Selector, metrics: readonly string[]): readonly Selector[] {
+  const pattern = selector.matchers.find(({ label }) => label === "__name__");
+  if (!pattern) return [selector];
+  const matching = metrics.filter((metric) => new RegExp(`^(?:${pattern.value})$`).test(metric));
+  const matchers = selector.matchers.filter((matcher) => matcher !== pattern);
+  return (matching.length > 0 ? matching : [pattern.value]).map((metric) => ({ metric, matchers }));
+}
+
 /** Returns the labels of each metric that Stalewatch exports. */
 export async function exportedFamilies(): Promise<ReadonlyMap<string, MetricDefinition["labels"]>> {
   const families = new Map<string, MetricDefinition["labels"]>([["up", {}]]); // Prometheus adds it
   const page = (await new PrometheusMeter().scrape()).body.toString();
   for (const [, name = ""] of page.matchAll(/^# TYPE (\S+) /gm)) families.set(name, {});
   for (const { name, type, labels, buckets = [] } of catalog) {
-    if (type !== "histogram") families.set(name, labels);
-    else {
+    families.set(name, labels); // also the native form of a histogram
+    if (type === "histogram") {
       const le = [...buckets.map(String), ...buckets.map((bound) => bound.toFixed(1)), "+Inf"];
       families.set(`${name}_bucket`, { ...labels, le });
       for (const part of ["sum", "count"]) families.set(`${name}_${part}`, labels);
@@ -78,5 +87,5 @@ export async function exportedFamilies(): Promise<ReadonlyMap<string, MetricDefi
 
 /** Replaces the Grafana variables of a query. */
 export function filledIn(query: string, range = "5m"): string {
-  return query.replaceAll("$__rate_interval", range).replaceAll(/"\$\w+"/g, '".*"');
+  return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$\w+"/g, '".*"');
 }

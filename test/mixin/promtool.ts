@@ -16,12 +16,17 @@ export function promtool(args: readonly string[], input = ""): string {
   return status === 0 ? "" : `${stdout}${stderr}`;
 }
 
-/** Runs promtool on a file with this text. Its path is the last argument. */
-export function promtoolOn(text: string, args: readonly string[]): string {
+/** Runs promtool on a file with this text. Its path is the last argument. The other files are in the same directory. */
+export function promtoolOn(
+  text: string,
+  args: readonly string[],
+  otherFiles: Readonly<Record<string, string>> = {},
+): string {
   const directory = mkdtempSync(join(tmpdir(), "stalewatch-promtool-"));
   try {
     const path = join(directory, "file.yaml");
     writeFileSync(path, text);
+    for (const [name, content] of Object.entries(otherFiles)) writeFileSync(join(directory, name), content);
     return promtool([...args, path]);
   } finally {
     rmSync(directory, { recursive: true, force: true });

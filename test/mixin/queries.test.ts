@@ -1,25 +1,18 @@
-import type { Panel } from "@grafana/grafana-foundation-sdk/dashboard";
-import { readFileSync } from "node:fs";
+import type { Dashboard, Panel } from "@grafana/grafana-foundation-sdk/dashboard";
 import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../src/base/index.ts";
-import { controllersDashboard } from "../../src/mixin/dashboards/controllers.ts";
-import { ruleFile, ruleGroups } from "../../src/mixin/index.ts";
+import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
 import { exportedFamilies, filledIn, parseQuery, unknownIn } from "./promql.ts";
-import { promtool, promtoolMissing, promtoolOn } from "./promtool.ts";
+import { promtoolMissing, promtoolOn } from "./promtool.ts";
 
 interface Target {
   readonly refId: string;
   readonly expr: string;
-  readonly legendFormat: string;
+  readonly legendFormat?: string;
   readonly datasource: { uid: string };
 }
 
-const dashboard = controllersDashboard();
-const panels = (dashboard.panels ?? []).filter((panel): panel is Panel => panel.type !== "row");
-const queries = panels.flatMap((panel) =>
-  targetsOf(panel).map(({ expr, refId }) => [`${panel.title} ${refId}`, expr] as const),
-);
 let families: ReadonlyMap<string, MetricDefinition["labels"]>;
 
 beforeAll(async () => {
@@ -51,43 +44,36 @@ describe("unknownIn", () => {
   });
 });
 
-describe("alert rules", () => {
-  const rules = ruleGroups.flatMap((group) => group.rules);
+describe("rules", () => {
+  const rules = ruleFile().groups.flatMap((group) => group.rules);
 
-  it.each(rules.map((rule) => [rule.name, rule.severity, rule.expr] as const))(
-    "%s (%s) only uses exported metrics and labels",
-    (_name, _severity, expr) => {
-      expect(unknownIn(expr, families)).toEqual([]);
-    },
-  );
-
-  it("name the next command and have a runbook", () => {
-    for (const { alert, annotations } of ruleFile().groups.flatMap((group) => group.rules)) {
-      expect(alert).toMatch(/^Stalewatch[A-Z]/);
-      expect(Object.keys(annotations)).toEqual(["summary", "description", "runbook_url", "dashboard_url"]);
-      expect(annotations["runbook_url"]?.endsWith(`/docs/runbooks/${alert}.md`)).toBe(true);
-      expect(annotations["description"]).toMatch(/[.] Next: (stalewatch|kubectl) /);
-      const runbook = readFileSync(`docs/runbooks/${alert}.md`, "utf8");
-      expect(runbook.startsWith(`# ${alert}\n`)).toBe(true);
-      expect(runbook.match(/^## .+/gm)).toEqual(["## Meaning", "## Impact", "## Diagnosis", "## Mitigation"]);
+  it("only use exported metrics and labels, also in their templates", () => {
+    const known = new Map(families).set("job_controller_stale_sync_skips_total", {});
+    for (const { record, alert, expr, annotations = {} } of rules) {
+      // A recorded series has at most the labels of its sources.
+      const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
+      if (record) known.set(record, Object.fromEntries(labels.toReversed()));
+      const lookups = Object.values(annotations)
+        .join("")
+        .matchAll(/`(.*?)`/g);
+      const queries = [expr, ...Array.from(lookups, ([, query = ""]) => query.replaceAll("%q", '""'))];
+      expect
+        .soft(
+          queries.flatMap((query) => unknownIn(query, known)),
+          record ?? alert,
+        )
+        .toEqual([]);
     }
-  });
-
-  it("have runbooks with queries that only use exported metrics and labels", () => {
-    const queries = rules.flatMap(({ name }) => {
-      const runbook = readFileSync(`docs/runbooks/${name}.md`, "utf8");
-      return [...runbook.matchAll(/```promql\n(.*?)```/gs)].flatMap(([, block = ""]) => block.trim().split("\n"));
-    });
-    expect(queries.length).toBeGreaterThan(10);
-    expect(queries.flatMap((query) => unknownIn(query, families))).toEqual([]);
-  });
-
-  it.skipIf(promtoolMissing)("are valid for promtool", () => {
-    expect(promtool(["check", "rules", "alerts/stalewatch.rules.yaml"])).toBe("");
   });
 });
 
-describe("dashboard", () => {
+describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
+  const dashboard = JSON.parse(json) as Dashboard;
+  const panels = (dashboard.panels ?? []).filter((panel): panel is Panel => panel.type !== "row");
+  const queries = panels.flatMap((panel) =>
+    targetsOf(panel).map(({ expr, refId }) => [`${panel.title} ${refId}`, expr] as const),
+  );
+
   it.each(queries)("%s only uses exported metrics and labels", (_name, expr) => {
     expect(unknownIn(filledIn(expr), families)).toEqual([]);
   });
@@ -110,38 +96,38 @@ describe("dashboard", () => {
     });
   });
 
-  it("has a fixed uid and tags, is read-only, and refreshes its variables with the time range", () => {
+  it("has a fixed uid, is read-only, and links to the other dashboards", () => {
     expect(dashboard).toMatchObject({
-      uid: "stalewatch-controllers",
+      uid: file.replace(".json", ""),
       tags: ["stalewatch", "kubernetes"],
       editable: false,
+      links: [{ type: "dashboards", tags: ["stalewatch"], includeVars: true, keepTime: true }],
     });
+  });
+
+  it("defines the variables that it uses, from exported metrics and labels", () => {
     const variables = dashboard.templating?.list ?? [];
-    expect(variables.map(({ name }) => name)).toEqual([
-      "datasource",
-      "cluster",
-      "namespace",
-      "job",
-      "instance",
-      "controller",
-    ]);
-    for (const { refresh, allValue, includeAll } of variables.slice(1)) {
-      expect({ refresh, allValue, includeAll }).toEqual({ refresh: 2, allValue: ".*", includeAll: true });
+    expect(new Set(json.match(/(?<=\$\{?)[a-z]+/g))).toEqual(new Set(variables.map(({ name }) => name)));
+    for (const variable of variables.slice(1)) {
+      expect(variable).toMatchObject({ refresh: 2, allValue: ".*", includeAll: true });
+      const query = (variable.definition ?? "").replace(/^label_values\((.*), (\w+)\)$/, "group by ($2) ($1)");
+      expect(unknownIn(filledIn(query), families)).toEqual([]);
     }
   });
 
   it.each(panels.map((panel) => [panel.title ?? "", panel] as const))(
-    "panel %s has a description, a unit and valid legends",
+    "panel %s has a description, a unit, valid legends and the selected cluster",
     (title, panel) => {
       expect(title).not.toBe("");
       expect(panel.description?.length ?? 0).toBeGreaterThan(20);
       expect(panel.fieldConfig?.defaults.unit).toBeTruthy();
       const targets = targetsOf(panel);
       expect(new Set(targets.map(({ refId }) => refId)).size).toBe(targets.length);
-      for (const { expr, legendFormat } of targets) {
+      for (const { expr, legendFormat = "" } of targets) {
         expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\])/);
-        expect(expr).toMatch(/job=~"\$job", instance=~"\$instance"/);
-        const { grouping } = parseQuery(filledIn(expr));
+        const { grouping, selectors } = parseQuery(filledIn(expr));
+        expect(expr.match(/cluster=~"\$cluster"/g)).toHaveLength(selectors.length);
+        if (panel.type === "timeseries") expect(legendFormat).toContain("{{cluster}}");
         for (const [, label] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) expect(grouping).toContain(label);
       }
     },

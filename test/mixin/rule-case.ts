@@ -1,28 +1,33 @@
-/** Series for which an alert fires, and variants with a single difference for which it does not. */
+import type { Labels, Series } from "./evaluate.ts";
+
+/** A problem that begins at minute 5 and raises exactly one alert. scenarios.ts derives restarts, gaps and replicas from it. */
 export interface RuleCase {
   readonly alert: string;
-  readonly name: string;
-  /** The values of each series, one per minute, in promtool's notation. */
-  readonly series: Readonly<Record<string, string>>;
-  /** When to evaluate the alert, such as "30m". */
-  readonly at: string;
-  readonly fires: readonly ExpectedAlert[];
-  readonly silent: readonly Variant[];
+  /** By a name for variants. Each case also has a series named `sidecar`. */
+  readonly series: Readonly<Record<string, Series>>;
+  /** When the alert fires, the problem ends, and the alert resolves. */
+  readonly minutes: readonly [fires: number, ends: number, resolves: number];
+  /** All labels of the alert, and its texts when it begins to fire. */
+  readonly labels: Labels;
+  readonly summary: string;
+  readonly description: string;
+  /** Variants that raise no alert, by name. */
+  readonly silent: Readonly<Record<string, Changes>>;
+  /** Variants that raise this alert only. */
+  readonly firing?: Readonly<Record<string, Changes>>;
+  /** Variants with all alerts that they raise. */
+  readonly others?: Readonly<Record<string, readonly [Changes, ...alerts: string[]]>>;
 }
 
-export interface ExpectedAlert {
-  readonly severity: string;
-  readonly labels: Readonly<Record<string, string>>;
-  /** `$value` as the description formats it. */
-  readonly value?: string;
+/** Changes or adds series by name. Labels are merged. */
+export type Changes = Readonly<Record<string, Partial<Series>>>;
+
+export function series(metric: string, labels: Labels, value: number | undefined, healthy?: number): Series {
+  return { metric, labels, value, healthy };
 }
 
-export interface Variant {
-  readonly name: string;
-  /** A series of the case. */
-  readonly series: string;
-  /** Replaces its values. */
-  readonly values?: string;
-  /** Replaces its name and labels. */
-  readonly renamed?: string;
-}
+/** Shows that the sidecar is scraped. */
+export const sidecar: Series = series("stalewatch_check_threshold_seconds", { check: "image-pull" }, 300, 300);
+
+/** The labels of the scrape target of a controller. */
+export const OPERATOR: Labels = { namespace: "ops", job: "operator" };

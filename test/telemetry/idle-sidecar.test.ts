@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Controller } from "../../src/controller/index.ts";
 import { resources } from "../../src/kube/index.ts";
 import { Manager } from "../../src/manager/index.ts";
-import { ruleGroups } from "../../src/mixin/index.ts";
+import { ruleFile } from "../../src/mixin/index.ts";
 import type { SidecarOptions } from "../../src/sidecar/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
@@ -40,7 +40,9 @@ describe("/metrics of an idle sidecar", () => {
   it("exports every counter that an alert needs, before it increases", async () => {
     const samples = [...(await samplesOf()), ...(await samplesOfManager())];
     const exported = new Set(samples.map((line) => /^\w+/.exec(line)?.[0]));
-    const needed = ruleGroups.flatMap(({ rules }) => rules).flatMap(({ expr }) => expr.match(/\b\w+_total\b/g) ?? []);
+    const needed = ruleFile()
+      .groups.flatMap(({ rules }) => rules)
+      .flatMap(({ expr }) => expr.match(/\b[a-z]\w+_total\b/g) ?? []);
     expect(needed).toContain("stale_sync_skips_total");
     expect(needed.filter((name) => !exported.has(name))).toEqual([]);
   });

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
 import { type CheckInfo, checks, renderCheckInfo } from "../../jobs/index.ts";
-import { ruleGroups, runbookUrl } from "../../mixin/index.ts";
+import { alerts as alertRules, ruleFile } from "../../mixin/index.ts";
 import type { Command } from "../command.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";
@@ -25,8 +26,7 @@ interface Explanation {
   readonly text: string;
 }
 
-const rules = ruleGroups.flatMap((group) => group.rules);
-const alerts: readonly string[] = [...new Set(rules.map(({ name }) => name))];
+const alerts: readonly string[] = alertRules.map(({ name }) => name);
 
 function listAll(): Explanation {
   const text = `${checkTable(checks)}\n${renderTable(
@@ -78,8 +78,9 @@ function seconds(ms: number = Number.POSITIVE_INFINITY): number | null {
 const RELATIVE_LINK = /\]\((?!https?:)([^)\s]+)\)/g;
 
 async function explainAlert(alert: string): Promise<Explanation> {
-  const runbook = await readFile(new URL(`../../../docs/runbooks/${alert}.md`, import.meta.url), "utf8");
-  const url = runbookUrl(alert);
-  const text = runbook.replace(RELATIVE_LINK, (_, path: string) => `](${new URL(path, url).href})`);
-  return { result: { alert, rules: rules.filter(({ name }) => name === alert), runbook: text }, text };
+  const url = new URL(`../../../docs/runbooks/${alert}.md`, import.meta.url);
+  const runbook = await readFile(url, "utf8");
+  const text = runbook.replace(RELATIVE_LINK, (_, path: string) => `](${fileURLToPath(new URL(path, url))})`);
+  const rules = ruleFile().groups.flatMap((group) => group.rules.filter((rule) => rule.alert === alert));
+  return { result: { alert, rules, runbook: text }, text };
 }

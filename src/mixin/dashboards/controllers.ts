@@ -1,111 +1,220 @@
 import {
-  AnnotationQueryBuilder,
-  type Dashboard,
-  DashboardBuilder,
-  DashboardCursorSync,
-  DatasourceVariableBuilder,
-  QueryVariableBuilder,
-  RowBuilder,
-  VariableRefresh,
-  VariableSort,
-} from "@grafana/grafana-foundation-sdk/dashboard";
-import { CONTROLLERS_UID } from "../alert-rule.ts";
-import { DATASOURCE, type Row } from "./panels.ts";
-import { apiServerRow } from "./rows/api-server.ts";
-import { cachesRow } from "./rows/caches.ts";
-import { lagRow } from "./rows/lag.ts";
-import { overviewRow } from "./rows/overview.ts";
-import { processRow } from "./rows/process.ts";
-import { queuesRow } from "./rows/queues.ts";
-import { reconcilesRow } from "./rows/reconciles.ts";
-import { requeuesRow } from "./rows/requeues.ts";
-import { stuckJobsRow } from "./rows/stuck-jobs.ts";
+  CLUSTER,
+  CONTROLLER,
+  controllerVariables,
+  type DashboardSpec,
+  durations,
+  problems,
+  PROCESS,
+  quantileOf,
+  queuedObjects,
+  rateOf,
+  silentClusters,
+} from "./panels.ts";
 
-const rows: readonly Row[] = [
-  overviewRow,
-  stuckJobsRow,
-  lagRow,
-  cachesRow,
-  reconcilesRow,
-  queuesRow,
-  requeuesRow,
-  apiServerRow,
-  processRow,
-];
+const CACHE = "cluster, target, group, resource";
+const STALE = `stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind|never_synced"} == 1`;
+const LOWER_BOUND = `stalewatch_cache_lag_lower_bound_seconds{${CLUSTER}}`;
+const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}}`;
+const BY = "job, controller";
 
-/** The dashboard "Stalewatch / Controllers". */
-export function controllersDashboard(): Dashboard {
-  const builder = new DashboardBuilder("Stalewatch / Controllers")
-    .uid(CONTROLLERS_UID)
-    .description("Stuck Jobs, lag of caches, and the reconciles, queues and requeues of controllers.")
-    .tags(["stalewatch", "kubernetes"])
-    .readonly()
-    .timezone("utc")
-    .refresh("30s")
-    .time({ from: "now-1h", to: "now" })
-    .tooltip(DashboardCursorSync.Crosshair)
-    .withVariable(new DatasourceVariableBuilder("datasource").label("Data source").type("prometheus"))
-    .withVariable(variable("cluster", "Cluster", "label_values(stalewatch_build_info, cluster)"))
-    .withVariable(
-      variable(
-        "namespace",
-        "Process namespace",
-        'label_values(store_resource_version{cluster=~"$cluster"}, namespace)',
-      ),
-    )
-    .withVariable(
-      variable(
-        "job",
-        "Scrape job",
-        'label_values(store_resource_version{cluster=~"$cluster", namespace=~"$namespace"}, job)',
-      ),
-    )
-    .withVariable(
-      variable(
-        "instance",
-        "Instance",
-        'label_values(store_resource_version{cluster=~"$cluster", namespace=~"$namespace", job=~"$job"}, instance)',
-      ),
-    )
-    .withVariable(
-      variable(
-        "controller",
-        "Controller",
-        'label_values(stalewatch_reconciles_total{cluster=~"$cluster", namespace=~"$namespace", job=~"$job", instance=~"$instance"}, controller)',
-      ),
-    )
-    .annotation(
-      new AnnotationQueryBuilder()
-        .name("Firing alerts")
-        .datasource(DATASOURCE)
-        .enable(true)
-        .iconColor("red")
-        .expr('ALERTS{alertname=~"Stalewatch.+", alertstate="firing", cluster=~"$cluster"}')
-        .titleFormat("{{alertname}}")
-        .textFormat("{{controller}} {{namespace}} {{owner_name}} {{resource}}"),
-    );
-  for (const { title, panels } of rows) {
-    builder.withRow(new RowBuilder(title));
-    for (const panel of panels) builder.withPanel(panel);
-  }
-  return numbered(builder.build());
-}
-
-/** Selects all values by default, also of series without the label, because many users have no cluster label. */
-function variable(name: string, label: string, query: string): QueryVariableBuilder {
-  return new QueryVariableBuilder(name)
-    .label(label)
-    .datasource(DATASOURCE)
-    .query({ query, refId: name })
-    .definition(query)
-    .refresh(VariableRefresh.OnTimeRangeChanged)
-    .sort(VariableSort.AlphabeticalAsc)
-    .multi(true)
-    .includeAll(true)
-    .allValue(".*");
-}
-
-/** Numbers the panels, because links to a panel need its id. */
-function numbered(dashboard: Dashboard): Dashboard {
-  return { ...dashboard, panels: (dashboard.panels ?? []).map((panel, index) => ({ ...panel, id: index + 1 })) };
-}
+export const controllersDashboard: DashboardSpec = {
+  name: "controllers",
+  title: "Controllers",
+  question: "Which caches are stale, how late are requeues, and do the queues drain?",
+  variables: controllerVariables,
+  rows: {
+    "Is anything wrong?": [
+      {
+        title: "Stale caches",
+        description: "Caches that exceed --lag-budget, receive no changes or have never synced.",
+        ...problems(`group by (${CACHE}) (${STALE})`),
+      },
+      {
+        title: "Missing leaders",
+        description: "Leases that no replica renews. The dashboard Jobs and CronJobs names them.",
+        ...problems(
+          `group by (cluster, object_namespace, name) (stalewatch_stuck_since_timestamp_seconds{${CLUSTER}, reason="LeaseNotRenewed"})`,
+        ),
+      },
+      {
+        title: "Targets down",
+        description: "Processes that the sidecar cannot scrape. The lag of their caches is unknown.",
+        ...problems(`max by (cluster, target) (stalewatch_target_up{${CLUSTER}}) == 0`),
+      },
+      {
+        type: "stat",
+        title: "Deepest queue",
+        description: "Objects that wait for a worker of one controller.",
+        unit: "short",
+        redFrom: 21,
+        queries: [{ expr: `max(sum by (cluster, ${BY}) (workqueue_depth{${CONTROLLER}, controller!=""}))` }],
+      },
+      {
+        type: "stat",
+        title: "Lateness of requeues",
+        description: "The 99th percentile of the controller whose requeues run latest.",
+        unit: "s",
+        redFrom: 30,
+        queries: [{ expr: `max(${quantileOf(0.99, "requeue_lateness_seconds", CONTROLLER, BY).expr})` }],
+      },
+      silentClusters,
+      {
+        type: "table",
+        title: "Caches that are stale now",
+        description: "The target self is the sidecar. For details, run: stalewatch lag",
+        unit: "s",
+        queries: [
+          {
+            name: "Lag at least",
+            expr: `max by (${CACHE}, state) ((${STALE}) * ignoring (state) group_left () (${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}))`,
+          },
+        ],
+      },
+    ],
+    "Which caches are stale?": [
+      {
+        type: "graph",
+        title: "Lag",
+        description:
+          "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead.",
+        unit: "s",
+        queries: [
+          { name: "at least", expr: `max by (cluster, target) (${LOWER_BOUND})` },
+          { name: "at most", expr: `max by (cluster, target) (${UPPER_BOUND})` },
+        ],
+      },
+      {
+        type: "graph",
+        title: "Skipped reconciles",
+        description:
+          "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not.",
+        unit: "ops",
+        queries: [
+          { expr: rateOf("stale_sync_skips_total", CONTROLLER, `${BY}, resource`) },
+          {
+            expr: `max by (cluster, target, controller, resource) (rate(stalewatch_target_stale_sync_skips_total{${CLUSTER}}[$__rate_interval]))`,
+          },
+        ],
+      },
+      {
+        title: "Wait for a stale cache",
+        description:
+          "Time from the first skipped reconcile of an object until the cache contains the controller's writes.",
+        ...durations("stale_sync_wait_seconds", CONTROLLER, `${BY}, resource`),
+      },
+      {
+        type: "graph",
+        title: "Increase of resourceVersion",
+        description: "Per second. A cache that stays at 0 while others increase has probably lost its watch.",
+        unit: "short",
+        queries: [
+          { expr: `max by (cluster, job, resource) (deriv(store_resource_version{${PROCESS}}[$__rate_interval]))` },
+        ],
+      },
+      {
+        type: "graph",
+        title: "Failed watches and lists",
+        description: "After each failure, the cache is stale until a retry succeeds.",
+        unit: "ops",
+        queries: [
+          {
+            name: "watch",
+            expr: rateOf("stalewatch_watch_restarts_total", `${PROCESS}, reason!~"ended|relist"`, "job, resource"),
+          },
+          { name: "list", expr: rateOf("stalewatch_list_failures_total", PROCESS, "job, resource") },
+        ],
+      },
+      {
+        type: "graph",
+        title: "Lost watch events",
+        description: "Changes that a relist found and the watch had not delivered.",
+        unit: "ops",
+        queries: [{ expr: rateOf("stalewatch_missed_watch_events_total", PROCESS, "job, resource") }],
+      },
+    ],
+    "How late are requeues?": [
+      {
+        title: "Delay after the due time",
+        description: "Time from when a requeue was due until its reconcile started.",
+        ...durations("requeue_lateness_seconds", CONTROLLER, `${BY}, interval`),
+      },
+      {
+        type: "graph",
+        title: "Requeues by result",
+        description:
+          "Fired on time, superseded by an earlier event, or dropped at shutdown. If most are superseded, the interval can be longer.",
+        unit: "ops",
+        queries: [{ expr: rateOf("requeues_total", CONTROLLER, `${BY}, interval, outcome`) }],
+      },
+      {
+        type: "graph",
+        title: "Requested delay",
+        description: "The delay that reconciles request, and the configured duration of the interval.",
+        unit: "s",
+        queries: [
+          quantileOf(0.5, "requeue_delay_seconds", CONTROLLER, `${BY}, interval`),
+          { name: "configured", expr: `max by (cluster, ${BY}, interval) (requeue_interval_seconds{${CONTROLLER}})` },
+        ],
+      },
+    ],
+    "Do the queues drain?": [
+      queuedObjects,
+      {
+        title: "Time in the queue",
+        description: "Time that objects wait for a worker. Changes take effect this much later.",
+        ...durations("workqueue_queue_duration_seconds", `${CONTROLLER}, controller!=""`, BY),
+      },
+      {
+        type: "graph",
+        title: "Longest reconcile in progress",
+        description: "If it grows steadily, the reconcile hangs.",
+        unit: "s",
+        queries: [
+          {
+            expr: `max by (cluster, ${BY}) (workqueue_longest_running_processor_seconds{${CONTROLLER}, controller!=""})`,
+          },
+        ],
+      },
+      {
+        type: "graph",
+        title: "Reconciles by result",
+        description: "Errors are retried with backoff. Skipped reconciles count as requeue_after.",
+        unit: "ops",
+        width: 12,
+        queries: [{ expr: rateOf("controller_runtime_reconcile_total", CONTROLLER, `${BY}, result`) }],
+      },
+      {
+        title: "Duration of reconciles",
+        description: "The dots link to traces of single reconciles.",
+        width: 12,
+        ...durations("controller_runtime_reconcile_time_seconds", CONTROLLER, BY),
+      },
+    ],
+    "Is the API server or the process slow?": [
+      {
+        type: "graph",
+        title: "Requests",
+        description: "By status code, including retries. <error> means no response.",
+        unit: "reqps",
+        queries: [{ expr: rateOf("rest_client_requests_total", PROCESS, "job, code") }],
+      },
+      {
+        title: "Request latency",
+        description: "Includes waits for the client's rate limiter and retries, but no watches.",
+        ...durations("rest_client_request_duration_seconds", PROCESS, "job"),
+      },
+      {
+        type: "graph",
+        title: "Event loop delay",
+        description: "Above 50 ms, a process needs more CPU. Its caches may be stale.",
+        unit: "s",
+        queries: [
+          {
+            expr: `max by (cluster, job) (nodejs_eventloop_lag_p99_seconds{${PROCESS}} and on (cluster, instance) stalewatch_build_info{${PROCESS}})`,
+          },
+        ],
+      },
+    ],
+  },
+};

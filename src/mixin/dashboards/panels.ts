@@ -1,132 +1,104 @@
-import {
-  LegendDisplayMode,
-  LegendPlacement,
-  SortOrder,
-  StackingConfigBuilder,
-  StackingMode,
-  TooltipDisplayMode,
-  VizLegendOptionsBuilder,
-  VizTooltipOptionsBuilder,
-} from "@grafana/grafana-foundation-sdk/common";
-import { DataqueryBuilder, PromQueryFormat } from "@grafana/grafana-foundation-sdk/prometheus";
-import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/stat";
-import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
-import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
+import type { DashboardName } from "../alert-rule.ts";
 
-/** The data source that the user selects. */
-export const DATASOURCE: { readonly type: string; readonly uid: string } = { type: "prometheus", uid: "${datasource}" };
-
-/** Selects the series of the selected processes. */
-export const PROCESS = 'cluster=~"$cluster", namespace=~"$namespace", job=~"$job", instance=~"$instance"';
-
-/** Selects the series of the selected controllers. */
-export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
-
-/** For metrics with the namespace of an object instead of that of the process. */
-export const OBJECTS = 'cluster=~"$cluster", job=~"$job", instance=~"$instance"';
-
-export const RATE = "[$__rate_interval]";
-
-interface Query {
-  readonly expr: string;
-  readonly legend: string;
-  /** Shows exemplars, which link to traces. */
-  readonly exemplar?: boolean;
-}
-
-/** Queries of the median, the 90th and the 99th percentile of a histogram. */
-export function quantiles(family: string, selector: string, by: string): readonly Query[] {
-  const labels = by
-    .split(", ")
-    .map((label) => `{{${label}}}`)
-    .join(" ");
-  return [0.5, 0.9, 0.99].map((quantile) => ({
-    expr: `histogram_quantile(${quantile}, sum by (le, ${by}) (rate(${family}_bucket{${selector}}${RATE})))`,
-    legend: `p${quantile * 100} ${labels}`,
-    exemplar: quantile === 0.99,
-  }));
-}
-
-/** A titled group of panels. */
-export interface Row {
+/** A dashboard that answers one question. Its first row shows the problem, the others explain it. */
+export interface DashboardSpec {
+  readonly name: DashboardName;
   readonly title: string;
-  readonly panels: readonly (TimeseriesBuilder | StatBuilder | TableBuilder)[];
+  readonly question: string;
+  /** In addition to the data source and the cluster. Each offers the values of a label of some series. */
+  readonly variables: readonly Variable[];
+  /** Panels by the title of their row. */
+  readonly rows: Readonly<Record<string, readonly PanelSpec[]>>;
 }
 
-interface PanelOptions {
+export interface Variable {
+  readonly name: string;
+  readonly title: string;
+  readonly series: string;
+  readonly label: string;
+}
+
+export interface PanelSpec {
+  /** A table has a column per query, and a row per series, with the highest value of the first query on top. */
+  readonly type: "stat" | "table" | "graph";
   readonly title: string;
   /** Describes the panel and which values are a problem. */
   readonly description: string;
   /** A Grafana unit such as "s", "ops" or "short". */
   readonly unit: string;
-  /** Number of the 24 columns. Defaults to 8 for a graph. */
+  /** Number of the 24 columns. */
   readonly width?: number;
-  readonly stacked?: boolean;
+  /** A stat is red from this value. */
+  readonly redFrom?: number;
   readonly queries: readonly Query[];
 }
 
-export function graph(options: PanelOptions): TimeseriesBuilder {
-  const panel = new TimeseriesBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit(options.unit)
-    .min(0)
-    .span(options.width ?? 8)
-    .height(8)
-    .lineWidth(1)
-    .fillOpacity(options.stacked ? 40 : 5)
-    .legend(
-      new VizLegendOptionsBuilder()
-        .showLegend(true)
-        .displayMode(LegendDisplayMode.Table)
-        .placement(LegendPlacement.Bottom)
-        .calcs(["lastNotNull", "max"]),
-    )
-    .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending))
-    .targets(options.queries.map(target));
-  return options.stacked ? panel.stacking(new StackingConfigBuilder().mode(StackingMode.Normal)) : panel;
+export interface Query {
+  readonly expr: string;
+  /** Names the column of a table, or distinguishes the queries of a graph. Legends also show the labels of the first `by`. */
+  readonly name?: string;
+  /** Overrides the unit for a column. */
+  readonly unit?: string;
 }
 
-/** A single number. */
-export function stat(options: Omit<PanelOptions, "stacked">): StatBuilder {
-  return new StatBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit(options.unit)
-    .min(0)
-    .span(options.width ?? 4)
-    .height(4)
-    .noValue("-")
-    .targets(options.queries.map(target));
+export const CLUSTER = 'cluster=~"$cluster"';
+
+/** Select the series of the selected processes and controllers. */
+export const PROCESS: string = `${CLUSTER}, job=~"$job"`;
+export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
+
+export const controllerVariables: readonly Variable[] = [
+  { name: "job", title: "Scrape job", series: `workqueue_adds_total{${CLUSTER}}`, label: "job" },
+  { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "controller" },
+];
+
+/** The increase of counters per second. */
+export function rateOf(counter: string, selector: string, by: string): string {
+  return `sum by (cluster, ${by}) (rate(${counter}{${selector}}[$__rate_interval]))`;
 }
 
-/** The current labels and value of each series, one per row. */
-export function table(
-  options: Omit<PanelOptions, "stacked" | "queries"> & { readonly query: Query; readonly valueTitle: string },
-): TableBuilder {
-  return new TableBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit(options.unit)
-    .min(0)
-    .span(options.width ?? 24)
-    .height(10)
-    .targets([target(options.query, 0).instant().format(PromQueryFormat.Table)])
-    .withTransformation({
-      id: "organize",
-      options: { excludeByName: { Time: true }, renameByName: { Value: options.valueTitle } },
-    });
+/** A quantile of a histogram, whether Prometheus stores its native or its classic form. */
+export function quantileOf(quantile: number, histogram: string, selector: string, by: string): Query {
+  const forms = [rateOf(histogram, selector, by), rateOf(`${histogram}_bucket`, selector, `${by}, le`)];
+  return {
+    expr: forms.map((rate) => `histogram_quantile(${quantile}, ${rate})`).join(" or "),
+    name: `p${quantile * 100}`,
+  };
 }
 
-function target({ expr, legend, exemplar = false }: Query, index: number): DataqueryBuilder {
-  return new DataqueryBuilder()
-    .datasource(DATASOURCE)
-    .refId(String.fromCharCode("A".charCodeAt(0) + index))
-    .expr(expr)
-    .legendFormat(legend)
-    .exemplar(exemplar)
-    .range();
+/** A graph of the median and the 99th percentile of a duration. */
+export function durations(
+  histogram: string,
+  selector: string,
+  by: string,
+): Pick<PanelSpec, "type" | "unit" | "queries"> {
+  return {
+    type: "graph",
+    unit: "s",
+    queries: [0.5, 0.99].map((quantile) => quantileOf(quantile, histogram, selector, by)),
+  };
 }
+
+/** A number of problems. It is 0 only while a sidecar is scraped: without data, nothing is known. */
+export function problems(series: string): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
+  const expr = `count(${series}) or 0 * group(stalewatch_check_threshold_seconds{${CLUSTER}})`;
+  return { type: "stat", unit: "short", redFrom: 1, queries: [{ expr }] };
+}
+
+export const silentClusters: PanelSpec = {
+  title: "Silent clusters",
+  description:
+    "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
+  ...problems(
+    `group by (cluster) (last_over_time(stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
+  ),
+};
+
+export const queuedObjects: PanelSpec = {
+  type: "graph",
+  title: "Queued objects",
+  description:
+    "Changes have priority 0, the first list and resyncs have -100. A queue that never returns to 0 does not drain.",
+  unit: "short",
+  queries: [{ expr: `sum by (cluster, job, controller, priority) (workqueue_depth{${CONTROLLER}, controller!=""})` }],
+};

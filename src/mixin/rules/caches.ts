@@ -1,106 +1,96 @@
-import type { RuleGroup } from "../alert-rule.ts";
+import { listOf, type RuleGroup } from "../alert-rule.ts";
 
-/** Problems of caches and their watches that the process with the cache can see itself. */
+const TARGET = '{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }}';
+
+/** Lists the resource types of the target whose caches are in one of these states. */
+function cachesThatAre(states: string): string {
+  return listOf(
+    `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"${states}"} == 1)`,
+    "resource",
+  );
+}
+
+const STALE = cachesThatAre("lagging|stalled");
+
+/** Stale caches. One alert covers all caches of a process, because they share their connection. */
 export const cacheRules: RuleGroup = {
   name: "stalewatch.caches",
-  rules: [
+  alerts: [
     {
-      name: "StalewatchStaleSkips",
+      name: "StalewatchCacheLagging",
       severity: "warning",
-      // Some skips are normal. A fifth of all reconciles over 15 minutes means that the cache is always stale.
-      expr: `(
-  sum without (result) (rate(stalewatch_reconciles_total{result="skipped"}[15m]))
-  /
-  sum without (result) (rate(stalewatch_reconciles_total[15m]))
-  > 0.2
-)
-and
-sum without (result) (increase(stalewatch_reconciles_total{result="skipped"}[15m])) > 10`,
-      for: "15m",
-      keepFiringFor: "5m",
-      summary: "Controller {{ $labels.controller }} often waits for a stale cache",
-      description:
-        "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed.",
-    },
-    {
-      name: "StalewatchCacheNotCatchingUp",
-      severity: "critical",
-      // The histogram of waits appears with the first wait that ends, so a new series counts as an increase.
-      expr: `increase(stale_sync_skips_total[10m]) > 10
-unless (
-  increase(stale_sync_wait_seconds_count[10m]) > 0
-  or
-  (stale_sync_wait_seconds_count unless stale_sync_wait_seconds_count offset 10m)
+      expr: `max by (cluster, target) (
+  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="lagging"} == 1
 )`,
-      for: "5m",
-      summary: "Controller {{ $labels.controller }} is blocked by a stale cache of {{ $labels.resource }}",
-      description:
-        "It has skipped {{ $value | humanize }} reconciles in 10 minutes, and the cache never received the controller's writes. The affected objects are not reconciled at all.",
-    },
-    {
-      name: "StalewatchStoreWaitLong",
-      severity: "warning",
-      expr: `histogram_quantile(0.9, rate(stale_sync_wait_seconds_bucket[15m])) > 30`,
-      for: "15m",
-      keepFiringFor: "5m",
-      summary: "Controller {{ $labels.controller }} waits too long for its cache of {{ $labels.resource }}",
-      description:
-        "One in ten waits takes {{ $value | humanizeDuration }} or longer. Until then, the affected objects are not reconciled.",
-    },
-    {
-      name: "StalewatchCacheNotMoving",
-      severity: "warning",
-      // Bookmarks update an idle cache about once a minute.
-      expr: `changes(store_resource_version[15m]) == 0
-and
-store_resource_version offset 15m > 0`,
-      for: "5m",
-      keepFiringFor: "5m",
-      summary: "Cache of {{ $labels.resource }} in {{ $labels.instance }} receives no changes",
-      description:
-        "Its resourceVersion has not changed for 15 minutes, so its watch has probably failed. Controllers that use the cache act on old objects.",
-    },
-    {
-      name: "StalewatchWatchFlapping",
-      severity: "warning",
-      expr: `sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[15m])) > 10`,
-      for: "5m",
-      keepFiringFor: "10m",
-      summary: "Watch of {{ $labels.resource }} in {{ $labels.instance }} keeps failing",
-      description:
-        "It has failed {{ $value | humanize }} times in 15 minutes. After each failure, the cache is stale until the next watch starts.",
-    },
-    {
-      name: "StalewatchRelistsRepeated",
-      severity: "warning",
-      expr: `sum without (reason) (increase(stalewatch_relists_total[1h])) > 3`,
-      for: "5m",
-      keepFiringFor: "15m",
-      summary: "{{ $labels.instance }} relists {{ $labels.resource }} too often",
-      description:
-        "It has relisted them {{ $value | humanize }} times in an hour, because its watch could not resume. Relists of many objects slow down the API server.",
-    },
-    {
-      name: "StalewatchListsFailing",
-      severity: "critical",
-      expr: `sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5`,
+      // Longer than a dead watch needs to raise StalewatchCacheStalled.
       for: "10m",
-      keepFiringFor: "5m",
-      summary: "{{ $labels.instance }} cannot list {{ $labels.resource }}",
+      when: "the lag of a cache exceeds `--lag-budget`",
+      summary: `${TARGET} has a stale cache of ${STALE}`,
       description:
-        "{{ $value | humanize }} list requests have failed in 10 minutes. The cache is stale or empty, and controllers that need it do not start.",
+        "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects: they may create a Job twice or do nothing.",
+      dashboard: "controllers",
+    },
+    {
+      name: "StalewatchCacheStalled",
+      severity: "critical",
+      expr: `max by (cluster, target) (
+  stalewatch_cache_lag_lower_bound_seconds > $threshold
+  or
+  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
+)`,
+      threshold: { value: 300, unit: "seconds" },
+      for: "1m",
+      // After a restart, the sidecar measures the lag from 0.
+      keepFiringFor: "15m",
+      when: "a cache receives no changes, or its lag exceeds the threshold",
+      summary: `${TARGET} has a stalled cache of ${STALE}`,
+      description:
+        "It has missed all changes of the last {{ $value | humanizeDuration }} or more. Its controllers act on old objects, usually until the process restarts.",
+      dashboard: "controllers",
+    },
+    {
+      name: "StalewatchCacheNeverSynced",
+      severity: "critical",
+      // StalewatchWatchFailing reports the caches of Stalewatch itself.
+      expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
+      for: "5m",
+      when: "a cache cannot complete its first list",
+      summary: `{{ $labels.target }} has never synced its cache of ${cachesThatAre("never_synced")}`,
+      description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
+      dashboard: "controllers",
+    },
+    {
+      name: "StalewatchWatchFailing",
+      severity: "warning",
+      expr: `max by (cluster, namespace, job) (
+  sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
+  or
+  sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
+)`,
+      threshold: { value: 5, unit: "count" },
+      // Longer than the range, so that one restart of the API server raises no alert.
+      for: "15m",
+      when: "more lists or watches of a cache fail in 10 minutes than the threshold",
+      summary: "{{ $labels.job }} cannot list or watch its resources",
+      description:
+        '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error.',
+      dashboard: "controllers",
     },
     {
       name: "StalewatchEventsLost",
-      severity: "info",
-      expr: `sum without (change) (increase(stalewatch_missed_watch_events_total[1h])) > 0
-unless
-sum without (reason) (increase(stalewatch_relists_total{reason="rewind"}[1h])) > 0`,
+      severity: "warning",
+      expr: `sum by (cluster, namespace, job) (
+  increase(stalewatch_missed_watch_events_total[1h]) > 0
+  and ignoring (change, reason)
+  increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
+)`,
       for: "1m",
-      summary: "Watch of {{ $labels.resource }} in {{ $labels.instance }} missed changes",
+      when: "a watch that looked healthy has missed changes",
+      summary: "Watches of {{ $labels.job }} have lost events",
       description:
-        "A relist found {{ $value | humanize }} changes that the watch had not delivered. Controllers reacted to them late. This is normal after a long outage of the API server.",
+        'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it.',
+      dashboard: "controllers",
     },
   ],
 };

@@ -1,45 +1,51 @@
 import type { RuleGroup } from "../alert-rule.ts";
 
-const PODS = "kubectl get pods -A -l app.kubernetes.io/name=stalewatch";
-
 /** Problems of Stalewatch itself that keep other alerts from firing. */
 export const selfRules: RuleGroup = {
   name: "stalewatch.self",
-  rules: [
-    {
-      name: "StalewatchAbsent",
-      severity: "critical",
-      // Only the sidecar has this metric. `stalewatch_build_info` also comes from controllers that are written with the library.
-      expr: `absent(stalewatch_check_threshold_seconds)`,
-      for: "10m",
-      summary: "Stalewatch is not running or not scraped",
-      description:
-        "Prometheus has not scraped Stalewatch for 10 minutes. Until it does, no alert reports stuck Jobs or stale caches.",
-      next: PODS,
-    },
+  alerts: [
     {
       name: "StalewatchDown",
-      severity: "warning",
-      // `up` disappears if an instance is removed on purpose.
-      expr: `up == 0
-and on (cluster, job, instance)
-max_over_time(stalewatch_build_info[1d]) > 0`,
+      severity: "critical",
+      // Does not use `up`: a cluster that writes to a remote Prometheus may send nothing at all.
+      expr: `(
+  group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
+  unless on (cluster)
+  cluster:stalewatch_installed:timestamp
+)
+or
+absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
+      // Fires before the other alerts end for lack of data, and inhibits them.
       for: "5m",
+      keepFiringFor: "2m",
+      when: "no metrics of a cluster's sidecar have arrived for 3 minutes",
+      summary: "Stalewatch is not running or not scraped",
+      description: "Until its metrics arrive, no alert reports stuck Jobs or stale caches.",
+      next: "kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
+      dashboard: "controllers",
+    },
+    {
+      name: "StalewatchTargetDown",
+      severity: "warning",
+      expr: "max by (cluster, target) (stalewatch_target_up) == 0",
+      for: "15m",
       keepFiringFor: "5m",
-      summary: "Stalewatch at {{ $labels.instance }} is down",
-      description: "Its scrapes have failed for 5 minutes. Problems that only this instance can see raise no alert.",
-      next: PODS,
+      when: "the sidecar cannot scrape a target",
+      summary: "Stalewatch cannot scrape {{ $labels.target }}",
+      description: "If the caches of this target are stale, no alert reports it.",
+      dashboard: "controllers",
     },
     {
       name: "StalewatchSeriesDropped",
       severity: "warning",
-      expr: `increase(stalewatch_series_dropped_total[15m]) > 0`,
-      for: "15m",
-      keepFiringFor: "15m",
-      summary: "{{ $labels.family }} is incomplete",
-      description:
-        "Stalewatch at {{ $labels.instance }} has more series of this metric than --max-series allows. Objects without a series raise no alert.",
+      expr: "sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0",
+      // Shorter than the range, because the counter increases only once for a dropped finding.
+      for: "5m",
+      when: "there are more findings or CronJobs than `--max-series`",
+      summary: "Stalewatch exports only some objects",
+      description: "It has more series than --max-series allows. Objects without a series raise no alert.",
       next: "stalewatch jobs",
+      dashboard: "jobs",
     },
   ],
 };

@@ -1,124 +1,115 @@
-import type { RuleCase } from "../rule-case.ts";
+import type { Labels, Series } from "../evaluate.ts";
+import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
 
-const target = 'job="stalewatch", instance="a:8444"';
-const controllerLabels = { job: "stalewatch", instance: "a:8444", controller: "runner" };
-const podLabels = { ...controllerLabels, resource: "pods" };
-const reconciles = (result: string): string =>
-  `stalewatch_reconciles_total{${target}, controller="runner", result="${result}"}`;
-const skips = `stale_sync_skips_total{${target}, controller="runner", group="", resource="pods"}`;
-const waits = `stale_sync_wait_seconds_count{${target}, controller="runner", group="", resource="pods"}`;
-const waitBucket = (le: string): string =>
-  `stale_sync_wait_seconds_bucket{${target}, controller="runner", group="", resource="pods", le="${le}"}`;
+const target = "kube-controller-manager";
+const CACHE = { target, name: target, resource: "pods" };
+const PODS = { ...OPERATOR, resource: "pods" };
+const lag = series("stalewatch_cache_lag_lower_bound_seconds", CACHE, 90, 0);
+const LISTS = "stalewatch_list_failures_total";
 
-const jobs = 'group="batch", version="v1", resource="jobs"';
-const jobLabels = { job: "stalewatch", instance: "a:8444", group: "batch", version: "v1", resource: "jobs" };
-const version = `store_resource_version{${target}, name="stalewatch", ${jobs}}`;
-const restarts = (reason: string, purpose = "cache"): string =>
-  `stalewatch_watch_restarts_total{${target}, ${jobs}, reason="${reason}", purpose="${purpose}"}`;
-const relists = (reason: string): string => `stalewatch_relists_total{${target}, ${jobs}, reason="${reason}"}`;
-const failures = (purpose: string): string =>
-  `stalewatch_list_failures_total{${target}, ${jobs}, reason="forbidden", purpose="${purpose}"}`;
-const missed = `stalewatch_missed_watch_events_total{${target}, ${jobs}, change="updated"}`;
+export function cacheState(labels: Labels): Series {
+  return series("stalewatch_cache_state", { ...CACHE, state: "lagging", ...labels }, 1, 0);
+}
 
 export const cacheCases: readonly RuleCase[] = [
   {
-    alert: "StalewatchStaleSkips",
-    name: "every second reconcile is skipped",
-    series: { [reconciles("skipped")]: "0+3x60", [reconciles("unchanged")]: "0+3x60" },
-    at: "40m",
-    fires: [{ severity: "warning", labels: controllerLabels, value: "50%" }],
-    silent: [
-      { name: "one in ten is", series: reconciles("unchanged"), values: "0+27x60" },
-      { name: "many were skipped once", series: reconciles("skipped"), values: "0+30x3 90x60" },
-      { name: "there are few reconciles", series: reconciles("skipped"), values: "0 0 0 0 0 0 0 0 0 0 1x50" },
-    ],
-  },
-  {
-    alert: "StalewatchCacheNotCatchingUp",
-    name: "reconciles are skipped and no wait ends",
-    series: { [skips]: "0+12x60", [waits]: "3x60" },
-    at: "25m",
-    fires: [{ severity: "critical", labels: podLabels, value: "120" }],
-    silent: [
-      { name: "waits end", series: waits, values: "0+1x60" },
-      { name: "the first wait has just ended", series: waits, values: "_x16 1x60" },
-      { name: "no more reconciles are skipped", series: skips, values: "0+12x5 60x60" },
-    ],
-  },
-  {
-    alert: "StalewatchCacheNotCatchingUp",
-    name: "no wait has ever ended",
-    series: { [skips]: "0+12x60" },
-    at: "25m",
-    fires: [{ severity: "critical", labels: podLabels, value: "120" }],
-    silent: [{ name: "no reconcile is skipped", series: skips, values: "0x60" }],
-  },
-  {
-    alert: "StalewatchStoreWaitLong",
-    name: "one wait in five takes a minute or longer",
+    alert: "StalewatchCacheLagging",
     series: {
-      [waitBucket("10")]: "0+8x60",
-      [waitBucket("30")]: "0+8x60",
-      [waitBucket("60")]: "0+8x60",
-      [waitBucket("120")]: "0+10x60",
-      [waitBucket("+Inf")]: "0+10x60",
+      lag,
+      state: cacheState({}),
+      second: cacheState({ resource: "jobs" }),
+      fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
-    at: "45m",
-    fires: [{ severity: "warning", labels: podLabels, value: "1m 30s" }],
-    silent: [{ name: "nearly all end within 10 s", series: waitBucket("10"), values: "0+9.5x60" }],
+    minutes: [15, 30, 40],
+    labels: { severity: "warning", target },
+    summary: "kube-controller-manager has a stale cache of jobs, pods",
+    description:
+      "Changes arrive at least 1m 30s late. Its controllers act on old objects: they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging",
+    silent: {
+      "the lag is within the budget": { state: { labels: { state: "fresh" } } },
+      "the cache recovers after 10 minutes": { state: { until: 15 } },
+    },
+    firing: {
+      "the Job controller ignores a Job because of it": {
+        finding: series(
+          "stalewatch_stuck_since_timestamp_seconds",
+          { cause: "Job controller", severity: "critical" },
+          300,
+        ),
+      },
+    },
   },
   {
-    alert: "StalewatchCacheNotMoving",
-    name: "the resourceVersion does not change",
-    series: { [version]: "100+7x10 170x60" },
-    at: "40m",
-    fires: [{ severity: "warning", labels: { ...jobLabels, name: "stalewatch" } }],
-    silent: [
-      { name: "bookmarks change it", series: version, values: "100+7x80" },
-      { name: "the cache has never synced", series: version, values: "0x80" },
-      { name: "the process has just started", series: version, values: "_x27 170x50" },
-    ],
+    alert: "StalewatchCacheStalled",
+    series: { lag, state: cacheState({ state: "stalled" }) },
+    minutes: [6, 25, 40],
+    labels: { severity: "critical", target },
+    summary: "kube-controller-manager has a stalled cache of pods",
+    description:
+      "It has missed all changes of the last 1m 30s or more. Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled",
+    silent: { "the cache is fresh": { state: { labels: { state: "fresh" } } } },
+    others: {
+      "changes arrive 300 s late": [{ state: cacheState({}), lag: { value: 300 } }, "StalewatchCacheLagging"],
+      "changes arrive 301 s late": [
+        { state: cacheState({}), lag: { value: 301 } },
+        "StalewatchCacheLagging",
+        "StalewatchCacheStalled",
+      ],
+    },
   },
   {
-    alert: "StalewatchWatchFlapping",
-    name: "the connection breaks every minute",
-    series: { [restarts("unreachable")]: "0+1x60", [restarts("ended")]: "0x60" },
-    at: "30m",
-    fires: [{ severity: "warning", labels: { ...jobLabels, purpose: "cache" }, value: "15" }],
-    silent: [
-      { name: "a relist ends the watch", series: restarts("unreachable"), renamed: restarts("relist") },
-      { name: "it broke a few times", series: restarts("unreachable"), values: "0x10 1 2 3 3x60" },
-      { name: "the watch has no cache", series: restarts("unreachable"), renamed: restarts("unreachable", "head") },
-    ],
+    alert: "StalewatchCacheNeverSynced",
+    series: { state: cacheState({ state: "never_synced" }) },
+    minutes: [10, 25, 35],
+    labels: { severity: "critical", target },
+    summary: "kube-controller-manager has never synced its cache of pods",
+    description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor",
+    silent: {
+      "the state is unknown": { state: { labels: { state: "unknown" } } },
+      "the cache belongs to the sidecar": { state: { labels: { target: "self" } } },
+    },
   },
   {
-    alert: "StalewatchRelistsRepeated",
-    name: "there is a relist every ten minutes",
-    series: { [relists("expired")]: "0x9 1x9 2x9 3x9 4x9 5x9 6x60" },
-    at: "70m",
-    fires: [{ severity: "warning", labels: jobLabels, value: "5" }],
-    silent: [{ name: "there was one after an outage", series: relists("expired"), values: "0x30 1x90" }],
-  },
-  {
-    alert: "StalewatchListsFailing",
-    name: "all lists fail",
-    series: { [failures("cache")]: "0+2x60" },
-    at: "30m",
-    fires: [{ severity: "critical", labels: { ...jobLabels, purpose: "cache" }, value: "20" }],
-    silent: [
-      { name: "some failed at startup", series: failures("cache"), values: "0+2x4 8x60" },
-      { name: "the cache is not affected", series: failures("cache"), renamed: failures("head") },
-    ],
+    alert: "StalewatchWatchFailing",
+    series: {
+      failures: series("stalewatch_watch_restarts_total", { ...PODS, purpose: "cache", reason: "forbidden" }, 2, 0),
+    },
+    minutes: [22, 40, 57],
+    labels: { severity: "warning", ...OPERATOR },
+    summary: "operator cannot list or watch its resources",
+    description:
+      "20 requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing",
+    silent: {
+      "5 watches fail in 10 minutes": { failures: { value: 0.5 } },
+      "5 lists fail in 10 minutes": { failures: { metric: LISTS, value: 0.5 } },
+      "watches end normally": { failures: { labels: { reason: "ended" } } },
+      "relists end the watches": { failures: { labels: { reason: "relist" } } },
+      "watches of the head fail": { failures: { labels: { purpose: "head" } } },
+      "lists of the head fail": { failures: { metric: LISTS, labels: { purpose: "head" } } },
+      "the API server restarts": { failures: { value: 30, until: 9 } },
+    },
+    firing: {
+      "6 watches fail in 10 minutes": { failures: { value: 0.6 } },
+      "6 lists fail in 10 minutes": { failures: { metric: LISTS, value: 0.6 } },
+    },
   },
   {
     alert: "StalewatchEventsLost",
-    name: "a relist found changes that the watch had missed",
-    series: { [missed]: "0x10 3x60", [relists("expired")]: "0x10 1x60", [relists("rewind")]: "0x70" },
-    at: "30m",
-    fires: [{ severity: "info", labels: jobLabels, value: "3" }],
-    silent: [
-      { name: "it found none", series: missed, values: "0x70" },
-      { name: "etcd was restored", series: relists("rewind"), values: "0x10 1x60" },
-    ],
+    series: {
+      missed: { ...series("stalewatch_missed_watch_events_total", { ...PODS, change: "updated" }, 3, 0), until: 6 },
+      relists: { ...series("stalewatch_relists_total", { ...PODS, reason: "verification" }, 1, 0), until: 6 },
+    },
+    minutes: [6, 60, 75],
+    labels: { severity: "warning", ...OPERATOR },
+    summary: "Watches of operator have lost events",
+    description:
+      "A relist found 3 changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it. Next: stalewatch explain StalewatchEventsLost",
+    silent: {
+      "the relist finds nothing": { missed: { value: 0 } },
+      "no relist verified the cache": { relists: { value: 0 } },
+      "the watch had expired": { relists: { labels: { reason: "expired" } } },
+      "another cache was verified": { relists: { labels: { resource: "jobs" } } },
+    },
+    firing: { "one event is lost": { missed: { value: 1 } } },
   },
 ];

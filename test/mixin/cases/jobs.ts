@@ -1,190 +1,159 @@
-import type { ExpectedAlert, RuleCase } from "../rule-case.ts";
+import { type Labels, type Series, START } from "../evaluate.ts";
+import { type RuleCase, series } from "../rule-case.ts";
+import { cacheState } from "./caches.ts";
 
-type Severity = "warning" | "critical";
+const OWNER = { namespace: "shop", owner_kind: "CronJob", owner_name: "report", severity: "warning" };
+const JOB = { ...OWNER, resource: "jobs", name: "report-1", check: "image-pull" };
+const LEASE = { check: "stale-lock", reason: "LeaseNotRenewed", resource: "leases", cause: "leader of Lease a/b" };
+const MANAGER = { namespace: "kube-system", owner_name: "kube-controller-manager", severity: "critical" };
+const IGNORED = { check: "job-ignored", cause: "Job controller", severity: "critical" };
 
-const target = 'job="stalewatch", instance="a:8444"';
-const since = (labels: string): string => `stalewatch_stuck_since_timestamp_seconds{${target}, ${labels}}`;
-
-const imagePull =
-  'check="image-pull", reason="ImagePullBackOff", namespace="shop", owner_kind="CronJob", owner_name="export", resource="jobs", name="export-1"';
-const info = since(`${imagePull}, severity="info"`);
-const warning = since(`${imagePull}, severity="warning"`);
-const critical = since(`${imagePull}, severity="critical"`);
-
-function stuckJob(severity: Severity, value: string): ExpectedAlert {
-  const owner = { namespace: "shop", owner_kind: "CronJob", owner_name: "export" };
-  return { severity, labels: { check: "image-pull", reason: "ImagePullBackOff", ...owner }, value };
+export function stuck(labels: Labels, since: number = START * 60): Series {
+  return series("stalewatch_stuck_since_timestamp_seconds", { ...JOB, ...labels }, since);
 }
 
-const runBlocked =
-  'check="run-blocked", reason="JobAlreadyActive", namespace="shop", owner_kind="CronJob", owner_name="export", resource="cronjobs", name="export"';
-
-function blockedCronJob(severity: Severity, value: string): ExpectedAlert {
-  const owner = { namespace: "shop", owner_kind: "CronJob", owner_name: "export" };
-  return { severity, labels: { check: "run-blocked", reason: "JobAlreadyActive", ...owner }, value };
+export function withMessage(finding: Series, message: string): Readonly<Record<string, Series>> {
+  return { finding, message: series("stalewatch_finding_info", { ...finding.labels, severity: "", message }, 1) };
 }
 
-const cause = "webhook deny.example.com";
-
-function denied(owner: string, severity: Severity, by = cause): string {
-  const labels = `check="admission-denied", reason="WebhookFailed", namespace="shop", owner_kind="CronJob", owner_name="${owner}"`;
-  return since(`${labels}, resource="jobs", name="${owner}-1", severity="${severity}", cause="${by}"`);
+/** The Job controller ignores the Job. The cache recovers before it raises its own alert. */
+function ignoredWith(cache: Labels, value = 1): Readonly<Record<string, Series>> {
+  return { finding: { ...stuck(IGNORED), until: 12 }, cache: { ...cacheState(cache), value, until: 7 } };
 }
-
-const four = ["a", "b", "c", "d"];
-
-function fourAnd(fifth: string, severity: Severity): Readonly<Record<string, string>> {
-  return Object.fromEntries([...four.map((owner) => denied(owner, severity)), fifth].map((name) => [name, "0x90"]));
-}
-
-/** Findings of five owners that a missing Job controller causes. */
-const withoutController = [
-  'check="job-ignored", reason="StatusEmpty"',
-  'check="no-pods", reason="NoCreateAttempt"',
-  'check="deadline-ignored", reason="DeadlineNotEnforced"',
-  'check="failure-not-recorded", reason="ConditionNotUpdated"',
-  'check="stale-status", reason="PodsFinished"',
-].map((finding, at) => {
-  const owner = `owner_kind="CronJob", owner_name="run-${at}", resource="jobs", name="run-${at}-1"`;
-  return since(`${finding}, namespace="shop", ${owner}, severity="warning", cause="Job controller"`);
-});
-const [first = ""] = withoutController;
 
 export const jobCases: readonly RuleCase[] = [
   {
-    alert: "StalewatchJobStuck",
-    name: "a Job has reached the warning threshold",
-    series: { [warning]: "0x90" },
-    at: "20m",
-    fires: [stuckJob("warning", "20m 0s")],
-    silent: [
-      { name: "the finding has the severity info", series: warning, renamed: info },
-      { name: "it recovered more than 5 minutes ago", series: warning, values: "0x12 stale" },
-      { name: "it reached the threshold less than a minute ago", series: warning, values: "stale _x19 0x30" },
-    ],
-  },
-  {
-    alert: "StalewatchJobStuck",
-    name: "it reaches the critical threshold: the warning continues",
-    series: { [warning]: "0x30 stale", [critical]: "_x31 0x60" },
-    at: "40m",
-    fires: [stuckJob("warning", "40m 0s"), stuckJob("critical", "40m 0s")],
-    silent: [{ name: "it recovered", series: critical, values: "_x31 stale" }],
-  },
-  {
-    alert: "StalewatchJobStuck",
-    name: "Stalewatch is down for a few minutes",
-    series: { [warning]: "0x19 stale _x2 0x30" },
-    at: "22m",
-    fires: [stuckJob("warning", "19m 0s")],
-    silent: [{ name: "the finding had the severity info", series: warning, renamed: info }],
-  },
-  {
-    alert: "StalewatchJobStuck",
-    name: "Stalewatch is back after a restart: the alert continues and is not pending again",
-    series: { [warning]: "0x19 stale _x2 0x30" },
-    at: "23m",
-    fires: [stuckJob("warning", "23m 0s")],
-    silent: [{ name: "it did not fire before the restart", series: warning, values: "_x23 0x30" }],
-  },
-  {
-    alert: "StalewatchJobStuck",
-    name: "two runs of one owner are stuck, and two replicas report them: one alert with the greater age",
-    series: {
-      [warning]: "0x90",
-      [warning.replace("a:8444", "b:8444")]: "0x90",
-      [warning.replace("export-1", "export-2")]: "300x90",
+    alert: "StalewatchJobsBlocked",
+    series: withMessage(stuck({ check: "quota-exceeded", cause: "quota shop/compute" }), "exceeded quota: compute"),
+    minutes: [7, 20, 30],
+    labels: { severity: "warning", namespace: "shop", cause: "quota shop/compute" },
+    summary: "Jobs are blocked by quota shop/compute: exceeded quota: compute",
+    description: "Affected (1): CronJob shop/report. They raise no alerts of their own. Next: stalewatch jobs -n shop",
+    silent: {
+      "the finding is an effect": { finding: { labels: { caused_by: "stale-lock" } } },
+      "kube-controller-manager had a stale cache of Jobs": ignoredWith({ resource: "jobs" }),
+      "kube-controller-manager had a stale cache of CronJobs": ignoredWith({ resource: "cronjobs" }),
+      "kube-controller-manager had a stalled cache of pods": ignoredWith({ state: "stalled" }),
     },
-    at: "20m",
-    fires: [stuckJob("warning", "20m 0s")],
-    silent: [],
+    firing: {
+      "the quota blocks two owners": { other: stuck({ owner_name: "import", cause: "quota shop/compute" }) },
+      "a critical cause affects two namespaces": {
+        finding: stuck(IGNORED),
+        other: stuck({ ...IGNORED, namespace: "data" }),
+      },
+      "a stale cache cannot explain the cause": { cache: cacheState({}) },
+      "the cache is fresh": ignoredWith({ state: "fresh" }),
+      "the cache is not lagging": ignoredWith({}, 0),
+      "another process has a stale cache": ignoredWith({ name: "kube-scheduler" }),
+      "the cache of nodes is stale": ignoredWith({ resource: "nodes" }),
+    },
+    others: {
+      "a warning has no cause": [{ finding: { labels: { cause: "" } } }, "StalewatchJobStuck"],
+      "a critical finding has no cause": [
+        { finding: { labels: { cause: "", severity: "critical" } } },
+        "StalewatchJobStuck",
+      ],
+      "the cause is a missing leader": [{ finding: { labels: LEASE } }, "StalewatchLeaderMissing"],
+      "a warning affects two namespaces": [
+        { other: stuck({ namespace: "data", cause: "quota shop/compute" }) },
+        "StalewatchJobsBlocked",
+        "StalewatchJobsBlocked",
+      ],
+    },
   },
   {
     alert: "StalewatchJobStuck",
-    name: "four owners share a cause and a fifth has another",
-    series: fourAnd(denied("e", "warning", "webhook other.example.com"), "warning"),
-    at: "10m",
-    fires: [...four, "e"].map((owner) => ({
-      severity: "warning",
-      labels: {
-        check: "admission-denied",
-        reason: "WebhookFailed",
-        namespace: "shop",
-        owner_kind: "CronJob",
-        owner_name: owner,
-        cause: owner === "e" ? "webhook other.example.com" : cause,
+    series: {
+      ...withMessage(stuck({}), 'cannot pull image "report:v2"'),
+      effect: stuck({ check: "run-blocked", resource: "cronjobs", name: "report", caused_by: "image-pull" }),
+    },
+    minutes: [7, 20, 30],
+    labels: { ...OWNER, check: "image-pull" },
+    summary: 'CronJob shop/report is stuck: cannot pull image "report:v2"',
+    description:
+      "It has made no progress for 2m 0s, and does not recover without help. Later runs are blocked or stuck too. Next: stalewatch jobs -n shop",
+    silent: {
+      "the severity is info": { finding: { labels: { severity: "info" } } },
+      "the Job recovers after two minutes": { finding: { until: 7 } },
+    },
+    firing: {
+      "a pod is stuck": { finding: { labels: { resource: "pods" } } },
+      "the next run replaces the Job": { finding: { until: 10 }, next: { ...stuck({ name: "report-2" }), from: 15 } },
+      "the effect outlasts it": {
+        later: { ...stuck({ check: "run-blocked", resource: "cronjobs" }), from: 20, until: 28 },
       },
-      value: "10m 0s",
-    })),
-    silent: [
-      {
-        name: "all five share it: StalewatchSharedCause fires instead",
-        series: denied("e", "warning", "webhook other.example.com"),
-        renamed: denied("e", "warning"),
-      },
-    ],
+      "it began a minute after the installation": { finding: { value: 60 } },
+    },
+    others: {
+      "it began a second earlier": [{ finding: { value: 59 } }, "StalewatchOldFindings"],
+      "the Job has failed": [{ finding: { labels: { check: "job-failed" } } }, "StalewatchJobFailed"],
+      "a CronJob is stuck": [{ finding: { labels: { resource: "cronjobs" } } }, "StalewatchJobOwnerStuck"],
+      "it has a cause": [{ finding: { labels: { cause: "node a" } } }, "StalewatchJobsBlocked"],
+    },
+  },
+  {
+    alert: "StalewatchJobFailed",
+    series: withMessage(
+      { ...stuck({ check: "job-failed" }), metric: "stalewatch_failed_since_timestamp_seconds" },
+      "container main was OOMKilled",
+    ),
+    minutes: [7, 20, 30],
+    labels: { ...OWNER, check: "job-failed" },
+    summary: "CronJob shop/report has failed: container main was OOMKilled",
+    description: "It failed 2m 0s ago, and no later run has succeeded. Next: stalewatch jobs -n shop --logs",
+    silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
+    others: { "the Job is stuck": [{ finding: stuck({}) }, "StalewatchJobStuck"] },
   },
   {
     alert: "StalewatchJobOwnerStuck",
-    name: "a CronJob has reached the warning threshold",
-    series: { [since(`${runBlocked}, severity="warning"`)]: "0x90" },
-    at: "20m",
-    fires: [blockedCronJob("warning", "20m 0s")],
-    silent: [{ name: "it recovered", series: since(`${runBlocked}, severity="warning"`), values: "0x12 stale" }],
+    // Without a message.
+    series: { finding: stuck({ check: "run-overdue", resource: "cronjobs", name: "report" }) },
+    minutes: [7, 20, 30],
+    labels: { ...OWNER, check: "run-overdue" },
+    summary: "CronJob shop/report is stuck: run-overdue",
+    description: "This began 2m 0s ago. Its Jobs do not run as they should. Next: stalewatch jobs -n shop",
+    silent: { "the finding is an effect": { finding: { labels: { caused_by: "image-pull" } } } },
+    others: {
+      "a Job is stuck": [{ finding: { labels: { resource: "jobs" } } }, "StalewatchJobStuck"],
+      "a pod is stuck": [{ finding: { labels: { resource: "pods" } } }, "StalewatchJobStuck"],
+      "it has a cause": [{ finding: { labels: { cause: "CronJob controller" } } }, "StalewatchJobsBlocked"],
+    },
   },
   {
-    alert: "StalewatchJobOwnerStuck",
-    name: "a CronJob has reached the critical threshold",
-    series: { [since(`${runBlocked}, severity="critical"`)]: "0x90" },
-    at: "60m",
-    fires: [blockedCronJob("warning", "1h 0m 0s"), blockedCronJob("critical", "1h 0m 0s")],
-    silent: [
-      { name: "one of its Jobs has instead", series: since(`${runBlocked}, severity="critical"`), renamed: critical },
-    ],
+    alert: "StalewatchLeaderMissing",
+    series: {
+      finding: stuck({ ...LEASE, ...MANAGER, owner_kind: "Lease" }),
+      effect: stuck({ ...IGNORED, caused_by: "stale-lock" }),
+    },
+    minutes: [7, 20, 30],
+    labels: MANAGER,
+    summary: "kube-system/kube-controller-manager has no leader",
+    description:
+      "Its lease expired 2m 0s ago. Its controllers do nothing until a replica acquires the lease. Jobs and CronJobs that wait for it: 1. Next: kubectl -n kube-system get pods",
+    silent: { "a replica acquires the lease after two minutes": { finding: { until: 7 } } },
+    others: { "the lease is a lock": [{ finding: { labels: { reason: "HolderFinished" } } }, "StalewatchJobsBlocked"] },
   },
   {
-    alert: "StalewatchSharedCause",
-    name: "one webhook affects five owners",
-    series: fourAnd(denied("e", "warning"), "warning"),
-    at: "10m",
-    fires: [{ severity: "warning", labels: { cause }, value: "5" }],
-    silent: [
-      { name: "one of them recovered", series: denied("e", "warning"), values: "0x1 stale" },
-      {
-        name: "one of them has another cause",
-        series: denied("e", "warning"),
-        renamed: denied("e", "warning", "webhook other.example.com"),
+    alert: "StalewatchOldFindings",
+    series: { finding: stuck({}, -86_400) },
+    minutes: [10, 25, 35],
+    labels: { severity: "warning" },
+    summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 1",
+    description: "By check: 1 image-pull. They raise no alerts of their own. Next: stalewatch jobs",
+    silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
+    firing: {
+      "a later run has the same problem": {
+        finding: { until: 12 },
+        next: { ...stuck({ name: "report-2" }), from: 15 },
       },
-      {
-        name: "two of the Jobs have the same owner",
-        series: denied("e", "warning"),
-        renamed: denied("d", "warning").replace("d-1", "d-2"),
-      },
-    ],
-  },
-  {
-    alert: "StalewatchSharedCause",
-    name: "five owners have reached the critical threshold",
-    series: fourAnd(denied("e", "critical"), "critical"),
-    at: "30m",
-    fires: [
-      { severity: "warning", labels: { cause }, value: "5" },
-      { severity: "critical", labels: { cause }, value: "5" },
-    ],
-    silent: [{ name: "one of them recovered", series: denied("e", "critical"), values: "0x1 stale" }],
-  },
-  {
-    alert: "StalewatchSharedCause",
-    name: "the Job controller is down: five checks report Jobs of five owners",
-    series: Object.fromEntries(withoutController.map((name) => [name, "0x90"])),
-    at: "10m",
-    fires: [{ severity: "warning", labels: { cause: "Job controller" }, value: "5" }],
-    silent: [
-      {
-        name: "one of them waits for another controller",
-        series: first,
-        renamed: first.replace("Job controller", "TTL controller"),
-      },
-    ],
+    },
+    others: {
+      "a leader is missing": [{ finding: { labels: LEASE } }, "StalewatchLeaderMissing"],
+      "a later run has another problem": [
+        { next: stuck({ name: "report-2", check: "crash-loop" }) },
+        "StalewatchOldFindings",
+        "StalewatchJobStuck",
+      ],
+    },
   },
 ];

@@ -1,46 +1,43 @@
-import type { RuleCase } from "../rule-case.ts";
-
-const labels = { job: "stalewatch", instance: "a:8444" };
-const build = 'stalewatch_build_info{job="stalewatch", instance="a:8444", version="0.1.0", node_version="v24"}';
-const threshold =
-  'stalewatch_check_threshold_seconds{job="stalewatch", instance="a:8444", check="image-pull", severity="warning"}';
-const up = 'up{job="stalewatch", instance="a:8444"}';
-const family = "stalewatch_stuck_since_timestamp_seconds";
-const dropped = `stalewatch_series_dropped_total{job="stalewatch", instance="a:8444", family="${family}"}`;
+import { type RuleCase, series, sidecar } from "../rule-case.ts";
 
 export const selfCases: readonly RuleCase[] = [
   {
-    alert: "StalewatchAbsent",
-    name: "no Stalewatch is scraped",
-    series: { [threshold]: "600x5 _x30", [build]: "1x35" }, // a controller written with the library is scraped
-    at: "25m",
-    fires: [{ severity: "critical", labels: {} }],
-    silent: [
-      { name: "one is scraped", series: threshold, values: "600x35" },
-      { name: "it was missing for a few minutes", series: threshold, values: "600x5 _x9 600x30" },
-    ],
+    alert: "StalewatchDown",
+    series: { sidecar: { ...sidecar, value: undefined } },
+    minutes: [13, 25, 27],
+    labels: { severity: "critical" },
+    summary: "Stalewatch is not running or not scraped",
+    description:
+      "Until its metrics arrive, no alert reports stuck Jobs or stale caches. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
+    silent: {
+      "a restart takes 8 minutes": { sidecar: { until: 13 } },
+      "another replica is scraped": { replica: { ...sidecar, labels: { instance: "b" } } },
+    },
   },
   {
-    alert: "StalewatchDown",
-    name: "scrapes of a known instance fail",
-    series: { [up]: "1x5 0x30", [build]: "1x5 stale" },
-    at: "15m",
-    fires: [{ severity: "warning", labels }],
-    silent: [
-      { name: "it was removed on purpose", series: up, values: "1x5 stale" },
-      { name: "it restarted", series: up, values: "1x5 0x3 1x30" },
-      { name: "it is another program", series: build, renamed: build.replace("a:8444", "b:8444") },
-    ],
+    alert: "StalewatchTargetDown",
+    series: { up: series("stalewatch_target_up", { target: "kueue" }, 0, 1) },
+    minutes: [20, 35, 40],
+    labels: { severity: "warning", target: "kueue" },
+    summary: "Stalewatch cannot scrape kueue",
+    description:
+      "If the caches of this target are stale, no alert reports it. Next: stalewatch explain StalewatchTargetDown",
+    silent: {
+      "the target is up": { up: { value: 1 } },
+      "another replica scrapes it": { replica: series("stalewatch_target_up", { target: "kueue", instance: "b" }, 1) },
+    },
   },
   {
     alert: "StalewatchSeriesDropped",
-    name: "series are dropped all the time",
-    series: { [dropped]: "0+10x60" },
-    at: "45m",
-    fires: [{ severity: "warning", labels: { ...labels, family } }],
-    silent: [
-      { name: "some were dropped once", series: dropped, values: "0x5 10x60" },
-      { name: "no series is dropped", series: dropped, values: "0x60" },
-    ],
+    series: { dropped: series("stalewatch_series_dropped_total", { family: "stalewatch_finding_info" }, 1, 0) },
+    minutes: [10, 40, 64],
+    labels: { severity: "warning" },
+    summary: "Stalewatch exports only some objects",
+    description:
+      "It has more series than --max-series allows. Objects without a series raise no alert. Next: stalewatch jobs",
+    silent: {
+      "no series is dropped": { dropped: { value: 0 } },
+    },
+    firing: { "one series is dropped": { dropped: { until: 6 } } },
   },
 ];

@@ -1,6 +1,7 @@
 // Real components for the suites in test/real: a control plane on loopback, a simulated kubelet, a proxy that delays watches, Jaeger and
 // Prometheus. Shares no code with src/, so that a bug there cannot hide itself. Start with `describeReal` in tools.ts, then
 // real-cluster.ts.
+export { Alertmanager } from "./alertmanager.ts";
 export { Authority, type Certificate } from "./authority.ts";
 export { ClusterAccess, type Rule, sharedCluster } from "./cluster-access.ts";
 export { TcpProxy } from "./proxies.ts";
@@ -10,7 +11,7 @@ export { DelayingProxy } from "./proxies.ts";
 export { Jaeger, type JaegerSpan } from "./jaeger.ts";
 export { Kubelet, type PodStep } from "./kubelet.ts";
 export { usageOf } from "./process-usage.ts";
-export { lintMetrics, Prometheus } from "./prometheus.ts";
+export { lintMetrics, Prometheus, type PrometheusOptions } from "./prometheus.ts";
 export { type Json, RawClient } from "./raw-client.ts";
 export { RealCluster } from "./real-cluster.ts";
 export { sampleOf, samplesOf, Sidecar, type SidecarOptions } from "./sidecar.ts";

@@ -7,15 +7,18 @@ import { requireTool } from "./suites.ts";
 
 export interface PrometheusOptions {
   /** HOST:PORT of each target. Scraped every second. */
-  targets: readonly string[];
+  targets?: readonly string[];
   /** Labels that Prometheus adds to all samples, as service discovery does in a cluster. */
   labels?: Readonly<Record<string, string>>;
   /** File with the token to send. Then the targets use HTTPS with any certificate. */
   tokenFile?: string;
   /** Starts Prometheus 3, which then stores only the native form of histograms that have one. */
   nativeHistograms?: boolean;
-  /** Absolute paths. */
-  ruleFiles?: readonly string[];
+  /** The content of a rule file. */
+  rules?: object;
+  /** Replaces sections of the configuration. */
+  config?: object;
+  args?: readonly string[];
 }
 
 export interface Sample {
@@ -41,7 +44,7 @@ export class Prometheus implements AsyncDisposable {
     const address = `127.0.0.1:${await freePort()}`;
     const config = {
       global: { scrape_interval: "1s", evaluation_interval: "1s" },
-      rule_files: options.ruleFiles ?? [],
+      rule_files: options.rules ? ["rules.yml"] : [],
       scrape_configs: [
         {
           job_name: "stalewatch",
@@ -50,7 +53,9 @@ export class Prometheus implements AsyncDisposable {
           ...(options.tokenFile === undefined ? {} : securely(options.tokenFile)),
         },
       ],
+      ...options.config,
     };
+    writeFileSync(join(directory, "rules.yml"), JSON.stringify(options.rules ?? {}));
     writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(config)); // YAML is a superset of JSON
     const daemon = new Daemon({
       name: "prometheus",
@@ -58,8 +63,9 @@ export class Prometheus implements AsyncDisposable {
       directory,
       args: [
         `--config.file=${join(directory, "prometheus.yml")}`,
-        `--storage.tsdb.path=${join(directory, "data")}`,
+        `--storage.${options.args?.includes("--enable-feature=agent") ? "agent" : "tsdb"}.path=data`,
         `--web.listen-address=${address}`,
+        ...(options.args ?? []),
       ],
     });
     const prometheus = new Prometheus(daemon, directory, `http://${address}`);

@@ -15,6 +15,8 @@ export type Tool =
   | "kube-state-metrics"
   | "prometheus"
   | "prometheus-3"
+  | "prometheus-alertmanager"
+  | "amtool"
   | "resync-peer"
   | "promtool"
   | "openssl";

@@ -34,7 +34,11 @@ export function noFalseAlarm(seconds: number): void {
       const forbidden = idle.readings.filter(({ resource }) => FORBIDDEN.includes(resource));
       const answers = new Set(
         forbidden.map(({ target, resource, state, message }) => {
-          return `${target} ${resource}: ${state}, ${message}`.replace(/at least [\w.]+/, "at least AGE");
+          // A cache tries a watch with initial events, and then a list.
+          const why = message
+            ?.replace(/at least [\w.]+/, "at least AGE")
+            .replaceAll(/watch (?=limitranges|resource)/g, "list ");
+          return `${target} ${resource}: ${state}, ${why}`;
         }),
       );
       expect([...answers].sort()).toEqual([

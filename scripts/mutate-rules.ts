@@ -1,0 +1,89 @@
+// Breaks each number, comparison and matcher in the expression of every rule, and fails unless a case of test/mixin/cases/ detects it:
+// npm run rules:mutate [-- RULE]. Requires promtool. If a mutant survives, add a variant or simplify the rule.
+import { parser } from "@prometheus-io/lezer-promql";
+import { isDeepStrictEqual } from "node:util";
+import { renderTable } from "../src/cli/output.ts";
+import { type PrometheusRule, ruleFile } from "../src/mixin/index.ts";
+import type { RuleCase } from "../test/mixin/rule-case.ts";
+import { alertsIn, cases, variantsOf } from "../test/mixin/scenarios.ts";
+
+const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
+  Gtr: [">=", "<"],
+  Gte: [">", "<"],
+  Lss: ["<=", ">"],
+  Lte: ["<", ">"],
+  Eql: ["!="],
+  Neq: ["=="],
+};
+
+const rules = ruleFile().groups.flatMap((group) => group.rules);
+const nameOf = ({ alert, record }: PrometheusRule): string => alert ?? record ?? "";
+
+function replacementsOf(node: string, parent: string | undefined, text: string): readonly string[] {
+  if (node === "NumberDurationLiteral" && Number.isFinite(Number(text))) {
+    return (text === "0" ? [-1, 1] : [Number(text) * 0.8, Number(text) * 1.2]).map((value) => value.toPrecision(3));
+  }
+  if (node === "UnquotedLabelMatcher") return brokenMatchers(text);
+  return parent === "BinaryExpr" ? (COMPARISONS[node] ?? []) : [];
+}
+
+/** Matches every series, or lacks one of its values. A selector without a name must not match every series. */
+function brokenMatchers(matcher: string): readonly string[] {
+  const [, label, operator, value = ""] = /^(\w+)([=!~]+)"(.*)"$/.exec(matcher) ?? [];
+  const values = value.split("|");
+  const changed = values.map((_, index) => `${label}${operator}"${values.with(index, "mutant").join("|")}"`);
+  return label === "__name__" ? changed : [`${label}=~".*"`, ...changed];
+}
+
+function mutantsOf(expr: string): readonly { change: string; expr: string }[] {
+  const mutants: { change: string; expr: string }[] = [];
+  parser.parse(expr).iterate({
+    enter({ name, node, from, to }) {
+      const [before, text] = [expr.slice(0, from), expr.slice(from, to)];
+      for (const replacement of replacementsOf(name, node.parent?.name, text)) {
+        const change = `line ${before.split("\n").length}: ${replacement} instead of ${text}`;
+        mutants.push({ change, expr: before + replacement + expr.slice(to) });
+      }
+    },
+  });
+  return mutants;
+}
+
+/** Returns the alert of the case and the recording rules that it depends on. */
+function rulesOf({ alert }: RuleCase): readonly PrometheusRule[] {
+  const needed = new Set(rules.filter((rule) => rule.alert === alert));
+  for (const { expr } of needed) {
+    for (const rule of rules) if (rule.record && expr.includes(rule.record)) needed.add(rule);
+  }
+  return rules.filter((rule) => needed.has(rule));
+}
+
+/** Throws if the rules are invalid, so that a syntax error does not count as a detected mutant. */
+function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boolean {
+  const scenarios = variantsOf(ruleCase);
+  const expected = scenarios.map((one) => one.expected.filter((alert) => alert.split(" ")[0] === ruleCase.alert));
+  const file = { groups: [{ name: "mutant", rules: evaluated }] };
+  return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2]), expected);
+}
+
+function survives(rule: PrometheusRule, expr: string): boolean {
+  return cases.every((ruleCase) => {
+    const needed = rulesOf(ruleCase);
+    return !needed.includes(rule) || passes(ruleCase, needed.with(needed.indexOf(rule), { ...rule, expr }));
+  });
+}
+
+const selected = rules.filter((rule) => nameOf(rule).includes(process.argv[2] ?? ""));
+if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
+const failing = cases.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
+if (failing) throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/mixin`);
+
+const results = selected.map((rule) => {
+  const mutants = mutantsOf(rule.expr);
+  return { name: nameOf(rule), mutants, survived: mutants.filter(({ expr }) => survives(rule, expr)) };
+});
+const rows = results.map(({ name, mutants, survived }) => [name, `${mutants.length}`, `${survived.length}`]);
+const survivors = results.flatMap(({ name, survived }) => survived.map(({ change }) => `survived: ${name}, ${change}`));
+const total = `${results.flatMap(({ mutants }) => mutants).length} mutants, ${survivors.length} survived`;
+console.log([renderTable(["RULE", "MUTANTS", "SURVIVED"], rows), ...survivors, total].join("\n"));
+process.exitCode = survivors.length > 0 ? 1 : 0;

@@ -1,0 +1,108 @@
+import { parseDuration } from "../../base/index.ts";
+import { type AlertRule, alerts, isSelector, type MixinSettings, type RuleSettings } from "../../mixin/index.ts";
+import { unknownName } from "../errors.ts";
+import { duration, flag, type Flags, list, number, oneOf, text, type ValueType } from "./flag.ts";
+
+const selector: ValueType<string> = {
+  parse(value) {
+    const matchers = value.trim().replace(/^\{(.*)\}$/, "$1");
+    if (isSelector(matchers)) return matchers;
+    throw new Error(`use PromQL label matchers, such as 'job="stalewatch", env=~"prod|staging"'`);
+  },
+};
+
+const labelName: ValueType<string> = {
+  parse(value) {
+    if (/^[a-z]\w*$/i.test(value)) return value;
+    throw new Error("use a label name with letters, digits and underscores");
+  },
+};
+
+/** Everyone who receives an alert can read the address. */
+const address: ValueType<string> = {
+  parse(value) {
+    if (/^https?:\/\/[^\s@?#{}]+$/.test(value) && URL.canParse(value)) return value.replace(/\/+$/, "");
+    throw new Error("use an http or https address without a user or a query");
+  },
+};
+
+function split(entry: string): readonly [string, string] {
+  const [, name, value] = /^([^=]+)=(.+)$/.exec(entry) ?? [];
+  if (name === undefined || value === undefined) throw new Error("use NAME=VALUE");
+  return [name, value];
+}
+
+function parseLabel(entry: string): readonly [string, string] {
+  const [name, value] = split(entry);
+  if (name === "severity") throw new Error("use --severity");
+  return [labelName.parse(name), value];
+}
+
+function perAlert<T>(parse: (value: string, alert: AlertRule) => T): ValueType<readonly [string, T]> {
+  return {
+    parse(entry) {
+      const [name, value] = split(entry);
+      const alert = alerts.find((other) => other.name === name);
+      if (alert) return [name, parse(value, alert)];
+      const names = alerts.map((other) => other.name);
+      throw unknownName(
+        "unknown alert",
+        name,
+        names,
+        "run stalewatch explain to list all; for a check, use --thresholds of the sidecar",
+      );
+    },
+  };
+}
+
+function parseThreshold(value: string, { name, threshold }: AlertRule): number {
+  if (!threshold) throw new Error(`${name} has no threshold; use --for, or --thresholds of the sidecar`);
+  if (threshold.unit === "seconds") return duration.parse(value) / 1_000;
+  return number(0, threshold.unit === "share" ? 1 : 1_000_000).parse(value);
+}
+
+function parseFor(value: string): string {
+  const seconds = Math.round(parseDuration(value) / 1_000);
+  if (seconds < 0) throw new Error("use a duration of 0 or more");
+  return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
+}
+
+interface ConfigSettings {
+  readonly config?: string;
+}
+
+export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
+  // STALEWATCH_CONFIG names the file of the sidecar.
+  config: flag("--config FILE", "YAML file that sets these flags; keys are the names without dashes", text, {
+    only: "flag",
+  }),
+  selector: flag("--selector MATCHERS", "label matchers for the metrics of the sidecar", selector),
+  controllerSelector: flag("--controller-selector MATCHERS", "label matchers for the metrics of controllers", selector),
+  clusterLabel: flag("--cluster-label LABEL", "label that distinguishes clusters", labelName, {
+    defaultHelp: "cluster",
+  }),
+  namespaceLabel: flag(
+    "--namespace-label LABEL",
+    "label with the namespace of a Job, such as exported_namespace",
+    labelName,
+    { defaultHelp: "namespace" },
+  ),
+};
+
+export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
+  ...mixinFlags,
+  grafanaUrl: flag("--grafana-url URL", "address of Grafana, for the annotation dashboard_url", address),
+  runbookUrl: flag("--runbook-url URL", "address of a copy of docs/runbooks, for the annotation runbook_url", address),
+  labels: list("--label NAME=VALUE", "label for every alert", { parse: parseLabel }),
+  severities: list(
+    "--severity ALERT=SEVERITY",
+    "critical, warning, info, or off to omit the alert",
+    perAlert(oneOf("critical", "warning", "info", "off").parse),
+  ),
+  thresholds: list(
+    "--threshold ALERT=VALUE",
+    "threshold of an alert that has one in docs/alerts.md",
+    perAlert(parseThreshold),
+  ),
+  durations: list("--for ALERT=DURATION", "how long a problem must last before the alert fires", perAlert(parseFor)),
+};

@@ -1,0 +1,72 @@
+import { parser } from "@prometheus-io/lezer-promql";
+
+/** Describes the user's Prometheus. Rules and dashboards need the same values. */
+export interface MixinSettings {
+  /** Label matchers for the metrics that only the sidecar has, such as `job="stalewatch"`. */
+  readonly selector?: string;
+  /** Label matchers for the metrics of controllers. */
+  readonly controllerSelector?: string;
+  /** Defaults to `cluster`. Series need not have it. */
+  readonly clusterLabel?: string;
+  /** The label with the namespace of a Job. Defaults to `namespace`. */
+  readonly namespaceLabel?: string;
+}
+
+const SIDECAR_METRIC = /^stalewatch_(?:stuck|failed|finding|silenced|check|cronjob|job|cache|target|series)_/;
+
+/**
+ * Adapts PromQL to the settings. Rules and dashboards are written without selectors, with the label `cluster`, and with
+ * `object_namespace` for the namespace of a Job.
+ */
+export function adaptQuery(query: string, settings: MixinSettings): string {
+  let adapted = renameLabels(query, settings);
+  // A duration of the same length keeps the positions.
+  const parsable = adapted.replaceAll(/\$__\w+/g, ({ length }) => "5m".padStart(length));
+  for (const { from, to } of nodesOf(parsable, "VectorSelector").toReversed()) {
+    const [, name = "", matchers] = /^([\w:]*)(?:\{(.*)\})?$/s.exec(adapted.slice(from, to)) ?? [];
+    const selector = SIDECAR_METRIC.test(name) ? settings.selector : settings.controllerSelector;
+    const isFromRule = name.includes(":") || name === "ALERTS";
+    if (selector === undefined || isFromRule) continue;
+    adapted = `${adapted.slice(0, from)}${name}{${matchers ? `${matchers}, ` : ""}${selector}}${adapted.slice(to)}`;
+  }
+  return adapted;
+}
+
+/** Renames the labels in a query, a legend or an action of a template. Keeps Grafana's variable `$cluster` and the names of rules. */
+export function renameLabels(text: string, settings: MixinSettings): string {
+  const { clusterLabel = "cluster", namespaceLabel = "namespace" } = settings;
+  return text.replaceAll(/(?<!\$)\b(?:cluster|object_namespace)\b(?!:)/g, (label) => {
+    return label === "cluster" ? clusterLabel : namespaceLabel;
+  });
+}
+
+/** Whether the text is a list of PromQL label matchers, without braces. */
+export function isSelector(text: string): boolean {
+  const query = `up{${text}}`;
+  const [first] = nodesOf(query, "VectorSelector");
+  const isParsed =
+    first?.to === query.length && nodesOf(query, "⚠").length === 0 && nodesOf(query, "MatchOp").length > 0;
+  return isParsed && nodesOf(query, "UnquotedLabelMatcher").every(({ from, to }) => isMatcher(query.slice(from, to)));
+}
+
+/** Prometheus rejects the whole rule file for an invalid regular expression or a second metric name. */
+function isMatcher(matcher: string): boolean {
+  const [, pattern = '""'] = /^\w+\s*[=!]~\s*(".*")$/.exec(matcher) ?? [];
+  try {
+    // JavaScript has another syntax for flags and named groups.
+    RegExp((JSON.parse(pattern) as string).replaceAll("(?", "("));
+  } catch {
+    return false;
+  }
+  return !matcher.startsWith("__name__");
+}
+
+function nodesOf(query: string, name: string): readonly { from: number; to: number }[] {
+  const nodes: { from: number; to: number }[] = [];
+  parser.parse(query).iterate({
+    enter({ type, from, to }) {
+      if (type.name === name) nodes.push({ from, to });
+    },
+  });
+  return nodes;
+}

@@ -1,0 +1,142 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { parse } from "yaml";
+import { main } from "../../src/cli/index.ts";
+import { dashboardFiles, type RuleFile, ruleFile } from "../../src/mixin/index.ts";
+import { promtoolMissing, promtoolOn } from "../mixin/promtool.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+const CONFIG = `
+selector: '{job="stalewatch", env=~"a|b"}'
+controller-selector: job="operator"
+cluster-label: site
+namespace-label: exported_namespace
+grafana-url: https://grafana.test/
+runbook-url: https://wiki.test/runbooks
+label: [team=platform]
+severity: [StalewatchCacheStalled=warning, StalewatchJobFailed=off]
+threshold: [StalewatchCacheStalled=10m]
+for: [StalewatchCacheStalled=90s]
+`;
+
+async function run(...argv: string[]) {
+  const terminal = memoryTerminal();
+  const code = await main(argv, { terminal });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+function fileWith(text: string): string {
+  const directory = mkdtempSync(join(tmpdir(), "stalewatch-rules-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "rules.yaml"), text);
+  return join(directory, "rules.yaml");
+}
+
+const containing = (text: string): unknown => expect.stringContaining(text);
+const usageError = (text: string) => ({ code: 2, out: "", err: containing(text) });
+
+describe("stalewatch rules", () => {
+  it("prints the rules without placeholder addresses", async () => {
+    const { code, out, err } = await run("rules");
+    expect([code, parse(out), err]).toEqual([0, ruleFile(), ""]);
+    expect(out).not.toMatch(/_url|https?:|example/);
+  });
+
+  it("prints a PrometheusRule", async () => {
+    const { out } = await run("rules", "--operator", "--cluster-label", "site");
+    expect(parse(out)).toMatchObject({ kind: "PrometheusRule", spec: ruleFile({ clusterLabel: "site" }) });
+  });
+
+  it("applies the settings of a file", async () => {
+    const { out } = await run("rules", "--config", fileWith(CONFIG));
+    const rules = (parse(out) as RuleFile).groups.flatMap((group) => group.rules);
+    expect(rules.find(({ alert }) => alert === "StalewatchCacheStalled")).toMatchObject({
+      expr: containing('{job="stalewatch", env=~"a|b"} > 600'),
+      for: "90s",
+      labels: { severity: "warning", team: "platform" },
+      annotations: {
+        runbook_url: "https://wiki.test/runbooks/StalewatchCacheStalled.md",
+        dashboard_url: containing("https://grafana.test/d/stalewatch-controllers?"),
+      },
+    });
+    expect(out).not.toContain("StalewatchJobFailed");
+  });
+
+  it.skipIf(promtoolMissing)("prints rules that promtool accepts", async () => {
+    const { out } = await run("rules", "--config", fileWith(CONFIG));
+    expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
+  });
+
+  it.each([
+    ["severity: [StalewatchJobStuk=info]", "StalewatchJobStuck"],
+    ["threshold: [image-pull=5m]", "unknown alert"],
+    ["selectr: a", "selectr"],
+    ["severity: [StalewatchDown=page]", "critical"],
+    ["severity: [StalewatchDown]", "NAME=VALUE"],
+    ["threshold: [StalewatchCacheStalled=5parsecs]", "5parsecs"],
+    ["threshold: [StalewatchStaleSkips=20]", "StalewatchStaleSkips"],
+    ["threshold: [StalewatchDown=1]", "has no threshold"],
+    ["for: [StalewatchDown=5parsecs]", "5parsecs"],
+    ["label: [severity=page]", "use --severity"],
+    ["cluster-label: k8s.cluster", "use a label name"],
+    ["grafana-url: grafana.test", "use an http or https address"],
+    ["grafana-url: https://user@grafana.test", "without a user"],
+  ])("rejects %s", async (config, message) => {
+    expect(await run("rules", "--config", fileWith(config))).toEqual(usageError(message));
+  });
+});
+
+describe("stalewatch dashboards", () => {
+  it.each(["jobs", "controllers", "sync-period"])("prints the dashboard %s", async (name) => {
+    expect(await run("dashboards", name)).toEqual({
+      code: 0,
+      out: dashboardFiles()[`stalewatch-${name}.json`],
+      err: "",
+    });
+  });
+
+  it("prints a ConfigMap with all dashboards", async () => {
+    const { out } = await run("dashboards");
+    expect(parse(out)).toMatchObject({
+      kind: "ConfigMap",
+      metadata: { labels: { grafana_dashboard: "1" } },
+      data: dashboardFiles(),
+    });
+    expect(out).not.toMatch(/https?:/);
+  });
+
+  it("reads the same file as stalewatch rules", async () => {
+    const { out } = await run("dashboards", "jobs", "--config", fileWith(CONFIG));
+    expect(out.replaceAll("\\", "")).toContain(
+      '{site=~"$cluster", exported_namespace=~"$namespace", job="stalewatch", env=~"a|b"}',
+    );
+    expect(out).not.toMatch(/object_namespace|[({]cluster\b/);
+  });
+
+  it("rejects an unknown dashboard", async () => {
+    expect(await run("dashboards", "nodes")).toEqual(usageError("unknown dashboard"));
+  });
+});
+
+describe.each(["rules", "dashboards"])("stalewatch %s --selector", (command) => {
+  it.each([
+    "job",
+    "job=a",
+    'job="a',
+    "{}",
+    'a="b"} or x{c="d"',
+    'a="b"} #',
+    'a="b" c="d"',
+    'job=~"*"',
+    'job!~"(a"',
+    '__name__="up"',
+  ])("rejects %s", async (selector) => {
+    expect(await run(command, "--selector", selector)).toEqual(usageError("use PromQL label matchers"));
+  });
+
+  it.each(['job="(*"', 'job=~"(?i)a.*"', String.raw`job=~"a\\(",`])("accepts %s", async (selector) => {
+    expect(await run(command, "--selector", selector)).toMatchObject({ code: 0, err: "" });
+  });
+});

@@ -1,0 +1,78 @@
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { parse } from "yaml";
+import { ruleFile } from "../../../src/mixin/index.ts";
+import { Alertmanager, Prometheus, type PrometheusOptions } from "../harness/index.ts";
+
+/** All durations of the rules, the sidecar and Alertmanager are divided by this. */
+export const SPEED = 20;
+
+const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Shortens every duration in a text. */
+export function shortened(text: string): string {
+  return text
+    .replaceAll(
+      /\b(\d+)([smhd])\b/g,
+      (_, count: string, unit: string) => `${(Number(count) * (UNIT_MS[unit] ?? 0)) / SPEED}ms`,
+    )
+    .replaceAll(/(?<=time\(\) \+ |_seconds > )\d+/g, (seconds) => String(Number(seconds) / SPEED));
+}
+
+/** The body of a webhook request from Alertmanager. */
+export interface Notification {
+  readonly receiver: string;
+  readonly status: "firing" | "resolved";
+  readonly alerts: readonly Record<"labels" | "annotations", Readonly<Record<string, string>>>[];
+}
+
+export interface Monitoring extends AsyncDisposable {
+  readonly prometheus: Prometheus;
+  /** Everything that any receiver got, in order. */
+  readonly notifications: Notification[];
+}
+
+/** Starts a Prometheus with the shipped rules, an Alertmanager with the shipped example, and a webhook for all its receivers. */
+export async function startMonitoring(options: PrometheusOptions): Promise<Monitoring> {
+  const stack = new AsyncDisposableStack();
+  const notifications: Notification[] = [];
+  const webhook = createServer((request, response) => {
+    void json(request).then((body) => response.end(void notifications.push(body as Notification)));
+  });
+  await once(stack.use(webhook).listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`;
+  const example = parse(shortened(readFileSync("alerts/alertmanager.yaml", "utf8"))) as { receivers: object[] };
+  const receivers = example.receivers.map((receiver) => ({ ...receiver, webhook_configs: [{ url }] }));
+  const alertmanager = stack.use(await Alertmanager.start({ ...example, receivers }));
+  const alerting = { alertmanagers: [{ static_configs: [{ targets: [new URL(alertmanager.url).host] }] }] };
+  const prometheus = await Prometheus.start({
+    ...options,
+    rules: JSON.parse(shortened(JSON.stringify(ruleFile()))) as object,
+    config: { alerting, ...options.config },
+    args: [...["--query.lookback-delta=5m", "--rules.alert.resend-delay=1m"].map(shortened), ...(options.args ?? [])],
+  });
+  stack.use(prometheus);
+  return { prometheus, notifications, [Symbol.asyncDispose]: () => stack.disposeAsync() };
+}
+
+/** One scrape job per entry. */
+export function scrapeJobs(addresses: Readonly<Record<string, string>>, more: object = {}): object {
+  const jobs = Object.entries(addresses).map(([name, address]) => ({
+    job_name: name,
+    static_configs: [{ targets: [address] }],
+    ...more,
+  }));
+  return { scrape_configs: jobs };
+}
+
+/** Such as "firing on-call StalewatchDown". */
+export function headOf({ status, receiver, alerts }: Notification): string {
+  return [status, receiver, ...alerts.map(({ labels }) => labels["alertname"])].join(" ");
+}
+
+export function textOf({ alerts }: Notification): string {
+  return alerts.map(({ annotations }) => `${annotations["summary"]}\n${annotations["description"]}`).join("\n");
+}
