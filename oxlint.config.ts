@@ -83,6 +83,19 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     complexity: ["error", { max: 15 }],
     "max-depth": ["error", { max: 4 }],
     "max-params": ["error", { max: 5 }],
+    // The script of the status page brings the types of the DOM, which would hide these mistakes.
+    "no-restricted-globals": [
+      "error",
+      "name",
+      "event",
+      "status",
+      "stop",
+      "close",
+      "open",
+      "length",
+      "parent",
+      "origin",
+    ],
     eqeqeq: "error",
   },
   overrides: [

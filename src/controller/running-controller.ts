@@ -59,6 +59,8 @@ export interface ControllerStatus {
   readonly sweeping: boolean;
   /** Delayed keys, in no particular order. */
   readonly waiting: Iterable<WaitingEntry>;
+  /** Delayed keys that are due and wait for a worker. */
+  readonly due: Iterable<WaitingEntry>;
   /** Number of keys whose reconcile was skipped because a cache is stale. */
   readonly waitingForCache: number;
   readonly waitsForOwnWrites: boolean;
@@ -230,6 +232,7 @@ export class RunningController {
       running: [...this.#running].map(([key, startedAt]) => ({ key, startedAt })),
       sweeping: this.#sweeper?.sweeping ?? false,
       waiting: this.#queue.waiting(),
+      due: this.#queue.due(),
       waitingForCache: this.#gate.waiting,
       waitsForOwnWrites: this.#gate.enabled,
       reconciles: { ...this.#metrics.outcomes },

@@ -40,6 +40,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const stop = forMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(forMs)]);
   await using stage = await openStage(options);
   const demo = new Demo(stage, options, AbortSignal.any([stop, stage.failed]));
+  options.write(`Status page: ${stage.urls.status}/\n`);
   try {
     await demo.findStuckJob();
     await demo.tolerateStaleCache();
@@ -161,7 +162,8 @@ class Demo {
   printAddresses(): void {
     const { urls, kubeconfig } = this.#stage;
     this.#title("Look around until you press Ctrl-C");
-    this.#options.write(`  findings   ${urls.status}/api/v1/jobs
+    this.#options.write(`  page       ${urls.status}/
+  findings   ${urls.status}/api/v1/jobs
   caches     ${urls.status}/api/v1/caches
   metrics    ${urls.metrics}/metrics
   controller ${urls.runnerMetrics}/metrics

@@ -9,6 +9,17 @@ export interface CachesAnswer {
   readonly caches: readonly CacheView[];
   /** Delays of controllers. Only those measured since the start. */
   readonly delays: readonly DelayView[];
+  readonly lateRequeues: readonly LateRequeuesView[];
+}
+
+/** The requeues of a controller in this process that have been due for over a second and have not started. */
+export interface LateRequeuesView {
+  readonly controller: string;
+  readonly count: number;
+  /** These describe the one that has waited longest. */
+  readonly key: string;
+  readonly interval: string;
+  readonly lateSeconds: number;
 }
 
 type CacheState = "fresh" | "lagging" | "stalled" | "stopped" | "rewind" | "never_synced" | "unknown";
@@ -36,6 +47,12 @@ export interface CacheView {
   readonly confirmedSecondsAgo: number | null;
   /** Explains the states "unknown" and "never_synced". Null for other states. */
   readonly message: string | null;
+  /** The bounds every 30 seconds for the last 30 minutes, oldest first. */
+  readonly history: readonly {
+    readonly at: string;
+    readonly lowerBoundSeconds: number | null;
+    readonly upperBoundSeconds: number | null;
+  }[];
   /** Only for caches of this process. */
   readonly informer?: InformerView;
 }
@@ -188,6 +205,7 @@ export interface WaitingView {
 export interface RequeuesAnswer {
   readonly at: string;
   readonly controllers: readonly RequeuesView[];
+  readonly lateRequeues: readonly LateRequeuesView[];
 }
 
 /** The requeues of a controller. `?limit=` limits `waiting`, but not `totals`. */

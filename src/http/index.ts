@@ -1,4 +1,4 @@
-// http/: the HTTP listeners for metrics, health checks and the API.
+// http/: the HTTP listeners for metrics, health checks, the API and the status page.
 // Start with status-app.ts.
 export type {
   CachesAnswer,
@@ -6,6 +6,7 @@ export type {
   CronJobsAnswer,
   DelayView,
   JobsAnswer,
+  LateRequeuesView,
   QueuesAnswer,
   RequeuesAnswer,
   SyncPeriodAnswer,
@@ -24,4 +25,12 @@ export {
   type RequeuesSource,
   statusApp,
 } from "./status-app.ts";
-export { cacheView, delayView, queueSource, requeuesSource, targetCacheView, targetView } from "./views.ts";
+export {
+  cacheView,
+  delayView,
+  lateRequeuesViews,
+  queueSource,
+  requeuesSource,
+  targetCacheView,
+  targetView,
+} from "./views.ts";

@@ -1,5 +1,5 @@
 import type { RequestListener } from "node:http";
-import type { Request } from "express";
+import type { Express, Request } from "express";
 import { type Clock, terminalJson } from "../base/index.ts";
 import type { IntervalAccount } from "../controller/index.ts";
 import type {
@@ -9,6 +9,7 @@ import type {
   DelayView,
   IntervalView,
   JobsAnswer,
+  LateRequeuesView,
   QueuesAnswer,
   QueueView,
   RequeuesAnswer,
@@ -20,6 +21,19 @@ import type {
 } from "./answers.ts";
 import type { AppEnv } from "./app.ts";
 import { createApp, queryValues, sendError } from "./express.ts";
+import assets from "./page/assets.json" with { type: "json" };
+import { renderDocument } from "./page/document.ts";
+import { EventStream } from "./page/event-stream.ts";
+import {
+  pageCache,
+  pageCronJobs,
+  pageFindings,
+  pageQueues,
+  type PageState,
+  pageTarget,
+  type ProcessInfo,
+} from "./page/state.ts";
+import { parseView } from "./page/view.ts";
 import { Pages } from "./pages.ts";
 
 /** Provides the data about controllers in this process. Called for every request. */
@@ -28,6 +42,7 @@ export interface ControllerSources {
   delays(): readonly DelayView[];
   queues(): readonly QueueSource[];
   requeues(): readonly RequeuesSource[];
+  lateRequeues(): readonly LateRequeuesView[];
   syncPeriods(): SyncPeriodAnswer["controllers"];
 }
 
@@ -42,6 +57,9 @@ export interface StatusSources {
   readonly controllers: ControllerSources;
   /** Without it, the API has no paths for Jobs and targets. */
   readonly cluster?: ClusterSources;
+  readonly process: Omit<ProcessInfo, "isScraped"> & { readonly metrics: { readonly unreadMs: number } };
+  /** Aborted on shutdown. */
+  readonly signal: AbortSignal;
 }
 
 /** The queue of a controller. Times are monotonic milliseconds. */
@@ -71,11 +89,22 @@ interface Waiting {
 const DEFAULT_LIMIT = 500;
 const MAX_LIMIT = 10_000;
 
-/** Serves the JSON API under `/api/v1/`, as described in docs/api.md. */
-export function statusApp({ controllers, cluster }: StatusSources, env: AppEnv): RequestListener {
+/** Serves the status page, and the JSON API under `/api/v1/`, as described in docs/api.md. */
+export function statusApp(sources: StatusSources, env: AppEnv): RequestListener {
+  const { controllers, cluster } = sources;
   const { clock } = env;
   const pages = new Pages("status", env);
   return createApp("status", env, (app) => {
+    app.use((request, response, next) => {
+      if (!isCrossSite(request)) return next();
+      sendError(
+        response,
+        403,
+        "CROSS_SITE",
+        "another site has sent this request: open the address in the browser itself",
+      );
+    });
+    addPage(app, pages, sources, env);
     const get = <A extends { readonly at: string }>(
       path: string,
       answer: (limit: number, all: boolean) => Omit<A, "at">,
@@ -93,12 +122,17 @@ export function statusApp({ controllers, cluster }: StatusSources, env: AppEnv):
         });
       });
     };
-    get<CachesAnswer>("caches", () => ({ caches: controllers.caches(), delays: controllers.delays() }));
+    get<CachesAnswer>("caches", () => ({
+      caches: controllers.caches(),
+      delays: controllers.delays(),
+      lateRequeues: controllers.lateRequeues(),
+    }));
     get<QueuesAnswer>("queues", (limit) => ({
       controllers: controllers.queues().map((source) => queueView(source, clock, limit)),
     }));
     get<RequeuesAnswer>("requeues", (limit) => ({
       controllers: controllers.requeues().map((source) => requeuesView(source, clock, limit)),
+      lateRequeues: controllers.lateRequeues(),
     }));
     get<SyncPeriodAnswer>("sync-period", () => ({ controllers: controllers.syncPeriods() }));
     if (!cluster) return;
@@ -106,6 +140,63 @@ export function statusApp({ controllers, cluster }: StatusSources, env: AppEnv):
     get<JobsAnswer>("jobs", (_limit, all) => cluster.jobs({ all }));
     get<CronJobsAnswer>("cronjobs", () => cluster.cronJobs());
   });
+}
+
+/** Other sites may link to this one, as alerts do. Their scripts cannot read answers, but could use up the streams. */
+function isCrossSite({ headers }: Request): boolean {
+  return (
+    ["cross-site", "same-site"].includes(String(headers["sec-fetch-site"])) && headers["sec-fetch-dest"] !== "document"
+  );
+}
+
+const PAGE_POLICY =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv): void {
+  const read = (): PageState => pageState(sources, env.clock);
+  const file = (path: string, type: string, render: (query: string) => string): void => {
+    app.get(path, (request, response) => {
+      response.setHeader("content-security-policy", PAGE_POLICY);
+      return pages.send(request, response, request.url, () => {
+        return {
+          contentType: `text/${type}; charset=utf-8`,
+          body: Buffer.from(render(request.url.replace(/^[^?]*/, ""))),
+        };
+      });
+    });
+  };
+  file("/", "html", (query) => renderDocument({ state: read(), view: parseView(query), now: env.clock.now() }));
+  file("/page.js", "javascript", () => assets.script);
+  file("/page.css", "css", () => assets.styles);
+  const events = new EventStream(read, sources.signal, env);
+  app.get("/api/v1/events", (request, response) => {
+    if (events.isFull) return sendError(response, 503, "BUSY", "too many open pages: close some");
+    const once = request.method === "HEAD" || request.query["once"] !== undefined;
+    events.add(response, { encoding: request.acceptsEncodings("br") || request.acceptsEncodings("gzip"), once });
+  });
+}
+
+/** Prometheus needs a scrape at least every two minutes. */
+const UNSCRAPED_AFTER_MS = 180_000;
+
+function pageState({ controllers, cluster, process: { metrics, ...process } }: StatusSources, clock: Clock): PageState {
+  const jobs = cluster?.jobs({ all: false });
+  const targets = cluster?.targets();
+  return {
+    at: new Date(clock.now()).toISOString(),
+    process: { ...process, isScraped: metrics.unreadMs < UNSCRAPED_AFTER_MS },
+    findings: jobs ? pageFindings(jobs.findings) : null,
+    jobs: jobs ? { objects: jobs.objects, notes: jobs.notes.slice(0, 10) } : null,
+    cronJobs: cluster ? pageCronJobs(cluster.cronJobs()) : null,
+    targets: targets?.map(pageTarget) ?? null,
+    caches: controllers.caches().map(pageCache),
+    queues: pageQueues(
+      controllers.queues().map((source) => queueView(source, clock, 1)),
+      targets ?? [],
+    ),
+    lateRequeues: controllers.lateRequeues(),
+    syncPeriods: controllers.syncPeriods(),
+  };
 }
 
 function limitOf(request: Request): number | undefined {

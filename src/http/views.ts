@@ -2,7 +2,7 @@ import type { InformerStatus } from "../cache/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import type { DelayAnswer } from "../jobs/index.ts";
 import type { LagStatus, TargetCacheStatus, TargetStatus } from "../lag/index.ts";
-import type { CacheView, DelayView, TargetView } from "./answers.ts";
+import type { CacheView, DelayView, LateRequeuesView, TargetView } from "./answers.ts";
 import type { QueueSource, RequeuesSource } from "./status-app.ts";
 
 // The JSON of the API. Unknown values are null.
@@ -37,6 +37,7 @@ type LagView = Pick<
   | "confirmedBy"
   | "confirmedSecondsAgo"
   | "message"
+  | "history"
 >;
 
 function lagView(lag: LagStatus): LagView {
@@ -51,6 +52,7 @@ function lagView(lag: LagStatus): LagView {
     confirmedBy: lag.confirmedBy ?? null,
     confirmedSecondsAgo: seconds(lag.confirmedAgoMs),
     message: lag.message ?? null,
+    history: [],
   };
 }
 
@@ -99,6 +101,25 @@ export function queueSource(status: ControllerStatus): QueueSource {
 export function requeuesSource(status: ControllerStatus): RequeuesSource {
   const { name, intervals, recoveredTriggers } = status;
   return { controller: name, accounts: intervals, recoveredTriggers, waiting: () => waitingKeys(status) };
+}
+
+const LATE_AFTER_MS = 1_000;
+
+/** Returns the latest controller first. `now` is monotonic time. */
+export function lateRequeuesViews(controllers: readonly ControllerStatus[], now: number): readonly LateRequeuesView[] {
+  const views = controllers.flatMap(({ name: controller, due }) => {
+    const late = [...due].filter(({ trigger, dueAt }) => trigger.interval !== undefined && now - dueAt > LATE_AFTER_MS);
+    if (late.length === 0) return [];
+    const { key, trigger, dueAt } = late.reduce((a, b) => (b.dueAt < a.dueAt ? b : a));
+    return {
+      controller,
+      count: late.length,
+      key,
+      interval: trigger.interval ?? "",
+      lateSeconds: Math.round(now - dueAt) / 1_000,
+    };
+  });
+  return views.sort((a, b) => b.lateSeconds - a.lateSeconds);
 }
 
 function* waitingKeys({ waiting }: ControllerStatus): ReturnType<QueueSource["waiting"]> {

@@ -1,4 +1,4 @@
-import { omitUndefined, oneLine } from "../base/index.ts";
+import { compareText, omitUndefined, oneLine } from "../base/index.ts";
 import {
   apiVersionOf,
   controllerOf,
@@ -129,6 +129,7 @@ function findingOf<T extends KubeObject>(
     since: rfc3339(raw.sinceMs),
     sinceSource: raw.sinceSource,
     ageSeconds: ageSeconds(raw.sinceMs, now),
+    timeline: timelineOf(resource, object, cluster),
     message: raw.message,
     evidence: [
       ...raw.evidence,
@@ -139,6 +140,28 @@ function findingOf<T extends KubeObject>(
     ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
     ...(silence.untilMs === undefined ? {} : { silencedUntil: rfc3339(silence.untilMs) }),
   };
+}
+
+function isJobType({ group, kind }: Pick<Resource, "group" | "kind">): boolean {
+  return kind === resources.jobs.kind && group === resources.jobs.group;
+}
+
+function timelineOf(
+  resource: Pick<Resource, "group" | "kind">,
+  object: DeepReadonly<KubeObject>,
+  cluster: ClusterView,
+): Finding["timeline"] {
+  const job = isJobType(resource) ? (object as DeepReadonly<Job>) : undefined;
+  const pods = job?.status.startTime === undefined ? [] : cluster.podsOf(job.metadata.uid);
+  const steps = [
+    ["created", object.metadata.creationTimestamp],
+    ["started", job?.status.startTime],
+    ["pods", pods.flatMap(({ metadata }) => metadata.creationTimestamp ?? []).sort()[0]],
+    ["finished", job && conditionOf(job, "Complete", "Failed")?.lastTransitionTime],
+  ] as const;
+  return steps
+    .flatMap(([step, time = ""]) => (Number.isNaN(Date.parse(time)) ? [] : { step, at: rfc3339(Date.parse(time)) }))
+    .sort((a, b) => compareText(a.at, b.at));
 }
 
 function stateOf({ state }: RawFinding, isOldEnough: boolean): FindingState {
@@ -187,7 +210,7 @@ function laterSuccessOf(
   object: DeepReadonly<KubeObject>,
   cluster: Pick<ClusterView, "jobsOf">,
 ): DeepReadonly<Job> | undefined {
-  if (resource.kind !== resources.jobs.kind || resource.group !== resources.jobs.group) return undefined;
+  if (!isJobType(resource)) return undefined;
   const job = object as DeepReadonly<Job>;
   if (isFinishedJob(job) || isDeleting(job) || !isRunOfCronJob(job)) return undefined;
   const newest = newestSuccess(cluster.jobsOf(controllerOf(job)?.uid ?? ""));

@@ -63,6 +63,8 @@ export interface Finding {
   readonly sinceSource: string;
   /** Null if unknown. */
   readonly ageSeconds: number | null;
+  /** The steps that the object has reached, oldest first. `pods` is the creation of the oldest pod that still exists. */
+  readonly timeline: readonly { readonly step: "created" | "started" | "pods" | "finished"; readonly at: string }[];
   /** The cause, with names and values. */
   readonly message: string;
   readonly evidence: readonly string[];

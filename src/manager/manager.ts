@@ -12,7 +12,7 @@ export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
   metricsBindAddress?: string;
   /** Address of `/healthz` and `/readyz`. Defaults to ":8081". "0" turns them off. */
   healthProbeBindAddress?: string;
-  /** Address of the API under `/api/v1/`. Defaults to "0", which turns it off. */
+  /** Address of the status page and the API under `/api/v1/`. Defaults to "0", which turns it off. */
   statusBindAddress?: string;
   /** Your own Prometheus registries, such as `register` of any version of prom-client. `/metrics` includes their metrics. */
   registries?: readonly AttachedRegistry[];

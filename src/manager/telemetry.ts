@@ -5,6 +5,7 @@ import {
   type ControllerSources,
   defaultMetricsAddress,
   healthApp,
+  lateRequeuesViews,
   Listeners,
   type ListenerUrls,
   metricsApp,
@@ -56,7 +57,7 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
 }
 
 async function listen(telemetry: TelemetryOptions, metrics: PrometheusMeter, env: Env): Promise<Listeners> {
-  const { options, cluster, group, onListening } = telemetry;
+  const { options, cluster, group, signal, onListening } = telemetry;
   const { source, transport } = cluster;
   const {
     metricsBindAddress = defaultMetricsAddress(source, 8443),
@@ -64,6 +65,7 @@ async function listen(telemetry: TelemetryOptions, metrics: PrometheusMeter, env
     statusBindAddress = "0",
   } = options;
   const controllers = sourcesOf(group, env);
+  const process = { scope: options.controllers.map(({ name }) => name).join(", "), metrics };
   const listeners = await Listeners.open({
     listeners: {
       metrics: { address: metricsBindAddress, setBy: "metricsBindAddress", app: metricsApp(metrics, env) },
@@ -72,7 +74,11 @@ async function listen(telemetry: TelemetryOptions, metrics: PrometheusMeter, env
         setBy: "healthProbeBindAddress",
         app: healthApp(healthChecks(telemetry), env),
       },
-      status: { address: statusBindAddress, setBy: "statusBindAddress", app: statusApp({ controllers }, env) },
+      status: {
+        address: statusBindAddress,
+        setBy: "statusBindAddress",
+        app: statusApp({ controllers, process, signal }, env),
+      },
     },
     security: options,
     certDirSetBy: "metricsCertDir",
@@ -91,6 +97,7 @@ function sourcesOf(group: ControllerGroup, { clock }: Env): ControllerSources {
     delays: () => [],
     queues: () => group.status().controllers.map(queueSource),
     requeues: () => group.status().controllers.map(requeuesSource),
+    lateRequeues: () => lateRequeuesViews(group.status().controllers, clock.monotonic()),
     syncPeriods: () => group.status().controllers.map(recommendLive),
   };
 }

@@ -25,6 +25,8 @@ export interface AlertRule {
   /** The command to run next. Defaults to the one that prints the runbook. */
   readonly next?: string;
   readonly dashboard: DashboardName;
+  /** Query that selects the problem on the status page. A template. */
+  readonly page?: string;
 }
 
 export interface RuleGroup {

@@ -55,6 +55,13 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         .textFormat("{{controller}} {{target}} {{owner_name}} {{cause}}"),
     )
     .withVariable(new grafana.DatasourceVariableBuilder("datasource").label("Data source").type("prometheus"));
+  if (settings.statusUrl) {
+    builder.link(
+      new grafana.DashboardLinkBuilder("Status page")
+        .type(grafana.DashboardLinkType.Link)
+        .url(`${settings.statusUrl}/`),
+    );
+  }
   const cluster = { name: "cluster", title: "Cluster", series: "stalewatch_build_info", label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
   for (const [title, panels] of Object.entries(spec.rows)) {
@@ -134,6 +141,13 @@ function table({ width = 24, queries }: PanelSpec, settings: MixinSettings): Tab
     .withTransformation({ id: "organize", options: { excludeByName: { Time: true }, indexByName, renameByName } })
     .sortBy([...(labels.includes("severity") ? [order("severity").desc(false)] : []), order(first.name).desc(true)]);
   for (const { name = "", unit } of queries) if (unit) builder.overrideByName(name, [{ id: "unit", value: unit }]);
+  if (settings.statusUrl && labels.includes("owner_name")) {
+    const fields = [renameLabels("object_namespace", settings), "owner_kind", "owner_name", "check"];
+    const url = `${settings.statusUrl}/?finding=${fields.map((field) => `\${__data.fields.${field}}`).join("/")}`;
+    builder.overrideByName("owner_name", [
+      { id: "links", value: [{ title: "Open the finding", url, targetBlank: true }] },
+    ]);
+  }
   return builder;
 }
 

@@ -84,7 +84,10 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
   };
 }
 
-function annotationsOf(rule: AlertRule, { grafanaUrl, runbookUrl }: RuleSettings): Readonly<Record<string, string>> {
+function annotationsOf(
+  rule: AlertRule,
+  { grafanaUrl, runbookUrl, statusUrl }: RuleSettings,
+): Readonly<Record<string, string>> {
   const { name, summary, description, dashboard, next = `stalewatch explain ${name}` } = rule;
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
     return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
@@ -92,6 +95,7 @@ function annotationsOf(rule: AlertRule, { grafanaUrl, runbookUrl }: RuleSettings
   return {
     summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
     description: `${description} Next: ${next}`,
+    ...(statusUrl && rule.page && { status_url: `${statusUrl}/?${rule.page}` }),
     ...(runbookUrl && { runbook_url: `${runbookUrl}/${name}.md` }),
     ...(grafanaUrl && {
       dashboard_url: `${grafanaUrl}/d/stalewatch-${dashboard}?from=now-3h&to=now${variables.join("")}`,

@@ -10,6 +10,8 @@ export interface MixinSettings {
   readonly clusterLabel?: string;
   /** The label with the namespace of a Job. Defaults to `namespace`. */
   readonly namespaceLabel?: string;
+  /** Address of the status page, without a final slash. Without it, there are no links to the page. */
+  readonly statusUrl?: string;
 }
 
 const SIDECAR_METRIC = /^stalewatch_(?:stuck|failed|finding|silenced|check|cronjob|job|cache|target|series)_/;

@@ -10,6 +10,8 @@ import {
   delayView,
   type DelayView,
   type JobsAnswer,
+  type LateRequeuesView,
+  lateRequeuesViews,
   queueSource,
   type QueueSource,
   requeuesSource,
@@ -37,6 +39,7 @@ import { HeadSet, LocalCaches, Targets } from "../lag/index.ts";
 import { publishSyncPeriods, type Recommendation, recommendLive } from "../tuning/index.ts";
 import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "./evaluators.ts";
 import type { CacheHealth } from "./health.ts";
+import { LagHistory } from "./lag-history.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
@@ -72,6 +75,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
   readonly #watchedResources: WatchedResources;
   readonly #localCaches: LocalCaches;
   readonly #targets: Targets;
+  readonly #lagHistory: LagHistory;
   readonly #delays: Delays;
   readonly #cronJobs: CronJobs;
   readonly #parts: readonly Part[];
@@ -102,6 +106,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
     const heads = new HeadSet({ client, probeIntervalMs: options.probeIntervalMs, env });
     this.#localCaches = new LocalCaches({ ...options, heads, informers: () => this.#informers(), env });
     this.#targets = new Targets({ ...options, heads, client, targets, intervalMs, env });
+    this.#lagHistory = new LagHistory(() => this.#currentCaches(), env.clock);
     this.#delays = new Delays({
       heads,
       informers: () => this.#measured(),
@@ -121,6 +126,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
       heads,
       this.#localCaches,
       this.#targets,
+      this.#lagHistory,
       this.#delays,
       this.#cronJobs,
       { run: ({ signal }) => whenAborted(signal).then(publishSyncPeriods(env.meter, () => this.#controllers())) },
@@ -186,6 +192,10 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
   }
 
   caches(): readonly CacheView[] {
+    return this.#lagHistory.caches();
+  }
+
+  #currentCaches(): readonly CacheView[] {
     const own = this.#informers().map((informer) => cacheView(informer.status(), this.#localCaches.status(informer)));
     return [...own, ...this.#targets.caches().map(targetCacheView)];
   }
@@ -204,6 +214,10 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
 
   requeues(): readonly RequeuesSource[] {
     return this.#controllers().map(requeuesSource);
+  }
+
+  lateRequeues(): readonly LateRequeuesView[] {
+    return lateRequeuesViews(this.#controllers(), this.#clock.monotonic());
   }
 
   syncPeriods(): readonly Recommendation[] {

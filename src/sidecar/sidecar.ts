@@ -55,6 +55,11 @@ export class Sidecar {
     const types = new Set([resources.jobs, resources.pods, ...watchResources].map(resourceName));
     const checks = healthChecks({ monitor, types, strict, clock: env.clock, signal });
     const { metricsBindAddress, healthProbeBindAddress, statusBindAddress, version } = this.#options;
+    const process = {
+      scope: namespaces.join(", ") || "All namespaces",
+      lagBudgetSeconds: (this.#options.lagBudgetMs ?? defaults.lagBudgetMs) / 1_000,
+      metrics: this.#meter,
+    };
     const listeners = await Listeners.open({
       listeners: {
         metrics: { address: metricsBindAddress, setBy: "--metrics-bind-address", app: metricsApp(this.#meter, env) },
@@ -62,7 +67,7 @@ export class Sidecar {
         status: {
           address: statusBindAddress,
           setBy: "--status-bind-address",
-          app: statusApp({ controllers: monitor, cluster: monitor }, env),
+          app: statusApp({ controllers: monitor, cluster: monitor, process, signal }, env),
         },
       },
       security: this.#options,

@@ -64,9 +64,11 @@ export class PrometheusMeter implements Meter {
   readonly #exported: Set<string> = new Set();
   readonly #collectors: Set<() => void> = new Set();
   readonly #reported: Set<string> = new Set();
+  #readAt: number;
 
   constructor(options: PrometheusMeterOptions = {}) {
     this.#clock = options.clock ?? systemClock;
+    this.#readAt = this.#clock.monotonic();
     this.#log = options.log ?? noopLog;
     this.#maxSeries = options.maxSeries ?? DEFAULT_MAX_SERIES;
     this.#withProcess = options.processMetrics ?? true;
@@ -105,8 +107,14 @@ export class PrometheusMeter implements Meter {
     return contentTypes[this.#format(accept)];
   }
 
+  /** Time since the last scrape or export, or else since the start. */
+  get unreadMs(): number {
+    return this.#clock.monotonic() - this.#readAt;
+  }
+
   /** Returns all metrics. */
   async scrape(accept?: string): Promise<Scrape> {
+    this.#readAt = this.#clock.monotonic();
     const format = this.#format(accept);
     for (const update of this.#collectors) this.#collect(update);
     const own = this.#texts.map((family) => family.render(format));

@@ -31,6 +31,7 @@ function cache(more: Partial<CacheView>): CacheView {
     confirmedBy: "probe",
     confirmedSecondsAgo: 3.4,
     message: null,
+    history: [],
     ...more,
   };
 }
@@ -63,7 +64,7 @@ async function run(
 }
 
 async function lag(caches: readonly CacheView[], delays: readonly DelayView[] = [], ...argv: readonly string[]) {
-  const answer: CachesAnswer = { at: AT, caches, delays };
+  const answer: CachesAnswer = { at: AT, caches, delays, lateRequeues: [] };
   return run(["--sidecar", await serve(answer), ...argv]);
 }
 

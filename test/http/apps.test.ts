@@ -31,7 +31,12 @@ afterEach(async () => {
 type AllSources = ControllerSources & ClusterSources;
 
 function sourcesOf(all: AllSources): Parameters<typeof statusApp>[0] {
-  return { controllers: all, cluster: all };
+  return {
+    controllers: all,
+    cluster: all,
+    process: { scope: "", metrics: { unreadMs: 0 } },
+    signal: new AbortController().signal,
+  };
 }
 
 async function serve(handler: RequestListener): Promise<string> {
@@ -232,6 +237,7 @@ describe("/api/v1", () => {
     targets: () => [],
     queues: () => [],
     requeues: () => [],
+    lateRequeues: () => [],
     syncPeriods: () => [],
     jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [] }),
     cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [] }),
@@ -253,6 +259,7 @@ describe("/api/v1", () => {
     confirmedBy: null,
     confirmedSecondsAgo: null,
     message: "no watch measures it",
+    history: [],
   };
   const now = -1_000_000 + Date.UTC(2026, 0, 2, 3, 4, 5);
   const queue: QueueSource = {

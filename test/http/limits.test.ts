@@ -52,6 +52,7 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
     syncPeriods: () => [],
     delays: none,
     requeues: none,
+    lateRequeues: none,
     queues: () => (rendered.push("queues"), []),
   };
   const listener = (app: RequestListener): { address: string; setBy: string; app: RequestListener } => ({
@@ -63,7 +64,12 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
     listeners: {
       metrics: listener(metrics),
       health: listener(healthApp(standardChecks(new AbortController().signal), env)),
-      status: listener(statusApp({ controllers }, env)),
+      status: listener(
+        statusApp(
+          { controllers, process: { scope: "", metrics: { unreadMs: 0 } }, signal: new AbortController().signal },
+          env,
+        ),
+      ),
     },
     security: {},
     certDirSetBy: "--test",

@@ -110,7 +110,12 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     if (settings.forMs < CONFIRMED_AFTER_MS && caches.some(isUnconfirmed)) {
       warn(terminal, "some caches are idle: use --for 90s to get an upper bound of their lag");
     }
-    return { at: new Date(env.clock.now()).toISOString(), caches, delays: monitor.delays() };
+    return {
+      at: new Date(env.clock.now()).toISOString(),
+      caches,
+      delays: monitor.delays(),
+      lateRequeues: monitor.lateRequeues(),
+    };
   });
 }
 

@@ -87,6 +87,11 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
     labelName,
     { defaultHelp: "namespace" },
   ),
+  statusUrl: flag(
+    "--status-url URL",
+    "address of the status page, such as http://127.0.0.1:8083, for links to findings",
+    address,
+  ),
 };
 
 export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {

@@ -139,7 +139,7 @@ export const runFlags: Flags<RunSettings> = {
   ),
   statusBindAddress: flag(
     "--status-bind-address ADDRESS",
-    "address for /api/v1; uses HTTPS and tokens like /metrics if it is not a loopback address; 0 disables it",
+    "address for the status page and /api/v1; uses HTTPS and tokens like /metrics if it is not a loopback address; 0 disables it",
     text,
     { default: "127.0.0.1:8083" },
   ),

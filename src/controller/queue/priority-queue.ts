@@ -190,6 +190,13 @@ export class PriorityQueue<K = string> {
     }
   }
 
+  /** The delayed keys that are due and wait for a worker, in no particular order. */
+  *due(): Generator<WaitingEntry<K>> {
+    for (const { key, priority, pending, delayed } of this.#items.values()) {
+      if (delayed && pending === "ready") yield { ...delayed, key, priority };
+    }
+  }
+
   status(): QueueStatus {
     const now = this.#clock.monotonic();
     const { depthByPriority } = this.#metrics;

@@ -57,7 +57,7 @@ export interface DelayedAdd {
   readonly dueAt: number;
 }
 
-/** A delayed key that is not due yet. */
+/** A delayed key that no worker has taken yet. */
 export interface WaitingEntry<K = string> extends DelayedAdd {
   readonly key: K;
   readonly priority: number;

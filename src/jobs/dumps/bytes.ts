@@ -30,8 +30,9 @@ export async function decompressed(source: Bytes, { xz = true }: { readonly xz?:
 
 async function* fromXz(bytes: Bytes): Bytes {
   const { default: xz } = await import("xz-decompress");
+  const { ReadableStream: WebStream } = await import("node:stream/web");
   try {
-    yield* new xz.XzReadableStream(ReadableStream.from(bytes));
+    yield* new xz.XzReadableStream(WebStream.from(bytes) as ReadableStream<Uint8Array>);
   } catch (cause) {
     throw new Error("invalid or truncated xz data", { cause });
   }

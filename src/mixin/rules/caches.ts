@@ -29,6 +29,7 @@ export const cacheRules: RuleGroup = {
       description:
         "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects: they may create a Job twice or do nothing.",
       dashboard: "controllers",
+      page: "show=caches",
     },
     {
       name: "StalewatchCacheStalled",
@@ -47,6 +48,7 @@ export const cacheRules: RuleGroup = {
       description:
         "It has missed all changes of the last {{ $value | humanizeDuration }} or more. Its controllers act on old objects, usually until the process restarts.",
       dashboard: "controllers",
+      page: "show=caches",
     },
     {
       name: "StalewatchCacheNeverSynced",
@@ -59,6 +61,7 @@ export const cacheRules: RuleGroup = {
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
       dashboard: "controllers",
+      page: "show=caches",
     },
     {
       name: "StalewatchWatchFailing",

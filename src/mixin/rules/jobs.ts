@@ -14,13 +14,17 @@ function messageOf(matchers: string, otherwise: string): string {
   return `{{ with ${findings} }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}${otherwise}{{ end }}`;
 }
 
-function perOwner(matchers: string, state: string): Pick<AlertRule, "expr" | "for" | "summary" | "next" | "dashboard"> {
+function perOwner(
+  matchers: string,
+  state: string,
+): Pick<AlertRule, "expr" | "for" | "summary" | "next" | "dashboard" | "page"> {
   return {
     expr: `time() - min by (${OWNER}, severity) (owner:stalewatch_new_finding_since:min{${matchers}})`,
     for: "2m",
     summary: `${OWNER_NAME} ${state}: ${messageOf("object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q", "{{ $labels.check }}")}`,
     next: LIST_JOBS,
     dashboard: "jobs",
+    page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
   };
 }
 
@@ -103,6 +107,7 @@ count by (cluster, cause, severity) (${ownersWith('cause!="", severity="critical
       description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(ownersWith(`${AFFECTED}, severity="critical"`), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
       next: LIST_JOBS,
       dashboard: "jobs",
+      page: "finding=cause/{{ $labels.cause | urlquery }}",
     },
     {
       name: "StalewatchLeaderMissing",
@@ -113,6 +118,7 @@ count by (cluster, cause, severity) (${ownersWith('cause!="", severity="critical
       description: `Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that wait for it: {{ . | first | value }}.{{ end }}{{ end }}`,
       next: "kubectl -n {{ $labels.namespace }} get pods",
       dashboard: "controllers",
+      page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",
     },
     {
       name: "StalewatchOldFindings",
@@ -124,6 +130,7 @@ count by (cluster, cause, severity) (${ownersWith('cause!="", severity="critical
       description: `By check: ${listOf("count by (check) (owner:stalewatch_old_finding:group{cluster=%q})", "check", "{{ $s.Value }} {{ $s.Labels.check }}")}. They raise no alerts of their own.`,
       next: "stalewatch jobs",
       dashboard: "jobs",
+      page: "show=stuck",
     },
   ],
 };

@@ -34,6 +34,7 @@ absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       summary: "Stalewatch cannot scrape {{ $labels.target }}",
       description: "If the caches of this target are stale, no alert reports it.",
       dashboard: "controllers",
+      page: "show=targets",
     },
     {
       name: "StalewatchSeriesDropped",

@@ -17,6 +17,8 @@ export type Tool =
   | "prometheus-3"
   | "prometheus-alertmanager"
   | "amtool"
+  | "chromium"
+  | "nginx"
   | "resync-peer"
   | "promtool"
   | "openssl";
@@ -28,7 +30,7 @@ export const clusterTools: readonly Tool[] = ["openssl", "etcd", "kube-apiserver
 function findTool(tool: Tool): string | undefined {
   const { KUBEBUILDER_ASSETS: assets = "", STALEWATCH_TOOLS: cache = join(homedir(), ".cache/stalewatch") } =
     process.env;
-  const folders = [assets, join(cache, "bin"), ...(process.env["PATH"] ?? "").split(delimiter)];
+  const folders = [assets, join(cache, "bin"), ...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin"];
   return folders
     .filter((folder) => folder !== "")
     .map((folder) => join(folder, tool))

@@ -1,0 +1,66 @@
+import type { PageState } from "../state.ts";
+
+const POLL_AFTER_MS = 5_000;
+const OLD_AFTER_MS = 15_000;
+/** A browser allows six connections per host. */
+const CLOSE_HIDDEN_AFTER_MS = 60_000;
+
+/** Keeps a copy of the server's state. Polls while the stream is silent, as it is behind a proxy that buffers. */
+export class Connection {
+  state: PageState | undefined;
+  readonly #onUpdate: () => void;
+  #stream: EventSource | undefined;
+  #poll: EventSource | undefined;
+  /** Only differences of the browser's clock count, because it may be wrong. The monotonic one stops while a laptop sleeps. */
+  #receivedAt: number = Date.now();
+  #triedAt: number = Date.now();
+  #visibleAt: number = Date.now();
+
+  constructor(onUpdate: () => void) {
+    this.#onUpdate = onUpdate;
+    this.#stream = this.#open("");
+  }
+
+  /** The server's wall time in milliseconds. */
+  get now(): number {
+    return Date.parse(this.state?.at ?? "") + this.#silentMs;
+  }
+
+  get isOld(): boolean {
+    return this.#silentMs > OLD_AFTER_MS;
+  }
+
+  get #silentMs(): number {
+    return Math.abs(Date.now() - this.#receivedAt);
+  }
+
+  /** Call it every second. */
+  check(): void {
+    if (!document.hidden) this.#visibleAt = Date.now();
+    if (Date.now() - this.#visibleAt > CLOSE_HIDDEN_AFTER_MS) this.#stream?.close();
+    else if (Math.min(this.#silentMs, Math.abs(Date.now() - this.#triedAt)) > POLL_AFTER_MS) this.retry();
+  }
+
+  /** Also replaces the stream, whose buffered events would be older than the answer. */
+  retry(): void {
+    this.#triedAt = Date.now();
+    this.#stream?.close();
+    this.#poll?.close();
+    const poll = (this.#poll = this.#open("?once"));
+    poll.onerror = () => poll.close();
+    poll.addEventListener("message", () => {
+      poll.close();
+      this.#stream = this.#open("");
+    });
+  }
+
+  #open(query: string): EventSource {
+    const source = new EventSource(`api/v1/events${query}`);
+    source.onmessage = ({ data }: MessageEvent<string>) => {
+      this.state = { ...this.state, ...(JSON.parse(data) as PageState) };
+      this.#receivedAt = Date.now();
+      this.#onUpdate();
+    };
+    return source;
+  }
+}

@@ -1,0 +1,136 @@
+import morphdom from "morphdom";
+import { pluralize } from "../../../base/index.ts";
+import { headlineOf } from "../findings.ts";
+import { ageText, clockText, html, type Html, icon } from "../html.ts";
+import { renderBanner, renderMain, renderTitle } from "../render.ts";
+import type { PageState, Problem } from "../state.ts";
+import { openProblem, type Page, parseView, type View } from "../view.ts";
+import { Connection } from "./connection.ts";
+
+/** Returns an element that document.ts always renders. */
+export function part(id: string): HTMLElement {
+  return document.getElementById(id) as HTMLElement;
+}
+
+export function announce(text: string): void {
+  part("announcement").textContent = text;
+}
+
+/** Draws the page. An update never moves findings that the user points at, has focused or reads: they wait behind a button. */
+export class Screen {
+  readonly connection: Connection = new Connection(() => this.update());
+  view: View = parseView(location.hash);
+  #shown: PageState | undefined;
+  #added: ReadonlySet<string> = new Set();
+  #isPaused = false;
+  #isOld = false;
+
+  update({ force = false }: { force?: boolean } = {}): void {
+    const { state } = this.connection;
+    if (!state || (this.#isPaused && this.#shown && !force)) return;
+    const before = this.#shown;
+    const [old, current] = [problemsOf(before ?? state), problemsOf(state)];
+    const ids = new Set(old.map(({ id }) => id));
+    const added = current.filter(({ id }) => !ids.has(id));
+    const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
+    const waits = moves && !force && isReading();
+    if (moves && !waits) this.#added = new Set(added.map(({ id }) => id));
+    this.#shown = before && waits ? { ...state, findings: before.findings } : state;
+    offer(waits, added);
+    this.#draw();
+    if (!before && this.view.finding) focusHeading();
+  }
+
+  /** Shows what the address selects. */
+  navigate(): void {
+    const state = this.#shown;
+    const closed = state && openProblem({ state, view: this.view });
+    this.view = parseView(location.hash);
+    this.#draw();
+    if (this.view.finding) return focusHeading();
+    const link = closed && document.getElementById(`open-${encodeURIComponent(closed.id.toWellFormed())}`);
+    link?.closest("details")?.setAttribute("open", "");
+    if (document.activeElement !== part("q")) link?.focus();
+  }
+
+  togglePause(): void {
+    this.#isPaused = !this.#isPaused;
+    part("pause").textContent = this.#isPaused ? "Resume" : "Pause";
+    if (this.#isPaused) this.#draw();
+    else this.update({ force: true });
+  }
+
+  /** Call it every second. */
+  tick(): void {
+    const { connection } = this;
+    connection.check();
+    if (!this.#shown || this.#isPaused) return;
+    if (connection.isOld !== this.#isOld) this.#draw();
+    for (const time of part(this.#isOld ? "banner" : "app").querySelectorAll("time")) {
+      const text = ageText(time.dateTime, connection.now);
+      if (time.textContent !== text) time.textContent = text;
+    }
+  }
+
+  #draw(): void {
+    const state = this.#shown;
+    if (!state) return;
+    const isOld = (this.#isOld = this.connection.isOld);
+    const now = isOld || this.#isPaused ? Date.parse(state.at) : this.connection.now;
+    const page: Page = { state, view: this.view, now, isOld, added: this.#added };
+    const focused = document.activeElement;
+    replace("app", renderMain(page));
+    replace("banner", renderBanner({ ...page, now: this.connection.now }));
+    const live = isOld ? html`${icon("warning", "warning")} Offline` : html`${icon("live", "ok")} Live`;
+    replace(
+      "live",
+      html`<span id="live" class="status">${this.#isPaused ? html`${icon("pause", "calm")} Paused at ${clockText(state.at, now)}` : live}</span>`,
+    );
+    document.title = renderTitle(page);
+    if (focused !== document.activeElement) restoreFocus(focused);
+  }
+}
+
+function problemsOf({ findings }: PageState): readonly Problem[] {
+  return findings?.problems ?? [];
+}
+
+/** An answer without a finding does not count: "All clear" must never hide a problem. */
+function isReading(): boolean {
+  const lists = ":is(.rows, .notes, .answer):has(.open)";
+  const isSelecting =
+    getSelection()?.isCollapsed === false && getSelection()?.anchorNode?.parentElement?.closest(lists);
+  return Boolean(isSelecting || document.querySelector(`.detail, ${lists}:is(:hover, :has(:is(a, button):focus))`));
+}
+
+function offer(waits: boolean, added: readonly Problem[]): void {
+  const [first] = added;
+  const text = first ? pluralize(added.length, "new finding") : "Findings changed";
+  if (first && part("new").textContent !== text) announce(`New finding: ${headlineOf(first)}`);
+  part("new").textContent = waits ? text : "";
+  part("new").hidden = !waits;
+}
+
+/** Changes only what differs, which keeps selections, scroll positions and open lists. */
+function replace(id: string, markup: Html): void {
+  // Its declarations describe the CommonJS module, but the bundle has the ES module.
+  (morphdom as unknown as typeof morphdom.default)(part(id), markup.text, {
+    onBeforeElUpdated(from, to) {
+      if (from instanceof HTMLDetailsElement) to.toggleAttribute("open", from.open);
+      const showsCopied = from.dataset["copied"] !== undefined && from.dataset["copy"] === to.dataset["copy"];
+      return !showsCopied && !from.isEqualNode(to);
+    },
+  });
+}
+
+/** An element loses the focus when it is moved or removed. */
+function restoreFocus(element: Element | null): void {
+  const same = element?.isConnected ? (element as HTMLElement) : document.getElementById(element?.id || "answer");
+  (same ?? document.querySelector("h1"))?.focus({ preventScroll: true });
+}
+
+function focusHeading(): void {
+  document.querySelector('.list [aria-current="true"]')?.scrollIntoView({ block: "nearest" });
+  scrollTo(0, 0);
+  document.querySelector("h1")?.focus({ preventScroll: true });
+}

@@ -1,0 +1,169 @@
+import { pluralize } from "../../base/index.ts";
+import { age, badge, type Content, durationText, folded, html, type Html, icon, type Tone } from "./html.ts";
+import type { PageCache, PageState, PageTarget } from "./state.ts";
+import { matches, type Page, section } from "./view.ts";
+
+interface StaleState {
+  readonly tone: Tone;
+  /** Completes "The cache of pods in billing …". */
+  readonly verb: string;
+  readonly why: string;
+  /** The alert whose runbook has the fix. */
+  readonly alert: string;
+}
+
+/** Worst first. */
+const STALE_STATES: Readonly<Record<string, StaleState>> = {
+  stalled: {
+    tone: "critical",
+    verb: "has stalled",
+    why: "It receives no changes, so its watch is dead. A restart of the process fixes that.",
+    alert: "StalewatchCacheStalled",
+  },
+  never_synced: {
+    tone: "critical",
+    verb: "has never synced",
+    why: "Controllers that need it do nothing.",
+    alert: "StalewatchCacheNeverSynced",
+  },
+  rewind: {
+    tone: "warning",
+    verb: "is ahead of the API server",
+    why: "It contains changes that a restore of etcd has removed. Restart the process.",
+    alert: "StalewatchCacheStalled",
+  },
+  lagging: {
+    tone: "warning",
+    verb: "is stale",
+    why: "Changes arrive late, so its controllers act on old objects.",
+    alert: "StalewatchCacheLagging",
+  },
+};
+
+export type StaleCache = PageCache & StaleState;
+
+/** Worst first. A cache of this process that has never synced usually lacks an optional permission, which the notes name. */
+export function staleCaches({ caches }: PageState): readonly StaleCache[] {
+  return Object.entries(STALE_STATES).flatMap(([state, meaning]) =>
+    caches
+      .filter((cache) => cache.state === state && cache.own?.synced !== false)
+      .map((cache) => ({ ...cache, ...meaning }))
+      .toSorted((a, b) => (b.lower ?? 0) - (a.lower ?? 0)),
+  );
+}
+
+export function processOf({ target }: PageCache): string {
+  return target === "self" ? "this process" : target;
+}
+
+/** Always both bounds. */
+export function lagText({ lower, upper }: PageCache): string {
+  if (lower === null) return "unknown";
+  return upper === null ? `at least ${durationText(lower)}` : `${durationText(lower)} to ${durationText(upper)}`;
+}
+
+export function cachesSection(page: Page): Content {
+  const { state } = page;
+  const caches = state.caches.filter((cache) => matches(page, cache.target, cache.resource, cache.state));
+  const stale = staleCaches({ ...state, caches });
+  const fresh = caches.filter((cache) => cache.state === "fresh");
+  const others = caches.filter(
+    (cache) => cache.state !== "fresh" && staleCaches({ ...state, caches: [cache] }).length === 0,
+  );
+  const worst = durationText(Math.max(0, ...fresh.map(({ upper }) => upper ?? 0)));
+  const content = [
+    stale.length > 0 && staleTable(stale, state.process.lagBudgetSeconds ?? 0),
+    fresh.length > 0 &&
+      folded(
+        "fresh-caches",
+        `${pluralize(fresh.length, "fresh cache")}, with a lag of at most ${worst}`,
+        cacheList(fresh),
+      ),
+    others.length > 0 &&
+      folded("other-caches", `${pluralize(others.length, "cache")} with an unknown lag`, cacheList(others)),
+  ];
+  const note = "How long each cache has missed a change";
+  return section(
+    page,
+    { id: "caches", title: "Caches", note, empty: "No cache has started yet." },
+    caches.length > 0 && content,
+  );
+}
+
+function cacheList(caches: readonly PageCache[]): Html {
+  const items = caches.map((cache) => {
+    return html`<li><span>${cache.resource} <span class="soft">in ${processOf(cache)}</span></span> <span class="soft">${cache.message ?? lagText(cache)}</span></li>`;
+  });
+  return html`<ul class="fresh">${items}</ul>`;
+}
+
+/** One logarithmic scale up to an hour, so that rows can be compared. Returns percent. */
+function onScale(seconds: number): number {
+  return Math.min(100, Math.round((100 * Math.log1p(seconds / 2)) / Math.log1p(1_800)));
+}
+
+function staleTable(caches: readonly StaleCache[], budget: number): Html {
+  const rows = caches.map(
+    (cache) => html`<tr><td><b>${cache.resource}</b><span class="under">in ${processOf(cache)}</span></td>
+      <td>${badge(cache.tone, cache.state.replace("_", " "))}</td><td class="num" data-label="Lag"><b>${lagText(cache)}</b></td>
+      <td class="scale">${range(cache, budget)}</td><td>${trend(cache, budget)}</td></tr>
+      <tr class="tell"><td colspan="5" class="wide">${cache.why} ${cache.message}</td></tr>`,
+  );
+  return html`<table class="table"><thead><tr><th scope="col">Cache</th><th scope="col">State</th><th scope="col" class="num">Lag</th>
+    <th scope="col" class="scale"><span class="vh">Lag on a scale</span><svg class="range" aria-hidden="true">
+      <text x="${onScale(budget)}%" y="15" text-anchor="middle">${durationText(budget)} budget</text><text x="100%" y="15" text-anchor="end">1 h</text></svg></th>
+    <th scope="col">Last 30 min</th></tr></thead><tbody>${rows}</tbody></table>`;
+}
+
+function range({ tone, lower, upper }: StaleCache, budget: number): Content {
+  if (lower === null) return false;
+  return html`<svg class="range ${tone}" aria-hidden="true"><line class="track" x2="100%" y1="10" y2="10"/>
+    <line class="budget" x1="${onScale(budget)}%" x2="${onScale(budget)}%" y1="1" y2="19"/>
+    <rect class="span" x="${onScale(lower)}%" width="${Math.max(2.5, onScale(upper ?? Infinity) - onScale(lower))}%" y="5" height="10" rx="3"/></svg>`;
+}
+
+/** The band between both bounds. The right edge is now, and a sample is one unit wide. */
+function trend({ tone, history, lower, upper }: StaleCache, budget: number): Content {
+  const points = [...history, { lowerBoundSeconds: lower, upperBoundSeconds: upper }].flatMap(
+    ({ lowerBoundSeconds: low, upperBoundSeconds: high }, index) => {
+      return low === null ? [] : { x: 60 - history.length + index, low, high: high ?? low };
+    },
+  );
+  if (points.length === 0) return false;
+  const top = Math.max(2 * budget, ...points.map(({ high }) => high));
+  const y = (seconds: number): string => (31 - (30 * seconds) / top).toFixed(1);
+  const highs = points.map(({ x, high }) => `${x} ${y(high)}`).join("L");
+  const lows = points
+    .map(({ x, low }) => `${x} ${y(low)}`)
+    .toReversed()
+    .join("L");
+  return html`<svg class="trend ${tone}" viewBox="0 0 60 32" preserveAspectRatio="none" aria-hidden="true">
+    <path class="band" d="M${highs}L${lows}Z"/><path class="edge" d="M${highs}"/><line class="budget" x2="60" y1="${y(budget)}" y2="${y(budget)}"/></svg>`;
+}
+
+export function targetProblem({ message, remedy }: PageTarget): string {
+  return [message, remedy].filter(Boolean).join(": ");
+}
+
+export function targetsSection(page: Page): Content {
+  const targets = (page.state.targets ?? []).filter(({ name, message }) => matches(page, name, message));
+  const items = targets
+    .toSorted((a, b) => Number(a.up) - Number(b.up))
+    .map((target) => {
+      const { name, up, lastSuccessAt, caches, leader } = target;
+      const tone = up === null ? "calm" : up ? "ok" : "warning";
+      const text = {
+        calm: "not scraped yet",
+        ok: "up",
+        warning: html`down${lastSuccessAt && html` for ${age(lastSuccessAt, page.now)}`}`,
+      }[tone];
+      return html`<li>${icon(tone, tone)}<b>${name}</b><span class="nowrap ${up ? "soft" : tone}">${text}</span>
+      <span class="under">${targetProblem(target) || `${pluralize(caches, "cache")}${leader ? ", leader" : ""}`}</span></li>`;
+    });
+  const empty = "There is no target. Add a controller with --target to see the lag of its caches.";
+  return section(
+    page,
+    { id: "targets", title: "Targets", note: "Processes whose caches are measured", empty },
+    items.length > 0 && html`<ul class="notes">${items}</ul>`,
+  );
+}

@@ -1,0 +1,107 @@
+import { noopLog } from "../../../src/base/index.ts";
+import { ExternalController } from "../../../src/demo/external-controller.ts";
+import { loadCluster } from "../../../src/index.ts";
+import { Sidecar, type SidecarOptions } from "../../../src/sidecar/index.ts";
+import { Kubelet, type PodStep, RealCluster } from "../harness/index.ts";
+import { forEach, jobNames, jobSpec } from "../jobs.ts";
+import { podStatus, TestNamespace, timestamp } from "../stuck-jobs/test-namespace.ts";
+import { Webhooks } from "../stuck-jobs/webhooks.ts";
+
+export const SCRIPT = `"onclick=alert(1) '><script>alert(2)</script><img src=x onerror=alert(3)>`;
+export const RIGHT_TO_LEFT = "\u202eשגיאה 3: فشل الاتصال";
+
+/** The first word of a Job's name decides what its pods do. */
+const PLANS: Readonly<Record<string, readonly PodStep[]>> = {
+  backup: ["running", "succeeded"],
+  import: [],
+  train: [{ unplaced: "0/14 nodes are available: 9 Insufficient nvidia.com/gpu, 5 node(s) had untolerated taint." }],
+  mail: [{ waiting: "CreateContainerConfigError", message: 'secret "smtp-credentials" not found' }],
+};
+
+/** A real cluster with one namespace per state of the page, and sidecars that watch them. */
+export class PageCluster implements AsyncDisposable {
+  cluster!: RealCluster;
+  readonly #stack: AsyncDisposableStack = new AsyncDisposableStack();
+
+  async start(): Promise<void> {
+    this.cluster = this.#stack.use(await RealCluster.start());
+  }
+
+  /** Creates a namespace with Jobs. Unless `PLANS` has their name, they cannot pull their image. */
+  async namespace(name: string, jobs: readonly string[] = [], text?: string): Promise<TestNamespace> {
+    const namespace = await TestNamespace.create(this.cluster, name);
+    const stuck = [{ waiting: "ImagePullBackOff", message: text?.repeat(50) ?? "manifest unknown" }];
+    this.#stack.use(
+      new Kubelet(this.cluster, {
+        namespace: name,
+        plan: (pod) => PLANS[pod.metadata.name.split("-")[0] ?? ""] ?? stuck,
+      }),
+    );
+    const spec = { containers: [{ name: "main", image: text ?? "registry.example.com/export:v9.4.1" }] };
+    await forEach(jobs, (job) =>
+      namespace.createJob(
+        { backoffLimit: 0 },
+        { name: job, template: { spec }, metadata: { annotations: { note: text ?? "" } } },
+      ),
+    );
+    return namespace;
+  }
+
+  /** Adds a Job that fails with this termination message. */
+  async fail(namespace: TestNamespace, message: string): Promise<void> {
+    await namespace.createJob({ backoffLimit: 0 }, { name: "import-partners" });
+    const { items = [] } = await this.cluster.raw.get(`${namespace.batch}/jobs`);
+    const pod = (await namespace.waitForPods(items.length)).find(({ metadata }) => metadata.name.startsWith("import"));
+    if (!pod) throw new Error("the Job has no pod");
+    const terminated = { exitCode: 3, reason: "Error", message, startedAt: timestamp(), finishedAt: timestamp() };
+    await namespace.report(pod, podStatus("Failed", { main: { state: { terminated } } }));
+  }
+
+  async addCronJob({ batch }: TestNamespace, name: string, schedule: string): Promise<void> {
+    await this.cluster.raw.post(`${batch}/cronjobs`, {
+      metadata: { name },
+      spec: { schedule, jobTemplate: { spec: jobSpec } },
+    });
+  }
+
+  async breakWebhook(name: string, jobs: number): Promise<void> {
+    const namespace = await this.namespace(name);
+    await using webhooks = await Webhooks.start(this.cluster);
+    await webhooks.breakWebhookFor(namespace);
+    await forEach(jobNames(jobs), (job) => namespace.createJob({}, { name: job }));
+  }
+
+  /** Starts a controller whose cache of Jobs receives no events. */
+  async stalledController(): Promise<ExternalController> {
+    const { transport } = this.#stack.use(await loadCluster({ kubeconfig: this.cluster.kubeconfig() }));
+    const controller = await ExternalController.start("billing", transport, noopLog);
+    this.#stack.defer(() => controller.stop());
+    controller.pause();
+    return controller;
+  }
+
+  /** Returns the address of the page. */
+  async sidecar(options: Partial<SidecarOptions>, server: string = this.cluster.server): Promise<string> {
+    const checks = ["image-pull", "admission-denied", "unschedulable", "container-config"];
+    const sidecar = new Sidecar({
+      cluster: this.#stack.use(await loadCluster({ kubeconfig: this.cluster.kubeconfig({ server }) })),
+      version: "0.0.0-test",
+      metricsBindAddress: "0",
+      healthProbeBindAddress: "0",
+      statusBindAddress: "127.0.0.1:0",
+      thresholds: checks.map((check) => ({ check, ages: { warningMs: 0 } })),
+      ...options,
+    });
+    const stop = new AbortController();
+    const running = sidecar.run({ signal: stop.signal });
+    this.#stack.defer(() => {
+      stop.abort();
+      return running;
+    });
+    return `${(await sidecar.whenListening()).status}/`;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#stack.disposeAsync();
+  }
+}
