@@ -102,8 +102,8 @@ function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableB
       .legendFormat(legend.join(" ").trim())
       .exemplar(query.name === "p99");
   });
-  return { stat, table, graph }
-    [spec.type](spec, settings)
+  const builderOf = { stat, table, graph }[spec.type];
+  return builderOf(spec, settings)
     .title(spec.title)
     .description(spec.description)
     .datasource(DATASOURCE)
@@ -132,8 +132,6 @@ function table({ width = 24, queries }: PanelSpec, settings: MixinSettings): Tab
   const renameByName = { Value: first.name, ...Object.fromEntries(values) };
   const labels = labelsOf(first, settings);
   const indexByName = Object.fromEntries([...labels, ...Object.keys(renameByName)].map((name, index) => [name, index]));
-  const order = (name = ""): common.TableSortByFieldStateBuilder =>
-    new common.TableSortByFieldStateBuilder().displayName(name);
   const builder = new TableBuilder()
     .span(width)
     .height(8)
@@ -177,4 +175,8 @@ function labelsOf({ expr }: Query, settings: MixinSettings): readonly string[] {
 
 function refIdOf(index: number): string {
   return String.fromCharCode("A".charCodeAt(0) + index);
+}
+
+function order(column = ""): common.TableSortByFieldStateBuilder {
+  return new common.TableSortByFieldStateBuilder().displayName(column);
 }

@@ -239,6 +239,7 @@ describe("/api/v1", () => {
     requeues: () => [],
     lateRequeues: () => [],
     syncPeriods: () => [],
+    findings: () => ({ objects: {}, findings: [], notes: [], isStarting: false }),
     jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [] }),
     cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [] }),
   };
@@ -285,6 +286,7 @@ describe("/api/v1", () => {
     expect(JSON.parse(answer.text) as CachesAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       delays: [],
+      lateRequeues: [],
       caches: [cache],
     });
   });
@@ -396,6 +398,7 @@ describe("/api/v1", () => {
     const answer = await get(`${await serve(app)}/api/v1/requeues?limit=1`);
     expect(JSON.parse(answer.text) as RequeuesAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
+      lateRequeues: [],
       controllers: [
         {
           controller: "runner",

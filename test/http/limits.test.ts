@@ -90,7 +90,7 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
 /** Connects clients whose requests then arrive together: the listener accepts connections one after the other. */
 async function connectAll(count: number, connect: () => Promise<RawClient>): Promise<readonly RawClient[]> {
   const clients = await Promise.all(Array.from({ length: count }, connect));
-  for (const client of clients) client.send({ path: "/" });
+  for (const client of clients) client.send({ path: "/unknown" });
   await Promise.all(clients.map((client) => client.read('"unknown path"}}')));
   return clients;
 }

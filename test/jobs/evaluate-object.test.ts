@@ -55,6 +55,7 @@ it("reports the controller as owner, or the Job itself", () => {
     owner: { kind: "CronJob", name: "export" },
     since: CREATED,
     sinceSource: "Job metadata.creationTimestamp",
+    timeline: [{ step: "created", at: "2026-01-02T03:04:05Z" }],
     ageSeconds: 61,
     message: "The Job controller has never updated the Job's status",
     evidence: ["Job shop/export-1: status {}, 0 pods"],

@@ -53,10 +53,9 @@ export function describeAlerts(faults: readonly Fault[], quietMs: number): void 
           for (const query of withoutData)
             if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
           return shown;
-        }).finally(async () => {
-          expect.soft(notifications.map(headOf)).toEqual([`firing ${fault.notifies}`]);
-          await fault.fix(monitored);
         });
+        expect.soft(notifications.map(headOf)).toEqual([`firing ${fault.notifies}`]);
+        await fault.fix(monitored);
         console.log(`${fault.name}, after ${seconds} s: ${headOf(first)}\n${textOf(first)}\n\n${rows}`);
         await eventually(
           "all alerts have ended",

@@ -3,7 +3,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { expect, onTestFinished } from "vitest";
 import { requireTool } from "../harness/index.ts";
 
-export const DESKTOP = { width: 1_440, height: 900 } as const;
+const DESKTOP = { width: 1_440, height: 900 } as const;
 export const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true };
 
 export function startBrowser(): Promise<Browser> {
