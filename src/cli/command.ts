@@ -13,7 +13,14 @@ export interface Command<S> {
   run(settings: S, context: Context): Promise<number>;
 }
 
+export interface CommandEntry {
+  readonly name: string;
+  readonly summary: string;
+  readonly load: () => Promise<{ readonly command: object }>;
+}
+
 export interface Context {
+  readonly commands: readonly CommandEntry[];
   readonly terminal: Terminal;
   readonly argument: string | undefined;
   /** Stops a command that runs until it is interrupted. Defaults to SIGINT and SIGTERM. */

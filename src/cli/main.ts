@@ -1,18 +1,12 @@
 import { Command as Parser, CommanderError, type Option } from "commander";
 import { oneLine } from "../base/index.ts";
-import type { Command } from "./command.ts";
+import type { Command, CommandEntry } from "./command.ts";
 import { errorText, EXIT, exitCodeOf, unknownName, UsageError } from "./errors.ts";
 import { declareFlags } from "./flags/flag.ts";
 import { readSettings } from "./flags/settings.ts";
 import { systemTerminal, type Terminal } from "./terminal.ts";
 
 type AnyCommand = Command<Record<string, never>>;
-
-export interface CommandEntry {
-  readonly name: string;
-  readonly summary: string;
-  readonly load: () => Promise<{ readonly command: object }>;
-}
 
 /** All commands, in the order of the help. */
 export const commands: readonly CommandEntry[] = [
@@ -57,6 +51,11 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/dashboards.ts"),
   },
   { name: "version", summary: "Print version information", load: () => import("./commands/version.ts") },
+  {
+    name: "completion",
+    summary: "Print a script for shell completion",
+    load: () => import("./commands/completion.ts"),
+  },
 ];
 
 export interface MainOptions {
@@ -91,7 +90,12 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     parser.action(async () => {
       const sources = { options: parser.opts(), env: terminal.env, fileFlags: command.fileFlags };
       const settings = await readSettings(command.flags, sources);
-      exitCode = await command.run(settings, { terminal, argument: parser.args[0], ...(signal ? { signal } : {}) });
+      exitCode = await command.run(settings, {
+        terminal,
+        commands,
+        argument: parser.args[0],
+        ...(signal ? { signal } : {}),
+      });
     });
   }
   try {

@@ -1,6 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { requireTool } from "./harness/index.ts";
 import { InstalledPackage, type Output, root, run } from "./installed-package.ts";
 
 /** Tests the package as users install it, without development dependencies. */
@@ -19,6 +20,18 @@ describe("the npm package", () => {
     const { stdout } = await run("npx", ["--no-install", "stalewatch", "version"], folder);
     expect(stdout).toMatch(/^stalewatch (\S+), Node [\d.]+, commit [0-9a-f]{40}\n$/);
     expect(stdout).toContain(` ${version},`);
+  });
+
+  test("is a plugin of kubectl after npm install -g", async () => {
+    const prefix = join(folder, "global");
+    await run(
+      "npm",
+      ["install", "-g", "--prefix", prefix, "--no-audit", "--prefer-offline", installed.tarball],
+      folder,
+    );
+    const path = `PATH=${prefix}/bin:${dirname(process.execPath)}`;
+    const { stdout } = await run("env", [path, requireTool("kubectl"), "stalewatch", "rules"], folder);
+    expect(stdout).toContain("alert: StalewatchJobStuck");
   });
 
   test("runs the demo", async () => {

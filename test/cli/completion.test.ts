@@ -1,0 +1,25 @@
+import { execFileSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+describe("stalewatch completion", () => {
+  it.each([
+    ["re", "record replay"],
+    ["jobs --exit", "--exit-code"],
+    ["version --exit", ""],
+    ["explain image", "image-pull"],
+    ["jobs -f ''", ""], // bash then offers files
+  ])("completes stalewatch %s in bash", async (typed, offered) => {
+    const terminal = memoryTerminal();
+    await main(["completion", "bash"], { terminal });
+    const tab = `COMP_WORDS=(stalewatch ${typed}); COMP_CWORD=${typed.split(" ").length}; _stalewatch; echo "\${COMPREPLY[*]}"`;
+    expect(execFileSync("bash", ["-c", terminal.stdout() + tab], { encoding: "utf8" })).toBe(`${offered}\n`);
+  });
+
+  it("names the shells that it knows", async () => {
+    const terminal = memoryTerminal();
+    expect(await main(["completion", "powershell"], { terminal })).toBe(2);
+    expect(terminal.stderr()).toBe("error: unknown shell powershell: use bash, zsh or fish\n");
+  });
+});
