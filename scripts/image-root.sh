@@ -16,3 +16,6 @@ printf 'root:x:0:0:root:/:/none\nnonroot:x:65532:65532:nonroot:/:/none\n' > "$ro
 mkdir "$root/app/dist"
 cp -r bin package.json LICENSE "$root/app/"
 cp -r dist/cli dist/commit "$root/app/dist/"
+# For `stalewatch explain`.
+mkdir "$root/app/docs"
+cp -r docs/runbooks "$root/app/docs/"

@@ -55,6 +55,8 @@ install_program() {
 }
 
 install_program vale github.com/vale-cli/vale/v3/cmd/vale@v3.22.0
+install_program actionlint github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 install_program kube-state-metrics k8s.io/kube-state-metrics/v2@v2.20.0
+install_program helm helm.sh/helm/v4/cmd/helm@v4.3.2
 # Without service discovery, whose cloud clients take most of the time to build.
 install_program prometheus-3 github.com/prometheus/prometheus/cmd/prometheus@v0.316.0 remove_all_sd

@@ -1,0 +1,29 @@
+name: Test
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    # .ci/run needs Debian 12 and root.
+    container: node:24-bookworm
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # for the upgrade from the previous chart
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/stalewatch
+          key: tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh') }}
+          restore-keys: tools-
+      - run: git config --global --add safe.directory "$PWD" && .ci/run
