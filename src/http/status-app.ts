@@ -50,6 +50,8 @@ export interface ControllerSources {
 export interface ClusterSources {
   targets(): readonly TargetView[];
   jobs(options: { all: boolean }): Omit<JobsAnswer, "at">;
+  /** For the page, which reads it every two seconds. Unlike `jobs`, it visits no healthy Job and updates no ages. */
+  findings(): Pick<JobsAnswer, "findings"> & NonNullable<PageState["jobs"]>;
   cronJobs(): Omit<CronJobsAnswer, "at">;
 }
 
@@ -57,7 +59,11 @@ export interface StatusSources {
   readonly controllers: ControllerSources;
   /** Without it, the API has no paths for Jobs and targets. */
   readonly cluster?: ClusterSources;
-  readonly process: Omit<ProcessInfo, "isScraped"> & { readonly metrics: { readonly unreadMs: number } };
+  readonly process: Omit<ProcessInfo, "isScraped" | "scrapeNotes"> & {
+    readonly metrics: { readonly unreadMs: number };
+    /** Called only while nothing scrapes the process. */
+    readonly scrapeNotes?: () => readonly string[];
+  };
   /** Aborted on shutdown. */
   readonly signal: AbortSignal;
 }
@@ -180,18 +186,19 @@ function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv
 const UNSCRAPED_AFTER_MS = 180_000;
 
 function pageState({ controllers, cluster, process: { metrics, ...process } }: StatusSources, clock: Clock): PageState {
-  const jobs = cluster?.jobs({ all: false });
+  const jobs = cluster?.findings();
   const targets = cluster?.targets();
+  const isScraped = metrics.unreadMs < UNSCRAPED_AFTER_MS;
   return {
     at: new Date(clock.now()).toISOString(),
-    process: { ...process, isScraped: metrics.unreadMs < UNSCRAPED_AFTER_MS },
+    process: { ...process, isScraped, scrapeNotes: isScraped ? [] : (process.scrapeNotes?.() ?? []) },
     findings: jobs ? pageFindings(jobs.findings) : null,
-    jobs: jobs ? { objects: jobs.objects, notes: jobs.notes.slice(0, 10) } : null,
+    jobs: jobs ? { objects: jobs.objects, notes: jobs.notes.slice(0, 10), isStarting: jobs.isStarting } : null,
     cronJobs: cluster ? pageCronJobs(cluster.cronJobs()) : null,
     targets: targets?.map(pageTarget) ?? null,
     caches: controllers.caches().map(pageCache),
     queues: pageQueues(
-      controllers.queues().map((source) => queueView(source, clock, 1)),
+      controllers.queues().map((source) => queueView(source, clock, 1, 0)),
       targets ?? [],
     ),
     lateRequeues: controllers.lateRequeues(),
@@ -205,7 +212,7 @@ function limitOf(request: Request): number | undefined {
   return /^\d+$/.test(text) && limit <= MAX_LIMIT ? limit : undefined;
 }
 
-function queueView(source: QueueSource, clock: Clock, limit: number): QueueView {
+function queueView(source: QueueSource, clock: Clock, limit: number, waitingLimit = limit): QueueView {
   const now = clock.monotonic();
   const depthByPriority = [...source.depths()].sort((a, b) => b.priority - a.priority);
   const processing = [...source.processing()].sort((a, b) => a.since - b.since);
@@ -221,7 +228,7 @@ function queueView(source: QueueSource, clock: Clock, limit: number): QueueView 
     processing: processing
       .slice(0, limit)
       .map(({ key, since }) => ({ key, since: wallTime(since, clock), ageSeconds: seconds(now - since) })),
-    waiting: waitingViews(waiting, clock, limit),
+    waiting: waitingLimit > 0 ? waitingViews(waiting, clock, waitingLimit) : [],
   };
 }
 

@@ -97,6 +97,7 @@ export function needsAttention({ state, silencedUntil }: Finding): boolean {
 }
 
 export function withoutTerminationMessage(finding: Finding): Finding {
+  if (finding.terminationMessage === undefined) return finding;
   const { terminationMessage: _, ...rest } = finding;
   return rest;
 }

@@ -17,6 +17,8 @@ export class Findings {
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
   readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
   readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
+  /** In the order of the last list, which makes the next sort fast. */
+  #all: Set<Finding> = new Set();
   #areCausesLinked = true;
 
   constructor(env: Pick<Env, "meter">, rules: ThresholdRules = []) {
@@ -53,22 +55,19 @@ export class Findings {
    */
   list(now: number | undefined, options: { all?: boolean } = {}): readonly Finding[] {
     this.#linkCauses();
-    return this.#all()
+    const sorted = [...this.#all].sort(
+      (a, b) => RANK[a.severity] - RANK[b.severity] || byAge(a, b) || byKey(a.object, b.object),
+    );
+    this.#all = new Set(sorted);
+    return sorted
       .filter(({ state }) => options.all === true || state !== "pending")
-      .map((finding) => (now === undefined ? finding : aged(finding, now)))
-      .toSorted(
-        (a, b) => RANK[a.severity] - RANK[b.severity] || byAge(a, b) || compareText(keyOf(a.object), keyOf(b.object)),
-      );
-  }
-
-  #all(): readonly Finding[] {
-    return [...this.#byType.values()].flatMap((findings) => [...findings.all()]);
+      .map((finding) => (now === undefined ? finding : aged(finding, now)));
   }
 
   /** Objects are evaluated in any order, so findings are linked only when they are read. */
   #linkCauses(): void {
     if (this.#areCausesLinked) return;
-    const causes = new RootCauses(this.#all());
+    const causes = new RootCauses(this.#all);
     for (const findings of this.#byType.values()) {
       for (const finding of findings.all()) {
         const linked = causes.link(finding);
@@ -80,6 +79,8 @@ export class Findings {
 
   #publish(type: ResourceType, before: Finding | undefined, after: Finding | undefined): void {
     if (before !== after) this.#areCausesLinked = false;
+    if (before) this.#all.delete(before);
+    if (after) this.#all.add(after);
     if (before && after && haveSameSeries(before, after)) return;
     if (before) this.#count(type, before, -1);
     if (after) this.#count(type, after, 1);
@@ -101,12 +102,21 @@ export class Findings {
   }
 }
 
+function byKey(a: Finding["object"], b: Finding["object"]): number {
+  return compareText(a.namespace, b.namespace) || compareText(a.name, b.name) || compareText(a.kind, b.kind);
+}
+
 const MAX_CAUSE_LENGTH = 120;
 const MAX_MESSAGE_LENGTH = 200;
 
 /** Labels end up in chat messages, where angle brackets create links and mentions. */
 function labelText(text: string, maxLength: number): string {
   return oneLine(text).replaceAll("<", "(").replaceAll(">", ")").slice(0, maxLength);
+}
+
+/** Returns a cause as metrics and alerts have it. */
+export function causeLabel(cause: string): string {
+  return labelText(cause, MAX_CAUSE_LENGTH);
 }
 
 function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
@@ -120,7 +130,7 @@ function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof 
     owner_name: owner.name,
     resource,
     name: object.name,
-    cause: labelText(cause, MAX_CAUSE_LENGTH),
+    cause: causeLabel(cause),
     caused_by: finding.causedBy?.check ?? "",
   };
 }

@@ -21,7 +21,7 @@ export { SavedStates } from "./evaluator/saved-states.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./evaluator/types.ts";
 export { asCacheOf } from "./event-handlers.ts";
 export { type Finding, needsAttention, withoutTerminationMessage } from "./finding.ts";
-export { Findings } from "./findings.ts";
+export { causeLabel, Findings } from "./findings.ts";
 export { jobsMetrics, stuckSince } from "./metrics.ts";
 export { type OwnerObject, ownerOfJob, ownerResource } from "./owners/owner.ts";
 export { isBuiltIn } from "./owners/owner-type.ts";

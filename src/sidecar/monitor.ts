@@ -164,17 +164,30 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
 
   /** Findings, as /api/v1/jobs returns them. With `all`, also those below their thresholds. */
   jobs({ all }: { all: boolean }): Omit<JobsAnswer, "at"> {
+    const jobs = this.#evaluated().map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
+    const findings = this.#redacted(this.#findings.list(this.#clock.now(), { all }));
+    const { objects, notes } = this.#coverage();
+    return { objects, ...countJobs(jobs, findings), findings, groups: groupsOf(findings), notes };
+  }
+
+  findings(): ReturnType<ClusterSources["findings"]> {
+    const isStarting = this.#controllers().some(({ queue, reconciles, load }) => {
+      return queue.depth > 0 && Object.values(reconciles).reduce((sum, count) => sum + count) < load.objects;
+    });
+    return { ...this.#coverage(), findings: this.#redacted(this.#findings.list(undefined)), isStarting };
+  }
+
+  #redacted(findings: JobsAnswer["findings"]): JobsAnswer["findings"] {
+    return this.#terminationMessages ? findings : findings.map(withoutTerminationMessage);
+  }
+
+  /** Returns what the checks can and cannot read. */
+  #coverage(): Pick<JobsAnswer, "objects" | "notes"> {
     const informers = this.#evaluated();
     const counts = new ObjectCounts();
     for (const informer of informers) counts.add(informer.resource, informer.status().objects);
-    const jobs = informers.map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
-    const listed = this.#findings.list(this.#clock.now(), { all: true });
-    const findings = this.#terminationMessages ? listed : listed.map(withoutTerminationMessage);
     return {
       objects: counts.byPlural(),
-      ...countJobs(jobs, findings),
-      findings: all ? findings : findings.filter(({ state }) => state !== "pending"),
-      groups: groupsOf(findings),
       notes: [
         ...informers.flatMap(listProblem),
         ...this.#lookups.notes(),

@@ -71,7 +71,7 @@ function withoutProblems(state: PageState): Answer {
     return {
       tone: "warning",
       headline: "The state of the cluster is unknown",
-      why: "This process knows no problem, but its caches are not up to date.",
+      why: "This process knows no problem, but it is not up to date.",
       next,
     };
   }
@@ -106,5 +106,5 @@ export function ownProblem({ caches, jobs, process }: PageState): string | undef
     if ((upper ?? lower ?? 0) > (process.lagBudgetSeconds ?? 0))
       return `The lag of its cache of ${resource} is ${lagText(cache)}.`;
   }
-  return undefined;
+  return jobs?.isStarting ? "It has not evaluated all objects yet." : undefined;
 }

@@ -29,9 +29,11 @@ const LISTS: ReadonlyMap<string, (page: Page) => Content> = new Map(
   }),
 );
 
+const MANAGER_LISTS: ReadonlySet<string> = new Set(["caches", "requeues"]);
+
 export function renderMain(page: Page): Html {
   const open = openProblem(page);
-  const only = LISTS.get(page.view.show);
+  const only = page.state.findings || MANAGER_LISTS.has(page.view.show) ? LISTS.get(page.view.show) : undefined;
   const content = open
     ? detail(page, open)
     : only
@@ -42,10 +44,11 @@ export function renderMain(page: Page): Html {
 
 function everything(page: Page): Html {
   const { state, view } = page;
-  const answer = view.q ? undefined : answerOf(state);
+  const answer = view.q && state.findings ? undefined : answerOf(state);
+  const lists = [cachesSection(page), queuesSection(page)]; // A Manager measures no lag, so its queues come first.
   return html`<div class="top" id="top">${answer ? answerSection(page, answer) : stuckSection(page)}${counters(page)}</div>
-    ${answer && stuckSection(page, answer.problem)}${foldedProblems(page)}${notes(page)}
-    <div class="lower" id="lower"><div>${cachesSection(page)}${queuesSection(page)}${state.cronJobs && cronJobsSection(page)}</div>
+    ${answer && state.findings && stuckSection(page, answer.problem)}${foldedProblems(page)}${notes(page)}
+    <div class="lower" id="lower"><div>${state.findings ? lists : lists.toReversed()}${state.cronJobs && cronJobsSection(page)}</div>
     <div class="narrow">${state.findings && failedSection(page, answer?.problem)}${state.targets && targetsSection(page)}${syncPeriodSection(page)}</div></div>`;
 }
 
@@ -115,6 +118,7 @@ function notes({ state: { process, jobs, findings } }: Page): Content {
       : [
           "Prometheus does not scrape this process, so it raises no alerts. Nothing has read /metrics for 3 minutes. Run stalewatch doctor.",
         ]),
+    ...process.scrapeNotes,
     ...(findings?.omitted
       ? [`This page omits ${pluralize(findings.omitted, "cause")}. Run stalewatch jobs to list all.`]
       : []),
@@ -152,9 +156,11 @@ function bannerOf(page: Page): readonly [Content, Content] | undefined {
       html`<p aria-live="off">${problem}</p><p>New problems may be missing here, and fixed ones may still be listed.</p>`,
     ];
   if (!view.finding || openProblem(page)) return undefined;
-  const why = state.findings?.omitted
-    ? "It may be one of those that do not fit on this page."
-    : "It has probably ended. Alerts end some minutes later.";
+  const isCut = state.findings?.problems.some(({ size, members }) => size > Math.max(1, members.length));
+  const why =
+    state.findings?.omitted || isCut
+      ? "It has ended, or does not fit on this page. Run stalewatch jobs to list all."
+      : "It has probably ended. Alerts end some minutes later.";
   return ["The finding of this link is not listed", html`<p>${why}</p>`];
 }
 

@@ -1,4 +1,4 @@
-import { checks, type CronJobStatus, type Finding } from "../../jobs/index.ts";
+import { causeLabel, checks, type CronJobStatus, type Finding } from "../../jobs/index.ts";
 import type { Recommendation } from "../../tuning/index.ts";
 import type { CacheView, CronJobsAnswer, JobsAnswer, LateRequeuesView, QueueView, TargetView } from "../answers.ts";
 import { ownerIdOf } from "./view.ts";
@@ -9,7 +9,8 @@ export interface PageState {
   readonly process: ProcessInfo;
   /** Null for a `Manager`. */
   readonly findings: PageFindings | null;
-  readonly jobs: Pick<JobsAnswer, "objects" | "notes"> | null;
+  /** `isStarting`: some objects still wait for their first evaluation. */
+  readonly jobs: (Pick<JobsAnswer, "objects" | "notes"> & { readonly isStarting: boolean }) | null;
   readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobStatus[] } | null;
   readonly targets: readonly PageTarget[] | null;
   readonly caches: readonly PageCache[];
@@ -25,6 +26,8 @@ export interface ProcessInfo {
   readonly lagBudgetSeconds?: number;
   /** False if nothing has read the metrics for some minutes. */
   readonly isScraped: boolean;
+  /** Whether a Prometheus selects the ServiceMonitor. Empty while the process is scraped. */
+  readonly scrapeNotes: readonly string[];
 }
 
 /** The list that a problem belongs to. `muted`: silenced, or of severity `info`. */
@@ -79,8 +82,9 @@ const MAX_CRONJOBS = 100;
 
 /** Groups findings by root cause. Expects the worst first, then the oldest. */
 export function pageFindings(findings: readonly Finding[]): PageFindings {
+  const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
-    findings.some(({ causedBy }) => causedBy) ? findings.map((one) => [nameOf(one.object), one]) : [],
+    findings.filter(({ object }) => names.has(object.name)).map((one) => [nameOf(one.object), one]),
   );
   const rootOf = (finding: Finding): Finding => {
     const cause = finding.causedBy && byObject.get(nameOf(finding.causedBy));
@@ -130,9 +134,17 @@ function listOf({ state, severity, silencedUntil }: Finding): ProblemList {
   return state === "failed" ? state : "stuck";
 }
 
+/** Most findings are the same objects in the next update. */
+const ids: WeakMap<Finding, string> = new WeakMap();
+
 function idOf(finding: Finding): string {
-  const id = finding.cause === undefined ? ownerIdOf(finding) : `cause/${finding.cause}`;
-  return listOf(finding) === "muted" ? `${id}/muted` : id;
+  const known = ids.get(finding);
+  if (known !== undefined) return known;
+  const list = listOf(finding);
+  const name = finding.cause === undefined ? ownerIdOf(finding) : `cause/${causeLabel(finding.cause)}`;
+  const id = list === "muted" || list === "queued" ? `${name}/${list}` : name;
+  ids.set(finding, id);
+  return id;
 }
 
 function objectName({ object: { kind, namespace, name } }: Finding): ObjectName {

@@ -1,5 +1,6 @@
 import morphdom from "morphdom";
 import { pluralize } from "../../../base/index.ts";
+import { answerOf } from "../answer.ts";
 import { headlineOf } from "../findings.ts";
 import { ageText, clockText, html, type Html, icon } from "../html.ts";
 import { renderBanner, renderMain, renderTitle } from "../render.ts";
@@ -33,9 +34,11 @@ export class Screen {
     const ids = new Set(old.map(({ id }) => id));
     const added = current.filter(({ id }) => !ids.has(id));
     const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
-    const waits = moves && !force && isReading();
+    const held = { ...state, findings: (before ?? state).findings };
+    const hidesProblem = answerOf(held).tone === "ok" && answerOf(state).tone !== "ok";
+    const waits = moves && !force && !hidesProblem && isReading();
     if (moves && !waits) this.#added = new Set(added.map(({ id }) => id));
-    this.#shown = before && waits ? { ...state, findings: before.findings } : state;
+    this.#shown = waits ? held : state;
     offer(waits, added);
     this.#draw();
     if (!before && this.view.finding) focusHeading();
@@ -95,7 +98,6 @@ function problemsOf({ findings }: PageState): readonly Problem[] {
   return findings?.problems ?? [];
 }
 
-/** An answer without a finding does not count: "All clear" must never hide a problem. */
 function isReading(): boolean {
   const lists = ":is(.rows, .notes, .answer):has(.open)";
   const isSelecting =
