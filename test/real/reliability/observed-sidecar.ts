@@ -21,7 +21,7 @@ export class ObservedSidecar implements AsyncDisposable {
   static async start(options: SidecarOptions): Promise<ObservedSidecar> {
     const port = await freePort();
     const env = {
-      NODE_OPTIONS: `--import=${join(import.meta.dirname, "observer.ts")}`,
+      NODE_OPTIONS: `--expose-gc --import=${join(import.meta.dirname, "observer.ts")}`,
       STALEWATCH_TEST_OBSERVER: String(port),
     };
     return new ObservedSidecar(await Sidecar.start({ ...options, env }), `http://127.0.0.1:${port}`);
@@ -30,6 +30,11 @@ export class ObservedSidecar implements AsyncDisposable {
   /** Sets the clock of the process ahead. Timers are not affected. */
   async setClockAhead(ms: number): Promise<void> {
     await fetch(`${this.#observer}/clock?ahead=${ms}`);
+  }
+
+  /** Collects garbage first. */
+  async memory(): Promise<NodeJS.MemoryUsage> {
+    return (await (await fetch(`${this.#observer}/memory`)).json()) as NodeJS.MemoryUsage;
   }
 
   /** Compares each cache with a fresh list, by names and versions. Returns what differs. */

@@ -1,5 +1,7 @@
-// Loaded into `stalewatch run` with --import: serves the names and versions in its caches, and can change its clock. See observed-sidecar.ts.
+// Loaded into `stalewatch run` with --import: serves the names and versions in its caches and its memory usage, and can change its clock.
+// See observed-sidecar.ts.
 import { createServer } from "node:http";
+import { setImmediate } from "node:timers/promises";
 import { Informer } from "../../../src/cache/index.ts";
 
 const informers = new Set<Informer>();
@@ -13,6 +15,7 @@ Informer.prototype.run = function observed(this: Informer, options) {
 const { now } = Date;
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
+  if (pathname === "/memory") return void memoryInUse().then((usage) => response.end(JSON.stringify(usage)));
   if (pathname === "/clock") {
     const aheadMs = Number(searchParams.get("ahead"));
     Date.now = () => now() + aheadMs;
@@ -20,6 +23,13 @@ const server = createServer((request, response) => {
   response.end(JSON.stringify(Array.from(informers, contents)));
 });
 server.listen(Number(process.env["STALEWATCH_TEST_OBSERVER"]), "127.0.0.1").unref();
+
+async function memoryInUse(): Promise<NodeJS.MemoryUsage> {
+  globalThis.gc?.();
+  await setImmediate(); // Buffers are freed after the collection.
+  globalThis.gc?.();
+  return process.memoryUsage();
+}
 
 function contents({ resource: { group, version, resource }, scope, lister }: Informer): object {
   const versions = lister
