@@ -1,4 +1,4 @@
-# Stalewatch in its own pod. Set the image, then run: kubectl apply -f deploy/stalewatch.yaml
+# Generated: npm run generate. Changes made here are lost.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -6,17 +6,59 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
 ---
+# Source: stalewatch/templates/networkpolicy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: stalewatch
+  namespace: "stalewatch"
+  labels:
+    app.kubernetes.io/name: stalewatch
+    app.kubernetes.io/instance: "stalewatch"
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: stalewatch
+      app.kubernetes.io/instance: "stalewatch"
+  # Egress stays open: no selector matches the API server in every cluster.
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: 8444
+
+---
+# Source: stalewatch/templates/serviceaccount.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: stalewatch
-  namespace: stalewatch
+  namespace: "stalewatch"
+  labels:
+    app.kubernetes.io/name: stalewatch
+    app.kubernetes.io/instance: "stalewatch"
+
 ---
-# Permissions of the caches and their probes. Each type of --watch-resource and --owners needs another rule with list and watch.
-# Stalewatch never reads Secrets.
+# Source: stalewatch/templates/configmap.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: stalewatch
+  namespace: "stalewatch"
+  labels:
+    app.kubernetes.io/name: stalewatch
+    app.kubernetes.io/instance: "stalewatch"
+data:
+  config.yaml: |
+    metrics-secure: true
+
+---
+# Source: stalewatch/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  labels:
+    app.kubernetes.io/instance: stalewatch
+    app.kubernetes.io/name: stalewatch
   name: stalewatch
 rules:
   - apiGroups: [batch]
@@ -32,7 +74,7 @@ rules:
   - apiGroups: [kueue.x-k8s.io]
     resources: [workloads]
     verbs: [list, watch]
-  # Listed only for stuck objects, to find the cause.
+  # Listed only to find the cause of a problem.
   - apiGroups: [""]
     resources: [events, nodes, namespaces]
     verbs: [list]
@@ -47,10 +89,28 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
+
 ---
+# Source: stalewatch/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/instance: stalewatch
+    app.kubernetes.io/name: stalewatch
+  name: stalewatch-metrics-reader
+rules:
+  - nonResourceURLs: [/metrics]
+    verbs: [get]
+
+---
+# Source: stalewatch/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
+  labels:
+    app.kubernetes.io/instance: stalewatch
+    app.kubernetes.io/name: stalewatch
   name: stalewatch
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -59,88 +119,106 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: stalewatch
-    namespace: stalewatch
+    namespace: "stalewatch"
+
 ---
-# Bind this role to the service account of your Prometheus: docs/alerts.md
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: stalewatch-metrics-reader
-rules:
-  - nonResourceURLs: [/metrics]
-    verbs: [get]
----
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: stalewatch
-  namespace: stalewatch
-  labels:
-    app.kubernetes.io/name: stalewatch
-spec:
-  replicas: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: stalewatch
-  template:
-    metadata:
-      labels:
-        app.kubernetes.io/name: stalewatch
-    spec:
-      serviceAccountName: stalewatch
-      securityContext:
-        runAsNonRoot: true
-        seccompProfile:
-          type: RuntimeDefault
-      containers:
-        - name: stalewatch
-          image: stalewatch
-          args: [run, --state-dir=/var/lib/stalewatch]
-          ports:
-            - name: metrics
-              containerPort: 8444
-            - name: health
-              containerPort: 8082
-          livenessProbe:
-            httpGet:
-              path: /healthz
-              port: health
-          # Remove this probe if you run Stalewatch next to a controller: a stale cache must not take the controller out of service.
-          readinessProbe:
-            httpGet:
-              path: /readyz
-              port: health
-          resources:
-            requests:
-              cpu: 50m
-              memory: 128Mi
-            limits:
-              memory: 512Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
-            - name: state
-              mountPath: /var/lib/stalewatch
-      volumes:
-        # Keeps the ages of some problems when the container restarts.
-        - name: state
-          emptyDir:
-            sizeLimit: 16Mi
----
+# Source: stalewatch/templates/service.yaml
 apiVersion: v1
 kind: Service
 metadata:
   name: stalewatch
-  namespace: stalewatch
+  namespace: "stalewatch"
   labels:
     app.kubernetes.io/name: stalewatch
+    app.kubernetes.io/instance: "stalewatch"
 spec:
   selector:
     app.kubernetes.io/name: stalewatch
+    app.kubernetes.io/instance: "stalewatch"
   ports:
     - name: metrics
       port: 8444
-      targetPort: metrics
+      targetPort: stalewatch
+
+---
+# Source: stalewatch/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: stalewatch
+  namespace: "stalewatch"
+  labels:
+    app.kubernetes.io/name: stalewatch
+    app.kubernetes.io/instance: "stalewatch"
+spec:
+  replicas: 1
+  # Two pods would export every series twice.
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: stalewatch
+      app.kubernetes.io/instance: "stalewatch"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/instance: stalewatch
+        app.kubernetes.io/name: stalewatch
+      annotations:
+        checksum/stalewatch: 3254bcb43980676ba396d0136f28d0c3b92c18c41634ddc4348b392672d224a3
+    spec:
+      serviceAccountName: stalewatch
+      containers:
+        - name: stalewatch
+          image: "stalewatch:0.1.0"
+          args:
+            - run
+            - --state-dir=/var/lib/stalewatch
+            - --metrics-bind-address=:8444
+            - --health-probe-bind-address=:8082
+          env:
+            - name: STALEWATCH_CONFIG
+              value: /etc/stalewatch/config.yaml
+          ports:
+            - name: stalewatch
+              containerPort: 8444
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: 8082
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 8082
+            timeoutSeconds: 5
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+            runAsGroup: 65532
+            runAsNonRoot: true
+            runAsUser: 65532
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - name: stalewatch-config
+              mountPath: /etc/stalewatch
+            - name: stalewatch-state
+              mountPath: /var/lib/stalewatch
+      volumes:
+        - name: stalewatch-config
+          configMap:
+            name: stalewatch
+        # Keeps the ages of some problems when the container restarts.
+        - name: stalewatch-state
+          emptyDir:
+            sizeLimit: 16Mi

@@ -8,6 +8,7 @@ import { recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
+import { chartFiles } from "./generate/chart.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
 import { metricsDoc } from "./generate/metrics-doc.ts";
 import { pageAssets } from "./generate/page-assets.ts";
@@ -31,6 +32,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ),
   ...Object.fromEntries(Object.entries(recordingFiles()).map(([path, text]) => [path, () => text])),
   "docs/architecture.md": () => architectureDoc(read("docs/architecture.md") ?? ""),
+  ...chartFiles,
 };
 
 const check = process.argv.includes("--check");

@@ -60,3 +60,12 @@ install_program kube-state-metrics k8s.io/kube-state-metrics/v2@v2.20.0
 install_program helm helm.sh/helm/v4/cmd/helm@v4.3.2
 # Without service discovery, whose cloud clients take most of the time to build.
 install_program prometheus-3 github.com/prometheus/prometheus/cmd/prometheus@v0.316.0 remove_all_sd
+
+# The CRDs of Prometheus Operator, for the tests of the chart.
+operator=github.com/prometheus-operator/prometheus-operator@v0.94.0
+if [ "$(cat "$bin/.operator-crds" 2>/dev/null)" != "$operator" ]; then
+  (cd "$work" && go mod download "$operator")
+  install -D -m 644 -t "$bin/../operator-crds" \
+    "$(go env GOMODCACHE)/$operator"/example/prometheus-operator-crd/*_{prometheuses,prometheusagents,prometheusrules,servicemonitors}.yaml
+  echo "$operator" >"$bin/.operator-crds"
+fi

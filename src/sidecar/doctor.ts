@@ -17,6 +17,7 @@ import {
 import {
   type AggregatedApi,
   apiServices,
+  currentTargets,
   endsInitialEvents,
   listAggregatedApis,
   NEVER_ENDS,
@@ -25,7 +26,9 @@ import {
   type Target,
 } from "../lag/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../telemetry/index.ts";
+import { examineVersion } from "./kubernetes-version.ts";
 import type { MonitorOptions } from "./options.ts";
+import { examineServiceMonitors } from "./service-monitors.ts";
 
 /** Result of one check of `stalewatch doctor`. */
 export interface Diagnosis {
@@ -39,6 +42,7 @@ export interface Diagnosis {
     | "access"
     | "resource"
     | "api"
+    | "scrape"
     | "target";
   readonly ok: boolean;
   readonly message: string;
@@ -69,7 +73,10 @@ export async function* examine(options: DoctorOptions): AsyncGenerator<Diagnosis
     const remedy = remedyOf(error) ?? `check that ${options.cluster.server} is the right address`;
     yield { check: isUnauthorized(error) ? "credentials" : "cluster", ok: false, ...failure(error, remedy) };
   }
-  for (const target of options.targets ?? []) yield await examineTarget(target, options);
+  for (const configured of options.targets ?? []) {
+    const targets = await currentTargets(configured, options.clock, options.signal);
+    for (const target of targets) yield await examineTarget(target, options);
+  }
 }
 
 /** Reports the export of metrics only if it is set, because /metrics is enough for most users. */
@@ -92,15 +99,19 @@ function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Diagn
 async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis> {
   const { cluster, signal, namespaces = [], watchResources = [], ownerRules } = options;
   const client = new KubeClient({ transport: cluster.transport });
-  const { gitVersion, minor } = await client.serverVersion(signal);
+  const { gitVersion } = await client.serverVersion(signal);
   yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
-  yield examineVersion(gitVersion, minor);
+  yield { check: "version", ...examineVersion(gitVersion) };
   yield examineClock(await clockSkew(options));
 
   const served = await client.discover(signal);
   const access = (needed: NeededPermission): Promise<Diagnosis> => examineAccess(client, needed, signal);
   for (const type of requiredTypes) {
-    for (const needed of cachePermissions(type, namespaces)) yield await access(needed);
+    if (findServed(served, type)) for (const needed of cachePermissions(type, namespaces)) yield await access(needed);
+    else {
+      const remedy = `enable ${apiVersionOf(type)} with --runtime-config of kube-apiserver, or use another cluster`;
+      yield { check: "resource", ok: false, message: describeNotServed(type, served).message, remedy };
+    }
   }
   for (const type of optionalTypes(ownerRules)) {
     const found = findServed(served, type);
@@ -123,17 +134,8 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
       yield { check: "resource", ok: false, message, remedy };
     }
   }
+  yield* examineScrapes(client, signal);
   yield* examineAggregatedApis(client, served, options);
-}
-
-/** The first version that labels the pods of Jobs with `batch.kubernetes.io/job-name`, which selects the pods to cache. */
-const MIN_MINOR_VERSION = 27;
-
-function examineVersion(gitVersion: string, minor: string): Diagnosis {
-  const message = `Kubernetes ${gitVersion}`;
-  if (Number.parseInt(minor, 10) >= MIN_MINOR_VERSION) return { check: "version", ok: true, message };
-  const remedy = `upgrade to 1.${MIN_MINOR_VERSION} or later: older versions do not label the pods of Jobs`;
-  return { check: "version", ok: false, message, remedy };
 }
 
 /** The Date header has whole seconds, so small differences mean nothing. */
@@ -216,6 +218,12 @@ async function examineAccess(client: KubeClient, needed: NeededPermission, signa
       };
 }
 
+async function* examineScrapes(client: KubeClient, signal: AbortSignal): AsyncGenerator<Diagnosis> {
+  for (const selection of await examineServiceMonitors(client, signal)) {
+    yield { check: "scrape", ok: selection.remedy === undefined, ...selection };
+  }
+}
+
 /** Finds aggregated APIs that informers never sync. Needs permissions for all namespaces, and skips what it may not read. */
 async function* examineAggregatedApis(
   client: KubeClient,
@@ -268,7 +276,11 @@ async function examineTarget(target: Target, { clock, signal }: DoctorOptions): 
   const { name, address, source } = target;
   const check = "target";
   try {
-    const { caches, isLeader, notes } = parseTargetMetrics(await scrapeTarget(target, clock, signal));
+    const scrape = await scrapeTarget(target, clock, signal);
+    const { caches, isLeader, notes } = parseTargetMetrics(scrape);
+    if (scrape.timeProblem !== undefined) {
+      return { check, ok: false, message: `the lag of ${name} is unknown`, remedy: scrape.timeProblem };
+    }
     if (caches.length === 0) {
       const remedy = "use kube-controller-manager 1.36 or later, or name the controller's informers (docs/targets.md)";
       return { check, ok: false, message: `${name} does not export the versions of its caches`, remedy };

@@ -5,6 +5,7 @@ import { catalog, PrometheusMeter, startOpenTelemetry } from "../telemetry/index
 import { healthChecks } from "./health.ts";
 import { ClusterMonitor } from "./monitor.ts";
 import { defaults, type SidecarOptions } from "./options.ts";
+import { serviceMonitorNotes } from "./service-monitors.ts";
 
 const FLUSH_TIMEOUT_MS = 5_000;
 
@@ -55,10 +56,12 @@ export class Sidecar {
     const types = new Set([resources.jobs, resources.pods, ...watchResources].map(resourceName));
     const checks = healthChecks({ monitor, types, strict, clock: env.clock, signal });
     const { metricsBindAddress, healthProbeBindAddress, statusBindAddress, version } = this.#options;
+    const client = { transport: cluster.transport, userAgent: `stalewatch/${version}`, env };
     const process = {
       scope: namespaces.join(", ") || "All namespaces",
       lagBudgetSeconds: (this.#options.lagBudgetMs ?? defaults.lagBudgetMs) / 1_000,
       metrics: this.#meter,
+      scrapeNotes: serviceMonitorNotes(new KubeClient(client), env.clock, signal),
     };
     const listeners = await Listeners.open({
       listeners: {
@@ -73,12 +76,7 @@ export class Sidecar {
       security: this.#options,
       certDirSetBy: "--metrics-cert-dir",
       // A client of its own: scrapes do not wait for the rate limit of other requests.
-      reviewer: new KubeClient({
-        transport: cluster.transport,
-        userAgent: `stalewatch/${version}`,
-        env,
-        ...reviewLimits,
-      }),
+      reviewer: new KubeClient({ ...client, ...reviewLimits }),
       env,
     });
     this.#urls.resolve(listeners.urls);

@@ -20,6 +20,8 @@ const manifest = join(import.meta.dirname, "../../deploy/stalewatch.yaml");
 const COLLECTIONS: Readonly<Record<string, string>> = {
   Namespace: "/api/v1/namespaces",
   ServiceAccount: `/api/v1/namespaces/${NAMESPACE}/serviceaccounts`,
+  ConfigMap: `/api/v1/namespaces/${NAMESPACE}/configmaps`,
+  NetworkPolicy: `/apis/networking.k8s.io/v1/namespaces/${NAMESPACE}/networkpolicies`,
   Service: `/api/v1/namespaces/${NAMESPACE}/services`,
   Deployment: `/apis/apps/v1/namespaces/${NAMESPACE}/deployments`,
   ClusterRole: "/apis/rbac.authorization.k8s.io/v1/clusterroles",

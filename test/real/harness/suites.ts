@@ -9,6 +9,7 @@ export type Tool =
   | "kube-apiserver"
   | "kube-controller-manager"
   | "kubectl"
+  | "helm"
   | "elector"
   | "informer-bench"
   | "jaeger"
@@ -26,11 +27,13 @@ export type Tool =
 /** Programs for a cluster with the Job controller. */
 export const clusterTools: readonly Tool[] = ["openssl", "etcd", "kube-apiserver", "kube-controller-manager"];
 
+/** The folder that scripts/ci/build-tools.sh fills. */
+export const buildCache: string = process.env["STALEWATCH_TOOLS"] ?? join(homedir(), ".cache/stalewatch");
+
 /** Finds a program in KUBEBUILDER_ASSETS (as envtest does), in the build cache or in PATH. */
 function findTool(tool: Tool): string | undefined {
-  const { KUBEBUILDER_ASSETS: assets = "", STALEWATCH_TOOLS: cache = join(homedir(), ".cache/stalewatch") } =
-    process.env;
-  const folders = [assets, join(cache, "bin"), ...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin"];
+  const { KUBEBUILDER_ASSETS: assets = "" } = process.env;
+  const folders = [assets, join(buildCache, "bin"), ...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin"];
   return folders
     .filter((folder) => folder !== "")
     .map((folder) => join(folder, tool))

@@ -1,0 +1,6 @@
+# Generated: npm run generate. Changes made here are lost.
+apiVersion: v2
+name: stalewatch
+description: Finds stuck Jobs and stale controller caches
+version: 0.1.0
+appVersion: 0.1.0

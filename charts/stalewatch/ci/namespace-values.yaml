@@ -1,0 +1,4 @@
+mode: namespace
+image: { tag: test }
+monitoring: { enabled: true }
+prometheus: { namespace: monitoring }

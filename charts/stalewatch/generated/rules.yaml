@@ -1,0 +1,259 @@
+# Generated: npm run generate. Changes made here are lost.
+groups:
+  - name: stalewatch.jobs
+    rules:
+      - record: cluster:stalewatch_installed:timestamp
+        expr: |-
+          (
+            min by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[7d]))
+            or
+            group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+          )
+          and on (cluster)
+          last_over_time(stalewatch_check_threshold_seconds[3m])
+      - record: owner:stalewatch_finding_since:min
+        expr: |-
+          min by (cluster, namespace, owner_kind, owner_name, check, resource, reason, severity, cause) (
+            label_replace(
+              (stalewatch_stuck_since_timestamp_seconds{severity!="info"} or stalewatch_failed_since_timestamp_seconds{severity!="info"})
+              unless on (cluster, namespace, owner_kind, owner_name, check)
+              last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m])
+              unless (
+                stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"}
+                and on (cluster)
+                max_over_time(stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]) == 1
+              ),
+              "namespace", "$1", "namespace", "(.*)"
+            )
+          )
+      - record: owner:stalewatch_old_finding:group
+        expr: |-
+          group by (cluster, namespace, owner_kind, owner_name, check) (
+            owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"} < on (cluster) group_left () cluster:stalewatch_installed:timestamp
+            or
+            owner:stalewatch_finding_since:min and on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_old_finding:group[1h])
+          )
+      - record: owner:stalewatch_new_finding_since:min
+        expr: |-
+          owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
+          unless on (cluster, namespace, owner_kind, owner_name, check)
+          owner:stalewatch_old_finding:group
+      - alert: StalewatchJobStuck
+        expr: time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource=~"jobs|pods", check!="job-failed", cause=""})
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
+          description: 'It has made no progress for {{ $value | humanizeDuration }}, and does not recover without help.{{ if printf `stalewatch_stuck_since_timestamp_seconds{cluster=%q, namespace=%q, owner_name=%q, caused_by!=""}` $labels.cluster $labels.namespace $labels.owner_name | query }} Later runs are blocked or stuck too.{{ end }} Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
+      - alert: StalewatchJobFailed
+        expr: time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{check="job-failed"})
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} has failed: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
+          description: "It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs"
+      - alert: StalewatchJobOwnerStuck
+        expr: time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource!~"jobs|pods", cause=""})
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
+          description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not run as they should. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
+      - alert: StalewatchJobsBlocked
+        expr: |-
+          count by (cluster, cause, severity, namespace) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="warning"}))
+          or
+          count by (cluster, cause, severity) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="critical"}))
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q, namespace=%q}` $labels.cluster $labels.cause $labels.namespace | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ else }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q}` $labels.cluster $labels.cause | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ end }}'
+          description: 'Affected ({{ $value }}): {{ if $labels.namespace }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, severity="warning", namespace=%q})` $labels.cluster $labels.cause $labels.namespace | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ else }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, severity="critical"})` $labels.cluster $labels.cause | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
+      - alert: StalewatchLeaderMissing
+        expr: time() - min by (cluster, namespace, owner_name, severity) (owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"})
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader"
+          description: 'Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` $labels.cluster | query }} Jobs and CronJobs that wait for it: {{ . | first | value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods'
+      - alert: StalewatchOldFindings
+        expr: count by (cluster) (group without (check) (owner:stalewatch_old_finding:group))
+        for: 5m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}"
+          description: 'By check: {{ range $i, $s := printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` $labels.cluster | query | sortByLabel "check" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Value }} {{ $s.Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs'
+  - name: stalewatch.caches
+    rules:
+      - alert: StalewatchCacheLagging
+        expr: |-
+          max by (cluster, target) (
+            stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="lagging"} == 1
+          )
+        for: 10m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stale cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
+          description: "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects: they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging"
+      - alert: StalewatchCacheStalled
+        expr: |-
+          max by (cluster, target) (
+            stalewatch_cache_lag_lower_bound_seconds > 300
+            or
+            stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
+          )
+        for: 1m
+        keep_firing_for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stalled cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
+          description: "It has missed all changes of the last {{ $value | humanizeDuration }} or more. Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled"
+      - alert: StalewatchCacheNeverSynced
+        expr: group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
+        for: 5m
+        keep_firing_for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.target }} has never synced its cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"never_synced"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
+          description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor"
+      - alert: StalewatchWatchFailing
+        expr: |-
+          max by (cluster, namespace, job) (
+            sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
+            or
+            sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+          )
+        for: 15m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources"
+          description: '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing'
+      - alert: StalewatchEventsLost
+        expr: |-
+          sum by (cluster, namespace, job) (
+            increase(stalewatch_missed_watch_events_total[1h]) > 0
+            and ignoring (change, reason)
+            increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
+          )
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events"
+          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it. Next: stalewatch explain StalewatchEventsLost'
+  - name: stalewatch.controllers
+    rules:
+      - record: controller:stale_sync_skips:total
+        expr: |-
+          stale_sync_skips_total
+          or
+          label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total")
+      - record: controller:workqueue_depth:sum
+        expr: |-
+          sum by (cluster, namespace, job, controller) (
+            workqueue_depth{controller!=""}
+            unless on (cluster, job, instance)
+            max without (name) (leader_election_master_status) == 0
+          )
+      - alert: StalewatchControllerStopped
+        expr: |-
+          controller:workqueue_depth:sum > 0
+          and
+          sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[10m])) == 0
+        for: 10m
+        keep_firing_for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has stopped working"
+          description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: stalewatch explain StalewatchControllerStopped"
+      - alert: StalewatchQueueNotDraining
+        expr: count_over_time((controller:workqueue_depth:sum > 20)[2h:1m]) / 120 > 0.5
+        for: 5m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue"
+          description: "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers. Next: stalewatch tune {{ $labels.controller }} --prometheus URL"
+      - alert: StalewatchStaleSkips
+        expr: |-
+          (sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
+          /
+          sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)"))
+          > 0.2
+        for: 20m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps waiting for a stale cache"
+          description: "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleSkips"
+      - alert: StalewatchReconcileErrors
+        expr: |-
+          (sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m])) > 5)
+          /
+          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
+          > 0.1
+        for: 20m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps failing"
+          description: "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors"
+  - name: stalewatch.self
+    rules:
+      - alert: StalewatchDown
+        expr: |-
+          (
+            group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
+            unless on (cluster)
+            cluster:stalewatch_installed:timestamp
+          )
+          or
+          absent_over_time(cluster:stalewatch_installed:timestamp[1d])
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped"
+          description: "Until its metrics arrive, no alert reports stuck Jobs or stale caches. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch"
+      - alert: StalewatchTargetDown
+        expr: max by (cluster, target) (stalewatch_target_up) == 0
+        for: 15m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}"
+          description: "If the caches of this target are stale, no alert reports it. Next: stalewatch explain StalewatchTargetDown"
+      - alert: StalewatchSeriesDropped
+        expr: sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
+        for: 5m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects"
+          description: "It has more series than --max-series allows. Objects without a series raise no alert. Next: stalewatch jobs"

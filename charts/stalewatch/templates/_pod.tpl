@@ -1,0 +1,63 @@
+{{/* The pod template of the Deployment, and of the patch in mode sidecar. Its names must not collide with those of a controller. */}}
+{{- define "stalewatch.pod" -}}
+metadata:
+  labels:
+    {{- merge (include "stalewatch.podSelector" . | fromYaml) .Values.podLabels | toYaml | nindent 4 }}
+  annotations:
+    {{- /* The sidecar reads its files once, so a change must restart it. */}}
+    checksum/stalewatch: {{ list (include "stalewatch.config" .) .Values.files | toJson | sha256sum }}
+    {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  {{- if ne .Values.mode "sidecar" }}
+  serviceAccountName: {{ include "stalewatch.serviceAccount" . }}
+  {{- end }}
+  {{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
+  {{- if $value }}{{ dict $key $value | toYaml | nindent 2 }}{{ end }}
+  {{- end }}
+  containers:
+    - name: stalewatch
+      image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+      args:
+        - run
+        - --state-dir=/var/lib/stalewatch
+        - --metrics-bind-address=:{{ .Values.ports.metrics }}
+        - --health-probe-bind-address=:{{ .Values.ports.health }}
+      env:
+        {{- /* A variable, so that `doctor` in this container reads the same file. */}}
+        - name: STALEWATCH_CONFIG
+          value: /etc/stalewatch/config.yaml
+        {{- with .Values.env }}{{ toYaml . | nindent 8 }}{{ end }}
+      ports:
+        - name: stalewatch
+          containerPort: {{ .Values.ports.metrics }}
+      livenessProbe:
+        httpGet:
+          path: /healthz
+          port: {{ .Values.ports.health }}
+        timeoutSeconds: 5
+      {{- /* An unready container would take the controller out of service. */}}
+      {{- if ne .Values.mode "sidecar" }}
+      readinessProbe:
+        httpGet:
+          path: /readyz
+          port: {{ .Values.ports.health }}
+        timeoutSeconds: 5
+      {{- end }}
+      {{- pick .Values "resources" "securityContext" | toYaml | nindent 6 }}
+      volumeMounts:
+        - name: stalewatch-config
+          mountPath: /etc/stalewatch
+        - name: stalewatch-state
+          mountPath: /var/lib/stalewatch
+        {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
+    {{- with .Values.extraContainers }}{{ toYaml . | nindent 4 }}{{ end }}
+  volumes:
+    - name: stalewatch-config
+      configMap:
+        name: {{ include "stalewatch.name" . }}
+    # Keeps the ages of some problems when the container restarts.
+    - name: stalewatch-state
+      emptyDir:
+        sizeLimit: 16Mi
+    {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
+{{- end }}

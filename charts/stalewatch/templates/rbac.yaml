@@ -1,0 +1,88 @@
+{{- $clusterWide := ne .Values.mode "namespace" }}
+{{- $kind := ternary "ClusterRole" "Role" $clusterWide }}
+{{- $metadata := include "stalewatch.metadata" . | fromYaml }}
+{{- if $clusterWide }}{{ $metadata = omit $metadata "namespace" }}{{ end }}
+{{- $reviews := and $clusterWide (include "stalewatch.secure" .) -}}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+rules:
+  - apiGroups: [batch]
+    resources: [jobs, cronjobs]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [list, watch]
+  # Cached only if Kueue is installed.
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [workloads]
+    verbs: [list, watch]
+  # Listed only to find the cause of a problem.
+  - apiGroups: [""]
+    resources: [events{{ if $clusterWide }}, nodes, namespaces{{ end }}]
+    verbs: [list]
+  {{- if $clusterWide }}
+  # Names the aggregated API that keeps a cache from syncing.
+  - apiGroups: [apiregistration.k8s.io]
+    resources: [apiservices]
+    verbs: [list]
+  {{- if .Values.monitoring.enabled }}
+  # Shows whether a Prometheus selects the ServiceMonitor.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [servicemonitors, prometheuses, prometheusagents]
+    verbs: [list]
+  {{- end }}
+  {{- end }}
+  {{- if $reviews }}
+  # Reviews check the tokens of scrapes. They store nothing.
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+  {{- end }}
+  {{- with .Values.rbac.extraRules }}{{ toYaml . | nindent 2 }}{{ end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: {{ $kind }}
+  name: {{ $metadata.name }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "stalewatch.serviceAccount" . }}
+    namespace: {{ .Release.Namespace | quote }}
+{{- if $reviews }}
+{{- $reader := merge (dict "name" (printf "%s-metrics-reader" $metadata.name)) $metadata }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  {{- toYaml $reader | nindent 2 }}
+rules:
+  - nonResourceURLs: [/metrics]
+    verbs: [get]
+{{- if .Values.prometheus.serviceAccount }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  {{- toYaml $reader | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $reader.name }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ .Values.prometheus.serviceAccount }}
+    namespace: {{ required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" .Values.prometheus.namespace | quote }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,6 @@
+{{- if not .Values.serviceAccount.existing }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "stalewatch.metadata" . | nindent 2 }}
+{{- end }}

@@ -1,0 +1,89 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
+import { parse, stringify } from "yaml";
+import { version } from "../../src/base/index.ts";
+import { type FlagTable, nameOf } from "../../src/cli/flags/flag.ts";
+import { runFlags } from "../../src/cli/flags/run.ts";
+import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
+
+const CHART = "charts/stalewatch";
+const HEADER = "# Generated: npm run generate. Changes made here are lost.\n";
+
+const chart = {
+  apiVersion: "v2",
+  name: "stalewatch",
+  description: "Finds stuck Jobs and stale controller caches",
+  version,
+  appVersion: version,
+};
+
+const namespace = {
+  apiVersion: "v1",
+  kind: "Namespace",
+  metadata: { name: "stalewatch", labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
+};
+
+/** The generated parts of the chart, then the manifests that Helm renders from it. */
+export const chartFiles: Readonly<Record<string, () => string>> = {
+  [`${CHART}/Chart.yaml`]: () => HEADER + stringify(chart),
+  [`${CHART}/values.schema.json`]: () => `${JSON.stringify(valuesSchema(), undefined, 2)}\n`,
+  [`${CHART}/generated/rules.yaml`]: () => HEADER + stringify(ruleFile(), { lineWidth: 0 }),
+  ...Object.fromEntries(
+    Object.entries(dashboardFiles()).map(([name, text]) => [`${CHART}/generated/${name}`, () => text]),
+  ),
+  "deploy/stalewatch.yaml": () => HEADER + stringify(namespace) + render(),
+  "deploy/servicemonitor.yaml": () =>
+    HEADER + render("--set=monitoring.enabled=true", "--show-only=templates/servicemonitor.yaml"),
+};
+
+function render(...args: readonly string[]): string {
+  const { STALEWATCH_TOOLS: tools = join(homedir(), ".cache/stalewatch"), PATH = "" } = process.env;
+  const { error, status, stdout, stderr } = spawnSync(
+    "helm",
+    ["template", "stalewatch", CHART, "--namespace=stalewatch", ...args],
+    { encoding: "utf8", env: { ...process.env, PATH: join(tools, "bin") + delimiter + PATH } },
+  );
+  if (error) throw new Error("cannot start helm: install Helm 4, or run scripts/ci/build-tools.sh", { cause: error });
+  if (status !== 0) throw new Error(`cannot render ${CHART}: ${stderr}`);
+  return stdout;
+}
+
+/** The container's arguments would override these keys of `config`. */
+const SET_BY_CHART = new Set(["config", "state-dir", "metrics-bind-address", "health-probe-bind-address"]);
+
+/** Allows the keys of values.yaml with the types of their defaults. */
+function valuesSchema(): object {
+  const flags = Object.values(runFlags as FlagTable).map(nameOf);
+  const config = Object.fromEntries(flags.filter((name) => !SET_BY_CHART.has(name)).map((name) => [name, {}]));
+  const open = { type: "object" };
+  return {
+    $schema: "http://json-schema.org/draft-07/schema#",
+    ...closed({
+      ...propertiesOf(parse(readFileSync(`${CHART}/values.yaml`, "utf8")) as object),
+      mode: { enum: ["cluster", "namespace", "sidecar"] },
+      config: closed({ ...config, "metrics-secure": { type: "boolean" } }),
+      files: { ...open, additionalProperties: { type: "string" }, properties: { "config.yaml": false, patch: false } },
+      resources: closed({ requests: open, limits: open }),
+      securityContext: open,
+      // An umbrella chart passes these to its dependencies.
+      global: open,
+      enabled: { type: "boolean" },
+    }),
+  };
+}
+
+function closed(properties: object): object {
+  return { type: "object", additionalProperties: false, properties };
+}
+
+function propertiesOf(defaults: object): object {
+  return Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, schemaOf(value)]));
+}
+
+function schemaOf(value: unknown): object {
+  if (Array.isArray(value)) return { type: "array", items: { type: "object" } };
+  if (value instanceof Object && Object.keys(value).length > 0) return closed(propertiesOf(value));
+  return { type: typeof value === "number" ? "integer" : typeof value };
+}

@@ -1,0 +1,169 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
+import { main } from "../../src/cli/index.ts";
+import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf, run } from "./chart/tools.ts";
+import { clusterTools, describeReal, eventually, type Json, RealCluster, Sidecar } from "./harness/index.ts";
+
+const MODES = ["cluster", "namespace", "sidecar"];
+const valuesOf = (mode: string, chart = CHART): string => `${chart}/ci/${mode}-values.yaml`;
+const template = (...args: string[]): Promise<string> => helm("template", "stalewatch", CHART, "-n", "shop", ...args);
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "stalewatch-chart-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+function fileWith(text: string): string {
+  const path = join(temporaryFolder(), "file.yaml");
+  writeFileSync(path, text);
+  return path;
+}
+
+/** Returns the newest committed chart that differs from this one. Without such a commit, returns this one. */
+async function previousChart(): Promise<string> {
+  const commits = await run("git", "log", "-2", "--format=%H", "--", CHART).catch(() => ""); // not a repository
+  for (const commit of commits.split("\n").filter(Boolean)) {
+    if ((await run("git", "diff", "--name-only", commit, "--", CHART)) === "") continue;
+    const folder = temporaryFolder();
+    await run("git", "archive", `--output=${folder}/chart.tar`, commit, CHART);
+    await run("tar", "-xf", `${folder}/chart.tar`, "-C", folder);
+    return join(folder, CHART);
+  }
+  return CHART;
+}
+
+describeReal("the templates of the chart", ["helm"], () => {
+  test.each(MODES)("pass the linter and match the snapshot in mode %s", async (mode) => {
+    await helm("lint", "--strict", CHART, "-f", valuesOf(mode));
+    const text = await template("-f", valuesOf(mode), "--set=monitoring.rules=false,monitoring.dashboards=false");
+    await expect(text).toMatchFileSnapshot(`chart/${mode}.snap`);
+  });
+
+  test("add the ServiceMonitor, the rules and the dashboards with one value", async () => {
+    const objects = objectsOf(await template("--set=monitoring.enabled=true"));
+    expect(objects.map(({ kind }) => kind as string)).toContain("ServiceMonitor");
+    expect(objects.find(({ kind }) => kind === "PrometheusRule")?.["spec"]).toEqual(ruleFile());
+    expect(objects.find(({ metadata }) => metadata.labels?.["grafana_dashboard"])?.["data"]).toEqual(dashboardFiles());
+  });
+
+  test("create nothing outside the namespace in mode namespace", async () => {
+    const objects = objectsOf(await template("-f", valuesOf("namespace")));
+    expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["shop"]));
+  });
+
+  test.each([
+    ["monitorng: {}", "'monitorng' not allowed"],
+    ["monitoring: {enable: true}", "'enable' not allowed"],
+    ["config: {lag-buget: 1m}", "'lag-buget' not allowed"],
+    ["mode: namespaced", "one of 'cluster', 'namespace', 'sidecar'"],
+    ["mode: sidecar", "set serviceAccount.existing"],
+    ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],
+  ])("reject %s", async (values, message) => {
+    await expect(template("-f", fileWith(values))).rejects.toThrow(message);
+  });
+
+  test("work in an umbrella chart", async () => {
+    const folder = temporaryFolder();
+    cpSync(CHART, join(folder, CHART), { recursive: true });
+    const dependencies = [{ name: "stalewatch", version: "*", condition: "stalewatch.enabled" }];
+    writeFileSync(
+      join(folder, "Chart.yaml"),
+      JSON.stringify({ apiVersion: "v2", name: "platform", version: "1.0.0", dependencies }),
+    );
+    expect(await helm("template", "platform", folder, "--set=global.region=eu,stalewatch.enabled=true")).toContain(
+      "name: platform-stalewatch",
+    );
+  });
+});
+
+describeReal(
+  "the chart on a cluster with the CRDs of Prometheus Operator",
+  [...clusterTools, "helm", "kubectl"],
+  () => {
+    let cluster: RealCluster;
+    const helmInShop = (...args: string[]): Promise<string> =>
+      helm(...args, "-n", "shop", `--kubeconfig=${cluster.kubeconfig()}`);
+    const kubeconfigOf = async (account: string): Promise<string> =>
+      cluster.kubeconfig({ credentials: { token: await cluster.serviceAccountToken("shop", account, 3_600) } });
+
+    async function install(chart: string, ...args: string[]): Promise<void> {
+      await helmInShop("install", "stalewatch", chart, ...args);
+      onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
+    }
+
+    beforeAll(async () => {
+      cluster = await RealCluster.start({ controllerManager: false });
+      await installOperatorCrds(cluster);
+      const labels = { "pod-security.kubernetes.io/warn": "restricted" };
+      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "shop", labels } });
+    }, 240_000);
+    afterAll(() => cluster.stop());
+
+    test.each(MODES)("passes a server-side dry run with restricted pods in mode %s", async (mode) => {
+      const text = await template("-f", valuesOf(mode));
+      const accepted = await kubectl(cluster, "apply", "--server-side", "--dry-run=server", "-f", fileWith(text));
+      expect(accepted.trim().split("\n")).toHaveLength(objectsOf(text).length);
+    });
+
+    test("adds a container to a controller, whose pods the Service then selects", async () => {
+      const objects = objectsOf(await template("-f", valuesOf("sidecar")));
+      const patch = objects.find(({ data }) => data?.patch)?.["data"].patch as string;
+      await kubectl(cluster, "create", "deployment", "controller", "--image=controller");
+      const { spec } = JSON.parse(
+        await kubectl(cluster, "patch", "deploy/controller", "-p", patch, "-o", "json"),
+      ) as Json;
+      expect(spec.template.spec.containers).toMatchObject([{ name: "stalewatch" }, { name: "controller" }]);
+      expect(spec.template.metadata.labels).toEqual({
+        app: "controller",
+        ...objects.find(({ kind }) => kind === "Service")?.["spec"].selector,
+      });
+    });
+
+    test("keeps every setting in an upgrade from the previous chart", async () => {
+      const previous = await previousChart();
+      const file = valuesOf("cluster", previous);
+      const values = parse(readFileSync(file, "utf8")) as Json;
+      await install(previous, "-f", file);
+      await helmInShop("upgrade", "stalewatch", CHART, "--reset-then-reuse-values");
+      expect(JSON.parse(await helmInShop("get", "values", "stalewatch", "-o", "json"))).toEqual(values);
+      const wanted = await template("-f", file);
+      const { items } = JSON.parse(await kubectl(cluster, "get", "-f", fileWith(wanted), "-o", "json")) as Json;
+      expect(items).toMatchObject(objectsOf(wanted));
+      const { data } = await cluster.raw.get("/api/v1/namespaces/shop/configmaps/stalewatch");
+      expect(parse(data["config.yaml"] as string)).toMatchObject(values["config"] as object);
+    });
+
+    test("lets doctor name the label that Prometheus requires", async () => {
+      await install(CHART, "--set=monitoring.enabled=true");
+      await cluster.raw.post(`${MONITORING}/namespaces/default/prometheuses`, {
+        apiVersion: "monitoring.coreos.com/v1",
+        kind: "Prometheus",
+        metadata: { name: "main" },
+        spec: { serviceMonitorSelector: { matchLabels: { release: "stack" } }, serviceMonitorNamespaceSelector: {} },
+      });
+      const args = ["doctor", "--metrics-secure", `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
+      const terminal = memoryTerminal();
+      expect(await main(args, { terminal })).toBe(1);
+      expect(terminal.stdout()).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels/);
+      await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", "--set=monitoring.labels.release=stack");
+      expect(await main(args, { terminal })).toBe(0);
+      expect(terminal.stdout()).toContain("Prometheus default/main selects ServiceMonitor shop/stalewatch");
+    });
+
+    test("without the role, the sidecar stays alive and names the missing rule", async () => {
+      await using sidecar = await Sidecar.start({ kubeconfig: await kubeconfigOf("unbound") });
+      await eventually("the log has the rule", () => /add to a ClusterRole.*jobs/.test(sidecar.log));
+      expect(await sidecar.readyz()).toMatchObject({
+        status: 500,
+        body: expect.stringContaining("forbidden") as string,
+      });
+      expect((await sidecar.healthz()).status).toBe(200);
+    });
+  },
+);
