@@ -8,6 +8,7 @@ export { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
 export { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "./first-list.ts";
 export { LocalCaches } from "./local-caches.ts";
 export { headMetrics, lagMetrics, targetMetrics } from "./metrics.ts";
+export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 export { ScrapeError } from "./scrape/errors.ts";
 export {
@@ -17,6 +18,9 @@ export {
   type MetricsSource,
   type Sample,
 } from "./scrape/parser.ts";
+export { currentTargets, type TargetGroup } from "./targets/groups.ts";
+export { type PodSelection, podTargets } from "./targets/pod-targets.ts";
+export { type PrometheusConnection, prometheusTargets, type Series } from "./targets/prometheus-targets.ts";
 export { scopeOf, type TargetCacheStatus } from "./targets/target-caches.ts";
-export { parseTargetMetrics, scrapeTarget, type Target } from "./targets/target-metrics.ts";
+export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./targets/target-metrics.ts";
 export { Targets, type TargetStatus } from "./targets/targets.ts";

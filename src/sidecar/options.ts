@@ -2,7 +2,7 @@ import type { Env } from "../base/index.ts";
 import type { MetricsSecurity } from "../http/index.ts";
 import type { OwnerOptions, ThresholdRules } from "../jobs/index.ts";
 import type { Cluster } from "../kube/index.ts";
-import { LAG_BUDGET_MS, type Target } from "../lag/index.ts";
+import { LAG_BUDGET_MS, type Target, type TargetGroup } from "../lag/index.ts";
 
 /** A resource type as it appears in API paths. */
 export interface WatchedResource {
@@ -27,7 +27,7 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
   /** Lag up to which a cache counts as fresh. */
   readonly lagBudgetMs?: number;
   /** Processes whose caches are monitored too. Closed when `run` returns. */
-  readonly targets?: readonly Target[];
+  readonly targets?: readonly (Target | TargetGroup)[];
   readonly targetIntervalMs?: number;
   /** Number of Jobs that are evaluated concurrently. */
   readonly concurrency?: number;

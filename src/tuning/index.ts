@@ -5,6 +5,6 @@ export { durationText, type Inputs, inputsFrom, type Measurement, type Values } 
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { tuningMetrics } from "./metrics.ts";
 export { type Behavior, predict, type Workload } from "./model.ts";
-export { controllerNames, measureWithPrometheus, type Query, type Series } from "./queries.ts";
+export { controllerNames, measureWithPrometheus, type Query } from "./queries.ts";
 export { exactText, recommend, type Recommendation, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";

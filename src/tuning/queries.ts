@@ -1,13 +1,8 @@
 import { oneLine } from "../base/index.ts";
+import type { Series } from "../lag/index.ts";
 import { measureHistory, type Scrape } from "./history.ts";
 import { type Inputs, inputsFrom, type Measurement, valuesOf } from "./inputs.ts";
 import { resyncObjects, resyncReconcileSeconds, syncPeriod } from "./metrics.ts";
-
-export interface Series {
-  readonly labels: Readonly<Record<string, string>>;
-  /** Unix time in seconds and value, oldest first. */
-  readonly samples: readonly (readonly [number, number])[];
-}
 
 /** Evaluates PromQL at a Unix time, which defaults to now. */
 export type Query = (promql: string, atSeconds?: number) => Promise<readonly Series[]>;

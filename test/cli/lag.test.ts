@@ -9,6 +9,7 @@ import type { CachesAnswer, CacheView, DelayView } from "../../src/http/index.ts
 import { resources } from "../../src/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../dumps/files.ts";
+import { MetricsServer } from "../lag/metrics-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 const AT = "2026-01-02T03:04:05.000Z";
@@ -191,6 +192,22 @@ describe("stalewatch lag", () => {
     const { code, err } = await run(["--kubeconfig", kubeconfig, "--for", "1h"], { until: /./ });
     expect(code).toBe(0);
     expect(err).toMatch(/^Measuring for 1h\n/);
+  });
+
+  it("explains why other controllers have no lag in seconds", async () => {
+    await using cluster = await EmbeddedCluster.start({ http: true });
+    await using old = await MetricsServer.start('workqueue_depth{name="job"} 0\n');
+    await using empty = await MetricsServer.start('{"status":"success","data":{"result":[]}}');
+    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const argv = [`--kubeconfig=${kubeconfig}`, `--target=old=${old.url.href}`, `--prometheus=${empty.url.origin}`];
+    await expect
+      .poll(() => run(argv, { interactive: true, until: /: 4 of 4 caches known/ }))
+      .toMatchObject({
+        out: expect.stringContaining("Lag in seconds is missing for other controllers"),
+        err: expect.stringMatching(
+          /target old has no lag in seconds: .* since 1\.36.*\n.*has no cache versions: check that it scrapes/,
+        ),
+      });
   });
 
   it("fails immediately if the API server is unreachable", async () => {

@@ -87,6 +87,22 @@ describe("an invalid target is an error without secrets", () => {
     [["--target", "a=https://s3cret@h"], "--target-token-file"],
     [["--target", "a=http://h", "--target", "a=http://i"], "invalid target a: the name is used twice"],
     [["--target", "a=http://h", "--target-cert-file=/c"], "invalid target a: set both the certificate and its key"],
+    ...[
+      "/api/v1/namespaces/shop/secrets/metrics",
+      "/api/v1/namespaces/shop/pods/a/proxy/metrics",
+      "/apis/../api/v1/nodes/metrics",
+      "/apis/%2e%2e/api/v1/nodes/metrics",
+      "/apis/a/v1/clusters/b/proxy/metrics",
+      "/apis/batch/v1/jobs?s3cret=/metrics",
+      "//h/metrics",
+    ].map((path): [string[], string] => [[`--target=a=${path}`], "use /metrics, or a path below /apis"]),
+    [["--target=a=https:pods/app=a:1"], "invalid target a: use a URL such as"],
+    [["--target=a=service/shop/a/../../secrets/b:1"], "invalid target a: use a URL such as"],
+    [["--target=a=pods/shop/app=a:1", "--target-token-file=/t"], "only to verified pods"],
+    [
+      ["--target=a=https:service/shop/a:1", "--target-token-file=/t", "--target-insecure-skip-tls-verify"],
+      "only to verified pods",
+    ],
     [["--target-interval", "0"], 'invalid --target-interval "0": use a duration above 0'],
   ])("%j", async (argv, words) => {
     const failure = await specs(argv).catch((thrown: unknown) => thrown);

@@ -4,6 +4,7 @@ import type { Cluster } from "../../kube/index.ts";
 import { type Diagnosis, examine } from "../../sidecar/index.ts";
 import type { Command } from "../command.ts";
 import { EXIT } from "../errors.ts";
+import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
 import { openCluster } from "../open-cluster.ts";
@@ -25,6 +26,7 @@ type DoctorSettings = Pick<
   | "statusBindAddress"
 > &
   TargetSettings &
+  PrometheusSettings &
   OutputSettings;
 
 const { kubeconfig, context, namespaces, watchResources, config, owners } = runFlags;
@@ -42,6 +44,7 @@ export const command: Command<DoctorSettings> = {
     metricsSecure,
     statusBindAddress,
     ...targetFlags,
+    ...prometheusFlags,
     ...outputFlags,
   },
   fileFlags: runFlags,
@@ -54,7 +57,7 @@ export const command: Command<DoctorSettings> = {
       ...settings,
       ...settings.owners,
       reviewsTokens: reviewsTokens(settings, cluster),
-      targets: openTargets(settings),
+      targets: openTargets(settings, cluster),
       cluster,
       variables: terminal.env,
       clock: systemClock,

@@ -2,11 +2,13 @@ import { formatDuration, isAbort, resolveEnv, sleep, systemClock, version } from
 import { stopOnSignals } from "../../controller/index.ts";
 import type { CachesAnswer, CacheView } from "../../http/index.ts";
 import { KubeClient } from "../../kube/index.ts";
+import { WHO_EXPORTS_VERSIONS } from "../../lag/index.ts";
 import { ClusterMonitor } from "../../sidecar/index.ts";
 import type { Command, Context } from "../command.ts";
 import { EXIT } from "../errors.ts";
 import { scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
 import { duration, flag, type Flags, type FlagTable, nameOf, toggle } from "../flags/flag.ts";
+import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
 import { renderLag } from "../lag-table.ts";
@@ -18,6 +20,7 @@ import { showProgress, type Terminal, warn } from "../terminal.ts";
 /** Flags that would have no effect with `--sidecar`. */
 type MonitorSettings = ScopeSettings &
   TargetSettings &
+  PrometheusSettings &
   Pick<
     RunSettings,
     "kubeconfig" | "context" | "config" | "watchResources" | "probeIntervalMs" | "lagBudgetMs" | "qps" | "burst"
@@ -35,6 +38,7 @@ const monitorFlags: Flags<MonitorSettings> = {
   ...scopeFlags,
   watchResources,
   ...targetFlags,
+  ...prometheusFlags,
   targetIntervalMs: { ...targetFlags.targetIntervalMs, default: INTERVAL_MS },
   probeIntervalMs: { ...probeIntervalMs, default: INTERVAL_MS },
   lagBudgetMs,
@@ -58,6 +62,7 @@ export const command: Command<LagSettings> = {
   fileFlags: runFlags,
   examples: [
     "stalewatch lag --target kcm=https://127.0.0.1:10257 --target-token-file token",
+    "stalewatch lag --prometheus http://localhost:9090 --for 2m",
     "stalewatch lag --sidecar http://127.0.0.1:8083 -o json",
   ],
   async run(settings, commandContext) {
@@ -70,10 +75,19 @@ export const command: Command<LagSettings> = {
             ...commandContext,
             url: settings.sidecar,
           });
-    await print(terminal, settings, answer, () => renderLag(answer, terminal));
+    await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag(answer));
     return settings.exitCode && answer.caches.some(isStale) ? EXIT.found : EXIT.success;
   },
 };
+
+function explainMissingLag({ caches }: CachesAnswer): string {
+  if (caches.length === 0 || caches.some(({ target }) => target !== "self")) return "";
+  return `
+Lag in seconds is missing for other controllers: no --target or --prometheus provides their cache versions.
+${WHO_EXPORTS_VERSIONS}.
+Without versions, the table DELAY shows how fast controllers react, once they have acted on an object.
+`;
+}
 
 /** A cache of this process only lacks a permission if it has never synced. */
 function isStale({ target, state }: CacheView): boolean {
@@ -95,7 +109,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     ...settings,
     cluster,
     namespaces: settings.allNamespaces ? [] : settings.namespaces,
-    targets: openTargets(settings),
+    targets: openTargets(settings, cluster),
     delayHistoryMs: DELAY_HISTORY_MS,
     version,
   };
@@ -103,7 +117,8 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
   return await monitor.runDuring(async () => {
     await wait(monitor, settings.forMs, terminal, stop);
     for (const [type, problem] of monitor.problems()) warn(terminal, `cannot cache ${type}: ${problem}`);
-    for (const { name, up, message, remedy } of monitor.targets()) {
+    for (const { name, up, message, remedy, caches } of monitor.targets()) {
+      if (up && caches === 0) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
       if (up === false) warn(terminal, `cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
     }
     const caches = monitor.caches();

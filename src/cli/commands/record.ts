@@ -37,7 +37,7 @@ export const command: Command<RecordSettings> = {
       client: new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` }),
       ...settings.owners,
       namespaces: settings.allNamespaces ? [] : settings.namespaces,
-      targets: openTargets(settings),
+      targets: openTargets(settings, cluster),
       targetIntervalMs: settings.targetIntervalMs,
       path,
       onProblem: (problem: string) => {

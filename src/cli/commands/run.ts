@@ -18,7 +18,7 @@ export const command: Command<RunSettings> = {
       ...settings,
       ...settings.owners,
       metricsBindAddress: metricsAddress(settings, cluster),
-      targets: openTargets(settings),
+      targets: openTargets(settings, cluster),
       cluster,
       version,
       env,

@@ -1,5 +1,6 @@
 import { formatDuration, omitUndefined, oneLine, pluralize } from "../../base/index.ts";
 import type { SyncPeriodAnswer } from "../../http/index.ts";
+import type { Series } from "../../lag/index.ts";
 import {
   controllerNames,
   type Inputs,
@@ -9,33 +10,26 @@ import {
   predictOrSimulate,
   type Query,
   recommend,
-  type Series,
   type Values,
   WEEK_SECONDS,
 } from "../../tuning/index.ts";
 import type { Command, Context } from "../command.ts";
 import { EXIT, unknownName, UsageError } from "../errors.ts";
 import { sidecarFlags, type SidecarSettings } from "../flags/common.ts";
-import { flag, type Flags, text, toggle } from "../flags/flag.ts";
+import { type Flags, toggle } from "../flags/flag.ts";
+import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { queryPrometheus } from "../prometheus-client.ts";
+import { connectPrometheus } from "../prometheus-client.ts";
 import { querySidecar } from "../sidecar-client.ts";
 import { renderRecommendation } from "../tune-text.ts";
 
-interface TuneSettings extends Partial<Values>, SidecarSettings, OutputSettings {
-  readonly prometheus?: string;
-  readonly selector?: string;
-  readonly tokenFile?: string;
-  readonly caFile?: string;
+interface TuneSettings extends Partial<Values>, PrometheusSettings, SidecarSettings, OutputSettings {
   readonly explain: boolean;
 }
 
 const flags: Flags<TuneSettings> = {
-  prometheus: flag("--prometheus URL", "measure the controller by its history in this Prometheus", text),
-  selector: flag("--prometheus-selector MATCHERS", 'labels of the controller, such as job="orders"', text),
-  tokenFile: flag("--prometheus-token-file FILE", "bearer token for Prometheus", text),
-  caFile: flag("--prometheus-ca-file FILE", "CA certificates of Prometheus", text),
+  ...prometheusFlags,
   explain: toggle("--explain", "also print every query with its result"),
   ...sidecarFlags(["prometheus"]),
   ...outputFlags,
@@ -94,11 +88,12 @@ async function measure(settings: TuneSettings, { argument, signal }: Context, qu
 
   const query: Query = async (promql, atSeconds) => {
     queries.push(`  ${oneLine(promql)}\n`);
-    const series = await queryPrometheus({ ...settings, url: prometheus, signal }, promql, atSeconds);
+    await using connection = await connectPrometheus({ ...settings, prometheus, signal });
+    const series = await connection.query(promql, atSeconds);
     queries.push(series.map(describe).join("") || "    no data\n");
     return series;
   };
-  const options = { query, selector: settings.selector?.replace(/^\{(.*)\}$/, "$1") ?? "", historySeconds };
+  const options = { query, selector: settings.prometheusSelector ?? "", historySeconds };
   const names = await controllerNames(options);
   if (names.length > 0 && !names.includes(argument ?? "")) throw unknownController(argument, names);
   return await measureWithPrometheus(argument ?? "", given, options);

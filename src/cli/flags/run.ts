@@ -26,6 +26,7 @@ import {
   text,
   toggle,
 } from "./flag.ts";
+import { prometheusFlags, type PrometheusSettings } from "./prometheus.ts";
 import { variableOf } from "./settings.ts";
 import { targetFlags, type TargetSettings } from "./targets.ts";
 
@@ -67,6 +68,7 @@ export type RunSettings = ClusterSettings &
   CheckSettings &
   SidecarSettings &
   TargetSettings &
+  PrometheusSettings &
   LogSettings & { readonly config?: string };
 
 /** The flags of `run`, in the order of its help. Their properties are the options of `Sidecar`. */
@@ -117,6 +119,7 @@ export const runFlags: Flags<RunSettings> = {
   ...checkFlags,
   terminationMessages: terminationMessagesFlag,
   ...targetFlags,
+  ...prometheusFlags,
   metricsBindAddress: flag("--metrics-bind-address ADDRESS", "address for /metrics; 0 disables it", text, {
     defaultHelp: ":8444 in a pod, otherwise 127.0.0.1:8444",
   }),

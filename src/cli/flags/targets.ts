@@ -1,18 +1,36 @@
 import { omitUndefined, oneLine, withoutCredentials } from "../../base/index.ts";
-import { MetricsEndpoint, type MetricsEndpointOptions, type Target, type CacheScope } from "../../lag/index.ts";
+import { type Cluster, KubeClient } from "../../kube/index.ts";
+import {
+  ApiServerMetrics,
+  type CacheScope,
+  isMetricsPath,
+  MetricsEndpoint,
+  type MetricsEndpointOptions,
+  type PodSelection,
+  podTargets,
+  prometheusTargets,
+  type Target,
+  type TargetGroup,
+} from "../../lag/index.ts";
 import { defaults } from "../../sidecar/index.ts";
 import { UsageError } from "../errors.ts";
+import { connectPrometheus, prometheusUrl } from "../prometheus-client.ts";
 import { duration, type Flag, flag, type Flags, list, oneOf, text, toggle } from "./flag.ts";
+import type { PrometheusSettings } from "./prometheus.ts";
 import { Entry } from "./yaml.ts";
 
 /** A target as users configure it. */
-interface TargetSpec extends Omit<MetricsEndpointOptions, "limits"> {
+interface TargetSpec extends Omit<MetricsEndpointOptions, "limits" | "serverName"> {
   readonly name: string;
   readonly scope?: CacheScope;
+  /** Replaces the host of the URL. */
+  readonly host?: PodSelection | "api-server";
 }
 
+type TargetAddress = Pick<TargetSpec, "name" | "url" | "host">;
+
 export interface TargetSettings {
-  readonly target: readonly Pick<TargetSpec, "name" | "url">[];
+  readonly target: readonly TargetAddress[];
   readonly targetIntervalMs: number;
   readonly targetTokenFile?: string;
   readonly targetCaFile?: string;
@@ -23,10 +41,14 @@ export interface TargetSettings {
 }
 
 export const targetFlags: Flags<TargetSettings> = {
-  target: list("--target NAME=URL", "also monitor the caches of this process, from its /metrics", {
-    parse: parseTarget,
-    format: ({ name }) => name,
-  }),
+  target: list(
+    "--target NAME=URL",
+    "also monitor the caches of this process; also an API server path, a Service or a pod label (docs/targets.md)",
+    {
+      parse: parseTarget,
+      format: ({ name }) => name,
+    },
+  ),
   targetIntervalMs: flag("--target-interval DURATION", "interval between scrapes of a target", duration, {
     default: defaults.targetIntervalMs,
   }),
@@ -72,13 +94,29 @@ function specOf(entry: Entry): TargetSpec {
 }
 
 /** Opens all targets of the flags and of the configuration file. Does not connect yet. */
-export function openTargets(settings: TargetSettings): readonly Target[] {
-  return targetSpecs(settings).map(({ name, scope, ...endpoint }) => ({
-    name,
-    address: withoutCredentials(endpoint.url.href),
-    source: new MetricsEndpoint(endpoint),
-    ...omitUndefined({ scope }),
-  }));
+export function openTargets(
+  settings: TargetSettings & PrometheusSettings,
+  { transport }: Pick<Cluster, "transport">,
+): readonly (Target | TargetGroup)[] {
+  const targets = targetSpecs(settings).map(({ name, scope, host, ...endpoint }) => {
+    const common = { name, ...omitUndefined({ scope }) };
+    const { href, pathname } = endpoint.url;
+    if (host === "api-server")
+      return { ...common, address: pathname, source: new ApiServerMetrics(transport, pathname) };
+    if (host) return podTargets({ ...common, selection: host, endpoint, client: new KubeClient({ transport }) });
+    return { ...common, address: withoutCredentials(href), source: new MetricsEndpoint(endpoint) };
+  });
+  const { prometheus, prometheusSelector: selector = "", prometheusTokenFile } = settings;
+  if (prometheus === undefined) return targets;
+  const url = prometheusUrl(prometheus);
+  const group = prometheusTargets({
+    address: url.origin,
+    selector,
+    connect: (signal) => connectPrometheus({ ...settings, prometheus, signal }),
+  });
+  if (prometheusTokenFile !== undefined) requireTls(group.name, url);
+  if (targets.some(({ name }) => name === group.name)) invalid(group.name, "the name is reserved for --prometheus");
+  return [...targets, group];
 }
 
 export function targetSpecs(settings: TargetSettings): readonly TargetSpec[] {
@@ -96,35 +134,58 @@ export function targetSpecs(settings: TargetSettings): readonly TargetSpec[] {
   return specs;
 }
 
-function parseTarget(text: string): Pick<TargetSpec, "name" | "url"> {
+function parseTarget(text: string): TargetAddress {
   const at = text.indexOf("=");
   if (at < 1) throw new UsageError("invalid --target", "use NAME=URL, such as kcm=https://127.0.0.1:10257/metrics");
   return nameAndUrl(text.slice(0, at), text.slice(at + 1));
 }
 
 const NAME = /^[A-Za-z0-9](?:[-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$/;
+const PODS = /^(?:(https?):)?(service|pods)\/([-a-z\d]+)\/(\w[-\w./=,]*):(\d+)(\/[-\w./]*)?$/;
+const FORMS =
+  "https://HOST:PORT/metrics, /apis/PATH/metrics, service/NAMESPACE/NAME:PORT or pods/NAMESPACE/LABEL=VALUE:PORT";
 
-function nameAndUrl(name: string, address: string): Pick<TargetSpec, "name" | "url"> {
+function nameAndUrl(name: string, address: string): TargetAddress {
   if (!NAME.test(name)) invalid(name, "use up to 63 letters, digits, -, _ and . for the name");
   if (name === "self") invalid(name, "the name is reserved for this process");
+  if (address.startsWith("/")) {
+    if (!isMetricsPath(address))
+      invalid(name, "use /metrics, or a path below /apis that ends in /metrics and is not a proxy");
+    return { name, url: new URL(address, "https://host.invalid"), host: "api-server" };
+  }
+  const [, scheme = "http", by, namespace = "", match = "", port, path = ""] = PODS.exec(address) ?? [];
+  if (by === "pods" || (by === "service" && NAME.test(match))) {
+    return { name, url: urlOf(name, `${scheme}://host.invalid:${port}${path}`), host: { by, namespace, match } };
+  }
+  return { name, url: urlOf(name, address) };
+}
+
+function urlOf(name: string, address: string): URL {
   const url = URL.parse(address);
-  if (!url || !/^https?:$/.test(url.protocol)) invalid(name, "use a URL such as https://HOST:PORT/metrics");
+  if (!url || !/^\s*https?:\/\//i.test(address)) invalid(name, `use a URL such as ${FORMS}`);
   if (url.username !== "" || url.password !== "")
     invalid(name, "use --target-token-file instead of credentials in the URL");
   if (url.pathname === "/") url.pathname = "/metrics";
   url.hash = "";
-  return { name, url };
+  return url;
 }
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
 
 function checked(spec: TargetSpec): TargetSpec {
-  const { name, url, tokenFile, certFile, keyFile } = spec;
+  const { name, url, host, insecureSkipTlsVerify, tokenFile, certFile, keyFile } = spec;
   if ((certFile === undefined) !== (keyFile === undefined)) invalid(name, "set both the certificate and its key");
-  if (tokenFile !== undefined && url.protocol === "http:" && !LOOPBACK.test(url.hostname)) {
-    invalid(name, "use an https:// URL, which protects the token");
+  if (tokenFile === undefined) return spec;
+  // Any pod can have a label. Only its certificate proves that it is the controller.
+  if (typeof host === "object" && (url.protocol === "http:" || insecureSkipTlsVerify)) {
+    invalid(name, "a token is sent only to verified pods: use https: with --target-ca-file, or a client certificate");
   }
+  requireTls(name, url);
   return spec;
+}
+
+function requireTls(name: string, { protocol, hostname }: URL): void {
+  if (protocol === "http:" && !LOOPBACK.test(hostname)) invalid(name, "use an https:// URL, which protects the token");
 }
 
 /** Never quotes the URL, which may contain a password. */

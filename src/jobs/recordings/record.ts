@@ -16,7 +16,7 @@ import {
   resources,
   type Scope,
 } from "../../kube/index.ts";
-import { scrapeTarget, type Target } from "../../lag/index.ts";
+import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../lag/index.ts";
 import { annotationNames } from "../annotations.ts";
 import { OwnerDiscovery } from "../evaluator/owner-discovery.ts";
 import { recordedTypes } from "../evaluator/types.ts";
@@ -28,7 +28,7 @@ export interface RecordOptions extends OwnerOptions {
   readonly client: ListerWatcher & Pick<KubeClient, "discover" | "review">;
   /** Empty means all. */
   readonly namespaces: readonly string[];
-  readonly targets: readonly Target[];
+  readonly targets: readonly (Target | TargetGroup)[];
   readonly targetIntervalMs: number;
   readonly path: string;
   /** Receives problems that do not end the recording, one line each. */
@@ -195,19 +195,20 @@ const READ: ReadonlySet<string> = new Set(Object.values(annotationNames));
 
 /** Records the metrics of a target that describe its caches. Rejects only with errors of the file. */
 async function recordTarget(
-  target: Target,
+  configured: Target | TargetGroup,
   file: RecordingFile,
   { targetIntervalMs, onProblem, env: { clock } }: RecordOptions,
   signal: AbortSignal,
 ): Promise<void> {
   try {
     while (!signal.aborted) {
-      const sentAt = new Date(clock.now()).toISOString();
-      const page = await scrapeTarget(target, clock, signal).catch((error: unknown) => {
-        if (!signal.aborted) onProblem(`target ${target.name}: ${messageOf(error)}`);
-        return undefined;
-      });
-      if (page) {
+      for (const target of await currentTargets(configured, clock, signal)) {
+        const sentAt = new Date(clock.now()).toISOString();
+        const page = await scrapeTarget(target, clock, signal).catch((error: unknown) => {
+          if (!signal.aborted) onProblem(`target ${target.name}: ${messageOf(error)}`);
+          return undefined;
+        });
+        if (!page) continue;
         const samples = page.samples
           // JSON has no NaN and no Infinity.
           .filter(({ value }) => Number.isFinite(value))
@@ -217,6 +218,6 @@ async function recordTarget(
       await sleep(clock, targetIntervalMs, signal).catch(() => {}); // aborted: the loop ends
     }
   } finally {
-    await target.source.close();
+    if ("source" in configured) await configured.source.close();
   }
 }

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { Agent, type Dispatcher, request } from "undici";
-import { fileProblem } from "../../base/index.ts";
+import { fileProblem, omitUndefined } from "../../base/index.ts";
 import { responseError, ScrapeError, scrapeFailure } from "./errors.ts";
 import { type ExpositionLimits, ExpositionParser, type Scrape, type MetricsSource } from "./parser.ts";
 
@@ -15,6 +15,8 @@ export interface MetricsEndpointOptions {
   readonly caFile?: string;
   readonly certFile?: string;
   readonly keyFile?: string;
+  /** Name that the certificate must have. Defaults to the host of the URL. */
+  readonly serverName?: string;
   readonly insecureSkipTlsVerify?: boolean;
   readonly limits?: ExpositionLimits;
 }
@@ -104,6 +106,7 @@ export class MetricsEndpoint implements MetricsSource {
         ...(ca === undefined ? {} : { ca }),
         ...(cert === undefined ? {} : { cert }),
         ...(key === undefined ? {} : { key }),
+        ...omitUndefined({ servername: this.#options.serverName }),
         rejectUnauthorized: this.#options.insecureSkipTlsVerify !== true,
         timeout: CONNECT_TIMEOUT_MS,
       },

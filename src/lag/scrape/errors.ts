@@ -17,6 +17,8 @@ export const SCRAPE_REASONS = [
   "not_metrics",
   "too_large",
   "too_many_samples",
+  "discovery",
+  "selection",
 ] as const;
 
 export type ScrapeReason = (typeof SCRAPE_REASONS)[number];

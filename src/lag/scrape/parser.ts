@@ -17,6 +17,16 @@ export interface Scrape {
   readonly duplicates: number;
   /** Number of ignored lines. */
   readonly malformed: number;
+  /** Set if Prometheus has scraped the samples earlier. */
+  readonly times?: ScrapeTimes;
+  /** Why the time of that earlier scrape is unknown. */
+  readonly timeProblem?: string;
+}
+
+/** A scrape was true at some time between these (monotonic milliseconds). */
+export interface ScrapeTimes {
+  readonly sentAt: number;
+  readonly receivedAt: number;
 }
 
 export interface MetricsSource {

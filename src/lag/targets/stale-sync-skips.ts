@@ -60,6 +60,12 @@ export class StaleSyncSkipsCounter {
     }
   }
 
+  /** Removes all series. */
+  retract(): void {
+    const family = this.#meter.counter(targetStaleSyncSkipsTotal);
+    for (const { total: _, ...labels } of this.totals) family.remove({ target: this.#target, ...labels });
+  }
+
   #lastOf(process: string): Map<string, number> {
     const known = this.#processes.get(process);
     if (known) return known;

@@ -6,6 +6,7 @@ import { unsyncedStatus } from "../first-list.ts";
 import type { HeadSet } from "../head-set.ts";
 import type { HeadWatch } from "../head-watch.ts";
 import { type LagLabels, publishLag, retractLag } from "../metrics.ts";
+import type { ScrapeTimes } from "../scrape/parser.ts";
 import type { ResourceTypes } from "./resource-types.ts";
 import type { ExportedCache } from "./target-metrics.ts";
 
@@ -48,10 +49,7 @@ interface TargetCache extends Omit<TargetCacheStatus, "lag" | keyof LagLabels> {
   readonly state: TargetState;
 }
 
-/** One scrape, which was true at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
-interface ScrapeInfo {
-  readonly sentAt: number;
-  readonly receivedAt: number;
+interface ScrapeInfo extends ScrapeTimes {
   /** The caches of a new process have no history. */
   readonly isNewProcess: boolean;
   /** The caches of a standby may not have started. */
@@ -92,7 +90,7 @@ export class TargetCaches {
   /** Adds the caches of a scrape, and removes those that are no longer exported. */
   async observe(exported: readonly ExportedCache[], scrape: ScrapeInfo, signal: AbortSignal): Promise<void> {
     await this.#options.types.discover(exported, signal);
-    if (scrape.isNewProcess) for (const key of this.#caches.keys()) this.#remove(key);
+    if (scrape.isNewProcess) this.clear();
     const keys = new Set<string>();
     for (const cache of exported) {
       const type = this.#options.types.find(cache);
@@ -119,9 +117,9 @@ export class TargetCaches {
     }
   }
 
-  /** Removes all series. */
-  retract(): void {
-    for (const { labels } of this.#caches.values()) retractLag(this.#options.env.meter, labels);
+  /** Removes all caches and their series. */
+  clear(): void {
+    for (const key of this.#caches.keys()) this.#remove(key);
   }
 
   #observe(

@@ -73,7 +73,10 @@ export interface TargetMetrics {
   readonly notes: readonly string[];
 }
 
-const MAX_SCRAPE_MS = 10_000;
+export const WHO_EXPORTS_VERSIONS =
+  "kube-controller-manager exports cache versions since 1.36, and controller-runtime exports none (docs/targets.md)";
+
+export const MAX_SCRAPE_MS = 10_000;
 
 /**
  * Scrapes a target, but keeps only samples that Stalewatch uses. Takes at most 10 s, or `intervalMs` if that is less. Rejects with a
@@ -105,7 +108,10 @@ const MAX_LABEL_LENGTH = 253;
 const MAX_TYPE_NOTES = 10;
 
 /** The first name is client-go's, the second one that of Stalewatch's library. */
-const STORE_VERSIONS: ReadonlySet<string> = new Set(["informer_store_resource_version", "store_resource_version"]);
+export const STORE_VERSIONS: ReadonlySet<string> = new Set([
+  "informer_store_resource_version",
+  "store_resource_version",
+]);
 /** With a `controller` label, or with the controller in the name: `job_controller_stale_sync_skips_total`. */
 const SKIPS = /^(?:(\w+?)(?:_controller)?_)?stale_sync_skips_total$/;
 const START_TIME = "process_start_time_seconds";
@@ -128,15 +134,19 @@ const RECONCILES: Readonly<Record<string, string>> = {
   controller_runtime_reconcile_time_seconds_sum: "sum",
 };
 
+const NAMES: ReadonlySet<string> = new Set([
+  ...STORE_VERSIONS,
+  START_TIME,
+  LEADER,
+  ...Object.keys(QUEUE),
+  ...Object.keys(RECONCILES),
+]);
+
+/** `isWanted` as a regular expression for PromQL. */
+export const WANTED_NAMES: string = [...NAMES, ".*stale_sync_skips_total"].join("|");
+
 function isWanted(name: string): boolean {
-  return (
-    STORE_VERSIONS.has(name) ||
-    name === START_TIME ||
-    name === LEADER ||
-    Object.hasOwn(QUEUE, name) ||
-    Object.hasOwn(RECONCILES, name) ||
-    (name.endsWith("stale_sync_skips_total") && SKIPS.test(name))
-  );
+  return NAMES.has(name) || (name.endsWith("stale_sync_skips_total") && SKIPS.test(name));
 }
 
 /** Never throws: ignores what it cannot use, and notes it. */
@@ -161,7 +171,8 @@ export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
   };
 }
 
-function* notesOf({ duplicates, malformed, types }: Scrape): Generator<string> {
+function* notesOf({ duplicates, malformed, types, timeProblem }: Scrape): Generator<string> {
+  if (timeProblem !== undefined) yield timeProblem;
   if (duplicates > 0) yield `ignored ${duplicates} duplicate series`;
   if (malformed > 0) yield `ignored ${pluralize(malformed, "malformed line")}`;
   const unexpected = [...types].filter(([name, type]) => !["untyped", "unknown", expectedType(name)].includes(type));

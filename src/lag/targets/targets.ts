@@ -1,7 +1,9 @@
 import { messageOf, sleep, StalewatchError } from "../../base/index.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "../metrics.ts";
-import { ScrapeError } from "../scrape/errors.ts";
+import { SCRAPE_REASONS, ScrapeError } from "../scrape/errors.ts";
+import type { ScrapeTimes } from "../scrape/parser.ts";
+import { currentTargets, type TargetGroup } from "./groups.ts";
 import { ResourceTypes } from "./resource-types.ts";
 import { StaleSyncSkipsCounter } from "./stale-sync-skips.ts";
 import { TargetCaches, type TargetCachesOptions, type TargetCacheStatus, type TargetState } from "./target-caches.ts";
@@ -16,29 +18,75 @@ import { TargetProcess } from "./target-process.ts";
 
 export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
   readonly client: Pick<KubeClient, "discover">;
-  readonly targets: readonly Target[];
+  readonly targets: readonly (Target | TargetGroup)[];
 }
 
 /** Scrapes other processes and determines the lag of their caches. */
 export class Targets {
-  readonly #watches: readonly TargetWatch[];
+  readonly #loops: readonly ScrapeLoop[];
 
   constructor({ client, targets, ...options }: TargetsOptions) {
     const types = new ResourceTypes(client, options.env);
-    this.#watches = targets.map((target) => new TargetWatch({ ...options, target, types }));
+    this.#loops = targets.map((target) => new ScrapeLoop(target, { ...options, types }));
   }
 
   /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    await Promise.all(this.#watches.map((watch) => watch.run(signal)));
+    await Promise.all(this.#loops.map((loop) => loop.run(signal)));
   }
 
   status(): readonly TargetStatus[] {
-    return this.#watches.map((watch) => watch.status());
+    return this.#loops.flatMap((loop) => loop.watches).map((watch) => watch.status());
   }
 
   caches(): readonly TargetCacheStatus[] {
-    return this.#watches.flatMap((watch) => watch.caches());
+    return this.#loops.flatMap((loop) => loop.watches).flatMap((watch) => watch.caches());
+  }
+}
+
+/** Periodically scrapes one target, or the current targets of one group. */
+class ScrapeLoop {
+  readonly #configured: Target | TargetGroup;
+  readonly #options: Omit<TargetWatchOptions, "target">;
+  readonly #watches: Map<string, TargetWatch> = new Map();
+
+  constructor(configured: Target | TargetGroup, options: Omit<TargetWatchOptions, "target">) {
+    this.#configured = configured;
+    this.#options = options;
+  }
+
+  get watches(): readonly TargetWatch[] {
+    return [...this.#watches.values()];
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { intervalMs, env } = this.#options;
+    const { clock } = env;
+    let targets: readonly Target[] = [];
+    while (!signal.aborted) {
+      const startedAt = clock.monotonic();
+      targets = await currentTargets(this.#configured, clock, signal, targets);
+      this.#keepOnly(targets);
+      await Promise.all(targets.map((target) => this.#watchOf(target).scrape(target, signal)));
+      const delayMs = Math.max(0, startedAt + intervalMs - clock.monotonic());
+      await sleep(clock, delayMs, signal).catch(() => {}); // the loop ends after an abort
+    }
+    this.#keepOnly([]);
+    if ("source" in this.#configured) await this.#configured.source.close();
+  }
+
+  #watchOf(target: Target): TargetWatch {
+    const watch = this.#watches.get(target.name) ?? new TargetWatch({ ...this.#options, target });
+    this.#watches.set(target.name, watch);
+    return watch;
+  }
+
+  #keepOnly(targets: readonly Target[]): void {
+    for (const [name, watch] of this.#watches) {
+      if (targets.some((target) => target.name === name && target.address === watch.address)) continue;
+      watch.end();
+      this.#watches.delete(name);
+    }
   }
 }
 
@@ -65,7 +113,7 @@ export interface TargetStatus {
 }
 
 interface TargetWatchOptions extends Omit<TargetCachesOptions, "target" | "scope"> {
-  readonly target: Target;
+  readonly target: Omit<Target, "source">;
 }
 
 interface Failure {
@@ -81,12 +129,15 @@ const SHARED: Failure = {
   remedy: "add one target per pod",
 };
 
-/** Scrapes one target periodically. A failure never ends the loop; it is logged when it changes and is part of the status. */
+/** Evaluates the scrapes of one target. A failure is logged when it changes and is part of the status. */
 class TargetWatch {
+  readonly address: string;
   readonly #options: TargetWatchOptions;
   readonly #process: TargetProcess = new TargetProcess();
   readonly #skips: StaleSyncSkipsCounter;
   readonly #caches: TargetCaches;
+  readonly #unpublish: () => void;
+  #timeProblem: string | undefined;
   #metrics: TargetMetrics | undefined;
   #up: boolean | undefined;
   #failure: Failure | undefined;
@@ -100,27 +151,26 @@ class TargetWatch {
   #scrapeMs: number | undefined;
 
   constructor(options: TargetWatchOptions) {
-    const { name, scope } = options.target;
+    const { name, address, scope } = options.target;
+    const { meter } = options.env;
+    this.address = address;
     this.#options = options;
-    this.#skips = new StaleSyncSkipsCounter(name, options.env.meter);
+    this.#skips = new StaleSyncSkipsCounter(name, meter);
     this.#caches = new TargetCaches({ ...options, target: name, scope });
+    meter.counter(targetRestartsTotal).labels({ target: name }).inc(0);
+    this.#unpublish = meter.onCollect(() => this.#caches.publish(this.#commonState()));
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { intervalMs, env, target } = this.#options;
-    const { clock, meter } = env;
-    meter.counter(targetRestartsTotal).labels({ target: target.name }).inc(0);
-    const unpublish = meter.onCollect(() => this.#caches.publish(this.#commonState()));
-    while (!signal.aborted) {
-      const startedAt = clock.monotonic();
-      await this.#scrape(signal);
-      const delayMs = Math.max(0, startedAt + intervalMs - clock.monotonic());
-      await sleep(clock, delayMs, signal).catch(() => {}); // the loop ends after an abort
-    }
-    unpublish();
-    this.#caches.retract();
-    meter.gauge(targetUp).remove({ target: target.name });
-    await target.source.close();
+  /** Removes counters too, because every rollout brings pods with new names. */
+  end(): void {
+    const { meter } = this.#options.env;
+    const labels = { target: this.#options.target.name };
+    this.#unpublish();
+    this.#caches.clear();
+    this.#skips.retract();
+    meter.gauge(targetUp).remove(labels);
+    meter.counter(targetRestartsTotal).remove(labels);
+    for (const reason of SCRAPE_REASONS) meter.counter(targetScrapeFailuresTotal).remove({ ...labels, reason });
   }
 
   status(): TargetStatus {
@@ -153,18 +203,22 @@ class TargetWatch {
     if (this.#isShared) return { state: "unknown", message: `${SHARED.message}: ${SHARED.remedy}` };
     const isOutdated = env.clock.monotonic() - this.#succeededAt > TOLERATED_FAILURES * intervalMs;
     if (isOutdated && this.#failure) return { state: "unknown", message: `scrape failed: ${this.#failure.message}` };
+    if (this.#timeProblem !== undefined) return { state: "unknown", message: this.#timeProblem };
     return this.#metrics?.isLeader === false ? { state: "stopped" } : undefined;
   }
 
-  async #scrape(signal: AbortSignal): Promise<void> {
-    const { target, intervalMs, env } = this.#options;
+  async scrape(target: Target, signal: AbortSignal): Promise<void> {
+    const { intervalMs, env } = this.#options;
     const { clock, meter } = env;
     const sentAt = clock.monotonic();
     this.#lastScrapeAt = clock.now();
     try {
       const scrape = await scrapeTarget(target, clock, signal, intervalMs);
       const receivedAt = clock.monotonic();
-      await this.#evaluate(parseTargetMetrics(scrape), { sentAt, receivedAt }, signal);
+      // Set before the caches have an observation with a wrong time, and cleared after they have a right one.
+      this.#timeProblem ??= scrape.timeProblem;
+      await this.#evaluate(parseTargetMetrics(scrape), scrape.times ?? { sentAt, receivedAt }, signal);
+      this.#timeProblem = scrape.timeProblem;
       this.#succeededAt = receivedAt;
       this.#lastSuccessAt = clock.now();
       this.#setFailure(undefined);
@@ -177,11 +231,7 @@ class TargetWatch {
     this.#scrapeMs = clock.monotonic() - sentAt;
   }
 
-  async #evaluate(
-    metrics: TargetMetrics,
-    times: { readonly sentAt: number; readonly receivedAt: number },
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #evaluate(metrics: TargetMetrics, times: ScrapeTimes, signal: AbortSignal): Promise<void> {
     const { env, target } = this.#options;
     const { process, isNew: isNewProcess, isShared } = this.#process.observe(metrics);
     if (isNewProcess) env.meter.counter(targetRestartsTotal).labels({ target: target.name }).inc();

@@ -54,7 +54,7 @@ export class Sidecar implements AsyncDisposable {
       ],
     });
     const sidecar = new Sidecar(daemon, directory, ports);
-    await daemon.whenReady(async () => (await sidecar.healthz()).status === 200, 30_000);
+    await daemon.whenReady(async () => (await sidecar.healthz()).status === 200, 90_000);
     return sidecar;
   }
 

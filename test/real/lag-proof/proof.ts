@@ -187,7 +187,7 @@ const neverDue = { suspend: true, schedule: "0 0 1 1 *", jobTemplate: { spec: { 
  * Creates Jobs with two pods one after the other, and deletes them after they have succeeded. Also updates a CronJob equally often: the
  * sidecar watches this type from the start, and learns the lag of an idle cache only after a minute.
  */
-class JobLoad implements AsyncDisposable {
+export class JobLoad implements AsyncDisposable {
   readonly #kubelet: Kubelet;
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
