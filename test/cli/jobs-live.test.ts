@@ -112,6 +112,13 @@ describe("stalewatch jobs of a cluster", () => {
     });
   });
 
+  it("fails if the API server does not serve Jobs", async () => {
+    cluster.faults.failRequests({ match: { resource: "jobs" }, status: 404 });
+    const { code, out, err } = await jobs("--kubeconfig", kubeconfig());
+    expect({ code, out }).toEqual({ code: 1, out: "" });
+    expect(err).toContain("check that the API server serves jobs.v1.batch");
+  });
+
   it("fails immediately if the API server is unreachable", async () => {
     const path = kubeconfig();
     await cluster[Symbol.asyncDispose]();

@@ -57,8 +57,9 @@ export function accessContract(client: () => Promise<Client>): void {
     test("returns the release at /version", async () => {
       const api = await client();
       const { json } = await api.get("/version");
-      expect(json).toMatchObject({ major: "1", minor: "37" });
-      expect(json.gitVersion).toMatch(/^v1\.37\./);
+      const [major, minor] = api.target.release.split(".");
+      expect(json).toMatchObject({ major, minor });
+      expect(json.gitVersion).toMatch(new RegExp(`^v${major}\\.${minor}\\.`));
     });
 
     test("returns ok at /readyz and /healthz", async () => {

@@ -24,6 +24,7 @@ beforeAll(async () => {
     transport: cluster.transport(),
     nobody: withToken(cluster.transport(), "nobodys-token"),
     stranger: withToken(cluster.transport(), "a-strangers-token"),
+    release: "1.37",
     widgets: "/apis/contract.test/v1/namespaces/NAMESPACE/widgets",
     tick: () => cluster.settle({ advance: TICK_MS }),
     compact: async () => cluster.compact(),

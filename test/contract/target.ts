@@ -2,6 +2,8 @@ import type { ExchangeRequest, Transport } from "../../src/base/index.ts";
 
 /** A server to test against the contract. */
 export interface ContractTarget {
+  /** Kubernetes release of the server, for example `1.37`. */
+  readonly release: string;
   readonly transport: Transport;
   /** A client without permissions, and one with unknown credentials. */
   readonly nobody: Transport;

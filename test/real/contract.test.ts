@@ -1,8 +1,9 @@
+import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll } from "vitest";
 import { contract } from "../contract/contract.ts";
 import { HttpsTransport } from "../contract/https-transport.ts";
 import type { ContractTarget } from "../contract/target.ts";
-import { clusterTools, describeReal, eventually, pause, RealCluster } from "./harness/index.ts";
+import { clusterTools, describeReal, eventually, pause, RealCluster, requireTool } from "./harness/index.ts";
 
 const TICK_MS = 50;
 
@@ -47,7 +48,9 @@ describeReal("the contract", clusterTools, () => {
     });
     const { server } = cluster;
     const ca = cluster.authority.ca.cert;
+    const version = execFileSync(requireTool("kube-apiserver"), ["--version"], { encoding: "utf8" });
     target = {
+      release: /\d+\.\d+/.exec(version)?.[0] ?? version,
       transport: new HttpsTransport({ server, ca, cert: cluster.admin.cert, key: cluster.admin.key }),
       nobody: new HttpsTransport({ server, ca, ...(await cluster.user("contract-nobody", [])) }),
       stranger: new HttpsTransport({ server, ca, token: "nobody-has-this" }),

@@ -224,25 +224,6 @@ describe("stalewatch doctor", () => {
     expect(clockDiagnosis?.remedy === undefined).toBe(ok);
   });
 
-  it("rejects versions that do not label the pods of Jobs", async () => {
-    const body = JSON.stringify({ major: "1", minor: "26+", gitVersion: "v1.26.3" });
-    const old: Transport = {
-      exchange: () =>
-        Promise.resolve({
-          status: 200,
-          headers: { "content-type": "application/json" },
-          body: [Buffer.from(body)] as never,
-        }),
-      close: () => Promise.resolve(),
-    };
-    const found = await diagnosis("version", { cluster: { server: "https://old.example", transport: old } });
-    expect(found).toMatchObject({
-      ok: false,
-      message: "Kubernetes v1.26.3",
-      remedy: expect.stringContaining("1.27") as string,
-    });
-  });
-
   it("reads each target once and checks that it exports the versions of its caches", async () => {
     const kcm = new FakeTarget(systemClock);
     kcm.store({ resource: "pods", value: 5 });

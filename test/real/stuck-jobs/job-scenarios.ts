@@ -304,8 +304,9 @@ async function podDeleted(namespace: TestNamespace): Promise<void> {
 
 /** Returns the deletionTimestamp of a deleted pod. */
 async function graceEnd(namespace: TestNamespace): Promise<string> {
-  const [first] = await namespace.pods();
-  return first?.metadata.deletionTimestamp ?? "";
+  // Its replacement may come first: the Job controller may remove the finalizer after it has created that pod.
+  const deleted = (await namespace.pods()).find(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  return deleted?.metadata.deletionTimestamp ?? "";
 }
 
 function secondsAfter(time: string, seconds: number): string {
