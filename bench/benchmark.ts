@@ -25,6 +25,11 @@ export function compare(figure: Omit<Comparison, "ratio" | "met">): Comparison {
   return { ...figure, ratio, met: ratio <= figure.goal };
 }
 
+/** Compares a value with a fixed maximum. */
+export function limit(name: string, unit: string, ours: number, most: number): Comparison {
+  return compare({ name, unit, ours, peer: "limit", peerValue: most, goal: 1 });
+}
+
 /** Returns the median, so that one slow run does not matter. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
 import type { Benchmark, Comparison } from "./benchmark.ts";
+import { clusterLimits } from "./cluster-limits.ts";
 import { dump } from "./dump.ts";
 import { exposition } from "./exposition.ts";
 import { informer } from "./informer.ts";
@@ -19,6 +20,7 @@ const benchmarks: readonly Benchmark[] = [
   informerReal,
   targets,
   sidecarLoad,
+  clusterLimits,
   dump,
   start,
 ];

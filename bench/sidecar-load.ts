@@ -1,9 +1,7 @@
-import { get } from "node:http";
-import { createInterface } from "node:readline";
-import { eventually, freePort } from "../test/real/harness/daemon.ts";
-import { missingLine, missingTools, requireTool, type Tool } from "../test/real/harness/suites.ts";
-import { type Benchmark, compare, type Comparison } from "./benchmark.ts";
-import { Child } from "./child.ts";
+import { eventually } from "../test/real/harness/daemon.ts";
+import { missingLine, missingTools } from "../test/real/harness/suites.ts";
+import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
+import { measurePeer, PEER } from "./load/kube-state-metrics.ts";
 import { type ExporterUsage, usageUnderLoad, WINDOW_SECONDS } from "./load/exporter.ts";
 import { type PageTimes, timesOfPage } from "./load/page.ts";
 import { BuiltSidecar, type Used } from "./load/built-sidecar.ts";
@@ -11,10 +9,6 @@ import { BusyCluster } from "./load/busy-cluster.ts";
 import { checkFindings, LARGE } from "./load/runs.ts";
 
 const EVENTS_PER_SECOND = 500;
-const PEER: Tool = "kube-state-metrics";
-const PEER_START_MS = 300_000;
-/** Like a Prometheus server, because each scrape needs memory. */
-const PEER_LOOK_MS = 15_000;
 /** Number of Jobs that become stuck one after the other. */
 const NEWLY_STUCK = 20;
 const FINDING_LOOK_MS = 20;
@@ -52,42 +46,8 @@ async function usageOfSidecar(cluster: BusyCluster): Promise<SidecarUsage> {
   return { ...usage, filled, loaded, slowestFindingMs, page: await timesOfPage(text) };
 }
 
-async function usageOfPeer(cluster: BusyCluster): Promise<ExporterUsage> {
-  const [port, telemetryPort] = [await freePort(), await freePort()];
-  await using peer = new Child(requireTool(PEER), [
-    `--kubeconfig=${cluster.kubeconfig}`,
-    "--resources=jobs,cronjobs,pods",
-    "--legacy_stderr_threshold_behavior=false",
-    "--stderrthreshold=ERROR",
-    "--host=127.0.0.1",
-    `--port=${port}`,
-    "--telemetry-host=127.0.0.1",
-    `--telemetry-port=${telemetryPort}`,
-  ]);
-  const page = `http://127.0.0.1:${port}/metrics`;
-  const { jobs, pods } = cluster.objects;
-  const isReady = async (): Promise<boolean> => (await objectsOn(page)) === jobs + pods;
-  await eventually("kube-state-metrics serves all objects", isReady, {
-    timeoutMs: PEER_START_MS,
-    everyMs: PEER_LOOK_MS,
-  });
-  // Without await, the peer would be stopped first.
-  return await Promise.race([usageUnderLoad(cluster, { pid: peer.pid, page }, EVENTS_PER_SECOND), peer.failed]);
-}
-
-/** Returns the number of Jobs and pods on a page of kube-state-metrics. */
-function objectsOn(page: string): Promise<number> {
-  return new Promise((resolve, reject) => {
-    get(page, (response) => {
-      let objects = 0;
-      createInterface({ input: response })
-        .on("line", (line) => {
-          if (line.startsWith("kube_job_info{") || line.startsWith("kube_pod_info{")) objects += 1;
-        })
-        .once("error", reject) // on a busy machine, the peer closes connections after a minute
-        .once("close", () => resolve(objects));
-    }).once("error", reject);
-  });
+function usageOfPeer(cluster: BusyCluster): Promise<ExporterUsage> {
+  return measurePeer(cluster, (peer) => usageUnderLoad(cluster, peer, EVENTS_PER_SECOND));
 }
 
 /** Returns the maximum time from the event that makes a Job stuck until the API lists the finding, in milliseconds. */
@@ -134,8 +94,4 @@ function figures(ours: SidecarUsage, peer: ExporterUsage | undefined): Compariso
       goal: 1 / 5,
     }),
   ];
-}
-
-function limit(name: string, unit: string, ours: number, most: number): Comparison {
-  return compare({ name, unit, ours, peer: "limit", peerValue: most, goal: 1 });
 }

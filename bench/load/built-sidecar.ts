@@ -7,7 +7,7 @@ import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
 
-const START_MS = 300_000;
+const START_MS = 600_000;
 const LOOK_MS = 250;
 const root = join(import.meta.dirname, "../..");
 

@@ -28,7 +28,7 @@ export class BusyCluster implements AsyncDisposable {
   static async start(size: ClusterSize): Promise<BusyCluster> {
     const folder = mkdtempSync(join(tmpdir(), "stalewatch-load-"));
     const kubeconfig = join(folder, "kubeconfig");
-    const process = Child.script("load/server.ts", kubeconfig, `${size.cronJobs}`, `${size.stuck}`);
+    const process = Child.script("load/server.ts", kubeconfig, JSON.stringify(size));
     return new BusyCluster(size, process, folder, kubeconfig, await process.next<Objects>());
   }
 

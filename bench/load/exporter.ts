@@ -21,7 +21,7 @@ export interface ExporterUsage {
 }
 
 /** A process that watches the cluster, and the URL of its metrics. */
-interface Exporter {
+export interface Exporter {
   readonly pid: number;
   readonly page: string;
 }

@@ -5,10 +5,15 @@ export interface ClusterSize {
   readonly cronJobs: number;
   /** Number of running Jobs that are stuck. */
   readonly stuck: number;
+  /** Defaults to 2. */
+  readonly podsPerJob?: number;
+  /** Defaults to one namespace, and to pods on nodes that have no Node object. */
+  readonly spread?: { readonly namespaces: number; readonly nodes: number };
 }
 
 /** Each CronJob has one running Job and four finished ones. */
 export const RUNS = 5;
+export const PODS_PER_JOB = 2;
 /** 50,050 Jobs and 100,000 pods. */
 export const LARGE: ClusterSize = { cronJobs: 10_010, stuck: 200 };
 
@@ -27,10 +32,11 @@ export interface Run {
  * running. `index` selects the state, and `number`, which defaults to it, is part of the name.
  */
 export function runsAt(now: number, size: ClusterSize): (index: number, owner: CronJobRef, number?: number) => Run {
+  const { podsPerJob = PODS_PER_JOB, spread } = size;
   const time = (ms: number): string => `${new Date(now - ms).toISOString().slice(0, 19)}Z`;
-  const { running } = runStatesAt({ began: time(HOUR_MS), ended: time(HOUR_MS) });
-  const { finished } = runStatesAt({ began: time(3 * HOUR_MS), ended: time(2 * HOUR_MS) });
-  const { stuck } = runStatesAt({ began: time(STUCK_MS), ended: time(STUCK_MS - HOUR_MS) });
+  const { running } = runStatesAt({ began: time(HOUR_MS), ended: time(HOUR_MS) }, podsPerJob);
+  const { finished } = runStatesAt({ began: time(3 * HOUR_MS), ended: time(2 * HOUR_MS) }, podsPerJob);
+  const { stuck } = runStatesAt({ began: time(STUCK_MS), ended: time(STUCK_MS - HOUR_MS) }, podsPerJob);
   const stuckStates = Object.values(stuck);
   const stateOf = (index: number): RunState => {
     if (index < size.stuck) return stuckStates[index % stuckStates.length] as RunState;
@@ -38,14 +44,29 @@ export function runsAt(now: number, size: ClusterSize): (index: number, owner: C
   };
   return (index, owner, number = index) => {
     const { spec, status, pods } = stateOf(index);
-    const counts = { parallelism: 2, completions: 2, suspend: false };
+    const counts = { parallelism: podsPerJob, completions: podsPerJob, suspend: false };
     const job = typicalJob(number, owner, { spec: { ...counts, ...spec }, status });
     const { name = "" } = job.metadata;
+    const namespace = namespaceOf(index, size);
+    const placed = (draft: ObjectDraft): ObjectDraft => ({ ...draft, metadata: { ...draft.metadata, namespace } });
+    const node = spread && { nodeName: `node-${index % spread.nodes}` };
+    const state = pods && { ...pods, spec: { ...node, ...pods.spec } };
     return {
-      job,
-      pods: (uid) => (pods ? [podOf(name, 0, uid, pods), podOf(name, 1, uid, pods)] : []),
+      job: placed(job),
+      pods: (uid) =>
+        state ? Array.from({ length: podsPerJob }, (_, pod) => placed(podOf(name, pod, uid, state))) : [],
     };
   };
+}
+
+/** Returns the namespace of the CronJob or Job with this index. */
+export function namespaceOf(index: number, { cronJobs, spread }: ClusterSize): string {
+  return spread ? `team-${(index % cronJobs) % spread.namespaces}` : "bench";
+}
+
+/** Returns the checks that the stuck Jobs fail in turn. */
+export function stuckChecks(): readonly string[] {
+  return Object.keys(runStatesAt({ began: "", ended: "" }, 0).stuck);
 }
 
 /** Throws unless the findings are exactly those of the stuck Jobs. */
@@ -54,14 +75,14 @@ export function checkFindings(
   { stuck }: ClusterSize,
 ): void {
   const found = Map.groupBy(findings, ({ check, state }) => `${check} ${state}`);
-  const checks = Object.keys(runStatesAt({ began: "", ended: "" }).stuck);
+  const checks = stuckChecks();
   const wrong = checks.some((check) => found.get(`${check} stuck`)?.length !== stuck / checks.length);
   if (!wrong && found.size === checks.length) return;
   const counts = [...found].map(([name, { length }]) => `${length} ${name}`);
   throw new Error(`expected ${stuck} findings of ${checks.join(", ")}, got ${counts.join(", ")}`);
 }
 
-/** Status of a Job and its two pods. */
+/** Status of a Job and its pods. */
 interface RunState {
   readonly spec?: object;
   readonly status: object;
@@ -77,7 +98,10 @@ interface Times {
 const TRACKED = ["batch.kubernetes.io/job-tracking"];
 
 /** Returns the states of Jobs that started and finished at these times. Stuck states are listed by check. */
-function runStatesAt({ began, ended }: Times): {
+function runStatesAt(
+  { began, ended }: Times,
+  pods: number,
+): {
   finished: RunState;
   running: RunState;
   stuck: Readonly<Record<string, RunState>>;
@@ -105,7 +129,7 @@ function runStatesAt({ began, ended }: Times): {
       status: { phase: "Pending", startTime: began, conditions: unready, containerStatuses: [container(waiting)] },
     };
   };
-  const active = { startTime: began, active: 2, ready: 2, terminating: 0, uncountedTerminatedPods: {} };
+  const active = { startTime: began, active: pods, ready: pods, terminating: 0, uncountedTerminatedPods: {} };
   const complete = { type: "Complete", status: "True", lastTransitionTime: ended, reason: "CompletionsReached" };
   const suspended = { type: "Suspended", status: "True", lastTransitionTime: began, reason: "JobSuspended" };
   const unschedulable = {
@@ -124,7 +148,7 @@ function runStatesAt({ began, ended }: Times): {
   );
   return {
     finished: {
-      status: { ...active, active: 0, ready: 0, succeeded: 2, completionTime: ended, conditions: [complete] },
+      status: { ...active, active: 0, ready: 0, succeeded: pods, completionTime: ended, conditions: [complete] },
       pods: hasEnded,
     },
     running: { status: active, pods: isRunning },

@@ -1,0 +1,52 @@
+import { get } from "node:http";
+import { createInterface } from "node:readline";
+import { eventually, freePort } from "../../test/real/harness/daemon.ts";
+import { requireTool, type Tool } from "../../test/real/harness/suites.ts";
+import { Child } from "../child.ts";
+import type { BusyCluster } from "./busy-cluster.ts";
+import type { Exporter } from "./exporter.ts";
+
+export const PEER: Tool = "kube-state-metrics";
+const PEER_START_MS = 600_000;
+/** Like a Prometheus server, because each scrape needs memory. */
+const PEER_LOOK_MS = 15_000;
+
+/** Starts kube-state-metrics, and calls `measure` when a page has all Jobs and pods. */
+export async function measurePeer<T>(cluster: BusyCluster, measure: (peer: Exporter) => T | Promise<T>): Promise<T> {
+  const [port, telemetryPort] = [await freePort(), await freePort()];
+  await using peer = new Child(requireTool(PEER), [
+    `--kubeconfig=${cluster.kubeconfig}`,
+    "--resources=jobs,cronjobs,pods,nodes,namespaces",
+    "--server-write-timeout=5m", // on a busy machine, a page takes more than the default minute
+    "--legacy_stderr_threshold_behavior=false",
+    "--stderrthreshold=ERROR",
+    "--host=127.0.0.1",
+    `--port=${port}`,
+    "--telemetry-host=127.0.0.1",
+    `--telemetry-port=${telemetryPort}`,
+  ]);
+  const page = `http://127.0.0.1:${port}/metrics`;
+  const { jobs, pods } = cluster.objects;
+  const isReady = async (): Promise<boolean> => (await objectsOn(page)) === jobs + pods;
+  await eventually("kube-state-metrics serves all objects", isReady, {
+    timeoutMs: PEER_START_MS,
+    everyMs: PEER_LOOK_MS,
+  });
+  // Without await, the peer would be stopped first.
+  return await Promise.race([measure({ pid: peer.pid, page }), peer.failed]);
+}
+
+/** Returns the number of Jobs and pods on a page of kube-state-metrics. */
+function objectsOn(page: string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    get(page, (response) => {
+      let objects = 0;
+      createInterface({ input: response })
+        .on("line", (line) => {
+          if (line.startsWith("kube_job_info{") || line.startsWith("kube_pod_info{")) objects += 1;
+        })
+        .once("error", reject)
+        .once("close", () => resolve(objects));
+    }).once("error", reject);
+  });
+}
