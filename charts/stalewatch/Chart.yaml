@@ -4,3 +4,4 @@ name: stalewatch
 description: Finds stuck Jobs and stale controller caches
 version: 0.1.0
 appVersion: 0.1.0
+kubeVersion: ">=1.27.0-0"

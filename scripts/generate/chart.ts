@@ -17,6 +17,8 @@ const chart = {
   description: "Finds stuck Jobs and stale controller caches",
   version,
   appVersion: version,
+  // Older versions do not label the pods of Jobs. "-0" allows the suffixes of managed clusters.
+  kubeVersion: ">=1.27.0-0",
 };
 
 const namespace = {

@@ -169,7 +169,7 @@ async function api<T>(name: string): Promise<T> {
 
 async function brokenFeatures(): Promise<string[]> {
   const { caches } = await api<{ caches: CacheView[] }>("caches");
-  const { notes } = await api<JobsAnswer>("jobs");
+  const { notes, findings } = await api<JobsAnswer>("jobs");
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false } });
   const headers = { authorization: `Bearer ${prometheusToken}` };
   const { statusCode, body } = await request("https://127.0.0.1:8444/metrics", { dispatcher, headers });
@@ -182,6 +182,7 @@ async function brokenFeatures(): Promise<string[]> {
       return cache.lagUpperBoundSeconds === null ? `lag of ${type}` : [];
     }),
     ...LOOKED_UP.filter((type) => notes.join().includes(`list ${type}`)).map((type) => `causes from ${type}`),
+    ...(findings.some(({ object }) => object.name === "empty") ? [] : ["findings"]),
     ...(statusCode === 200 ? [] : ["scrapes"]),
   ];
 }
