@@ -18,7 +18,7 @@ import { linkTo, matches, type Page, section } from "./view.ts";
 const FIRST_ROWS = { stuck: 20, failed: 5 };
 
 /** Returns the problems of a list that match the filter. */
-export function problemsIn(page: Page, list: ProblemList): readonly Problem[] {
+function problemsIn(page: Page, list: ProblemList): readonly Problem[] {
   return (page.state.findings?.problems ?? []).filter(({ finding, members, ...problem }) => {
     const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
     return (

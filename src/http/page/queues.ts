@@ -11,7 +11,7 @@ export function queuesSection(page: Page): Content {
   const busy = queues.filter((queue) => !idle.includes(queue)).toSorted((a, b) => b.depth - a.depth);
   const content = [
     busy.length > 0 && queueTable(page, busy),
-    idle.length > 0 && folded("idle-queues", `${pluralize(idle.length, "empty queue")}`, queueTable(page, idle)),
+    idle.length > 0 && folded("idle-queues", pluralize(idle.length, "empty queue"), queueTable(page, idle)),
   ];
   const note = "Whether controllers keep up with their work";
   return section(
