@@ -1,12 +1,18 @@
 // Creates dist/ for the package: the library as JavaScript with declarations, and the commands as a bundle, which starts faster and uses
 // less memory. Development needs no build: Node strips the types.
 import { spawnSync } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "vite";
+import manifest from "../package.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..");
 const dist = join(root, "dist");
+
+// These packages have no side effects, but do not declare it.
+const treeshake = {
+  moduleSideEffects: [{ test: /node_modules\/(@kubernetes\/client-node|stream-json|yaml)\//, sideEffects: false }],
+};
 
 rmSync(dist, { recursive: true, force: true });
 const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", "tsconfig.build.json"], {
@@ -14,11 +20,45 @@ const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", 
   stdio: "inherit",
 });
 if (status !== 0) process.exit(status ?? 1);
+await bundlePackages();
 await bundleCommands();
 // What `stalewatch version` tells; where there is no checkout to ask, as in an image's build, COMMIT may say it.
 const { stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" });
 const commit = process.env["COMMIT"] || (stdout ?? "").trim();
 writeFileSync(join(dist, "commit"), `${commit}\n`);
+
+/**
+ * Copies the used parts of development dependencies into the library's files that import them. Users would otherwise install 62 MB of
+ * client-node to read a kubeconfig.
+ */
+async function bundlePackages(): Promise<void> {
+  const bundled = new RegExp(`(?:from |import\\()"(?:${Object.keys(manifest.devDependencies).join("|")})["/]`);
+  const files = globSync("**/*.js", { cwd: dist }).filter((file) =>
+    bundled.test(readFileSync(join(dist, file), "utf8")),
+  );
+  await build({
+    root,
+    configFile: false,
+    logLevel: "warn",
+    ssr: { noExternal: true },
+    build: {
+      ssr: true,
+      outDir: dist,
+      emptyOutDir: false,
+      target: "es2024",
+      minify: false,
+      license: { fileName: "licenses.md" },
+      rolldownOptions: {
+        input: Object.fromEntries(files.map((file) => [file, join(dist, file)])),
+        // An application's own SDK must find the same OpenTelemetry API.
+        external: (id, importer) => id in manifest.dependencies || (id.startsWith(".") && importer?.startsWith(dist)),
+        makeAbsoluteExternalsRelative: false,
+        treeshake,
+        output: { entryFileNames: "[name]", chunkFileNames: "packages/[name].js", comments: false },
+      },
+    },
+  });
+}
 
 /** Writes dist/cli/, with the licenses of all bundled packages. */
 async function bundleCommands(): Promise<void> {
@@ -34,12 +74,7 @@ async function bundleCommands(): Promise<void> {
       minify: false, // for readable stack traces
       license: { fileName: "licenses.md" },
       rolldownOptions: {
-        // These packages have no side effects, but do not declare it.
-        treeshake: {
-          moduleSideEffects: [
-            { test: /node_modules\/(@kubernetes\/client-node|stream-json|yaml)\//, sideEffects: false },
-          ],
-        },
+        treeshake,
         output: {
           // An ES module that imports a module of Node calls all its getters, which load fetch and Web Crypto.
           format: "cjs",

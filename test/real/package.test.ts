@@ -34,6 +34,38 @@ describe("the npm package", () => {
     expect(stdout).toContain("alert: StalewatchJobStuck");
   });
 
+  test("installs fewer than 90 packages and 40 MB, and no framework for commands", async () => {
+    const packages = (await run("npm", ["ls", "--all", "--parseable"], folder)).stdout.trim().split("\n").slice(1);
+    const megabytes = Number.parseInt((await run("du", ["-sm", "node_modules"], folder)).stdout);
+    console.log(`npm install stalewatch: ${packages.length} packages, ${megabytes} MB`);
+    expect(packages.filter((path) => /commander|yargs/.test(path))).toEqual([]);
+    expect(packages.length).toBeLessThan(90);
+    expect(megabytes).toBeLessThan(40);
+  });
+
+  test.each(["grpc", "http/protobuf", "http/json"])("exports traces and metrics with %s", async (protocol) => {
+    const script = `
+      import { once } from "node:events";
+      import { createServer } from "node:${protocol === "grpc" ? "http2" : "http"}";
+      import { Controller, Manager, resources } from "stalewatch";
+      import { EmbeddedCluster } from "stalewatch/testing";
+      const collector = createServer((request, response) => (console.log(request.url), response.end()));
+      await once(collector.listen(0, "127.0.0.1"), "listening");
+      process.env.OTEL_EXPORTER_OTLP_ENDPOINT = "http://127.0.0.1:" + collector.address().port;
+      process.env.OTEL_EXPORTER_OTLP_PROTOCOL = "${protocol}";
+      process.env.OTEL_METRICS_EXPORTER = "otlp";
+      const cluster = await EmbeddedCluster.start();
+      cluster.objects.create(resources.configMaps, { metadata: { namespace: "default", name: "one" } });
+      const stop = new AbortController();
+      const reconcile = () => { setImmediate(() => stop.abort()); throw new Error("traced"); };
+      const controllers = [new Controller("one", { for: resources.configMaps, reconcile })];
+      await new Manager({ controllers, cluster: cluster.connect(), metricsBindAddress: "127.0.0.1:0" }).run(stop);
+      process.exit();`;
+    const { stdout } = await run("node", ["--input-type=module", "-e", script], folder);
+    expect(stdout).toContain("trace");
+    expect(stdout).toContain("metrics");
+  });
+
   test("runs the demo", async () => {
     const { stdout } = await run("npx", ["--no-install", "stalewatch", "demo", "--for", "3s"], folder);
     expect(stdout).toContain("A stuck Job");
