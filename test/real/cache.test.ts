@@ -40,12 +40,14 @@ describeReal("a cache of a real cluster", clusterTools, () => {
     const path = `/apis/batch/v1/namespaces/${namespace}/jobs`;
     const kubelet = new Kubelet(access, { namespace, plan: thirds });
     await forEach(names, (name) => createJob(access, namespace, name));
-    await eventually("100 Jobs have succeeded and 100 have failed", async () => {
+    const haveFinished = async (): Promise<boolean> => {
       const ends = ((await access.raw.get(path)).items ?? []).map(endOf);
       return (
         ends.filter((end) => end === "Complete").length === 100 && ends.filter((end) => end === "Failed").length === 100
       );
-    });
+    };
+    // This waits for the Job controller, which is slow on a busy machine, and not for the cache.
+    await eventually("100 Jobs have succeeded and 100 have failed", haveFinished, { timeoutMs: 80_000 });
     const deleted = names.filter((_, index) => index % 2 === 0);
     await forEach(deleted, (name) => access.raw.delete(`${path}/${name}`, background));
     const podPath = `/api/v1/namespaces/${namespace}/pods`;
