@@ -14,35 +14,60 @@ import type {
   Writer,
 } from "../kube/index.ts";
 import type { EventType } from "./event-correlator.ts";
+import type { RateLimiterOptions } from "./queue/rate-limiter.ts";
 import type { Trigger } from "./queue/triggers.ts";
 import type { BuiltInInterval, Interval, Requeue } from "./requeue/intervals.ts";
 
-/** The objects of one resource type: all of them, or those in a scope. */
-export type Source<T extends KubeObject = KubeObject> =
-  | Resource<T>
-  | { readonly resource: Resource<T>; readonly scope: Scope };
+/** The objects of one resource type, for `for`, `owns` and `defineWatch`. */
+export type Source<T extends KubeObject = KubeObject> = Resource<T> | SourceOptions<T>;
 
-export interface ControllerOptions<T extends KubeObject, N extends string> {
+/** A resource type of which only some objects or some updates matter. */
+export interface SourceOptions<T extends KubeObject = KubeObject> {
+  readonly resource: Resource<T>;
+  /** The objects to cache. Defaults to all. */
+  readonly scope?: Scope;
+  /**
+   * Returns whether an update triggers a reconcile, as `generationChanged` does. The cache is updated in any case. Cannot suppress a
+   * resync, a creation, a deletion or its start, a change of the owner in `owns`, or a change of the result of `select`. Must be fast. If it
+   * throws, the error is logged and the update is accepted.
+   */
+  predicate?(object: DeepReadonly<NoInfer<T>>, old: DeepReadonly<NoInfer<T>>): boolean;
+}
+
+export interface ControllerOptions<
+  T extends KubeObject,
+  N extends string,
+  O extends readonly KubeObject[] = readonly KubeObject[],
+> {
   /** The objects to reconcile. */
   for: Source<T>;
+  /**
+   * Watches each of these namespaces separately, so that Roles are sufficient and a namespace that cannot be read blocks no other.
+   * `cached` and the `map` of a watch stay within one namespace. Only cluster-scoped sources and those with a `scope.namespace` are shared.
+   */
+  namespaces?: readonly string[];
   /**
    * Reconciles only matching objects. An object that no longer matches is reconciled one last time, and again if that reconcile fails or
    * requeues it. Must be fast.
    */
   select?(object: DeepReadonly<T>): boolean;
   /** Resource types whose objects have an object of `for` as their controller. A change triggers a reconcile of that owner. */
-  owns?: readonly Source[];
+  owns?: { readonly [K in keyof O]: Source<O[K]> };
   /** Other resource types whose changes trigger a reconcile. See `defineWatch`. */
   watches?: readonly Watch[];
   /** The intervals that `requeue.after` accepts, in addition to the built-in ones. */
   intervals?: readonly Interval<N>[];
   /** Maximum number of concurrent reconciles. Defaults to 1. */
   concurrency?: number;
+  /** How soon failed reconciles are retried. */
+  rateLimiter?: RateLimiterOptions;
+  /** Runs on replicas without the lease too. Their writes can conflict, and a reconcile waits only for those of its own replica. */
+  everyReplica?: boolean;
   /** Aborts the signal of a reconcile after this time, such as "30s" or milliseconds. No timeout by default. */
   reconcileTimeout?: string | number;
   /**
    * Compares the object with the cluster and makes the next change. Returns a requeue, or nothing to wait for the next event. If it throws,
-   * the key is retried with growing delays (5 ms to 1000 s), unless the error or one of its causes is a `TerminalError`.
+   * the key is retried with growing delays (see `rateLimiter`), unless the error or one of its causes is a `TerminalError`.
    */
   reconcile(context: ReconcileContext<T, N>): Promise<Requeue | undefined | void> | Requeue | undefined | void;
   /**
@@ -57,7 +82,8 @@ export interface ControllerOptions<T extends KubeObject, N extends string> {
   onDeleted?(ref: ObjectRef): Promise<void> | void;
   /**
    * Cleans up what no reconcile can find, such as objects whose owner no longer exists. Runs once per sync period (±10 %), never
-   * concurrently, and only while the controller runs. Errors are logged. A sync period of 0 disables it.
+   * concurrently, and only while the controller runs. Errors are logged. A sync period of 0 disables it. Each of the `namespaces` has
+   * its own sweeps.
    */
   sweep?(context: SweepContext): Promise<void> | void;
 }
@@ -65,24 +91,15 @@ export interface ControllerOptions<T extends KubeObject, N extends string> {
 /** Resource type whose objects are related to the controller's objects, but not owned by them. Created by `defineWatch`. */
 export interface Watch {
   readonly on: Source;
-  map(object: DeepReadonly<KubeObject>): Iterable<ObjectRef>;
-  predicate?(object: DeepReadonly<KubeObject>, old: DeepReadonly<KubeObject>): boolean;
+  map(object: DeepReadonly<KubeObject>, context: Pick<ReconcileContext, "cached">): Iterable<ObjectRef>;
 }
 
-/**
- * Watches a resource type. `map` returns the objects to reconcile after a change. Updates for which `predicate` returns false are ignored.
- * Both must be fast.
- */
+/** Watches a resource type. `map` returns the objects to reconcile after a change, and must be fast: see `defineIndex`. */
 export function defineWatch<O extends KubeObject>(
   on: Source<O>,
-  map: (object: DeepReadonly<O>) => Iterable<ObjectRef>,
-  predicate: (object: DeepReadonly<O>, old: DeepReadonly<O>) => boolean = () => true,
+  map: (object: DeepReadonly<O>, context: Pick<ReconcileContext, "cached">) => Iterable<ObjectRef>,
 ): Watch {
-  return {
-    on,
-    map: (object) => map(object as DeepReadonly<O>),
-    predicate: (object, old) => predicate(object as DeepReadonly<O>, old as DeepReadonly<O>),
-  };
+  return { on, map: (object, context) => map(object as DeepReadonly<O>, context) };
 }
 
 /** A change of an owned object. If the owner changed, both the old and the new owner get one. */
@@ -139,6 +156,13 @@ export interface CreateOptions extends WriteOptions {
   owner?: false;
 }
 
+export interface ApplyOptions extends CreateOptions {
+  /** Defaults to the controller's name. */
+  fieldManager?: string;
+  /** Takes fields from other field managers. Otherwise, a change to such a field rejects with `API_FIELD_MANAGER_CONFLICT`. */
+  force?: boolean;
+}
+
 /**
  * Writes to the API server. The next reconcile of this object starts only when the caches contain these writes.
  *
@@ -147,6 +171,13 @@ export interface CreateOptions extends WriteOptions {
 export interface ReconcileWriter<T extends KubeObject = KubeObject> extends Writer {
   /** Creates an object with the reconciled object as its controller. The namespace defaults to the owner's. */
   create<O extends KubeObject>(resource: Resource<O>, draft: Draft, options?: CreateOptions): Promise<Live<O>>;
+  /**
+   * Creates or changes a named object with server-side apply. Fields that the last apply set and `draft` omits are removed. Sets owner and
+   * namespace like `create`, but the reconciled object never owns itself.
+   */
+  apply<O extends KubeObject>(resource: Resource<O>, draft: Draft, options?: ApplyOptions): Promise<Live<O>>;
+  /** Like `apply`, for the object's status. */
+  applyStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options?: Omit<ApplyOptions, "owner">): Promise<Live<T>>;
   /**
    * Merges `status` into the object's status: null deletes a field, missing fields stay. To reject the patch if the object has changed,
    * pass `{ resourceVersion: object.metadata.resourceVersion }`.
@@ -166,6 +197,8 @@ type MergePatch<V> = V extends readonly unknown[]
 /** Argument of a sweep. No reconcile waits for its writes, so use preconditions. */
 export interface SweepContext extends Pick<ReconcileContext, "cached" | "live" | "now" | "span" | "log"> {
   readonly write: Writer;
+  /** The namespace to sweep, if the controller has `namespaces`. `cached` does not contain the objects of the others. */
+  readonly namespace?: string;
   /** Aborts if the sweep must end immediately. */
   readonly signal: AbortSignal;
 }

@@ -2,12 +2,14 @@
 // Start with api.ts (the types that authors use), then controller.ts, running-controller.ts and reconcile/runner.ts.
 export {
   type ControllerOptions,
+  type ApplyOptions,
   type CreateOptions,
   defineWatch,
   type OwnedChange,
   type ReconcileContext,
   type ReconcileWriter,
   type Source,
+  type SourceOptions,
   type SweepContext,
   TerminalError,
   type Watch,
@@ -26,8 +28,10 @@ export { EventRecorder, type EventRecorderOptions } from "./event-recorder.ts";
 export { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
 export { addFinalizer, controllerRef, hasFinalizer, removeFinalizer, resolveController, setOwner } from "./metadata.ts";
 export { controllerMetrics, writeMetrics } from "./metrics.ts";
+export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";
 export { workqueueMetrics } from "./queue/metrics.ts";
 export { LOW_PRIORITY, PriorityQueue } from "./queue/priority-queue.ts";
+export type { RateLimiterOptions } from "./queue/rate-limiter.ts";
 export { type DelayedAdd, MAX_TRIGGERS, type QueueEntry, type Trigger, type TriggerType } from "./queue/triggers.ts";
 export {
   ActiveJobRequeue,

@@ -1,4 +1,4 @@
-import type { DeepReadonly, KubeObject, ObjectRef } from "./objects.ts";
+import type { DeepReadonly, KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Resource } from "./resource.ts";
 
 /** Selects objects of one resource type. Selectors have the syntax of kubectl. */
@@ -93,6 +93,8 @@ export interface Draft {
 export type Patch =
   /** A merge patch (RFC 7386). A null deletes the field. */
   | { readonly type: "merge"; readonly body: object }
+  /** A server-side apply. The client adds `apiVersion`, `kind` and the name. `force` takes fields from other field managers. */
+  | { readonly type: "apply"; readonly body: object; readonly force?: boolean }
   /** JSON patch operations (RFC 6902). */
   | { readonly type: "json"; readonly body: readonly object[] }
   /** A strategic merge patch. Not supported for custom resources. */
@@ -123,6 +125,14 @@ export interface DeleteOptions extends WriteOptions {
   propagationPolicy?: "Background" | "Foreground" | "Orphan";
   gracePeriodSeconds?: number;
 }
+export interface DeleteCollectionOptions extends Omit<DeleteOptions, "uid" | "resourceVersion" | "fieldManager"> {
+  /** Required for namespaced types. */
+  namespace?: string | undefined;
+  labelSelector?: string;
+  fieldSelector?: string;
+  /** Allows the call without a selector. */
+  all?: true;
+}
 
 /** Reads that go to the API server, never to a cache. */
 export interface LiveReader extends ListerWatcher {
@@ -150,4 +160,6 @@ export interface Writer {
     ref: ObjectRef,
     options?: DeleteOptions,
   ): Promise<Live<T> | undefined>;
+  /** Deletes the selected objects, and returns their metadata from before. If it rejects, some may have been deleted. */
+  deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]>;
 }

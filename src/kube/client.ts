@@ -1,6 +1,7 @@
 import { type Env, type ExchangeRequest, resolveEnv, type Transport } from "../base/index.ts";
 import type {
   CallOptions,
+  DeleteCollectionOptions,
   DeleteOptions,
   Draft,
   ListOptions,
@@ -14,17 +15,18 @@ import type {
   WriteOptions,
   Writer,
 } from "./api.ts";
-import { requireArguments, requireSelection } from "./arguments.ts";
+import { requireArguments, requireLimitedDelete, requireSelection } from "./arguments.ts";
 import { discoverAll, type DiscoveredResource, discoverVersion, type UnavailableVersion } from "./discovery.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
 import { listPages } from "./list.ts";
-import type { KubeObject, ObjectRef } from "./objects.ts";
+import type { KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Access } from "./permissions.ts";
 import { RequestExecutor, RequestThrottle } from "./request-executor.ts";
 import {
   type ApiRequest,
   collectionPath,
   deleteBody,
+  identified,
   isGone,
   markLive,
   objectPath,
@@ -35,8 +37,9 @@ import {
   subjectOf,
   withQuery,
 } from "./requests.ts";
-import { apiVersionOf, type Resource } from "./resource.ts";
+import { type Resource, typeMetaOf } from "./resource.ts";
 import { readJson } from "./responses.ts";
+import { hideToken } from "./subresources.ts";
 import { watchEvents } from "./watch.ts";
 import { Codec } from "./wire/codec.ts";
 import { isRecord } from "./wire/json-reader.ts";
@@ -112,13 +115,18 @@ export class KubeClient implements LiveReader, Writer {
 
   async create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>> {
     requireArguments("create", resource, draft);
-    const { namespace } = draft.metadata;
+    const { namespace = "", name = "" } = draft.metadata;
     requireNamespace(resource, namespace);
-    const path = collectionPath(resource, namespace);
-    const body = { apiVersion: apiVersionOf(resource), kind: resource.kind, ...draft };
-    return this.#sendForObject<T>(
-      this.#write("POST", path, subjectOf("create", resource, draft.metadata), body, options),
+    const subresource = resource.subresource?.name;
+    const path = subresource ? objectPath(resource, { namespace, name }) : collectionPath(resource, namespace);
+    const body = { ...typeMetaOf(resource), ...draft };
+    const request = this.#write("POST", path, subjectOf("create", resource, draft.metadata), body, options);
+    // A disruption budget can block an eviction indefinitely, so the caller decides when to retry.
+    const created = await this.#sendForObject<T>(
+      subresource === "eviction" ? { ...request, maxRetryDelayMs: 0 } : request,
     );
+    if (subresource === "token") hideToken(created);
+    return created;
   }
 
   async update<T extends KubeObject>(
@@ -142,8 +150,9 @@ export class KubeClient implements LiveReader, Writer {
   ): Promise<Live<T>> {
     requireArguments("patch", resource, ref, patch);
     const path = objectPath(resource, ref, options?.subresource);
-    const { body, contentType, isIdempotent } = patchBody(patch, options?.resourceVersion);
-    const request = this.#write("PATCH", path, subjectOf("patch", resource, ref), body, options);
+    const { body, contentType, isIdempotent } = patchBody(identified(patch, resource, ref), options?.resourceVersion);
+    const force = patch.type === "apply" && patch.force === true;
+    const request = this.#write("PATCH", path, subjectOf("patch", resource, ref), body, { ...options, force });
     return this.#sendForObject<T>({ ...request, contentType, isIdempotent });
   }
 
@@ -162,6 +171,22 @@ export class KubeClient implements LiveReader, Writer {
     if (isRecord(response) && response["kind"] === "Status") return undefined;
     const object = liveObjectIn<T>(response, request.subject);
     return isGone(object) ? undefined : object;
+  }
+
+  async deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {
+    requireArguments("deleteCollection", resource, options);
+    requireLimitedDelete(resource, options);
+    const { namespace, labelSelector, fieldSelector, signal, beforeSend } = options;
+    requireNamespace(resource, namespace);
+    const path = withQuery(collectionPath(resource, namespace), { labelSelector, fieldSelector });
+    const subject = subjectOf("deletecollection", resource, { namespace });
+    const request = this.#request("DELETE", path, subject, deleteBody(options));
+    // The response to a retry would lack the objects that the first attempt deleted.
+    const list = await this.#send({ ...request, isIdempotent: false, signal, beforeSend });
+    const items = isRecord(list) ? list["items"] : undefined;
+    if (items === null) return [];
+    if (!Array.isArray(items)) throw invalidResponse(subject, "items are missing");
+    return items.map((item) => liveObjectIn(item, subject).metadata);
   }
 
   async serverVersion(signal?: AbortSignal): Promise<ServerVersion> {
@@ -213,9 +238,9 @@ export class KubeClient implements LiveReader, Writer {
     path: string,
     subject: Subject,
     body: unknown,
-    { fieldManager = this.#fieldManager, dryRun, signal, beforeSend }: WriteOptions = {},
+    { fieldManager = this.#fieldManager, dryRun, signal, beforeSend, force }: WriteOptions & { force?: boolean } = {},
   ): ApiRequest {
-    const query = { fieldManager, dryRun: dryRun ? "All" : undefined };
+    const query = { fieldManager, dryRun: dryRun ? "All" : undefined, force: force ? true : undefined };
     return { ...this.#request(method, withQuery(path, query), subject, body), signal, beforeSend };
   }
 

@@ -1,6 +1,6 @@
 import { isAbort, messageOf, oneLine, StalewatchError } from "../base/index.ts";
 import { ruleToAdd } from "./permissions.ts";
-import type { Resource } from "./resource.ts";
+import { rbacNameOf, type Resource } from "./resource.ts";
 import { TransportFailure } from "./transport-failure.ts";
 
 export interface ApiErrorOptions {
@@ -50,7 +50,7 @@ const hasReason =
 /** The object does not exist. After a list or watch: the API server does not serve the resource type. */
 export const isNotFound: (thrown: unknown) => thrown is ApiError = hasReason(404, "NotFound");
 export const isAlreadyExists: (thrown: unknown) => thrown is ApiError = hasReason(409, "AlreadyExists");
-/** The object changed after it was read, or a precondition failed. */
+/** The object changed after it was read, or a precondition failed. False for `API_FIELD_MANAGER_CONFLICT`, which a retry does not fix. */
 export const isConflict: (thrown: unknown) => thrown is ApiError = hasReason(409, "Conflict");
 /** The API server no longer has the requested resourceVersion. List again. */
 export const isExpired: (thrown: unknown) => thrown is ApiError = hasReason(410, "Expired", "Gone");
@@ -131,8 +131,9 @@ export function statusError(
 }
 
 function reasonOf(status: Status, code: number): string {
-  const isTooLarge = status.details?.causes?.some((cause) => cause.reason === "ResourceVersionTooLarge");
-  if (isTooLarge) return "ResourceVersionTooLarge";
+  const causes = status.details?.causes?.map(({ reason }) => reason) ?? [];
+  if (causes.includes("ResourceVersionTooLarge")) return "ResourceVersionTooLarge";
+  if (causes.includes("FieldManagerConflict")) return "FieldManagerConflict";
   return status.reason || (REASONS[code] ?? "Unknown");
 }
 
@@ -142,13 +143,20 @@ function remedyFor(reason: string, { verb, name, resource, namespace }: Subject)
     case "Forbidden":
       if (!resource) return `allow "${verb}" on this path in a ClusterRole`;
       // A cache needs both verbs.
-      return ruleToAdd({ ...resource, verbs: isRead ? ["list", "watch"] : [verb], namespace });
+      return ruleToAdd({
+        group: resource.group,
+        resource: rbacNameOf(resource),
+        verbs: isRead ? ["list", "watch"] : [verb],
+        namespace,
+      });
     case "Unauthorized":
       return "renew the token or client certificate of this user";
     case "NotFound":
       return isRead ? `check that the API server serves ${name}` : "";
     case "Conflict":
       return verb === "update" ? "read the object again and repeat the change" : "";
+    case "FieldManagerConflict":
+      return "omit these fields, or take them from their managers with { force: true }";
     case "Expired":
     case "Gone":
       return isRead ? "list again without a resourceVersion" : "";
@@ -158,9 +166,9 @@ function remedyFor(reason: string, { verb, name, resource, namespace }: Subject)
 }
 
 /** The error for a 2xx response with unusable content. */
-export function invalidResponse(subject: Subject, what: string, remedy = "", cause?: unknown): ApiError {
+export function invalidResponse(subject: Subject, what: string, remedy = ""): ApiError {
   const message = `${subject.verb} ${subject.name}: invalid response: ${what}`;
-  return new ApiError({ status: 0, reason: "InvalidResponse", message, remedy, resource: subject.name, cause });
+  return new ApiError({ status: 0, reason: "InvalidResponse", message, remedy, resource: subject.name });
 }
 
 /** Converts the failure of a request or of its response body into an `ApiError`. Returns the signal's reason after an abort. */

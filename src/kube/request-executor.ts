@@ -19,6 +19,7 @@ import {
 } from "./metrics.ts";
 import type { ApiRequest } from "./requests.ts";
 import { responseError } from "./responses.ts";
+import { WarningLog } from "./warnings.ts";
 import type { Codec } from "./wire/codec.ts";
 
 export interface RequestExecutorOptions {
@@ -41,6 +42,7 @@ export class RequestExecutor {
   readonly #userAgent: string;
   readonly #host: string;
   readonly #codec: Codec;
+  readonly #warnings: WarningLog;
   readonly #requests: Family<"code" | "method" | "host", Counter>;
   readonly #retries: Family<"code" | "verb" | "host", Counter>;
   readonly #durations: Family<"verb" | "host", Histogram>;
@@ -54,6 +56,7 @@ export class RequestExecutor {
     this.#throttle = options.throttle;
     this.#userAgent = options.userAgent;
     this.#codec = options.codec;
+    this.#warnings = new WarningLog(options.env);
     this.#host = options.transport.host ?? "none";
     const { meter } = options.env;
     this.#requests = meter.counter(requestsTotal);
@@ -98,6 +101,7 @@ export class RequestExecutor {
       this.#waits.labels({ verb: request.method, host: this.#host }).observe(waitedMs / 1_000);
     }
     const response = await this.#exchange(request);
+    this.#warnings.record(response.headers["warning"], request.subject);
     if (response.status >= 200 && response.status < 300) return response;
     throw await responseError(response, request.subject, this.#codec);
   }

@@ -31,7 +31,8 @@ export function subjectOf(
   { namespace, name }: { namespace?: string | undefined; name?: string | undefined },
 ): Subject {
   const object = name ? ` ${keyOf({ namespace, name })}` : "";
-  return { verb, name: `${resourceName(resource)}${object}`, resource, namespace };
+  const part = resource.subresource ? `/${resource.subresource.name}` : "";
+  return { verb, name: `${resourceName(resource)}${part}${object}`, resource, namespace };
 }
 
 /** Asks for protobuf if the shape allows to decode it. API servers without protobuf respond with JSON. */
@@ -55,7 +56,11 @@ export function collectionPath(resource: Collection, namespace?: string): string
 }
 
 /** Throws `NAMESPACE_MISSING` or `NAME_UNUSABLE`. */
-export function objectPath(resource: Resource, ref: ObjectRef, subresource?: string): string {
+export function objectPath(
+  resource: Resource,
+  ref: ObjectRef,
+  subresource: string | undefined = resource.subresource?.name,
+): string {
   requireNamespace(resource, ref.namespace);
   const tail = subresource ? `/${subresource}` : "";
   return `${collectionPath(resource, ref.namespace)}/${pathSegment(ref.name)}${tail}`;
@@ -86,6 +91,7 @@ function pathSegment(name: string): string {
 
 const PATCH_TYPES: Readonly<Record<Patch["type"], string>> = {
   merge: "application/merge-patch+json",
+  apply: "application/apply-patch+yaml",
   json: "application/json-patch+json",
   strategic: "application/strategic-merge-patch+json",
 };
@@ -95,12 +101,20 @@ export interface PatchBody extends Pick<ApiRequest, "isIdempotent"> {
   readonly contentType: string;
 }
 
+/** Adds the type and name that a server-side apply requires. */
+export function identified(patch: Patch, resource: Resource, { name }: ObjectRef): Patch {
+  if (patch.type !== "apply") return patch;
+  const { metadata } = patch.body as { metadata?: object };
+  const type = { apiVersion: apiVersionOf(resource), kind: resource.kind };
+  return { ...patch, body: { ...type, ...patch.body, metadata: { name, ...metadata } } };
+}
+
 /** Makes the API server reject the patch with a conflict if the object is not at `resourceVersion`. */
 export function patchBody(patch: Patch, resourceVersion: string | undefined): PatchBody {
   const contentType = PATCH_TYPES[patch.type];
   if (resourceVersion === undefined) {
     // JSON and strategic patches may append to a list each time.
-    return { body: patch.body, contentType, isIdempotent: patch.type === "merge" };
+    return { body: patch.body, contentType, isIdempotent: patch.type === "merge" || patch.type === "apply" };
   }
   if (patch.type === "json") {
     // A failed "test" operation would be reported as invalid, not as a conflict.

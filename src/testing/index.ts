@@ -1,7 +1,7 @@
 // A Kubernetes API server in the test's own process, for tests of controllers (`stalewatch/testing`).
 // Clients see what kube-apiserver 1.37 would send; test/contract runs against both. Every run of a test gives the same result, and time
 // passes only when the test says so.
-// Not supported: full validation of objects, all fields in protobuf, server-side apply.
+// Not supported: full validation of objects, all fields in protobuf, server-side apply of custom resources.
 // Start with embedded-cluster.ts. A request passes through api/request-handler.ts, storage/ and wire/.
 export { type Denial } from "./api/access.ts";
 export { type ClusterObjects, type ObjectChange, type ObjectDraft, type TypedResourceRef } from "./cluster-objects.ts";

@@ -1,5 +1,7 @@
 import { describe } from "vitest";
 import { accessContract } from "./access.ts";
+import { appliesContract } from "./applies.ts";
+import { builtInContract } from "./built-in.ts";
 import { deletesContract } from "./deletes.ts";
 import { listsContract } from "./lists.ts";
 import { readsContract } from "./reads.ts";
@@ -23,7 +25,9 @@ export function contract(name: string, target: () => ContractTarget): void {
     listsContract(client);
     watchesContract(client);
     writesContract(client);
+    appliesContract(client);
     deletesContract(client);
     accessContract(client);
+    builtInContract(client);
   });
 }

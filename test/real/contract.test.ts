@@ -1,8 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { afterAll, beforeAll } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { defineResource, KubeClient } from "../../src/kube/index.ts";
 import { contract } from "../contract/contract.ts";
 import { HttpsTransport } from "../contract/https-transport.ts";
 import type { ContractTarget } from "../contract/target.ts";
+import { recordingEnv } from "../kube/recording-env.ts";
 import { clusterTools, describeReal, eventually, pause, RealCluster, requireTool } from "./harness/index.ts";
 
 const TICK_MS = 50;
@@ -66,4 +68,18 @@ describeReal("the contract", clusterTools, () => {
   });
 
   contract("kube-apiserver", () => target);
+
+  test("the client applies a custom resource and its status, and logs each warning once", async () => {
+    const { env, warnings } = recordingEnv();
+    const client = new KubeClient({ transport: target.transport, env });
+    const type = defineResource({ group: "contract.test", version: "v1", kind: "Widget", resource: "widgets" });
+    const ref = { namespace: "default", name: "applied" };
+    const { uid } = (await client.patch(type, ref, { type: "apply", body: { spec: { size: 1 } } })).metadata;
+    const body = { metadata: { uid }, status: { phase: "Done" } };
+    const applied = await client.patch(type, ref, { type: "apply", body }, { subresource: "status" });
+    expect(applied).toMatchObject({ spec: { size: 1 }, ...body });
+
+    for (const value of [1, 2]) await client.patch(type, ref, { type: "merge", body: { a: value, b: value } });
+    expect(warnings).toMatchObject(["a", "b"].map((name) => ({ fields: { warning: `unknown field "${name}"` } })));
+  });
 });

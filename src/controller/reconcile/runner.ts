@@ -22,9 +22,10 @@ import type { EventRecorder } from "../event-recorder.ts";
 import type { QueueEntry } from "../queue/triggers.ts";
 import { type Interval, LagRequeue, Requeue } from "../requeue/intervals.ts";
 import type { FallbackReconcile, LostTriggerDetector } from "../requeue/lost-triggers.ts";
-import { ReconcileCalls, ReconcileReader, RecordingWriter } from "./api-calls.ts";
+import { ReconcileCalls, ReconcileReader } from "./api-calls.ts";
 import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
 import { FieldsLog, ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
+import { RecordingWriter } from "./writer.ts";
 
 export interface ReconcileRunnerOptions {
   readonly controller: string;
@@ -165,7 +166,7 @@ export class ReconcileRunner {
     const owner = `controller ${controller} for ${key}`;
     const calls = new ReconcileCalls({ owner, tracer: env.tracer, span, signal });
     const writeSpans = env.tracer.enabled ? this.#options.writeSpans : undefined;
-    const write = new RecordingWriter({ client, calls, resource, object, caches, gate, writeSpans });
+    const write = new RecordingWriter({ controller, client, calls, resource, object, caches, gate, writeSpans });
     const context: ReconcileContext = {
       object,
       key,

@@ -41,6 +41,11 @@ export function readObject(request: ServerRequest, resource: ServedResource): Fi
     `the object provided is unrecognized (must be of type ${resource.kind}): couldn't get version/kind; json parse error: ${problem}`;
   const body = readBody(request, resource.shape, unrecognized) ?? {};
   if (!isMap(body)) throw badRequest(unrecognized("json: cannot unmarshal into an object"));
+  return typedObject(body, resource);
+}
+
+/** Checks and removes `apiVersion` and `kind`, and checks the metadata. */
+export function typedObject(body: Fields, resource: ServedResource): Fields {
   const { apiVersion = resource.apiVersion, kind: name = resource.kind, ...object } = withoutNulls(body);
   if (apiVersion !== resource.apiVersion || name !== resource.kind) {
     const [found, version] = [JSON.stringify(name), String(apiVersion)];

@@ -8,7 +8,7 @@ const JSON_PATCH = "application/json-patch+json";
 const STRATEGIC = "application/strategic-merge-patch+json";
 
 /**
- * Applies a merge, JSON or strategic merge patch to `target`, which it may change. Throws 415 for other types, including server-side apply,
+ * Applies a merge, JSON or strategic merge patch to `target`, which it may change. Throws 415 for other types,
  * 400 for an invalid body, and 422 for operations that fail.
  */
 export function applyPatchBody(resource: ServedResource, contentType: string, body: unknown, target: Fields): Fields {

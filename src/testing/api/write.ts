@@ -1,5 +1,6 @@
-import type { ObjectRef } from "../../kube/index.ts";
+import { keyOf, type ObjectRef } from "../../kube/index.ts";
 import { badRequest, conflict, invalid, invalidOptions, notFound, StatusError } from "../errors.ts";
+import { changedFields } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
@@ -7,6 +8,7 @@ import type { StoredObject } from "../storage/store.ts";
 import { copyJson } from "../storage/values.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { deleteOptionsShape } from "../wire/shapes.ts";
+import { APPLY, applyTo, readApplied } from "./apply.ts";
 import { checkMetadata, mediaTypeOf, readBody, readObject } from "./body.ts";
 import { applyPatchBody } from "./patch.ts";
 import { selectionOf } from "./read-options.ts";
@@ -21,11 +23,42 @@ import {
 
 /** Handles POST, PUT and PATCH of one object. */
 export function writeOne(backend: Backend, request: ServerRequest, target: Target): ServerResponse {
-  const { resource, verb } = target;
+  const { resource } = target;
   const codec = negotiate(request.headers["accept"], resource, backend.clock);
-  const object = verb === "create" ? create(backend, request, target) : change(backend, request, target);
+  const { status, object } = write(backend, request, target);
   const headers = { "content-type": codec.contentType };
-  return { status: verb === "create" ? 201 : 200, headers, body: codec.object(resource, object) };
+  return { status, headers, body: codec.object(resource, object) };
+}
+
+interface Written {
+  readonly status: 200 | 201;
+  readonly object: StoredObject;
+}
+
+function write(backend: Backend, request: ServerRequest, target: Target): Written {
+  if (target.verb === "create") return { status: 201, object: create(backend, request, target) };
+  if (target.verb === "patch" && mediaTypeOf(request) === APPLY) return apply(backend, request, target);
+  return { status: 200, object: change(backend, request, target) };
+}
+
+function apply(backend: Backend, request: ServerRequest, target: Target): Written {
+  const { resource, path } = target;
+  const ref = refOf(path);
+  const wanted = readApplied(request, target);
+  const { name, namespace, uid } = wanted.metadata;
+  checkIdentity(ref, name, namespace);
+  const force = path.query.get("force") === "true";
+  const options = { ...optionsOf(request, path), applied: changedFields(resource, wanted), force };
+  const current = backend.store.table(resource).get(keyOf(ref));
+  if (current) {
+    const next = applyTo(resource, current, wanted, options);
+    checkUid(resource, next, current);
+    return { status: 200, object: backend.writer.update(resource, ref, () => next, options) };
+  }
+  if (path.subresource) throw notFound(resource, name);
+  if (uid) throw conflict(resource, name, `uid mismatch: no object with UID ${uid} exists`);
+  if (path.namespace !== undefined) requireNamespace(backend, resource, path.namespace, wanted);
+  return { status: 201, object: backend.writer.create(resource, path.namespace, wanted, options) };
 }
 
 function create(backend: Backend, request: ServerRequest, { resource, path }: Target): StoredObject {
@@ -42,7 +75,7 @@ function change({ writer }: Backend, request: ServerRequest, { resource, path, v
 
 type Change = (current: StoredObject) => StoredObject;
 
-function replacement(request: ServerRequest, resource: ServedResource, ref: ObjectRef): Change {
+export function replacement(request: ServerRequest, resource: ServedResource, ref: ObjectRef): Change {
   const wanted = readObject(request, resource) as unknown as StoredObject;
   const { name, namespace, uid, resourceVersion } = wanted.metadata ?? {};
   if (!name) {
@@ -63,7 +96,7 @@ function replacement(request: ServerRequest, resource: ServedResource, ref: Obje
   };
 }
 
-function patching(request: ServerRequest, resource: ServedResource, ref: ObjectRef): Change {
+export function patching(request: ServerRequest, resource: ServedResource, ref: ObjectRef): Change {
   const body = readBody(request, undefined, () => "invalid JSON patch");
   return (current) => {
     const target = copyJson(current) as unknown as Record<string, unknown>;
@@ -71,12 +104,15 @@ function patching(request: ServerRequest, resource: ServedResource, ref: ObjectR
     checkMetadata(patched);
     const next = { metadata: {}, ...patched } as unknown as StoredObject;
     checkIdentity(ref, next.metadata.name, next.metadata.namespace);
-    if (next.metadata.uid !== current.metadata.uid) {
-      const message = `Invalid value: ${JSON.stringify(next.metadata.uid)}: field is immutable`;
-      throw invalid(resource, ref.name, [{ reason: "FieldValueInvalid", message, field: "metadata.uid" }]);
-    }
+    checkUid(resource, next, current);
     return next;
   };
+}
+
+function checkUid(resource: ServedResource, { metadata }: StoredObject, current: StoredObject): void {
+  if (metadata.uid === current.metadata.uid) return;
+  const message = `Invalid value: ${JSON.stringify(metadata.uid)}: field is immutable`;
+  throw invalid(resource, metadata.name, [{ reason: "FieldValueInvalid", message, field: "metadata.uid" }]);
 }
 
 function checkIdentity(ref: ObjectRef, name: string, namespace: string | undefined): void {
@@ -121,11 +157,11 @@ export function deleteCollection(backend: Backend, request: ServerRequest, { res
   };
 }
 
-function refOf({ namespace, name = "" }: ApiPath): ObjectRef {
+export function refOf({ namespace, name = "" }: ApiPath): ObjectRef {
   return namespace === undefined ? { name } : { namespace, name };
 }
 
-function optionsOf(request: ServerRequest, { query, subresource }: ApiPath): WriteOptions {
+export function optionsOf(request: ServerRequest, { query, subresource }: ApiPath): WriteOptions {
   const agent = (request.headers["user-agent"] ?? "unknown").split("/", 1)[0] || "unknown";
   return {
     dryRun: isDryRun(query),

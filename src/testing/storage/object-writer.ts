@@ -2,13 +2,13 @@ import { isDeepStrictEqual } from "node:util";
 import type { Clock, Random } from "../../base/index.ts";
 import { keyOf, type ObjectRef } from "../../kube/index.ts";
 import { alreadyExists, badRequest, conflict, invalid, notFound, StatusError } from "../errors.ts";
+import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
 import type { FieldCause, ServedResource } from "./served-resource.ts";
 import type { Store, StoredMeta, StoredObject } from "./store.ts";
-import { checkName, type Fields, isMap, randomSuffix, randomUid, timestamp } from "./values.ts";
+import { checkName, randomSuffix, randomUid, timestamp } from "./values.ts";
 
-export interface WriteOptions {
+export interface WriteOptions extends ManagedWrite {
   dryRun?: boolean;
-  fieldManager?: string;
   subresource?: "status" | undefined;
   /** Skips validation and keeps the given status, for tests that set up a state. */
   trusted?: boolean;
@@ -68,7 +68,7 @@ export class ObjectWriter {
       throw versionConflict(this.#store, resource, ref.name, version);
     const next = this.#merged(resource, current, wanted, options);
     this.#validate(resource, next, current, options);
-    if (isDeepStrictEqual(next, current)) return current;
+    if (isDeepStrictEqual(next, current) && !changesOwnership(current, options)) return current;
     bumpGeneration(resource, next, current, options);
     recordManager(resource, next, current, this.#manager(options));
     if (options.dryRun) return next;
@@ -125,9 +125,8 @@ export class ObjectWriter {
     if (causes.length > 0) throw invalid(resource, object.metadata.name, causes);
   }
 
-  #manager(options: WriteOptions): { manager: string; time: string; subresource: string | undefined } {
-    const time = timestamp(this.#clock.now());
-    return { manager: options.fieldManager ?? "unknown", time, subresource: options.subresource };
+  #manager(options: WriteOptions): ManagedWrite & { time: string } {
+    return { ...options, time: timestamp(this.#clock.now()) };
   }
 }
 
@@ -199,82 +198,4 @@ function versionConflict(store: Store, resource: ServedResource, name: string, v
 
 function namespaceMismatch(): StatusError {
   return badRequest("the namespace of the provided object does not match the namespace sent on the request");
-}
-
-interface ManagerOfWrite {
-  readonly manager: string;
-  readonly time: string;
-  readonly subresource: string | undefined;
-}
-
-interface ManagedFieldsEntry {
-  manager: string;
-  operation: "Update";
-  apiVersion: string;
-  time: string;
-  fieldsType: "FieldsV1";
-  fieldsV1: FieldTree;
-  subresource?: string;
-}
-
-type FieldTree = { [path: string]: FieldTree };
-
-/** Metadata fields that have no manager. */
-const UNOWNED = new Set([
-  "name",
-  "namespace",
-  "uid",
-  "resourceVersion",
-  "generation",
-  "creationTimestamp",
-  "managedFields",
-]);
-
-/**
- * Records in managedFields which manager wrote which fields. Simpler than kube-apiserver: a list has one owner, and managers keep fields
- * that another one overwrites.
- */
-function recordManager(
-  resource: ServedResource,
-  next: StoredObject,
-  previous: StoredObject | undefined,
-  write: ManagerOfWrite,
-): void {
-  const written = changedFields(next, previous ?? {}, 0);
-  if (!written) return;
-  const entries = ((next.metadata.managedFields ?? []) as ManagedFieldsEntry[]).slice();
-  const at = entries.findIndex((entry) => entry.manager === write.manager && entry.subresource === write.subresource);
-  const entry: ManagedFieldsEntry = {
-    manager: write.manager,
-    operation: "Update",
-    apiVersion: resource.apiVersion,
-    time: write.time,
-    fieldsType: "FieldsV1",
-    fieldsV1: at < 0 ? written : united(entries[at]?.fieldsV1 ?? {}, written),
-    ...(write.subresource !== undefined && { subresource: write.subresource }),
-  };
-  if (at < 0) entries.push(entry);
-  else entries[at] = entry;
-  next.metadata.managedFields = entries;
-}
-
-function changedFields(next: Fields, previous: Fields, depth: number): FieldTree | undefined {
-  const tree: FieldTree = {};
-  let any = false;
-  for (const key of Object.keys(next)) {
-    if (depth === 1 && UNOWNED.has(key)) continue;
-    const [now, before] = [next[key], previous[key]];
-    if (now === before) continue;
-    const below = isMap(now) && depth < 4 ? changedFields(now, isMap(before) ? before : {}, depth + 1) : undefined;
-    if (!below && (isMap(now) ? before !== undefined || depth === 0 : isDeepStrictEqual(now, before))) continue;
-    tree[`f:${key}`] = below ?? {};
-    any = true;
-  }
-  return any ? tree : undefined;
-}
-
-function united(a: FieldTree, b: FieldTree): FieldTree {
-  const sum = { ...a };
-  for (const [key, below] of Object.entries(b)) sum[key] = sum[key] ? united(sum[key], below) : below;
-  return sum;
 }

@@ -1,0 +1,55 @@
+import { StalewatchError } from "../../base/index.ts";
+import {
+  controllerOf,
+  type DeepReadonly,
+  type Draft,
+  keyOf,
+  type KubeObject,
+  type Resource,
+  resourceName,
+} from "../../kube/index.ts";
+import type { ControllerCaches } from "../caches.ts";
+import { setOwner } from "../metadata.ts";
+
+/** The reconciled object, its type, and the caches of its controller. */
+interface Reconciled {
+  readonly resource: Resource;
+  readonly object: DeepReadonly<KubeObject>;
+  readonly caches: ControllerCaches;
+}
+
+/** Adds the namespace of the reconciled object and, unless `owner` is false, an owner reference to it. */
+export function draftToCreate(reconciled: Reconciled, resource: Resource, draft: Draft, owner?: false): Draft {
+  const { object } = reconciled;
+  const namespace = draft.metadata.namespace ?? object.metadata.namespace;
+  const placed = resource.namespaced && namespace ? { ...draft, metadata: { ...draft.metadata, namespace } } : draft;
+  if (owner === false) return placed;
+  if (resource.namespaced || !object.metadata.namespace) return setOwner(placed, object, reconciled.resource);
+  throw new StalewatchError(
+    "OWNER_OUT_OF_REACH",
+    `${resourceName(reconciled.resource)} ${keyOf(object.metadata)} cannot own an object of ${resourceName(resource)}, which has no namespace`,
+    "create it with { owner: false }",
+  );
+}
+
+/** Like `draftToCreate`, for an object that may exist. */
+export function draftToApply(reconciled: Reconciled, resource: Resource, draft: Draft, owner?: false): Draft {
+  const { object, caches } = reconciled;
+  const { uid } = object.metadata;
+  const ref = { name: "", ...draftToCreate(reconciled, resource, draft, false).metadata };
+  const isSameType = resource.group === reconciled.resource.group && resource.kind === reconciled.resource.kind;
+  if (isSameType && keyOf(ref) === keyOf(object.metadata)) {
+    // Without the UID, the apply would recreate the reconciled object after its deletion.
+    const metadata = { ...ref, uid };
+    return { ...draft, metadata };
+  }
+  // All objects of a controller share one field manager, so the API server would let two owners replace each other forever.
+  const metadata = caches.metadataOf(resource, ref);
+  const other = metadata && controllerOf({ metadata });
+  if (owner === false || !other || other.uid === uid) return draftToCreate(reconciled, resource, draft, owner);
+  throw new StalewatchError(
+    "ALREADY_OWNED",
+    `${resourceName(resource)} ${keyOf(ref)} already has ${other.kind} ${other.name} as its controller`,
+    "choose another name, or apply it with { owner: false }",
+  );
+}

@@ -1,0 +1,51 @@
+import { type Env, oneLine, withoutCredentials } from "../base/index.ts";
+import type { Subject } from "./errors.ts";
+
+/** Groups: code and quoted text of one warning (RFC 7234, section 5.5). The transport joins several headers with commas. */
+const WARNING = /(?:^|,) ?(\d{3}) [^\s,]+ "((?:[^"\\]|\\.)*)"/g;
+/** Other codes come from HTTP caches. */
+const API_SERVER_CODE = "299";
+const MAX_TEXT_LENGTH = 1_000;
+const MAX_PER_PERIOD = 100;
+const PERIOD_MS = 3_600_000;
+
+/**
+ * Logs each text in `Warning` headers once per hour. Admission webhooks choose the text, and it may differ for each object, so its length
+ * and the number of texts are limited.
+ */
+export class WarningLog {
+  readonly #env: Env;
+  readonly #logged: Set<string> = new Set();
+  #periodEndsAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(env: Env) {
+    this.#env = env;
+  }
+
+  record(header: string | undefined, { verb, name }: Subject): void {
+    if (header === undefined) return;
+    for (const [, code, quoted] of header.matchAll(WARNING)) {
+      if (code === API_SERVER_CODE && quoted) this.#log(textOf(quoted), `${verb} ${name}`);
+    }
+  }
+
+  #log(warning: string, request: string): void {
+    const { clock, log } = this.#env;
+    if (clock.monotonic() >= this.#periodEndsAt) {
+      this.#logged.clear();
+      this.#periodEndsAt = clock.monotonic() + PERIOD_MS;
+    }
+    if (this.#logged.has(warning) || this.#logged.size === MAX_PER_PERIOD) return;
+    this.#logged.add(warning);
+    log.warn("API server warning", { warning, request });
+    if (this.#logged.size === MAX_PER_PERIOD) {
+      log.warn("Suppressing further API server warnings", { limitPerHour: MAX_PER_PERIOD });
+    }
+  }
+}
+
+function textOf(quoted: string): string {
+  // Node reads headers as Latin-1, but the API server sends UTF-8.
+  const text = Buffer.from(quoted.replace(/\\(.)/g, "$1"), "latin1").toString();
+  return oneLine(withoutCredentials(text)).slice(0, MAX_TEXT_LENGTH);
+}
