@@ -1,4 +1,5 @@
 import type { DeepReadonly, KubeObject, ObjectRef, Resource } from "../kube/index.ts";
+import type { Index } from "./indexes.ts";
 
 /** What changed the cache: a watch event, the first list, a relist, or a resync that repeats cached objects. */
 type Cause = "watch" | "list" | "relist" | "resync";
@@ -37,6 +38,11 @@ export interface Lister<T extends KubeObject> {
   ownedBy(owner: Owner | string): readonly DeepReadonly<T>[];
   /** Returns the objects with this label value. The first call for a label builds its index. */
   byLabel(label: string, value: string): readonly DeepReadonly<T>[];
+  /**
+   * Returns the objects for which the index has this value: all, or those of one namespace. The first call builds the index. Throws
+   * `BAD_ARGUMENTS` if the cache has another index of the same name.
+   */
+  byIndex(index: Index<T>, value: string, namespace?: string): readonly DeepReadonly<T>[];
   /**
    * Returns why the object's latest state could not be decoded, or undefined if it could. The cache has only the metadata of such an
    * object: it exists and has an owner, but its other fields are unknown.

@@ -71,7 +71,11 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   readonly #counters: CacheCounters;
   readonly #reflector: Reflector<T>;
   readonly #deltas: DeltaQueue<T>;
-  readonly #store: Store<T> = new Store();
+  readonly #store: Store<T> = new Store([], (index, { metadata }, thrown) => {
+    this.#counters.handlerErrors.inc();
+    const fields = { index, resource: resourceName(this.resource), object: keyOf(metadata), ...errorFields(thrown) };
+    this.#env.log.error("Index function failed", fields);
+  });
   readonly #handlers: EventHandlers<T> = new EventHandlers((thrown, event) => {
     this.#handlerFailed(thrown, event);
   });
@@ -143,6 +147,11 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   /** Rejects with the signal's reason, or if the informer stops before. */
   whenSynced(signal?: AbortSignal): Promise<void> {
     return this.when(() => this.hasSynced(), signal);
+  }
+
+  /** Resolves if the API server rejects a selector. The informer keeps trying: a CustomResourceDefinition can add selectable fields. */
+  whenSelectorRejected(): Promise<void> {
+    return this.#reflector.selectorRejected.promise;
   }
 
   lastStoreSyncResourceVersion(): string {

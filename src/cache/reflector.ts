@@ -55,6 +55,7 @@ export interface ReflectorOptions<T extends KubeObject> {
  * consistent read checks the version after each delay, and after a watch without any event.
  */
 export class Reflector<T extends KubeObject> {
+  readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly #options: ReflectorOptions<T>;
   readonly #source: ListSource<T>;
   readonly #retries: Retries;
@@ -143,6 +144,9 @@ export class Reflector<T extends KubeObject> {
     } catch (thrown) {
       if (signal.aborted) return 0;
       this.#countListFailure(thrown);
+      const { labelSelector, fieldSelector } = this.#options.scope;
+      const isBadRequest = thrown instanceof ApiError && thrown.status === 400;
+      if (isBadRequest && (labelSelector || fieldSelector)) this.selectorRejected.resolve();
       return this.#retries.delayAfter(thrown);
     }
     if (!this.#listReason && !signal.aborted) return this.#watch(watch ?? this.#openWatch(this.#position));

@@ -1,3 +1,4 @@
+import { StalewatchError } from "../base/index.ts";
 import {
   compareVersions,
   controllerOf,
@@ -9,6 +10,7 @@ import {
   refOf,
 } from "../kube/index.ts";
 import type { Lister, Owner } from "./api.ts";
+import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
 
 /**
  * The cached objects of one resource type, with indexes by owner and label, and the resourceVersion of the last change.
@@ -22,10 +24,14 @@ export class Store<T extends KubeObject> implements Lister<T> {
   #indexedLabels: Set<string>;
   /** Keys of objects of which only the metadata could be decoded, with the reason. */
   #undecodable: Map<string, string> = new Map();
+  /** The indexes that readers have asked for since the last list, by name. */
+  #indexes: Map<string, IndexedObjects<T>> | undefined;
+  readonly #onIndexError: IndexFailed | undefined;
   #size = 0;
   #version = "";
 
-  constructor(indexedLabels: Iterable<string> = []) {
+  constructor(indexedLabels: Iterable<string> = [], onIndexError?: IndexFailed) {
+    this.#onIndexError = onIndexError;
     this.#indexedLabels = new Set(indexedLabels);
   }
 
@@ -81,6 +87,15 @@ export class Store<T extends KubeObject> implements Lister<T> {
     return [...this.#namespaces.values()].flatMap((objects) => objects.byLabel(label, value));
   }
 
+  byIndex(index: Index<T>, value: string, namespace?: string): readonly DeepReadonly<T>[] {
+    this.#indexes ??= new Map();
+    const indexed = this.#indexes.get(index.name) ?? new IndexedObjects(index, this.values(), this.#onIndexError);
+    this.#indexes.set(index.name, indexed);
+    if (indexed.index === index) return indexed.find(value, namespace);
+    const remedy = "call defineIndex once, outside of reconcile and map, or rename one of them";
+    throw new StalewatchError("BAD_ARGUMENTS", `two indexes of one cache have the name ${index.name}`, remedy);
+  }
+
   undecodable(ref: ObjectRef | string): string | undefined {
     return this.#undecodable.size === 0 ? undefined : this.#undecodable.get(keyOf(toRef(ref)));
   }
@@ -90,6 +105,7 @@ export class Store<T extends KubeObject> implements Lister<T> {
     const { metadata } = object;
     const old = this.#namespace(metadata.namespace ?? "").set(object);
     if (old === undefined) this.#size += 1;
+    this.#reindex(old, object);
     if (undecodable !== undefined) this.#undecodable.set(keyOf(metadata), undecodable);
     else if (this.#undecodable.size > 0) this.#undecodable.delete(keyOf(metadata));
     this.advanceTo(metadata.resourceVersion);
@@ -104,6 +120,7 @@ export class Store<T extends KubeObject> implements Lister<T> {
     const old = objects?.delete(name);
     if (old === undefined) return undefined;
     this.#size -= 1;
+    this.#reindex(old, undefined);
     if (objects?.size === 0) this.#namespaces.delete(namespace);
     this.#undecodable.delete(keyOf(ref));
     return old;
@@ -125,7 +142,16 @@ export class Store<T extends KubeObject> implements Lister<T> {
     [this.#indexedLabels, draft.#indexedLabels] = [draft.#indexedLabels, this.#indexedLabels];
     [this.#undecodable, draft.#undecodable] = [draft.#undecodable, this.#undecodable];
     [this.#size, draft.#size] = [draft.#size, this.#size];
+    this.#indexes = undefined;
     this.advanceTo(version);
+  }
+
+  #reindex(old: DeepReadonly<T> | undefined, object: DeepReadonly<T> | undefined): void {
+    if (!this.#indexes) return;
+    for (const indexed of this.#indexes.values()) {
+      if (old) indexed.remove(old);
+      if (object) indexed.add(object);
+    }
   }
 
   #namespace(name: string): NamespaceObjects<T> {

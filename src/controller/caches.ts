@@ -15,12 +15,13 @@ import {
   resourceName,
   type Scope,
 } from "../kube/index.ts";
-import type { Source } from "./api.ts";
+import type { Source, SourceOptions } from "./api.ts";
 
 /** The part of an informer that controllers use. Several controllers can share one. */
 export type SharedCache<T extends KubeObject = KubeObject> = Pick<
   Informer<T>,
   | "addHandler"
+  | "hasSynced"
   | "isDelivering"
   | "lastStoreSyncResourceVersion"
   | "lister"
@@ -29,6 +30,7 @@ export type SharedCache<T extends KubeObject = KubeObject> = Pick<
   | "relist"
   | "when"
   | "whenAtVersion"
+  | "whenSelectorRejected"
   | "whenSynced"
 >;
 
@@ -42,8 +44,16 @@ export interface CachedResource {
   readonly matchesSelector: LabelMatcher;
 }
 
+export function sourceOptions<T extends KubeObject>(source: Source<T>): SourceOptions<T> {
+  return hasOptions(source) ? source : { resource: source };
+}
+
+function hasOptions<T extends KubeObject>(source: Source<T>): source is SourceOptions<T> {
+  return typeof source.resource === "object";
+}
+
 export function resourceOf<T extends KubeObject>(source: Source<T>): Resource<T> {
-  return "scope" in source ? source.resource : source;
+  return sourceOptions(source).resource;
 }
 
 export function groupResourceOf({ group, resource }: Pick<Resource, "group" | "resource">): string {
@@ -61,13 +71,11 @@ export class ControllerCaches {
    */
   constructor(
     controller: string,
-    sources: Iterable<Source>,
+    sources: Iterable<Pick<CachedResource, "resource" | "scope">>,
     cacheOf: (resource: Resource, scope: Scope) => SharedCache,
   ) {
     this.#controller = controller;
-    for (const source of sources) {
-      const resource = resourceOf(source);
-      const scope = "scope" in source ? source.scope : {};
+    for (const { resource, scope } of sources) {
       const known = this.get(resource);
       if (!known) this.#add(resource, scope, cacheOf(resource, scope));
       else if (!isSameScope(known.scope, scope)) {

@@ -10,7 +10,7 @@ import {
 } from "../base/index.ts";
 import { type Informer, InformerSet, type InformerStatus } from "../cache/index.ts";
 import { type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
-import { catchUp } from "./consistency/catch-up.ts";
+import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
 import type { ManagedController } from "./controller.ts";
 import { type LeaderElectionOptions, Leadership } from "./election/leadership.ts";
 import { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
@@ -74,6 +74,14 @@ export interface ControllerGroupStatus {
   readonly controllers: readonly ControllerStatus[];
 }
 
+/** Controllers that start and stop together. */
+interface Term {
+  readonly env: Env;
+  readonly stop: AbortSignal;
+  readonly lost?: AbortSignal;
+  readonly catchUp?: CatchUp | undefined;
+}
+
 const SYNC_PERIOD = "10m";
 const CACHE_SYNC_TIMEOUT_MS = 120_000;
 const SHUTDOWN_TIMEOUT_MS = 30_000;
@@ -82,6 +90,8 @@ const SHUTDOWN_TIMEOUT_MS = 30_000;
  * Runs controllers with shared caches. Reconciles start after all caches have synced. On shutdown, reconciles in progress finish first,
  * then the caches stop. Opens no ports and never exits the process: a `Manager` adds listeners and telemetry.
  *
+ * The start waits neither for the `namespaces` of a controller nor for a rejected selector, provided that something else can run.
+ *
  * With `leaderElection`, writes are sent only while the lease is held. If the lease is lost, `run` rejects: end the process then.
  *
  * A new leader reconciles only when its caches contain everything that earlier leaders wrote. There are two cases:
@@ -89,7 +99,7 @@ const SHUTDOWN_TIMEOUT_MS = 30_000;
  * - The lease has had no holder since before the caches were listed: start immediately. Proof: the lease is read before the first list is
  *   sent, and has no holder. Every holder changes its resourceVersion, and this process acquires it at the same resourceVersion. So the
  *   last write of an earlier leader came before the read, and each list is a consistent read that was sent later.
- * - Otherwise: wait for the caches (`catchUp`).
+ * - Otherwise: wait for the caches (`createCatchUp`).
  *
  * This does not cover a write that got no response and that the API server executes only later. Nor does it cover a lease that was created
  * and deleted while this process listed its caches.
@@ -153,6 +163,11 @@ export class ControllerGroup {
     return this.#informers ?? [];
   }
 
+  /** Whether every controller has synced caches, in at least one of its `namespaces`. */
+  get hasSynced(): boolean {
+    return this.#running.every(({ hasSynced }) => hasSynced);
+  }
+
   status(): ControllerGroupStatus {
     return {
       state: this.#state,
@@ -192,20 +207,19 @@ export class ControllerGroup {
       waitsForOwnWrites: (kind) => this.#gates.get(consistencyGate(kind)) ?? true,
     };
     const attach = (controller: ManagedController): RunningController => {
-      const running = controller.attach(host);
+      const running = controller.attach(controller.everyReplica ? { ...host, client } : host);
       this.#running.push(running);
       return running;
     };
     for (const controller of this.#controllers) attach(controller);
-    this.#runAdded = (controller) => this.#tasks.add(this.#runController(attach(controller), stop));
+    this.#runAdded = (controller) => this.#tasks.add(attach(controller).run(stop));
     if (leadership) await leadership.observe(stop);
     const stopCaches = new AbortController();
     const caches = informers.run({ signal: stopCaches.signal });
     try {
       if (!independent && !(await this.#syncCaches(informers, stop, env))) return;
-      if (!leadership) return await this.#runControllers(env, stop);
-      this.#state = "standby";
-      await leadership.run(stop, (signal, lost) => this.#lead(leadership, env, signal, lost));
+      if (leadership) await this.#runWithLease(leadership, env, stop);
+      else await this.#runControllers(this.#running, { env, stop });
     } finally {
       stopCaches.abort(new DOMException("the controllers have stopped", "AbortError"));
       await caches;
@@ -217,46 +231,74 @@ export class ControllerGroup {
     const ms = this.#options.cacheSyncTimeoutMs ?? CACHE_SYNC_TIMEOUT_MS;
     const timeoutError = (): Error => notSynced(informers, ms);
     try {
-      await withTimeout({ clock, ms, signal: stop, timeoutError }, (signal) => informers.whenSynced(signal));
+      await withTimeout({ clock, ms, signal: stop, timeoutError }, (signal) => this.#whenStartable(signal));
     } catch (error) {
       if (!stop.aborted) throw error;
     }
     return !stop.aborted;
   }
 
-  async #lead({ isFirstSinceObserved }: Leadership, env: Env, stop: AbortSignal, lost: AbortSignal): Promise<void> {
-    this.#state = "catching-up";
-    const stale = isFirstSinceObserved ? [] : this.#running.flatMap(({ gatedCaches }) => gatedCaches);
-    try {
-      await catchUp(stale, env, stop);
-    } catch (error) {
-      if (stop.aborted) return;
-      throw error;
-    }
-    await this.#runControllers(env, stop, lost);
+  async #whenStartable(signal: AbortSignal): Promise<void> {
+    if (this.#running.length === 0) return;
+    const required = this.#running.flatMap(({ requiredCaches }) => requiredCaches);
+    await Promise.all(
+      required.map(({ cache }) => Promise.race([cache.whenSynced(signal), cache.whenSelectorRejected()])),
+    );
+    await Promise.race(this.#running.map((controller) => controller.whenSynced(signal)));
   }
 
-  async #runControllers(env: Env, stop: AbortSignal, lost?: AbortSignal): Promise<void> {
+  async #runWithLease(leadership: Leadership, env: Env, stop: AbortSignal): Promise<void> {
+    this.#state = "standby";
+    // If one part fails, the process has to end, so the other part stops too.
+    const failed = new AbortController();
+    const ending = AbortSignal.any([stop, failed.signal]);
+    const unelected = this.#running.filter(({ everyReplica }) => everyReplica);
+    const parts = [leadership.run(ending, (signal, lost) => this.#lead(leadership, { env, stop: signal, lost }))];
+    if (unelected.length > 0) parts.push(this.#runUnelected(unelected, { env, stop: ending, lost: failed.signal }));
+    await Promise.all(parts.map((part) => part.catch((error: unknown) => failed.abort(error))));
+    failed.signal.throwIfAborted();
+  }
+
+  /** Leaves the state alone, because it describes the controllers that need the lease. */
+  async #runUnelected(controllers: readonly RunningController[], term: Term): Promise<void> {
+    const ended = Promise.all(controllers.map((controller) => controller.run(term.stop)));
+    try {
+      await Promise.race([ended, whenAborted(term.stop)]);
+    } finally {
+      await this.#drain(controllers, ended, term);
+    }
+  }
+
+  async #lead({ isFirstSinceObserved }: Leadership, term: Term): Promise<void> {
+    this.#state = "catching-up";
+    const elected = this.#running.filter(({ everyReplica }) => !everyReplica);
+    const catchUp = isFirstSinceObserved ? undefined : createCatchUp(term.env, term.stop);
+    try {
+      await catchUp?.(elected.flatMap(({ gatedCaches }) => gatedCaches));
+    } catch (error) {
+      if (term.stop.aborted) return;
+      throw error;
+    }
+    // Holds the lease even if no controller needs it.
+    this.#tasks.add(whenAborted(term.stop));
+    await this.#runControllers(elected, { ...term, catchUp });
+  }
+
+  async #runControllers(controllers: readonly RunningController[], term: Term): Promise<void> {
     this.#state = "running";
-    this.#tasks.add(Promise.all(this.#running.map((controller) => this.#runController(controller, stop))));
+    this.#tasks.add(Promise.all(controllers.map((controller) => controller.run(term.stop, term.catchUp))));
     const { ended } = this.#tasks;
     try {
-      await Promise.race([ended, whenAborted(stop)]);
+      await Promise.race([ended, whenAborted(term.stop)]);
     } finally {
       this.#state = "draining";
-      const timeoutMs = this.#options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS;
-      await drainControllers({ controllers: this.#running, ended, timeoutMs, lost, env });
+      await this.#drain(controllers, ended, term);
     }
   }
 
-  async #runController(controller: RunningController, stop: AbortSignal): Promise<void> {
-    try {
-      if (this.#options.independent) await controller.whenSynced(stop);
-    } catch (error) {
-      if (stop.aborted) return;
-      throw error;
-    }
-    await controller.run();
+  #drain(controllers: readonly RunningController[], ended: Promise<unknown>, { env, lost }: Term): Promise<void> {
+    const timeoutMs = this.#options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS;
+    return drainControllers({ controllers, ended, timeoutMs, lost, env });
   }
 }
 

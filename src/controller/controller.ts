@@ -1,7 +1,8 @@
 import { parseDuration, requireKnownOptions, StalewatchError } from "../base/index.ts";
 import { keyOf, type KubeObject, type ObjectRef, type Resource } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
-import { resourceOf } from "./caches.ts";
+import { resourceOf, sourceOptions } from "./caches.ts";
+import { RateLimiter } from "./queue/rate-limiter.ts";
 import { builtInIntervals, type Interval, uniqueIntervals } from "./requeue/intervals.ts";
 import { type ControllerHost, RunningController } from "./running-controller.ts";
 
@@ -10,23 +11,29 @@ export interface ManagedController {
   readonly name: string;
   readonly resource: Resource;
   readonly intervals: readonly Interval[];
+  readonly everyReplica: boolean;
   /** Requests its caches and creates its queue. Called once by the Manager. */
   attach(host: ControllerHost): RunningController;
 }
 
 const OPTIONS: Readonly<Record<keyof ControllerOptions<KubeObject, never>, true>> = {
   for: true,
+  namespaces: true,
   select: true,
   owns: true,
   watches: true,
   intervals: true,
   concurrency: true,
+  rateLimiter: true,
+  everyReplica: true,
   reconcileTimeout: true,
   reconcile: true,
   onOwnedChange: true,
   onDeleted: true,
   sweep: true,
 };
+
+const DNS_LABEL = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /**
  * Reconciles objects of one resource type. A change to an object, or to an object it owns, triggers a reconcile. A `Manager` runs it.
@@ -35,18 +42,26 @@ const OPTIONS: Readonly<Record<keyof ControllerOptions<KubeObject, never>, true>
  * - After every change that reaches a cache, a reconcile starts. Several changes can share one.
  * - A reconcile starts only when the caches contain what earlier reconciles of the same object wrote.
  */
-export class Controller<T extends KubeObject, N extends string = never> implements ManagedController {
+export class Controller<
+  T extends KubeObject,
+  N extends string = never,
+  O extends readonly KubeObject[] = readonly KubeObject[],
+> implements ManagedController {
   readonly name: string;
   readonly resource: Resource<T>;
   /** The controller's own intervals and the built-in ones. */
   readonly intervals: readonly Interval[];
+  readonly everyReplica: boolean;
   readonly #options: ControllerOptions<T, N>;
+  readonly #rateLimiter: RateLimiter;
+  /** Keys that were enqueued before the Manager ran. */
+  readonly #early: Set<string> = new Set();
   readonly #concurrency: number;
   readonly #timeoutMs: number | undefined;
   #running: RunningController | undefined;
 
   /** `name` is a label of every metric. Throws `BAD_CONTROLLER` or `BAD_INTERVAL` for invalid options. */
-  constructor(name: string, options: ControllerOptions<T, N>) {
+  constructor(name: string, options: ControllerOptions<T, N, O>) {
     requireKnownOptions(options, OPTIONS, { code: "BAD_CONTROLLER", owner: `controller ${name}` });
     // The type checker does not check plain JavaScript.
     if (typeof options.reconcile !== "function" || !options.for) {
@@ -59,10 +74,14 @@ export class Controller<T extends KubeObject, N extends string = never> implemen
     this.name = name;
     this.resource = resourceOf(options.for);
     this.intervals = uniqueIntervals([...builtInIntervals, ...(options.intervals ?? [])]);
+    this.everyReplica = options.everyReplica === true;
     this.#options = options;
+    this.#rateLimiter = new RateLimiter(name, options.rateLimiter);
+    requireSources(name, this.#options);
+    requireNamespaces(name, this.#options);
     this.#concurrency = concurrency;
     this.#timeoutMs = typeof reconcileTimeout === "string" ? parseDuration(reconcileTimeout) : reconcileTimeout;
-    if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name)) {
+    if (!DNS_LABEL.test(name)) {
       throw badController(`invalid controller name "${name}"`, "use up to 63 characters of a-z, 0-9 and -");
     }
     if (!Number.isSafeInteger(concurrency) || concurrency < 1) {
@@ -76,13 +95,13 @@ export class Controller<T extends KubeObject, N extends string = never> implemen
     }
   }
 
-  /** Triggers a reconcile of one object without an event. Throws `NOT_RUNNING` before the Manager has started. */
+  /**
+   * Triggers a reconcile of one object without an event. If the controller does not run yet, the reconcile follows when it does. Ignores
+   * objects outside of its `namespaces`.
+   */
   enqueue(ref: ObjectRef): void {
-    if (!this.#running) {
-      const message = `controller ${this.name} is not running`;
-      throw new StalewatchError("NOT_RUNNING", message, "start its Manager first");
-    }
-    this.#running.enqueue(keyOf(ref));
+    if (this.#running) this.#running.enqueue(keyOf(ref));
+    else this.#early.add(keyOf(ref));
   }
 
   attach(host: ControllerHost): RunningController {
@@ -93,10 +112,40 @@ export class Controller<T extends KubeObject, N extends string = never> implemen
       intervals: this.intervals,
       concurrency: this.#concurrency,
       timeoutMs: this.#timeoutMs,
+      rateLimiter: this.#rateLimiter,
       host,
     });
+    for (const key of this.#early) this.#running.enqueue(key);
+    this.#early.clear();
     return this.#running;
   }
+}
+
+function requireSources(name: string, options: ControllerOptions<KubeObject, string>): void {
+  const { owns = [], watches = [] } = options;
+  const known = { resource: true, scope: true, predicate: true } as const;
+  for (const source of [options.for, ...owns, ...watches.map(({ on }) => on)]) {
+    requireKnownOptions(sourceOptions(source), known, {
+      code: "BAD_CONTROLLER",
+      owner: `a source of controller ${name}`,
+    });
+  }
+}
+
+function requireNamespaces(name: string, { for: source, namespaces }: ControllerOptions<KubeObject, string>): void {
+  if (namespaces === undefined) return;
+  const areNames =
+    Array.isArray(namespaces) && namespaces.every((one) => typeof one === "string" && DNS_LABEL.test(one));
+  if (!areNames || namespaces.length === 0) {
+    throw badController(
+      `controller ${name} has namespaces ${JSON.stringify(namespaces)}`,
+      "list one or more names, or remove the option to watch all namespaces",
+    );
+  }
+  const { resource, scope } = sourceOptions(source);
+  if (resource.namespaced && scope?.namespace === undefined) return;
+  const why = resource.namespaced ? "has a scope.namespace" : "is cluster-scoped";
+  throw badController(`controller ${name} has namespaces, but ${resource.kind} ${why}`, "remove the option namespaces");
 }
 
 function badController(message: string, remedy: string): StalewatchError {

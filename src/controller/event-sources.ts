@@ -1,8 +1,8 @@
 import { callHandler, type Env, errorFields, immediateResult } from "../base/index.ts";
 import { handlerErrors, type HandlerRegistration, type InformerEvent } from "../cache/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
-import type { ControllerOptions, Watch } from "./api.ts";
-import { type CachedResource, type ControllerCaches, resourceOf } from "./caches.ts";
+import type { ControllerOptions, ReconcileContext, Source, SourceOptions, Watch } from "./api.ts";
+import { type CachedResource, type ControllerCaches, resourceOf, sourceOptions } from "./caches.ts";
 import type { ConsistencyGate } from "./consistency/gate.ts";
 import { resolveController } from "./metadata.ts";
 import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
@@ -16,6 +16,8 @@ export interface EventSourcesOptions {
     ControllerOptions<KubeObject, string>,
     "for" | "owns" | "watches" | "select" | "onOwnedChange"
   >;
+  /** If set, keys of other namespaces belong to other partitions. */
+  readonly namespace: string | undefined;
   readonly caches: ControllerCaches;
   readonly queue: PriorityQueue;
   readonly gate: ConsistencyGate;
@@ -25,16 +27,23 @@ export interface EventSourcesOptions {
   readonly env: Env;
 }
 
+interface CachedSource {
+  readonly cached: CachedResource;
+  readonly options: SourceOptions;
+}
+
 /** Enqueues keys for the events of a controller's caches. */
 export class EventSources {
   readonly #sources: EventSourcesOptions;
   readonly #resource: Resource;
+  readonly #mapContext: Pick<ReconcileContext, "cached">;
   #objects = 0;
   /** Events of lists and resyncs, which cover all objects alike. */
   readonly #sampled: { all: number; selected: number } = { all: 0, selected: 0 };
 
   constructor(sources: EventSourcesOptions) {
     this.#sources = sources;
+    this.#mapContext = { cached: (resource) => sources.caches.lister(resource) };
     this.#resource = resourceOf(sources.options.for);
   }
 
@@ -48,24 +57,19 @@ export class EventSources {
   listen(): readonly HandlerRegistration[] {
     const { caches, options } = this.#sources;
     const { owns = [], watches = [] } = options;
-    const onEvent = (
-      resource: Resource,
-      handle: (event: InformerEvent<KubeObject>, cached: CachedResource) => void,
-    ) => {
-      const cached = caches.require(resource);
-      return cached.cache.addHandler((event) => handle(event, cached));
+    const onEvent = (on: Source, handle: (source: CachedSource, event: InformerEvent<KubeObject>) => void) => {
+      const source = { cached: caches.require(resourceOf(on)), options: sourceOptions(on) };
+      return source.cached.cache.addHandler((event) => handle(source, event));
     };
     return [
-      onEvent(this.#resource, (event) => this.#ownEvent(event)),
-      ...owns.map((source) => onEvent(resourceOf(source), (event, { resource }) => this.#ownedEvent(resource, event))),
-      ...watches.map((watch) => {
-        return onEvent(resourceOf(watch.on), (event, cached) => this.#watchedEvent(cached, watch, event));
-      }),
+      onEvent(options.for, (source, event) => this.#ownEvent(source, event)),
+      ...owns.map((owned) => onEvent(owned, (source, event) => this.#ownedEvent(source, event))),
+      ...watches.map((watch) => onEvent(watch.on, (source, event) => this.#watchedEvent(source, watch, event))),
     ];
   }
 
   /** An event of the resource type that the controller reconciles. */
-  #ownEvent(event: InformerEvent<KubeObject>): void {
+  #ownEvent(source: CachedSource, event: InformerEvent<KubeObject>): void {
     const { gate } = this.#sources;
     const key = keyOf(event.object.metadata);
     const { uid } = event.object.metadata;
@@ -73,21 +77,30 @@ export class EventSources {
     if (event.type === "update" && event.old.metadata.uid !== uid) gate.clear(key, event.old.metadata.uid);
     // `onDeleted` must always run, and the controller forgets the object then.
     const isSelected = event.type === "delete" || statesOf(event).some((object) => this.#matches(object));
-    if (isSelected) this.#enqueue(key, this.#resource, event);
+    if (isSelected && this.#passesOwn(source, event)) this.#enqueue(key, this.#resource, event);
     if (event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
     if (event.cause !== "list" && event.cause !== "resync") return;
     this.#sampled.all += 1;
     if (isSelected) this.#sampled.selected += 1;
   }
 
+  /** An object that starts or stops to match `select` is reconciled regardless of the predicate. */
+  #passesOwn(source: CachedSource, event: InformerEvent<KubeObject>): boolean {
+    return this.#passes(source, event) || statesOf(event).some((object) => !this.#matches(object));
+  }
+
   /** Enqueues the owner of the object, and the previous one if it changed. A resync of the owners' own type already covers them. */
-  #ownedEvent(resource: Resource, event: InformerEvent<KubeObject>): void {
+  #ownedEvent(source: CachedSource, event: InformerEvent<KubeObject>): void {
     if (event.cause === "resync") return;
     const { onOwnedChange } = this.#sources.options;
-    const owners = new Set(statesOf(event).flatMap((object) => this.#ownerKey(object) ?? []));
+    const { resource } = source.cached;
+    // Includes undefined, so that an adoption or a release counts as a change of the owner.
+    const owners = new Set(statesOf(event).map((object) => this.#ownerKey(object)));
     for (const owner of owners) {
+      if (owner === undefined) continue;
+      const passes = owners.size > 1 || this.#passes(source, event);
       // Reconciles start only after this handler has returned.
-      if (this.#selects(owner)) this.#enqueue(owner, resource, event);
+      if (passes && this.#selects(owner)) this.#enqueue(owner, resource, event);
       callHandler(
         () => onOwnedChange?.({ resource, owner, event }),
         (thrown) => this.#failed("onOwnedChange", resource, event.object, thrown),
@@ -95,14 +108,18 @@ export class EventSources {
     }
   }
 
-  #watchedEvent(cached: CachedResource, watch: Watch, event: InformerEvent<KubeObject>): void {
+  #watchedEvent(source: CachedSource, watch: Watch, event: InformerEvent<KubeObject>): void {
+    const { cached } = source;
     const { resource } = cached;
-    if (event.cause === "resync" || !this.#passes(watch, resource, event)) return;
+    const { namespace } = this.#sources;
+    if (event.cause === "resync" || !this.#passes(source, event)) return;
     const keys: string[] = [];
     let threw = false;
     try {
       for (const object of statesOf(event)) {
-        for (const ref of immediateResult(watch.map(object))) keys.push(keyOf(ref));
+        for (const ref of immediateResult(watch.map(object, this.#mapContext))) {
+          if (namespace === undefined || ref.namespace === namespace) keys.push(keyOf(ref));
+        }
       }
     } catch (thrown) {
       threw = true;
@@ -114,11 +131,18 @@ export class EventSources {
   }
 
   /** True if the user's function throws, because an unnecessary reconcile is harmless. */
-  #passes(watch: Watch, resource: Resource, event: InformerEvent<KubeObject>): boolean {
+  #passes({ cached, options }: CachedSource, event: InformerEvent<KubeObject>): boolean {
+    if (!options.predicate || event.type !== "update" || event.cause === "resync") return true;
+    const { object, old } = event;
+    // A relist reports a recreated object as an update. And a finalizer would never be removed if the deletion went unnoticed.
+    const { uid, deletionTimestamp } = object.metadata;
+    if (uid !== old.metadata.uid || deletionTimestamp !== old.metadata.deletionTimestamp) return true;
     try {
-      return event.type !== "update" || !watch.predicate || immediateResult(watch.predicate(event.object, event.old));
+      if (immediateResult(options.predicate(object, old))) return true;
+      this.#sources.lostTriggers.ignored(cached);
+      return false;
     } catch (thrown) {
-      this.#failed("predicate", resource, event.object, thrown);
+      this.#failed("predicate", cached.resource, object, thrown);
       return true;
     }
   }

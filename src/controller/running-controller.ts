@@ -1,29 +1,28 @@
 import { type Env, errorFields, formatDuration, type SpanContext } from "../base/index.ts";
-import type { HandlerRegistration } from "../cache/index.ts";
 import {
   isConflict,
   type KubeObject,
   type LiveReader,
+  refOf,
   type Resource,
   resourceName,
   type Scope,
   type Writer,
 } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
-import { type CachedResource, ControllerCaches, resourceOf, type SharedCache } from "./caches.ts";
-import { ConsistencyGate } from "./consistency/gate.ts";
+import { type CachedResource, resourceOf, type SharedCache } from "./caches.ts";
+import type { CatchUp } from "./consistency/catch-up.ts";
 import { EventRecorder } from "./event-recorder.ts";
-import { EventSources } from "./event-sources.ts";
 import type { ReconcileOutcome } from "./metrics.ts";
+import { Partition, type PartitionOptions } from "./partition.ts";
 import { type AddOptions, LOW_PRIORITY, PriorityQueue } from "./queue/priority-queue.ts";
+import type { RateLimiter } from "./queue/rate-limiter.ts";
 import type { QueueEntry, QueueStatus, Trigger, TriggerType, WaitingEntry } from "./queue/triggers.ts";
 import { type FailedReconcile, type ReconcileCompletion, ReconcileMetrics } from "./reconcile/completion.ts";
-import { ReconcileRunner } from "./reconcile/runner.ts";
 import { TriggerLinks, type WriteSpans } from "./reconcile/tracing.ts";
 import type { Interval } from "./requeue/intervals.ts";
-import { type FallbackType, LostTriggerDetector, type RecoveredTrigger } from "./requeue/lost-triggers.ts";
+import type { FallbackType, RecoveredTrigger } from "./requeue/lost-triggers.ts";
 import { type IntervalAccount, RequeueTracker } from "./requeue/tracker.ts";
-import { Sweeper } from "./sweeper.ts";
 
 /** Services that a Manager provides to its controllers. */
 export interface ControllerHost {
@@ -45,6 +44,7 @@ export interface RunningControllerOptions {
   readonly intervals: readonly Interval[];
   readonly concurrency: number;
   readonly timeoutMs: number | undefined;
+  readonly rateLimiter: RateLimiter;
   readonly host: ControllerHost;
 }
 
@@ -88,19 +88,18 @@ const SLICE_MS = 1;
 
 /** A controller in a Manager: its caches, its queue and its workers. */
 export class RunningController {
+  readonly everyReplica: boolean;
   readonly #name: string;
   readonly #resource: Resource;
   readonly #concurrency: number;
   readonly #env: Env;
-  readonly #caches: ControllerCaches;
+  /** The only partition of a controller without `namespaces`. */
+  readonly #whole: Partition | undefined;
+  readonly #partitions: ReadonlyMap<string | undefined, Partition>;
   readonly #queue: PriorityQueue;
   readonly #requeues: RequeueTracker;
-  readonly #gate: ConsistencyGate;
-  readonly #sources: EventSources;
   readonly #metrics: ReconcileMetrics;
   readonly #recorder: EventRecorder;
-  readonly #runner: ReconcileRunner;
-  readonly #sweeper: Sweeper | undefined;
   readonly #stop: AbortController = new AbortController();
   readonly #running: Map<string, number> = new Map();
   readonly #syncPeriodMs: number;
@@ -110,106 +109,90 @@ export class RunningController {
     changes: { count: 0, ms: 0 },
   };
   #startedAt: number | undefined;
-  #registrations: readonly HandlerRegistration[] = [];
 
-  constructor({ name, options, intervals, concurrency, timeoutMs, host }: RunningControllerOptions) {
+  constructor({ name, options, intervals, concurrency, timeoutMs, rateLimiter, host }: RunningControllerOptions) {
     const { env, client, writeSpans } = host;
     const resource = resourceOf(options.for);
-    const { owns = [], watches = [] } = options;
+    this.everyReplica = options.everyReplica === true;
     this.#name = name;
     this.#resource = resource;
     this.#concurrency = concurrency;
     this.#env = env;
     this.#syncPeriodMs = host.syncPeriodMs;
-    const sources = [options.for, ...owns, ...watches.map(({ on }) => on)];
-    const caches = new ControllerCaches(name, sources, (other, scope) => host.cacheOf(other, scope));
-    this.#caches = caches;
     this.#requeues = new RequeueTracker(name, intervals, env.meter);
     this.#queue = new PriorityQueue({
       name,
       env,
+      rateLimiter,
       onSuperseded: (_key, delayed) => this.#requeues.superseded(delayed),
       onDropped: (_key, delayed) => this.#requeues.dropped(delayed),
     });
-    this.#gate = new ConsistencyGate({
-      controller: name,
-      caches,
-      enabled: host.waitsForOwnWrites(resource.kind),
-      onCaughtUp: (key, skipped) => this.#enqueue(key, "caught_up", skipped),
-      env,
-    });
-    const lostTriggers = new LostTriggerDetector(caches, intervals);
-    const triggerLinks = new TriggerLinks();
-    this.#sources = new EventSources({
-      controller: name,
-      options,
-      caches,
-      queue: this.#queue,
-      gate: this.#gate,
-      lostTriggers,
-      triggerLinks: env.tracer.enabled ? triggerLinks : undefined,
-      env,
-    });
     this.#metrics = new ReconcileMetrics(name, concurrency, env.meter);
     this.#recorder = new EventRecorder({ client, component: name, env });
-    this.#runner = new ReconcileRunner({
+    const shared: PartitionOptions = {
       controller: name,
       resource,
       options,
       intervals,
       timeoutMs,
       client,
-      caches,
-      gate: this.#gate,
-      lostTriggers,
+      queue: this.#queue,
       recorder: this.#recorder,
-      triggerLinks,
+      triggerLinks: new TriggerLinks(),
       writeSpans,
       metrics: this.#metrics,
+      waitsForOwnWrites: host.waitsForOwnWrites(resource.kind),
+      syncPeriodMs: host.syncPeriodMs,
+      cacheOf: (other, scope) => host.cacheOf(other, scope),
+      enqueue: (key, type, span) => this.#queue.add(key, { trigger: this.#trigger(type, span) }),
       env,
-    });
-    if (options.sweep && host.syncPeriodMs > 0) {
-      this.#sweeper = new Sweeper({
-        controller: name,
-        sweep: (context) => options.sweep?.(context),
-        periodMs: host.syncPeriodMs,
-        access: { cached: (other) => caches.lister(other), live: client, write: client },
-        env,
-      });
-    }
+    };
+    const namespaces = options.namespaces ? [...new Set(options.namespaces)] : [undefined];
+    this.#partitions = new Map(namespaces.map((namespace) => [namespace, new Partition(namespace, shared)]));
+    this.#whole = this.#partitions.get(undefined);
   }
 
   /** Enqueues a key without an event. */
   enqueue(key: string): void {
-    this.#enqueue(key, "manual", undefined);
+    this.#partitionOf(key)?.enqueue(key);
   }
 
-  /** Resolves when the controller's caches have synced. Rejects with the signal's reason, or if a cache stops. */
-  async whenSynced(signal: AbortSignal): Promise<void> {
-    await Promise.all([...this.#caches].map(({ cache }) => cache.whenSynced(signal)));
+  /** Whether the caches of at least one partition have synced. */
+  get hasSynced(): boolean {
+    return this.#partitions.values().some(({ hasSynced }) => hasSynced);
   }
 
-  /** The caches that must contain the writes of earlier leaders before the first reconcile. */
+  /** Resolves when `hasSynced` is true. Rejects with the signal's reason, or if a cache stops. */
+  whenSynced(signal: AbortSignal): Promise<void> {
+    return Promise.race(this.#partitions.values().map((partition) => partition.whenSynced(signal)));
+  }
+
+  /** The caches that the Manager waits for. It waits for none of the `namespaces`, which may never become readable. */
+  get requiredCaches(): readonly CachedResource[] {
+    return [...(this.#whole?.caches ?? [])];
+  }
+
+  /** The caches that must contain the writes of earlier leaders before the Manager starts. Other partitions catch up by themselves. */
   get gatedCaches(): readonly CachedResource[] {
-    return this.#gate.enabled ? [...this.#caches] : [];
+    return this.#whole?.gate.enabled && this.hasSynced ? this.requiredCaches : [];
   }
 
-  /** Reconciles until `drain` is called. Resolves after the last reconcile. */
-  async run(): Promise<void> {
-    // Not earlier: without workers, the queue would look stuck.
-    this.#registrations = this.#sources.listen();
-    this.#startedAt = this.#env.clock.monotonic();
+  /** Starts each partition when it is ready, unless `stop` has aborted. Resolves after `drain` and the last reconcile. */
+  async run(stop: AbortSignal, catchUp?: CatchUp): Promise<void> {
+    const partitions = [...this.#partitions.values()].map(async (partition) => {
+      if (!(await partition.start(stop, catchUp))) return;
+      this.#startedAt ??= this.#env.clock.monotonic();
+      await partition.sweeper?.run(this.#stop.signal);
+    });
     const workers = Array.from({ length: this.#concurrency }, () => this.#work());
-    await Promise.all([...workers, this.#sweeper?.run(this.#stop.signal)]);
+    await Promise.all([...workers, ...partitions]);
   }
 
   /** Starts no more reconciles. Those in progress continue. */
   drain(): void {
-    for (const registration of this.#registrations) registration.remove();
+    for (const partition of this.#partitions.values()) partition.stop();
     const { waiting } = this.#queue.status();
     this.#queue.shutDown();
-    this.#gate.stop();
-    this.#sweeper?.stop();
     if (waiting > 0) this.#env.log.info("Dropped delayed keys at shutdown", { controller: this.#name, waiting });
   }
 
@@ -224,17 +207,18 @@ export class RunningController {
   }
 
   status(): ControllerStatus {
+    const partitions = [...this.#partitions.values()];
     return {
       name: this.#name,
       resource: this.#resource,
       concurrency: this.#concurrency,
       queue: this.#queue.status(),
       running: [...this.#running].map(([key, startedAt]) => ({ key, startedAt })),
-      sweeping: this.#sweeper?.sweeping ?? false,
+      sweeping: partitions.some(({ sweeper }) => sweeper?.sweeping),
       waiting: this.#queue.waiting(),
       due: this.#queue.due(),
-      waitingForCache: this.#gate.waiting,
-      waitsForOwnWrites: this.#gate.enabled,
+      waitingForCache: partitions.reduce((sum, { gate }) => sum + gate.waiting, 0),
+      waitsForOwnWrites: partitions.some(({ gate }) => gate.enabled),
       reconciles: { ...this.#metrics.outcomes },
       intervals: this.#requeues.accounts(),
       recoveredTriggers: { ...this.#metrics.recoveredTriggers },
@@ -242,7 +226,7 @@ export class RunningController {
         ...structuredClone(this.#load),
         runningMs: this.#startedAt === undefined ? 0 : this.#env.clock.monotonic() - this.#startedAt,
         syncPeriodMs: this.#syncPeriodMs,
-        objects: this.#sources.selectedObjects,
+        objects: partitions.reduce((sum, { sources }) => sum + sources.selectedObjects, 0),
       },
       lastError: this.#metrics.lastError,
     };
@@ -262,13 +246,15 @@ export class RunningController {
   }
 
   async #reconcile(entry: QueueEntry): Promise<void> {
+    const partition = this.#partitionOf(entry.key);
+    if (!partition) return this.#queue.done(entry.key);
     const { clock } = this.#env;
     const startedAt = clock.monotonic();
     this.#running.set(entry.key, startedAt);
     this.#metrics.started(entry.triggers);
     if (entry.requeue) this.#requeues.fired(entry.requeue, startedAt);
     try {
-      const { completion, span } = await this.#runner.run(entry, this.#stop.signal);
+      const { completion, span } = await partition.runner.run(entry, this.#stop.signal);
       this.#metrics.completed(entry.key, completion, clock.now());
       this.#addAgain(entry, completion, span);
     } finally {
@@ -303,8 +289,8 @@ export class RunningController {
     this.#queue.addAfter(key, requeue.delayMs, { priority, trigger });
   }
 
-  #enqueue(key: string, type: TriggerType, span: SpanContext | undefined): void {
-    this.#queue.add(key, { trigger: this.#trigger(type, span) });
+  #partitionOf(key: string): Partition | undefined {
+    return this.#whole ?? this.#partitions.get(refOf(key).namespace);
   }
 
   #trigger(type: TriggerType, span: SpanContext | undefined): Trigger {

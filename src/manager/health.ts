@@ -25,8 +25,8 @@ function checkCaches(group: ControllerGroup): CheckResult {
   const { caches } = group.status();
   if (caches.length === 0) return { ok: false, reason: "not started" };
   const missing = caches.filter(({ synced }) => !synced);
-  if (missing.length > 0) return { ok: false, reason: `not synced: ${describe(missing)}` };
-  const failing = caches.filter(({ lastError }) => lastError !== undefined);
+  if (!group.hasSynced) return { ok: false, reason: `not synced: ${describe(missing)}` };
+  const failing = caches.filter(({ synced, lastError }) => !synced || lastError !== undefined);
   return failing.length > 0 ? { ok: true, reason: `not updated: ${describe(failing)}` } : { ok: true };
 }
 

@@ -230,7 +230,6 @@ describe("a group of controllers", () => {
     const runner = idle("runner", {
       reconcile: (context) => void triggers.push(...context.triggers.map(({ type }) => type)),
     });
-    expect(() => runner.enqueue({ namespace: "shop", name: "export" })).toThrow("controller runner is not running");
     await rig.run(runner);
     runner.enqueue({ namespace: "shop", name: "export" });
     await rig.settle();

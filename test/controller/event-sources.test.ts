@@ -152,12 +152,14 @@ describe("a watched object", () => {
     await using rig = await Rig.make();
     const { metadata } = rig.createRun("export");
     const watch = defineWatch(
-      configMaps,
-      () => [metadata],
-      ({ data }, old) => {
-        if (data?.["value"] === "broken") throw new Error("bug in predicate");
-        return data?.["value"] !== old.data?.["value"];
+      {
+        resource: configMaps,
+        predicate: ({ data }, old) => {
+          if (data?.["value"] === "broken") throw new Error("bug in predicate");
+          return data?.["value"] !== old.data?.["value"];
+        },
       },
+      () => [metadata],
     );
     const reconciles = await watching(rig, { watches: [watch] });
     const ref = { name: "map", namespace: "shop" };

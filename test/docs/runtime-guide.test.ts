@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { resources } from "stalewatch";
 import { EmbeddedCluster, simulateJobs } from "stalewatch/testing";
-import { guideSteps } from "./guide.ts";
-import { root } from "./markdown.ts";
+import { GUIDE, guideSteps } from "./guide.ts";
+import { codeBlocks, read, root } from "./markdown.ts";
 
 const SOURCE = "--conditions=stalewatch-source";
 const steps = guideSteps();
@@ -68,6 +68,16 @@ test("LagGuard protects a deleted object even then, and the previous controller 
   const controller = tested[1]?.files.get("controller.ts") ?? "";
   const { output } = await runTests(new Map([...files, ["controller.ts", controller]]));
   expect(output).toContain("error: 'deleted too early'");
+});
+
+test("the controller with predicates and an index starts", async () => {
+  const blocks = codeBlocks(read(GUIDE)).filter(({ file }) => ["backup.ts", "start.ts", "triggers.ts"].includes(file));
+  const files = new Map(blocks.map(({ file, text }) => [file, text]));
+  const check = `import { test } from "node:test";
+    import { start } from "./start.ts";
+    import { audit } from "./triggers.ts";
+    test("starts", (t) => start(t, audit));`;
+  expect((await runTests(files.set("triggers.test.ts", check))).output).toMatch(/^# pass 1$/m);
 });
 
 test("the program runs on a cluster and stops on SIGTERM", async () => {

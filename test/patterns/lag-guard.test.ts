@@ -396,6 +396,7 @@ function contextOf(rig: Rig, more: { undecodable?: () => string } = {}): LagGuar
   const object = rig.cluster.objects.get(machines, "shop/m");
   if (!object) throw new Error("there is no machine");
   const lister = {
+    byIndex: () => [],
     byLabel: (label: string, value: string) => rig.jobs().filter(({ metadata }) => metadata.labels?.[label] === value),
     undecodable: more.undecodable ?? (() => undefined),
   };

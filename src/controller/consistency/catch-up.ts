@@ -1,22 +1,29 @@
 import { type Env, isAbort, messageOf, sleep } from "../../base/index.ts";
 import { resourceName } from "../../kube/index.ts";
-import type { CachedResource } from "../caches.ts";
+import type { CachedResource, SharedCache } from "../caches.ts";
 import { LagRequeue } from "../requeue/intervals.ts";
 
 /** A cache of an active type receives an event sooner. */
 const RELIST_AFTER_MS = 500;
 
+export type CatchUp = (caches: Iterable<CachedResource>) => Promise<unknown>;
+
 /**
- * For a new leader: resolves when the caches contain everything that anyone wrote before this call. Takes one consistent read per
- * cache, and retries reads that fail. Rejects with the signal's reason.
+ * For a new leader: returns a function that resolves when the caches contain everything that anyone wrote before this call. It takes one
+ * consistent read per cache, and retries reads that fail. It rejects with the signal's reason.
  *
  * Proof: a consistent read returns a version that no earlier write of its type exceeds, and a cache at that version contains all writes
  * up to it. Compares only versions of the same type, because other types may be stored in another etcd.
  */
-export async function catchUp(caches: Iterable<CachedResource>, env: Env, signal: AbortSignal): Promise<void> {
+export function createCatchUp(env: Env, signal: AbortSignal): CatchUp {
   // Controllers share caches.
-  const distinct = new Map([...caches].map((cached) => [cached.cache, cached]));
-  await Promise.all([...distinct.values()].map((cached) => catchUpOne(cached, env, signal)));
+  const started = new Map<SharedCache, Promise<void>>();
+  const once = (cached: CachedResource): Promise<void> => {
+    const caughtUp = started.get(cached.cache) ?? catchUpOne(cached, env, signal);
+    started.set(cached.cache, caughtUp);
+    return caughtUp;
+  };
+  return (caches) => Promise.all([...caches].map(once));
 }
 
 async function catchUpOne(cached: CachedResource, env: Env, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,7 @@
 import { type Clock, type Env, resolveEnv } from "../../base/index.ts";
 import { AvailableItems, DelayedItems, type Item, newItem } from "./items.ts";
 import { QueueMetrics, type RunningWork } from "./metrics.ts";
+import { RateLimiter } from "./rate-limiter.ts";
 import {
   type DelayedAdd,
   mergeTrigger,
@@ -13,10 +14,6 @@ import {
 /** Priority of objects from an initial list or a resync. Everything else has priority 0. */
 export const LOW_PRIORITY = -100;
 
-/** controller-runtime's delays between retries of one key: they double from 5 ms to 1000 s. */
-const FIRST_RETRY_MS = 5;
-const LONGEST_RETRY_MS = 1_000_000;
-
 const AGING_MS = 10_000;
 
 export interface PriorityQueueOptions<K> {
@@ -26,6 +23,8 @@ export interface PriorityQueueOptions<K> {
   controller?: string;
   /** After this time, a key gets its turn although keys with a higher priority wait. Defaults to 10 s. */
   agingMs?: number;
+  /** Returns the delays of `addRateLimited` in milliseconds. By default, they double from 5 ms to 1000 s. */
+  rateLimiter?: { next(failures: number, now: number): number };
   /** Called if an immediate or an earlier add replaces a delayed one. */
   onSuperseded?: (key: K, delayed: DelayedAdd) => void;
   /** Called for each delayed add that is pending at shutdown. */
@@ -54,6 +53,7 @@ export class PriorityQueue<K = string> {
   readonly name: string;
   readonly controller: string;
   readonly #clock: Clock;
+  readonly #rateLimiter: Pick<RateLimiter, "next">;
   readonly #metrics: QueueMetrics;
   readonly #onSuperseded: (key: K, delayed: DelayedAdd) => void;
   readonly #onDropped: (key: K, delayed: DelayedAdd) => void;
@@ -72,6 +72,7 @@ export class PriorityQueue<K = string> {
     this.name = options.name;
     this.controller = options.controller ?? options.name;
     this.#clock = clock;
+    this.#rateLimiter = options.rateLimiter ?? new RateLimiter(this.controller);
     this.#onSuperseded = options.onSuperseded ?? (() => {});
     this.#onDropped = options.onDropped ?? (() => {});
     this.#available = new AvailableItems(options.agingMs ?? AGING_MS);
@@ -121,7 +122,7 @@ export class PriorityQueue<K = string> {
   addRateLimited(key: K, options: AddOptions): number {
     const failures = this.failures(key);
     this.#failures.set(key, failures + 1);
-    const delayMs = Math.min(FIRST_RETRY_MS * 2 ** failures, LONGEST_RETRY_MS);
+    const delayMs = this.#rateLimiter.next(failures, this.#clock.monotonic());
     this.addAfter(key, delayMs, options);
     return delayMs;
   }

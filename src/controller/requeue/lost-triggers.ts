@@ -40,6 +40,7 @@ type Versions = readonly string[];
  *
  * Never reports changes that did not reach the cache, nor work that was due by time. Misses changes that only a live read shows, changes
  * whose versions cannot be compared, and changes read while a relist is still being delivered to the event handlers.
+ * An update that a predicate rejects is not a lost trigger. To need no memory per object, it also hides earlier changes of its cache.
  */
 export class LostTriggerDetector {
   readonly #caches: readonly ObservedCache[];
@@ -47,6 +48,8 @@ export class LostTriggerDetector {
   readonly #waits: ReadonlySet<string>;
   /** Versions at the start of the latest reconcile of each key. */
   readonly #reconciledAt: Map<string, Versions> = new Map();
+  /** Version of each cache when a predicate last rejected an update. */
+  readonly #ignoredAt: Map<CachedResource, string> = new Map();
   #latest: Versions = [];
 
   constructor(caches: ControllerCaches, intervals: readonly Interval[]) {
@@ -63,6 +66,11 @@ export class LostTriggerDetector {
     undelivered?.set(keyOf(object.metadata), { object, version, threw, deleted });
   }
 
+  /** Call this when a predicate rejects an update. */
+  ignored(cached: CachedResource): void {
+    this.#ignoredAt.set(cached, cached.cache.lastStoreSyncResourceVersion());
+  }
+
   /** Call this at the start of each reconcile. Returns undefined if an event triggered it. */
   start({ key, triggers }: QueueEntry): FallbackReconcile | undefined {
     const before = this.#reconciledAt.get(key);
@@ -73,7 +81,10 @@ export class LostTriggerDetector {
       return undefined;
     if (this.#caches.some(({ cached }) => cached.cache.isDelivering())) return undefined;
     const windows = this.#caches.map((observed, nth): [CachedResource, Window] => {
-      return [observed.cached, { ...observed, after: before[nth] ?? "", upTo: now[nth] ?? "" }];
+      const reconciledAt = before[nth] ?? "";
+      const ignoredAt = this.#ignoredAt.get(observed.cached) ?? reconciledAt;
+      const after = compareVersions(ignoredAt, reconciledAt) === 1 ? ignoredAt : reconciledAt;
+      return [observed.cached, { ...observed, after, upTo: now[nth] ?? "" }];
     });
     return new FallbackReconcile(first, new Map(windows));
   }
@@ -167,6 +178,8 @@ export class FallbackReconcile {
       },
       byLabel: (label, value) =>
         recorded(lister.byLabel(label, value), ({ metadata }) => metadata.labels?.[label] === value),
+      // The index no longer knows the values of deleted objects.
+      byIndex: (index, value, namespace) => recorded(lister.byIndex(index, value, namespace), () => false),
       list: (namespace) => {
         this.#checkUndelivered(
           window,

@@ -121,12 +121,11 @@ export class EvaluationControllers {
       watches: [
         ...type.reads.map((resource) => {
           return defineWatch(
-            source(resource),
+            { ...source(resource), predicate: (object, old) => affectsOthers(resource, object, old) },
             (object) => {
               evaluator.observe(resource, object);
               return evaluator.affectedBy(resource, object);
             },
-            (object, old) => affectsOthers(resource, object, old),
           );
         }),
         ...(isAwaited(type.resource)

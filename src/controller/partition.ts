@@ -1,0 +1,109 @@
+import type { SpanContext } from "../base/index.ts";
+import type { HandlerRegistration } from "../cache/index.ts";
+import type { KubeObject, Resource, Scope } from "../kube/index.ts";
+import type { ControllerOptions } from "./api.ts";
+import { ControllerCaches, type SharedCache, sourceOptions } from "./caches.ts";
+import type { CatchUp } from "./consistency/catch-up.ts";
+import { ConsistencyGate } from "./consistency/gate.ts";
+import { EventSources } from "./event-sources.ts";
+import type { PriorityQueue } from "./queue/priority-queue.ts";
+import type { TriggerType } from "./queue/triggers.ts";
+import { ReconcileRunner, type ReconcileRunnerOptions } from "./reconcile/runner.ts";
+import { LostTriggerDetector } from "./requeue/lost-triggers.ts";
+import { Sweeper } from "./sweeper.ts";
+
+/** Options and services that all partitions of a controller share. */
+export interface PartitionOptions extends Omit<ReconcileRunnerOptions, "caches" | "gate" | "lostTriggers"> {
+  readonly options: ControllerOptions<KubeObject, string>;
+  readonly queue: PriorityQueue;
+  readonly waitsForOwnWrites: boolean;
+  readonly syncPeriodMs: number;
+  readonly cacheOf: (resource: Resource, scope: Scope) => SharedCache;
+  readonly enqueue: (key: string, type: TriggerType, span?: SpanContext) => void;
+}
+
+/**
+ * The caches of a controller for one of its `namespaces`, and everything that depends on them. Other controllers have a single partition.
+ *
+ * The watches of two namespaces fail and lag independently, so a merged cache would have no resourceVersion to compare a write with.
+ */
+export class Partition {
+  readonly caches: ControllerCaches;
+  readonly gate: ConsistencyGate;
+  readonly sources: EventSources;
+  readonly runner: ReconcileRunner;
+  readonly sweeper: Sweeper | undefined;
+  readonly #enqueue: PartitionOptions["enqueue"];
+  /** Keys that were enqueued before the start. Until the cache has synced, their objects would look deleted. */
+  readonly #early: Set<string> = new Set();
+  #registrations: readonly HandlerRegistration[] | undefined;
+
+  constructor(namespace: string | undefined, shared: PartitionOptions) {
+    const { controller, options, client, syncPeriodMs, enqueue, env } = shared;
+    const { owns = [], watches = [] } = options;
+    const scoped = [options.for, ...owns, ...watches.map(({ on }) => on)].map((source) => {
+      const { resource, scope = {} } = sourceOptions(source);
+      const isShared = !namespace || !resource.namespaced || scope.namespace !== undefined;
+      return { resource, scope: isShared ? scope : { ...scope, namespace } };
+    });
+    const caches = new ControllerCaches(controller, scoped, shared.cacheOf);
+    const gate = new ConsistencyGate({
+      controller,
+      caches,
+      enabled: shared.waitsForOwnWrites,
+      onCaughtUp: (key, skipped) => enqueue(key, "caught_up", skipped),
+      env,
+    });
+    const parts = { ...shared, caches, gate, lostTriggers: new LostTriggerDetector(caches, shared.intervals) };
+    const triggerLinks = env.tracer.enabled ? shared.triggerLinks : undefined;
+    this.caches = caches;
+    this.gate = gate;
+    this.sources = new EventSources({ ...parts, namespace, triggerLinks });
+    this.runner = new ReconcileRunner(parts);
+    this.#enqueue = enqueue;
+    if (options.sweep && syncPeriodMs > 0) {
+      this.sweeper = new Sweeper({
+        controller,
+        sweep: (context) => options.sweep?.({ ...context, ...(namespace && { namespace }) }),
+        periodMs: syncPeriodMs,
+        access: { cached: (other) => caches.lister(other), live: client, write: client },
+        env,
+      });
+    }
+  }
+
+  get hasSynced(): boolean {
+    return [...this.caches].every(({ cache }) => cache.hasSynced());
+  }
+
+  /** Rejects with the signal's reason, or if a cache stops. */
+  async whenSynced(signal: AbortSignal): Promise<void> {
+    await Promise.all([...this.caches].map(({ cache }) => cache.whenSynced(signal)));
+  }
+
+  enqueue(key: string): void {
+    if (this.#registrations) this.#enqueue(key, "manual");
+    else this.#early.add(key);
+  }
+
+  /** Enqueues keys from the moment that the caches are ready. Returns false if `stop` aborts first. */
+  async start(stop: AbortSignal, catchUp: CatchUp | undefined): Promise<boolean> {
+    try {
+      if (!this.hasSynced) await this.whenSynced(stop);
+      if (catchUp && this.gate.enabled) await catchUp(this.caches);
+    } catch (error) {
+      if (!stop.aborted) throw error;
+    }
+    if (stop.aborted) return false;
+    this.#registrations = this.sources.listen();
+    for (const key of this.#early) this.enqueue(key);
+    this.#early.clear();
+    return true;
+  }
+
+  stop(): void {
+    for (const registration of this.#registrations ?? []) registration.remove();
+    this.gate.stop();
+    this.sweeper?.stop();
+  }
+}
