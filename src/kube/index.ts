@@ -2,6 +2,7 @@
 // Start with resources.ts (types), api.ts (what a client can do) and client.ts.
 export type {
   CallOptions,
+  DeleteCollectionOptions,
   DeleteOptions,
   Draft,
   ListerWatcher,
@@ -41,6 +42,7 @@ export {
   type Condition,
   controllerOf,
   type DeepReadonly,
+  type FromModel,
   isComparableVersion,
   keyOf,
   type KubeObject,
@@ -58,17 +60,28 @@ export {
   groupVersionOf,
   keptFields,
   metadataOf,
+  rbacNameOf,
   versionsOf,
   type Resource,
   resourceName,
   type ResourceOptions,
 } from "./resource.ts";
 export { type ConfigMap, isFinishedJob, isFinishedPod, resources } from "./resources.ts";
+export type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./resources/core.ts";
 export type { CronJob, ObjectReference } from "./resources/cronjob.ts";
 export type { Event } from "./resources/event.ts";
 export { type Job, JOB_NAME_LABEL, type JobStatus } from "./resources/job.ts";
 export type { Lease, LeaseSpec } from "./resources/lease.ts";
 export type { ContainerStatus, Pod, PodStatus } from "./resources/pod.ts";
+export type {
+  DaemonSet,
+  Deployment,
+  FullCronJob,
+  FullJob,
+  FullPod,
+  ReplicaSet,
+  StatefulSet,
+} from "./resources/workloads.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {
@@ -89,6 +102,7 @@ export {
   string,
   strings,
 } from "./shape.ts";
+export { subresourceOf, type Subresources } from "./subresources.ts";
 export { JsonObjects } from "./wire/codec.ts";
 export { isRecord, type Json } from "./wire/json-reader.ts";
 export { readBody } from "./responses.ts";

@@ -34,6 +34,22 @@ export interface KubeObject {
   metadata: ObjectMeta;
 }
 
+/** Has more fields than its interface names. */
+export interface Open {
+  [field: string]: unknown;
+}
+
+/** A generated model, such as `V1Deployment`, as the API server sends it: it has metadata, times are strings, and `_default` is `default`. */
+export type FromModel<M> = KubeObject & AsJson<Omit<M, "metadata" | "apiVersion" | "kind">>;
+
+type AsJson<V> = V extends Date
+  ? Time
+  : V extends readonly (infer E)[]
+    ? AsJson<E>[]
+    : V extends object
+      ? { [K in keyof V as K extends `_${infer Name}` ? Name : K]: AsJson<V[K]> }
+      : V;
+
 /** The type of cached objects. All users of a cache share them, so do not change them. */
 export type DeepReadonly<T> = T extends (infer E)[]
   ? readonly DeepReadonly<E>[]

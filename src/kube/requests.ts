@@ -2,7 +2,7 @@ import { type ExchangeRequest, StalewatchError } from "../base/index.ts";
 import type { DeleteOptions, Live, Patch } from "./api.ts";
 import type { Subject } from "./errors.ts";
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "./objects.ts";
-import { apiVersionOf, type Resource, resourceName } from "./resource.ts";
+import { apiVersionOf, type Resource, resourceName, typeMetaOf } from "./resource.ts";
 import { isRecord } from "./wire/json-reader.ts";
 import { PROTOBUF } from "./wire/protobuf-envelope.ts";
 
@@ -105,7 +105,7 @@ export interface PatchBody extends Pick<ApiRequest, "isIdempotent"> {
 export function identified(patch: Patch, resource: Resource, { name }: ObjectRef): Patch {
   if (patch.type !== "apply") return patch;
   const { metadata } = patch.body as { metadata?: object };
-  const type = { apiVersion: apiVersionOf(resource), kind: resource.kind };
+  const type = typeMetaOf(resource);
   return { ...patch, body: { ...type, ...patch.body, metadata: { name, ...metadata } } };
 }
 

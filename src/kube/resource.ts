@@ -1,5 +1,5 @@
 import { compareText } from "../base/index.ts";
-import type { KubeObject } from "./objects.ts";
+import type { FromModel, KubeObject } from "./objects.ts";
 import { message, objectMetaShape, type Shape, shape } from "./shape.ts";
 
 /** A resource type. Use `defineResource` to create one, and `resourceName` to compare two. */
@@ -19,6 +19,13 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly protobuf: boolean;
   /** Lists and watches return only metadata. */
   readonly metadataOnly?: true;
+  /** Set by `subresourceOf`. */
+  readonly subresource?: { readonly name: "scale" | "eviction" | "token"; readonly type: TypeMeta };
+}
+
+interface TypeMeta {
+  readonly apiVersion: string;
+  readonly kind: string;
 }
 
 export interface ResourceOptions<T extends KubeObject> {
@@ -41,6 +48,11 @@ export interface ResourceOptions<T extends KubeObject> {
 }
 
 /** Defines a custom resource type. */
+export function defineResource<T extends KubeObject>(options: ResourceOptions<T>): Resource<T>;
+/** Defines a resource type with a generated model, such as `V1Ingress` of client-node. */
+export function defineResource<M extends { metadata?: object }>(
+  options: ResourceOptions<FromModel<M>>,
+): Resource<FromModel<M>>;
 export function defineResource<T extends KubeObject>(options: ResourceOptions<T>): Resource<T> {
   return { namespaced: true, ...options, protobuf: false };
 }
@@ -95,6 +107,16 @@ export function resourceName(resource: Pick<Resource, "group" | "version" | "res
 /** Returns the `apiVersion` of objects, such as `batch/v1` or `v1`. */
 export function apiVersionOf(resource: Pick<Resource, "group" | "version">): string {
   return resource.group ? `${resource.group}/${resource.version}` : resource.version;
+}
+
+/** Returns the `apiVersion` and `kind` for the body of a write. */
+export function typeMetaOf(resource: Resource): TypeMeta {
+  return resource.subresource?.type ?? { apiVersion: apiVersionOf(resource), kind: resource.kind };
+}
+
+/** Returns the name in RBAC rules, such as `pods` or `pods/eviction`. */
+export function rbacNameOf({ resource, subresource }: Resource): string {
+  return subresource ? `${resource}/${subresource.name}` : resource;
 }
 
 /** Splits an `apiVersion`. */

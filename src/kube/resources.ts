@@ -1,10 +1,20 @@
 import type { DeepReadonly, KubeObject, ObjectMeta } from "./objects.ts";
 import type { Resource } from "./resource.ts";
+import type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./resources/core.ts";
 import { type CronJob, cronJobShape } from "./resources/cronjob.ts";
 import { type Event, eventShape } from "./resources/event.ts";
 import { type Job, jobShape } from "./resources/job.ts";
 import { type Lease, leaseShape } from "./resources/lease.ts";
 import { type Pod, podShape } from "./resources/pod.ts";
+import type {
+  DaemonSet,
+  Deployment,
+  FullCronJob,
+  FullJob,
+  FullPod,
+  ReplicaSet,
+  StatefulSet,
+} from "./resources/workloads.ts";
 import { map, message, objectMetaShape, type Shape, shape } from "./shape.ts";
 
 export interface ConfigMap {
@@ -18,7 +28,14 @@ function builtin<T extends KubeObject>(group: string, kind: string, resource: st
   return { group, version: "v1", kind, resource, namespaced: true, shape: kept, protobuf: true };
 }
 
-/** Built-in resource types. Caches keep only the fields in their interfaces. */
+function full<T extends KubeObject>(group: string, kind: string, { namespaced = true } = {}): Resource<T> {
+  return { group, version: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced, protobuf: false };
+}
+
+/**
+ * Built-in resource types. Caches of `jobs`, `cronJobs`, `pods`, `leases`, `events` and `configMaps` keep only the fields in their
+ * interfaces. The others keep all fields except managedFields.
+ */
 export const resources: {
   readonly jobs: Resource<Job>;
   readonly cronJobs: Resource<CronJob>;
@@ -26,6 +43,18 @@ export const resources: {
   readonly leases: Resource<Lease>;
   readonly events: Resource<Event>;
   readonly configMaps: Resource<ConfigMap>;
+  readonly fullJobs: Resource<FullJob>;
+  readonly fullCronJobs: Resource<FullCronJob>;
+  readonly fullPods: Resource<FullPod>;
+  readonly deployments: Resource<Deployment>;
+  readonly statefulSets: Resource<StatefulSet>;
+  readonly daemonSets: Resource<DaemonSet>;
+  readonly replicaSets: Resource<ReplicaSet>;
+  readonly services: Resource<Service>;
+  readonly serviceAccounts: Resource<ServiceAccount>;
+  readonly persistentVolumeClaims: Resource<PersistentVolumeClaim>;
+  readonly namespaces: Resource<Namespace>;
+  readonly nodes: Resource<Node>;
 } = {
   jobs: builtin("batch", "Job", "jobs", jobShape),
   cronJobs: builtin("batch", "CronJob", "cronjobs", cronJobShape),
@@ -33,6 +62,18 @@ export const resources: {
   leases: builtin("coordination.k8s.io", "Lease", "leases", leaseShape),
   events: builtin("", "Event", "events", eventShape),
   configMaps: builtin("", "ConfigMap", "configmaps", configMapShape),
+  fullJobs: full("batch", "Job"),
+  fullCronJobs: full("batch", "CronJob"),
+  fullPods: full("", "Pod"),
+  deployments: full("apps", "Deployment"),
+  statefulSets: full("apps", "StatefulSet"),
+  daemonSets: full("apps", "DaemonSet"),
+  replicaSets: full("apps", "ReplicaSet"),
+  services: full("", "Service"),
+  serviceAccounts: full("", "ServiceAccount"),
+  persistentVolumeClaims: full("", "PersistentVolumeClaim"),
+  namespaces: full("", "Namespace", { namespaced: false }),
+  nodes: full("", "Node", { namespaced: false }),
 };
 
 /** Returns true if the Job is Complete or Failed. A Job with only FailureTarget or SuccessCriteriaMet is not finished yet. */

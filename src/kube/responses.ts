@@ -32,8 +32,9 @@ export async function readJson(response: ExchangeResponse, subject: Subject): Pr
   const bytes = await readBody(response.body);
   try {
     return JSON.parse(bytes.toString());
-  } catch (thrown) {
-    throw invalidResponse(subject, `incomplete or invalid JSON (${bytes.length} bytes)`, "", thrown);
+  } catch {
+    // The parser's error is not the cause, because it quotes the body, which may contain a token.
+    throw invalidResponse(subject, `incomplete or invalid JSON (${bytes.length} bytes)`);
   }
 }
 

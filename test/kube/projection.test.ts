@@ -35,10 +35,12 @@ function jsonList(...items: unknown[]): ScriptedResponse {
   return json({ kind: "List", metadata: { resourceVersion: "9" }, items });
 }
 
-const types: { name: string; resource: Resource }[] = Object.entries(resources).map(([name, resource]) => ({
-  name,
-  resource,
-}));
+const types: { name: string; resource: Resource }[] = Object.entries(resources)
+  .filter(([, { protobuf }]) => protobuf)
+  .map(([name, resource]) => ({
+    name,
+    resource,
+  }));
 
 function objectsOf({ shape: kept }: Resource): fc.Arbitrary<Json> {
   const metadata = arbitraryOf(objectMetaShape).map((fields) => ({ ...fields, name: "a" }));

@@ -70,11 +70,14 @@ describe("controllerOf", () => {
 });
 
 describe("built-in shapes", () => {
-  it.each(Object.entries(resources))("%s uses each field number once", (_name, { shape }) => {
-    const numbers = shape?.fields.map(({ number }) => number) ?? [];
-    expect(new Set(numbers).size).toBe(numbers.length);
-    expect(Math.min(...numbers)).toBeGreaterThan(0);
-  });
+  it.each(Object.entries(resources).filter(([, { protobuf }]) => protobuf))(
+    "%s uses each field number once",
+    (_name, { shape }) => {
+      const numbers = shape?.fields.map(({ number }) => number) ?? [];
+      expect(new Set(numbers).size).toBe(numbers.length);
+      expect(Math.min(...numbers)).toBeGreaterThan(0);
+    },
+  );
 
   it("never keep large or sensitive fields", () => {
     const text = JSON.stringify(Object.values(resources).map(({ shape }) => shape));

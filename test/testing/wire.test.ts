@@ -55,19 +55,20 @@ async function busyCluster(): Promise<EmbeddedCluster> {
 }
 
 describe("JSON and protobuf contain the same objects", () => {
-  test.each(Object.values(resources).map((resource) => [resource.kind, resource as Resource] as const))(
-    "%s",
-    async (_, resource) => {
-      await using cluster = await busyCluster();
-      const { clock } = cluster;
-      const transport = cluster.transport();
-      const protobuf = new KubeClient({ transport: without("application/json", transport), env: { clock } });
-      const json = new KubeClient({ transport: without("protobuf", transport), env: { clock } });
-      const fromProtobuf = await listed(protobuf, resource);
-      expect(fromProtobuf.length).toBeGreaterThan(0);
-      expect(fromProtobuf).toEqual(await listed(json, resource));
-    },
-  );
+  test.each(
+    Object.values(resources)
+      .filter(({ protobuf }) => protobuf)
+      .map((resource) => [resource.kind, resource as Resource] as const),
+  )("%s", async (_, resource) => {
+    await using cluster = await busyCluster();
+    const { clock } = cluster;
+    const transport = cluster.transport();
+    const protobuf = new KubeClient({ transport: without("application/json", transport), env: { clock } });
+    const json = new KubeClient({ transport: without("protobuf", transport), env: { clock } });
+    const fromProtobuf = await listed(protobuf, resource);
+    expect(fromProtobuf.length).toBeGreaterThan(0);
+    expect(fromProtobuf).toEqual(await listed(json, resource));
+  });
 
   test("watch events, bookmarks and errors too", async () => {
     await using cluster = await busyCluster();

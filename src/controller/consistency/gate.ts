@@ -89,8 +89,9 @@ export class ConsistencyGate {
   /** Returns the caches that the key must wait for. `uid` is the UID of the cached object, if there is one. */
   staleFor(key: string, uid: string | undefined): readonly StaleCache[] {
     if (!this.enabled) return NONE;
-    const deletes = this.#deletes.pending(key);
     const writes = this.#writes.unready(key, uid);
+    // A cache that has not seen a write yet may lack a deleted object now, and add it later.
+    const deletes = this.#deletes.pending(key, { forget: writes.length === 0 });
     if (deletes.length === 0 && writes.length === 0) return NONE;
     const stale = new Map<string, StaleCache>();
     const add = (groupResource: string, cause: Pick<StaleCache, "missing" | "whenCaughtUp">): void => {

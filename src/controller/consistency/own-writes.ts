@@ -156,10 +156,11 @@ export class PendingDeletes {
     deletes.byUid.set(uid, { cached, uid, isObserved });
   }
 
-  /** Returns the deletes that the caches do not reflect yet, and forgets the others. */
-  pending(ownerKey: string): readonly PendingDelete[] {
+  /** Returns the deletes that the caches do not reflect yet. With `forget`, forgets the others. */
+  pending(ownerKey: string, { forget }: { forget: boolean }): readonly PendingDelete[] {
     const deletes = this.#owners.get(ownerKey);
     if (!deletes) return NONE;
+    if (!forget) return [...deletes.byUid.values()].filter(({ isObserved }) => !isObserved());
     for (const [uid, pending] of deletes.byUid) if (pending.isObserved()) deletes.byUid.delete(uid);
     if (deletes.byUid.size === 0) this.#owners.delete(ownerKey);
     return [...deletes.byUid.values()];

@@ -1,6 +1,7 @@
 import { endsWithin, type Env } from "../../base/index.ts";
 import {
   type CallOptions,
+  type DeleteCollectionOptions,
   type DeleteOptions,
   type Draft,
   type KubeObject,
@@ -8,6 +9,7 @@ import {
   type ListPage,
   type Live,
   type LiveReader,
+  type ObjectMeta,
   type ObjectRef,
   type Patch,
   type PatchOptions,
@@ -139,6 +141,10 @@ class LeaderClient implements LiveReader, Writer {
     options?: DeleteOptions,
   ): Promise<Live<T> | undefined> {
     return this.#client.delete(resource, ref, this.#guarded(options));
+  }
+
+  async deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {
+    return this.#client.deleteCollection(resource, this.#guarded(options));
   }
 
   #guarded<O extends WriteOptions>(options?: O): WriteOptions & Partial<O> {

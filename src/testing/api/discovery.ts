@@ -1,5 +1,6 @@
 import { type Field, type KubeObject, message, objectMetaShape, shape, type Shape } from "../../kube/index.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
+import { SUBRESOURCES } from "./subresources.ts";
 
 /** The release whose behavior this server reproduces. */
 const VERSION = {
@@ -67,7 +68,8 @@ function groups(resources: ResourceRegistry): ApiGroup[] {
 function resourceList(resources: ResourceRegistry, group: string, version: string): object | undefined {
   const entries: object[] = reviewsOf(group, version);
   for (const resource of resources.all()) {
-    if (resource.group === group && resource.version === version) entries.push(...entriesOf(resource));
+    if (resource.group === group && resource.version === version)
+      entries.push(...entriesOf(resource), ...subresourceEntries(resource));
   }
   if (entries.length === 0) return undefined;
   const groupVersion = group === "" ? version : `${group}/${version}`;
@@ -85,6 +87,13 @@ function entriesOf({ plural, singular, namespaced, kind, shortNames, status }: S
   };
   if (!status) return [entry];
   return [entry, { name: `${plural}/status`, singularName: "", namespaced, kind, verbs: ["get", "patch", "update"] }];
+}
+
+function subresourceEntries({ plural, namespaced, subresource }: ServedResource): object[] {
+  if (!subresource) return [];
+  const { type, verbs } = SUBRESOURCES[subresource];
+  const { group, version, kind } = type;
+  return [{ name: `${plural}/${subresource}`, singularName: "", namespaced, group, version, kind, verbs }];
 }
 
 function reviewsOf(group: string, version: string): object[] {

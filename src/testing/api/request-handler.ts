@@ -17,6 +17,7 @@ import {
   type Target,
   verbOf,
 } from "./request.ts";
+import { answerSubresource } from "./subresources.ts";
 import { deleteCollection, deleteOne, writeOne } from "./write.ts";
 
 /** Answers every request. Client errors become a Status response. */
@@ -31,7 +32,7 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
     const faulted = await backend.faults.before(target, request.replica);
     if (faulted) throw faulted;
     backend.access.check({ ...path, user, verb: target.verb });
-    const response = await answer(backend, request, target);
+    const response = answerSubresource(backend, request, target) ?? (await answer(backend, request, target));
     backend.faults.after(target, request.replica);
     return response;
   } catch (error) {

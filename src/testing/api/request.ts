@@ -103,17 +103,20 @@ export function verbOf(method: string, resource: ServedResource, path: ApiPath):
 }
 
 /** Returns the verb that authorization checks, also for unknown resource types. Undefined if no resource supports the method. */
-export function requestedVerb(method: string, { name, query }: ApiPath): Verb | undefined {
+export function requestedVerb(method: string, { name, subresource, query }: ApiPath): Verb | undefined {
+  if (method === "POST" && subresource !== undefined && subresource !== "status") return "create";
   return name ? SINGLE_VERBS[method] : collectionVerb(method, query);
 }
 
 function isServed(resource: ServedResource, { namespace, name, subresource }: ApiPath): boolean {
-  if (subresource !== undefined && (subresource !== "status" || !resource.status)) return false;
+  const isKnown = subresource === "status" ? resource.status : subresource === resource.subresource;
+  if (subresource !== undefined && !isKnown) return false;
   return resource.namespaced ? namespace !== undefined || !name : namespace === undefined;
 }
 
 function isAllowed(verb: Verb, resource: ServedResource, { namespace, subresource }: ApiPath): boolean {
   if (subresource !== undefined) return verb !== "delete";
+  if (verb === "deletecollection" && resource.id === "namespaces") return false;
   return namespace !== undefined || !resource.namespaced || (verb !== "create" && verb !== "deletecollection");
 }
 

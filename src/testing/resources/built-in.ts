@@ -1,9 +1,10 @@
 import { type ServedResource, servedResource, type ResourceRules } from "../storage/served-resource.ts";
 import type { StoredObject } from "../storage/store.ts";
 import { objectShapes } from "../wire/shapes.ts";
-import { defaults, fieldsOf, mapAt, textOf } from "./fields.ts";
+import { defaults, fieldsOf, itemsOf, mapAt, textOf } from "./fields.ts";
 import { cronJobRules, jobRules } from "./jobs.ts";
 import { podRules } from "./pods.ts";
+import { workloads } from "./workloads.ts";
 
 const path =
   (...steps: string[]) =>
@@ -50,12 +51,32 @@ const namespaceRules: ResourceRules = {
   columns: [{ name: "Status", cell: path("status", "phase") }],
 };
 
-const nodeRules: ResourceRules = { selectable: { "spec.unschedulable": path("spec", "unschedulable") } };
+const nodeRules: ResourceRules = {
+  prepareCreate: (node) => defaults(node, { spec: {} }),
+  selectable: { "spec.unschedulable": path("spec", "unschedulable") },
+};
 
 const secretRules: ResourceRules = {
   prepareCreate: (secret) => defaults(secret, { type: "Opaque" }),
   selectable: { type: path("type") },
   columns: [{ name: "Type", cell: path("type") }],
+};
+
+const serviceRules: ResourceRules = {
+  prepareCreate(service) {
+    const spec = mapAt(service, "spec");
+    defaults(spec, { type: "ClusterIP", sessionAffinity: "None" });
+    for (const port of itemsOf(spec["ports"])) defaults(port, { protocol: "TCP", targetPort: port["port"] });
+  },
+  returnsDeleted: true,
+};
+
+const claimRules: ResourceRules = {
+  prepareCreate(claim) {
+    defaults(mapAt(claim, "spec"), { volumeMode: "Filesystem" });
+    defaults(mapAt(claim, "status"), { phase: "Pending" });
+  },
+  returnsDeleted: true,
 };
 
 /** The built-in resource types that the library, the sidecar and their tests use. */
@@ -85,6 +106,7 @@ export const builtInResources: readonly ServedResource[] = [
     shortNames: ["po"],
     status: true,
     generation: true,
+    subresource: "eviction",
     shape: objectShapes.pods,
     rules: podRules,
   }),
@@ -130,4 +152,20 @@ export const builtInResources: readonly ServedResource[] = [
   }),
   servedResource({ kind: "Secret", resource: "secrets", rules: secretRules }),
   servedResource({ kind: "ResourceQuota", resource: "resourcequotas", shortNames: ["quota"], status: true }),
+  servedResource({ kind: "Service", resource: "services", shortNames: ["svc"], status: true, rules: serviceRules }),
+  servedResource({
+    kind: "ServiceAccount",
+    resource: "serviceaccounts",
+    shortNames: ["sa"],
+    subresource: "token",
+    rules: { returnsDeleted: true },
+  }),
+  servedResource({
+    kind: "PersistentVolumeClaim",
+    resource: "persistentvolumeclaims",
+    shortNames: ["pvc"],
+    status: true,
+    rules: claimRules,
+  }),
+  ...workloads,
 ];

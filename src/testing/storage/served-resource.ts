@@ -50,6 +50,8 @@ export interface ServedResource {
   readonly namespaced: boolean;
   /** Has a status subresource. */
   readonly status: boolean;
+  /** A subresource with a kind of its own. */
+  readonly subresource?: "scale" | "eviction" | "token";
   /** A custom resource: JSON only, no strategic merge patch, and list items include their kind. */
   readonly custom: boolean;
   /** Objects have a generation. */

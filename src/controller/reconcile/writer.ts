@@ -1,0 +1,265 @@
+import { immediateResult } from "../../base/index.ts";
+import {
+  ApiError,
+  type DeepReadonly,
+  type DeleteCollectionOptions,
+  type DeleteOptions,
+  type Draft,
+  isNotFound,
+  isRecord,
+  keyOf,
+  type KubeObject,
+  type Live,
+  type ObjectMeta,
+  type ObjectRef,
+  type Patch,
+  type PatchOptions,
+  requireArguments,
+  type Resource,
+  type WriteOptions,
+  type Writer,
+} from "../../kube/index.ts";
+import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "../api.ts";
+import type { ControllerCaches } from "../caches.ts";
+import type { ConsistencyGate } from "../consistency/gate.ts";
+import type { ReconcileCalls } from "./api-calls.ts";
+import { draftToApply, draftToCreate } from "./drafts.ts";
+import type { WriteSpans } from "./tracing.ts";
+
+export interface RecordingWriterOptions<T extends KubeObject> {
+  readonly controller: string;
+  readonly client: Writer;
+  readonly calls: ReconcileCalls;
+  /** The reconciled object and its type. */
+  readonly resource: Resource<T>;
+  readonly object: DeepReadonly<T>;
+  readonly caches: ControllerCaches;
+  readonly gate: ConsistencyGate;
+  /** Undefined if tracing is off. */
+  readonly writeSpans: WriteSpans | undefined;
+}
+
+/** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
+export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
+  readonly #options: RecordingWriterOptions<T>;
+  /** Metadata of the objects that this reconcile has written. */
+  readonly #written: Map<string, ObjectMeta> = new Map();
+  #changed = false;
+
+  constructor(options: RecordingWriterOptions<T>) {
+    this.#options = options;
+  }
+
+  get changed(): boolean {
+    return this.#changed;
+  }
+
+  async create<O extends KubeObject>(
+    resource: Resource<O>,
+    draft: Draft,
+    options: CreateOptions = {},
+  ): Promise<Live<O>> {
+    requireArguments("create", resource, draft);
+    if (resource.subresource) return this.#createSubresource(resource, draft, options);
+    const { owner, ...rest } = options;
+    const placed = draftToCreate(this.#options, resource, draft, owner);
+    const { namespace, name } = placed.metadata;
+    const ref = { ...(namespace && { namespace }), ...(name && { name }) };
+    return this.#write("create", resource, ref, rest, (options) =>
+      this.#options.client.create(resource, placed, options),
+    );
+  }
+
+  async apply<O extends KubeObject>(
+    resource: Resource<O>,
+    draft: Draft,
+    options: ApplyOptions & PatchOptions = {},
+  ): Promise<Live<O>> {
+    requireArguments("apply", resource, draft);
+    const { owner, force = false, fieldManager = this.#options.controller, ...rest } = options;
+    const body = draftToApply(this.#options, resource, draft, resource.subresource ? false : owner);
+    return this.patch(resource, body.metadata as ObjectRef, { type: "apply", body, force }, { ...rest, fieldManager });
+  }
+
+  async applyStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options: ApplyOptions = {}): Promise<Live<T>> {
+    requireArguments("applyStatus", this.#options.resource, object, status);
+    const { name, namespace } = object.metadata;
+    const draft = { metadata: { name, ...(namespace && { namespace }) }, status };
+    return this.apply(this.#options.resource, draft, { ...options, owner: false, subresource: "status" });
+  }
+
+  async update<O extends KubeObject>(
+    resource: Resource<O>,
+    object: Live<O>,
+    options: WriteOptions & { subresource?: "status" } = {},
+  ): Promise<Live<O>> {
+    requireArguments("update", resource, object);
+    this.#options.calls.saw(resource, object.metadata.resourceVersion);
+    return this.#write("update", resource, object.metadata, options, (options) =>
+      this.#options.client.update(resource, object, options),
+    );
+  }
+
+  async patch<O extends KubeObject>(
+    resource: Resource<O>,
+    ref: ObjectRef,
+    patch: Patch,
+    options: PatchOptions = {},
+  ): Promise<Live<O>> {
+    requireArguments("patch", resource, ref, patch);
+    return this.#write("patch", resource, ref, options, (options) =>
+      this.#options.client.patch(resource, ref, patch, options),
+    );
+  }
+
+  async patchStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options: PatchOptions = {}): Promise<Live<T>> {
+    requireArguments("patchStatus", this.#options.resource, object, status);
+    const patch: Patch = { type: "merge", body: { status } };
+    return this.patch(this.#options.resource, object.metadata, patch, { ...options, subresource: "status" });
+  }
+
+  async delete<O extends KubeObject>(
+    resource: Resource<O>,
+    ref: ObjectRef,
+    options: DeleteOptions = {},
+  ): Promise<Live<O> | undefined> {
+    requireArguments("delete", resource, ref);
+    const deleted = this.#expectDelete(resource, ref, options.uid);
+    try {
+      const remaining = await this.#write("delete", resource, ref, options, (options) =>
+        this.#options.client.delete(resource, ref, options),
+      );
+      if (!remaining && !options.dryRun) deleted();
+      return remaining;
+    } catch (error) {
+      if (isNotFound(error)) deleted();
+      throw error;
+    }
+  }
+
+  async deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {
+    requireArguments("deleteCollection", resource, options);
+    const { client, gate, object } = this.#options;
+    const { namespace } = options;
+    const deleted = await this.#send("deletecollection", resource, namespace ? { namespace } : {}, options, (options) =>
+      client.deleteCollection(resource, options),
+    );
+    if (options.dryRun) return deleted;
+    for (const metadata of deleted) {
+      this.#changed = true;
+      // The absence of an object proves its deletion only in a cache that has seen the object.
+      gate.wrote(object, resource, metadata);
+      gate.deleted(object, resource, metadata, metadata.uid);
+    }
+    return deleted;
+  }
+
+  /** An eviction or a token is not stored, so it has no owner and no version to wait for. */
+  async #createSubresource<O extends KubeObject>(
+    resource: Resource<O>,
+    draft: Draft,
+    options: WriteOptions,
+  ): Promise<Live<O>> {
+    const placed = draftToCreate(this.#options, resource, draft, false);
+    const ref = { name: "", ...placed.metadata };
+    const create = (): Promise<Live<O>> =>
+      this.#send("create", resource, ref, options, (options) => this.#options.client.create(resource, placed, options));
+    const { deleteOptions } = draft;
+    const isDryRun = options.dryRun === true || (isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All");
+    if (resource.subresource?.name !== "eviction" || isDryRun) return create();
+    const deleted = this.#expectDelete(resource, ref);
+    try {
+      const status = await create();
+      this.#changed = true;
+      deleted();
+      return status;
+    } catch (error) {
+      if (isNotFound(error)) deleted();
+      throw error;
+    }
+  }
+
+  /** Returns a function that records the delete. Looks up the UID first: the delete event often arrives before the response. */
+  #expectDelete(resource: Resource, ref: ObjectRef, knownUid?: string): () => void {
+    const { caches, gate, object } = this.#options;
+    const uid = knownUid ?? (this.#written.get(writtenKey(resource, ref)) ?? caches.metadataOf(resource, ref))?.uid;
+    return () => gate.deleted(object, resource, ref, uid);
+  }
+
+  async #write<A extends KubeObject | undefined, W extends WriteOptions>(
+    verb: string,
+    resource: Resource,
+    ref: Partial<ObjectRef>,
+    options: W,
+    send: (options: W) => Promise<A>,
+  ): Promise<A> {
+    return this.#send(verb, resource, ref, options, async (options) => {
+      const answer = await send(options);
+      if (!options.dryRun) this.#wrote(resource, answer);
+      return answer;
+    });
+  }
+
+  /** Sends a write, and records it if its outcome is unknown. */
+  async #send<A, W extends WriteOptions>(
+    verb: string,
+    resource: Resource,
+    ref: Partial<ObjectRef>,
+    options: W,
+    send: (options: W) => Promise<A>,
+  ): Promise<A> {
+    const { calls, caches, writeSpans } = this.#options;
+    calls.requireRunning();
+    // Look up the version first: the event often arrives before the response.
+    if (ref.name !== undefined) {
+      calls.saw(resource, caches.metadataOf(resource, { ...ref, name: ref.name })?.resourceVersion);
+    }
+    const responded = writeSpans?.sending(resource);
+    let attempts = 0;
+    const beforeSend = (): void => {
+      immediateResult(options.beforeSend?.());
+      attempts += 1;
+    };
+    try {
+      return await calls.call(verb, resource, ref, () => send(calls.options({ ...options, beforeSend })));
+    } catch (error) {
+      // Only a rejected first attempt certainly changed nothing. A later one may be rejected because an earlier one succeeded.
+      // A collection is deleted one object at a time, so its rejection may follow some deletes.
+      const changedNothing = attempts === 0 || (attempts === 1 && isRejection(error) && verb !== "deletecollection");
+      if (!changedNothing && !options.dryRun) this.#lostResponse(resource);
+      throw error;
+    } finally {
+      responded?.();
+    }
+  }
+
+  #lostResponse(resource: Resource): void {
+    this.#changed = true;
+    this.#options.gate.lostResponse(this.#options.object, resource);
+  }
+
+  /** `answer` is undefined if the object was deleted. */
+  #wrote(resource: Resource, answer: KubeObject | undefined): void {
+    if (!answer) {
+      this.#changed = true;
+      return;
+    }
+    const { calls, gate, object, writeSpans } = this.#options;
+    const key = writtenKey(resource, answer.metadata);
+    // A scale lacks the labels, which decide whether a cache will contain the object.
+    const metadata = { ...(resource.subresource && this.#written.get(key)), ...answer.metadata };
+    if (!calls.hasSeen(resource, metadata.resourceVersion)) this.#changed = true;
+    calls.saw(resource, metadata.resourceVersion);
+    this.#written.set(key, metadata);
+    gate.wrote(object, resource, metadata);
+    writeSpans?.wrote(resource, metadata.resourceVersion, calls.span.context);
+  }
+}
+
+function isRejection(error: unknown): boolean {
+  return error instanceof ApiError && error.status >= 400 && error.status < 500;
+}
+
+function writtenKey({ group, resource }: Resource, ref: ObjectRef): string {
+  return `${group}/${resource} ${keyOf(ref)}`;
+}
