@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { build } from "vite";
+import { build, type Plugin } from "vite";
 import manifest from "../package.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..");
@@ -12,6 +12,15 @@ const dist = join(root, "dist");
 // These packages have no side effects, but do not declare it.
 const treeshake = {
   moduleSideEffects: [{ test: /node_modules\/(@kubernetes\/client-node|stream-json|yaml)\//, sideEffects: false }],
+};
+
+/** The gRPC exporters load grpc-js in a way that the bundler does not follow. */
+const includeGrpc: Plugin = {
+  name: "include-grpc",
+  transform: {
+    filter: { id: /otlp-grpc-exporter-base/ },
+    handler: (code) => code.replaceAll('__require("@grpc/grpc-js")', 'require("@grpc/grpc-js")'),
+  },
 };
 
 rmSync(dist, { recursive: true, force: true });
@@ -41,6 +50,7 @@ async function bundlePackages(): Promise<void> {
     configFile: false,
     logLevel: "warn",
     ssr: { noExternal: true },
+    plugins: [includeGrpc],
     build: {
       ssr: true,
       outDir: dist,
@@ -88,6 +98,7 @@ async function bundleCommands(): Promise<void> {
       },
     },
     plugins: [
+      includeGrpc,
       {
         // express and undici load these parts at their start, which takes 6 MB. A call of a missing function throws a TypeError.
         name: "leave-out-unused",
