@@ -154,7 +154,7 @@ export interface Writer {
     patch: Patch,
     options?: PatchOptions,
   ): Promise<Live<T>>;
-  /** Returns undefined if the object is gone, or the object if a finalizer or grace period delays its deletion. */
+  /** Returns the object if a finalizer or grace period delays its deletion. Rejects with `isNotFound` if it does not exist. */
   delete<T extends KubeObject>(
     resource: Resource<T>,
     ref: ObjectRef,

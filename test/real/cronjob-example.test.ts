@@ -1,0 +1,62 @@
+import { readFileSync } from "node:fs";
+import { inspect } from "node:util";
+import { loadCluster, type Log, Manager } from "stalewatch";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { cronJobController } from "../../examples/cronjob/controller.ts";
+import { clusterTools, describeReal, eventually, type Json, sharedCluster } from "./harness/index.ts";
+
+/** Creates the objects of a file until the test ends. */
+async function create(file: string, defaultNamespace?: string): Promise<void> {
+  const { raw } = sharedCluster();
+  for (const document of parseAllDocuments(readFileSync(`examples/cronjob/${file}`, "utf8"))) {
+    const object = document.toJS() as Json;
+    const { name, namespace = defaultNamespace } = object.metadata;
+    const api = object["apiVersion"] === "v1" ? "/api/v1" : `/apis/${object["apiVersion"]}`;
+    const path = `${api}${namespace ? `/namespaces/${namespace}` : ""}/${object["kind"].toLowerCase()}s`;
+    await eventually(`${path} is served`, async () => (await raw.exchange("GET", path)).status === 200);
+    await raw.post(`${path}?fieldValidation=Strict`, object);
+    onTestFinished(async () => void (await raw.delete(`${path}/${name}`)));
+  }
+}
+
+describeReal("examples/cronjob", clusterTools, () => {
+  test("creates the Job of its sample with only its own role", async () => {
+    const access = sharedCluster();
+    const namespace = await access.namespace("cronjob");
+    await create("crd.yaml");
+    await create("rbac.yaml");
+    await create("sample.yaml", namespace);
+    const path = `/apis/batch.example.com/v1/namespaces/${namespace}/cronjobs/clock`;
+    // A missed run starts immediately, so the test does not wait for the next minute.
+    await access.raw.patch(`${path}/status`, { status: { lastScheduleTime: "2020-01-01T00:00:00Z" } });
+
+    const token = await access.serviceAccountToken("default", "cronjob-example", 600);
+    const cluster = await loadCluster({ kubeconfig: access.kubeconfig({ credentials: { token }, namespace }) });
+    const warn = vi.fn<Log["warn"]>();
+    const stop = new AbortController();
+    const running = new Manager({
+      controllers: [cronJobController()],
+      leaderElection: { lease: { name: "cronjob-example" } },
+      cluster,
+      env: { log: { debug() {}, info() {}, warn, error: warn } },
+      metricsBindAddress: "0",
+      healthProbeBindAddress: "0",
+    }).run({ signal: stop.signal });
+    onTestFinished(async () => {
+      stop.abort();
+      await running;
+      await cluster.close();
+    });
+
+    await eventually("a Job is active", async () => (await access.raw.get(path))["status"].active?.length > 0);
+    const { metadata, spec, status } = await access.raw.get(path);
+    expect(spec).toMatchObject({ concurrencyPolicy: "Allow", successfulJobsHistoryLimit: 3 });
+    const job = await access.raw.get(`/apis/batch/v1/namespaces/${namespace}/jobs/${status.active[0].name}`);
+    expect(job).toMatchObject(spec.jobTemplate);
+    expect(job.metadata).toMatchObject({ ownerReferences: [{ uid: metadata.uid, controller: true }] });
+    stop.abort();
+    await running;
+    expect(inspect(warn.mock.calls, { depth: 4 })).not.toContain("forbidden");
+  });
+});
