@@ -52,6 +52,11 @@ function hasOptions<T extends KubeObject>(source: Source<T>): source is SourceOp
   return typeof source.resource === "object";
 }
 
+/** Whether all `namespaces` of a controller use one cache for this source. */
+export function isSharedSource({ resource, scope }: SourceOptions): boolean {
+  return !resource.namespaced || scope?.namespace !== undefined;
+}
+
 export function resourceOf<T extends KubeObject>(source: Source<T>): Resource<T> {
   return sourceOptions(source).resource;
 }

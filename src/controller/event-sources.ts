@@ -1,8 +1,8 @@
 import { callHandler, type Env, errorFields, immediateResult } from "../base/index.ts";
 import { handlerErrors, type HandlerRegistration, type InformerEvent } from "../cache/index.ts";
-import { type DeepReadonly, keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, refOf, type Resource, resourceName } from "../kube/index.ts";
 import type { ControllerOptions, ReconcileContext, Source, SourceOptions, Watch } from "./api.ts";
-import { type CachedResource, type ControllerCaches, resourceOf, sourceOptions } from "./caches.ts";
+import { type CachedResource, type ControllerCaches, isSharedSource, resourceOf, sourceOptions } from "./caches.ts";
 import type { ConsistencyGate } from "./consistency/gate.ts";
 import { resolveController } from "./metadata.ts";
 import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
@@ -18,6 +18,8 @@ export interface EventSourcesOptions {
   >;
   /** If set, keys of other namespaces belong to other partitions. */
   readonly namespace: string | undefined;
+  /** The sources of the key's partition, if it has started. Otherwise, its start will enqueue all of its objects. */
+  readonly sourcesOf: (key: string) => EventSources | undefined;
   readonly caches: ControllerCaches;
   readonly queue: PriorityQueue;
   readonly gate: ConsistencyGate;
@@ -113,12 +115,14 @@ export class EventSources {
     const { resource } = cached;
     const { namespace } = this.#sources;
     if (event.cause === "resync" || !this.#passes(source, event)) return;
+    // Every partition gets the events of a shared cache, and takes its own keys.
+    const isShared = namespace !== undefined && isSharedSource(source.options);
     const keys: string[] = [];
     let threw = false;
     try {
       for (const object of statesOf(event)) {
         for (const ref of immediateResult(watch.map(object, this.#mapContext))) {
-          if (namespace === undefined || ref.namespace === namespace) keys.push(keyOf(ref));
+          if (!isShared || ref.namespace === namespace) keys.push(keyOf(ref));
         }
       }
     } catch (thrown) {
@@ -127,7 +131,15 @@ export class EventSources {
     }
     this.#sources.lostTriggers.watched(cached, event, threw);
     if (threw || keys.length === 0) return;
-    for (const key of new Set(keys)) if (this.#selects(key)) this.#enqueue(key, resource, event);
+    for (const key of new Set(keys)) if (this.#partitionSelects(key)) this.#enqueue(key, resource, event);
+  }
+
+  /** `map` may return a key of another partition, which has the object in its cache. */
+  #partitionSelects(key: string): boolean {
+    const { namespace, sourcesOf } = this.#sources;
+    if (namespace === undefined || refOf(key).namespace === namespace) return this.#selects(key);
+    const other = sourcesOf(key);
+    return other !== undefined && other.#selects(key);
   }
 
   /** True if the user's function throws, because an unnecessary reconcile is harmless. */

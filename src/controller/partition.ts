@@ -2,7 +2,7 @@ import type { SpanContext } from "../base/index.ts";
 import type { HandlerRegistration } from "../cache/index.ts";
 import type { KubeObject, Resource, Scope } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
-import { ControllerCaches, type SharedCache, sourceOptions } from "./caches.ts";
+import { ControllerCaches, isSharedSource, type SharedCache, sourceOptions } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import { ConsistencyGate } from "./consistency/gate.ts";
 import { EventSources } from "./event-sources.ts";
@@ -20,6 +20,7 @@ export interface PartitionOptions extends Omit<ReconcileRunnerOptions, "caches" 
   readonly syncPeriodMs: number;
   readonly cacheOf: (resource: Resource, scope: Scope) => SharedCache;
   readonly enqueue: (key: string, type: TriggerType, span?: SpanContext) => void;
+  readonly sourcesOf: (key: string) => EventSources | undefined;
 }
 
 /**
@@ -43,7 +44,7 @@ export class Partition {
     const { owns = [], watches = [] } = options;
     const scoped = [options.for, ...owns, ...watches.map(({ on }) => on)].map((source) => {
       const { resource, scope = {} } = sourceOptions(source);
-      const isShared = !namespace || !resource.namespaced || scope.namespace !== undefined;
+      const isShared = !namespace || isSharedSource({ resource, scope });
       return { resource, scope: isShared ? scope : { ...scope, namespace } };
     });
     const caches = new ControllerCaches(controller, scoped, shared.cacheOf);
@@ -70,6 +71,10 @@ export class Partition {
         env,
       });
     }
+  }
+
+  get startedSources(): EventSources | undefined {
+    return this.#registrations && this.sources;
   }
 
   get hasSynced(): boolean {

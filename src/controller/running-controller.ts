@@ -109,6 +109,7 @@ export class RunningController {
     changes: { count: 0, ms: 0 },
   };
   #startedAt: number | undefined;
+  #hasIgnoredKey = false;
 
   constructor({ name, options, intervals, concurrency, timeoutMs, rateLimiter, host }: RunningControllerOptions) {
     const { env, client, writeSpans } = host;
@@ -145,6 +146,7 @@ export class RunningController {
       syncPeriodMs: host.syncPeriodMs,
       cacheOf: (other, scope) => host.cacheOf(other, scope),
       enqueue: (key, type, span) => this.#queue.add(key, { trigger: this.#trigger(type, span) }),
+      sourcesOf: (key) => this.#partitionOf(key)?.startedSources,
       env,
     };
     const namespaces = options.namespaces ? [...new Set(options.namespaces)] : [undefined];
@@ -290,7 +292,16 @@ export class RunningController {
   }
 
   #partitionOf(key: string): Partition | undefined {
-    return this.#whole ?? this.#partitions.get(refOf(key).namespace);
+    const partition = this.#whole ?? this.#partitions.get(refOf(key).namespace);
+    if (partition) return partition;
+    // Warns only once, because a `map` may return such a key for every event.
+    const level = this.#hasIgnoredKey ? "debug" : "warn";
+    this.#hasIgnoredKey = true;
+    this.#env.log[level]("Ignoring object outside of the controller's namespaces", {
+      controller: this.#name,
+      object: key,
+    });
+    return undefined;
   }
 
   #trigger(type: TriggerType, span: SpanContext | undefined): Trigger {

@@ -34,6 +34,7 @@ test("reconciles only its namespaces, whose caches have distinct names", async (
   controller.enqueue({ namespace: "c", name: "x" });
   await rig.run(controller);
   expect(take()).toEqual(["a/x", "b/x"]);
+  expect(rig.lines.filter(({ level }) => level === "warn")).toMatchObject([{ object: "c/x" }]);
   const series = rig.manager.status().caches.map(({ name, resource }) => `${name} ${resource.kind}`);
   expect(new Set(series).size).toBe(4);
 });
@@ -107,6 +108,38 @@ test("shares a source that has its own namespace", async () => {
   rig.cluster.objects.create(configMaps, { metadata: { namespace: "system", name: "settings" } });
   await rig.settle();
   expect(take()).toEqual(["a/x", "b/x"]);
+});
+
+test("map reaches its other namespaces, and the first key outside of them is logged", async () => {
+  await using rig = await Rig.make();
+  const watch = defineWatch(configMaps, () =>
+    ["b", "c"].flatMap((namespace) => ["x", "y"].map((name) => ({ namespace, name }))),
+  );
+  const { controller, take } = setUp(rig, { watches: [watch], select: ({ spec }) => spec.approved });
+  rig.cluster.objects.create(runs, { metadata: { namespace: "b", name: "y" }, spec: { approved: false } });
+  await rig.run(controller);
+  take();
+  rig.cluster.objects.create(configMaps, { metadata: { namespace: "a", name: "settings" } });
+  await rig.settle();
+  expect(take()).toEqual(["b/x"]);
+  expect(rig.lines.filter(({ level }) => level === "warn")).toMatchObject([{ object: "c/x" }]);
+});
+
+test("does not wait for a delete that the caches of its namespace will never show", async () => {
+  await using rig = await Rig.make();
+  const copy = { namespace: "b", name: "copy" };
+  let count = 0;
+  const { controller } = setUp(rig, {
+    owns: [configMaps],
+    async reconcile({ key, write }) {
+      if (key === "a/x" && count++ === 0) await write.delete(configMaps, copy);
+    },
+  });
+  rig.cluster.objects.create(configMaps, { metadata: copy });
+  await rig.run(controller);
+  controller.enqueue({ namespace: "a", name: "x" });
+  await rig.settle(1_000);
+  expect(count).toBe(2);
 });
 
 test("sweeps each namespace", async () => {

@@ -145,6 +145,9 @@ export class ConsistencyGate {
   deleted(owner: DeepReadonly<KubeObject>, resource: Resource, ref: ObjectRef, uid: string | undefined): void {
     const cached = this.#caches.get(resource);
     if (!this.enabled || !cached) return;
+    const { namespace } = cached.scope;
+    // That cache gets no event, so the key would wait for a bookmark.
+    if (resource.namespaced && namespace && namespace !== ref.namespace) return;
     if (uid) this.#deletes.add(ownerKey(owner), cached, ref, uid);
     else this.#unconfirmed.add(ownerKey(owner), cached);
   }
