@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import type { Transport } from "../../src/base/index.ts";
-import { ApiServerMetrics, type TargetGroup } from "../../src/lag/index.ts";
+import { ApiServerMetrics, type MetricsSource, type TargetGroup } from "../../src/lag/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { startSidecar } from "./rig.ts";
@@ -48,4 +48,28 @@ it("names the missing rule for a path on the API server, and reads its caches on
   status = 200;
   await cluster.settle({ advance: 20_000 });
   expect(await sidecar.json("/api/v1/targets")).toMatchObject({ targets: [{ up: true, caches: 1 }] });
+});
+
+it("ignores an older scrape from another replica of Prometheus", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const process = new FakeTarget(cluster.clock);
+  let scrape = { skips: 100, at: cluster.clock.monotonic() };
+  const source: MetricsSource = {
+    async read(request) {
+      const { skips, at } = scrape;
+      process.more = `job_controller_stale_sync_skips_total{group="",resource="pods"} ${skips}\n`;
+      return { ...(await process.read(request)), times: { sentAt: at, receivedAt: at } };
+    },
+    close: () => process.close(),
+  };
+  await using sidecar = await startSidecar(cluster, { targets: [{ ...process.as("kcm"), source }] });
+  for (const [skips, laterMs, total] of [
+    [99, -10_000, 100],
+    [101, 30_000, 101],
+  ] as const) {
+    scrape = { skips, at: scrape.at + laterMs };
+    await cluster.settle({ advance: 20_000 });
+    const { body } = await sidecar.get("metrics", "/metrics");
+    expect(/^stalewatch_target_stale_sync_skips_total\S+ (\d+)$/m.exec(body)?.[1]).toBe(String(total));
+  }
 });

@@ -138,6 +138,8 @@ class TargetWatch {
   readonly #caches: TargetCaches;
   readonly #unpublish: () => void;
   #timeProblem: string | undefined;
+  /** Times of the last evaluated scrape, if it came from Prometheus. */
+  #times: ScrapeTimes | undefined;
   #metrics: TargetMetrics | undefined;
   #up: boolean | undefined;
   #failure: Failure | undefined;
@@ -217,7 +219,12 @@ class TargetWatch {
       const receivedAt = clock.monotonic();
       // Set before the caches have an observation with a wrong time, and cleared after they have a right one.
       this.#timeProblem ??= scrape.timeProblem;
-      await this.#evaluate(parseTargetMetrics(scrape), scrape.times ?? { sentAt, receivedAt }, signal);
+      // Another replica of Prometheus can have an older scrape, which would look like a restore and a reset of the counters.
+      const isOlder = scrape.times && this.#times && scrape.times.receivedAt < this.#times.sentAt;
+      if (!isOlder) {
+        await this.#evaluate(parseTargetMetrics(scrape), scrape.times ?? { sentAt, receivedAt }, signal);
+        this.#times = scrape.times;
+      }
       this.#timeProblem = scrape.timeProblem;
       this.#succeededAt = receivedAt;
       this.#lastSuccessAt = clock.now();
