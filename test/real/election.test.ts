@@ -21,30 +21,42 @@ class Trial implements AsyncDisposable {
   readonly candidates: readonly Candidate[];
   readonly #cables: readonly TcpProxy[];
   readonly #old: Candidate;
+  readonly #started: AsyncDisposable;
 
   private constructor(
     witness: ElectionWatcher,
     candidates: readonly Candidate[],
     cables: readonly TcpProxy[],
     old: Candidate,
+    started: AsyncDisposable,
   ) {
     this.witness = witness;
     this.candidates = candidates;
     this.#cables = cables;
     this.#old = old;
+    this.#started = started;
   }
 
   static async start(access: ClusterAccess, name: string): Promise<Trial> {
     const terms: Terms = { ...periods, namespace: await access.namespace("election"), name };
-    const witness = await ElectionWatcher.start(access, terms.namespace, name);
-    const cables = await Promise.all([1, 2, 3].map(() => TcpProxy.start(access)));
-    const candidates = cables.map(({ server }, nth) => Candidate.ours(access, terms, `${name}-${nth}`, server));
+    await using started = new AsyncDisposableStack();
+    const witness = started.use(await ElectionWatcher.start(access, terms.namespace, name));
+    const cables: TcpProxy[] = [];
+    const candidates: Candidate[] = [];
+    // One at a time: nine processes that load their modules together can keep a leader from renewing its lease.
+    for (const nth of [0, 1, 2]) {
+      const cable = started.use(await TcpProxy.start(access));
+      const candidate = started.use(Candidate.ours(access, terms, `${name}-${nth}`, cable.server));
+      await candidate.whenStarted();
+      cables.push(cable);
+      candidates.push(candidate);
+    }
     const first = await witness.whenLeads((who) => who !== "", 30_000);
     const old = candidates.find(({ identity }) => identity === first);
     if (!old) throw new Error(`${first} became leader, but is not a candidate`);
     // The others must have read the lease: a candidate waits for a full lease duration after its first read.
     await pause(5_000);
-    return new Trial(witness, candidates, cables, old);
+    return new Trial(witness, candidates, cables, old, started.move());
   }
 
   get leader(): Candidate {
@@ -69,7 +81,7 @@ class Trial implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const each of [...this.candidates, ...this.#cables, this.witness]) await each[Symbol.asyncDispose]();
+    await this.#started[Symbol.asyncDispose]();
   }
 }
 
@@ -79,7 +91,8 @@ describeReal("three candidates on a real API server", clusterTools, () => {
     access = sharedCluster();
   });
 
-  describe.concurrent("if the holder", () => {
+  // Longer than all waits of a test together, because a test that times out does not stop its processes.
+  describe.concurrent("if the holder", { timeout: 330_000 }, () => {
     test("is killed, another candidate takes over in time, and no other process writes in between", async () => {
       await using trial = await Trial.start(access, "killed");
       await trial.leader.kill();

@@ -64,6 +64,11 @@ export class Candidate implements AsyncDisposable {
     return sayings.filter((saying) => what === undefined || saying.what === what);
   }
 
+  /** Waits until our candidate has loaded its modules and runs for election. */
+  whenStarted(): Promise<void> {
+    return this.#daemon.whenReady(() => Promise.resolve(this.reports("started").length > 0));
+  }
+
   get log(): string {
     return readFileSync(this.#daemon.log, "utf8");
   }

@@ -1,5 +1,5 @@
 // Runs for election with our elector: `node elector.ts JSON`. While it leads, it writes its identity to a ConfigMap five times per second.
-// Reports on standard output when it starts to lead, when it sends a write, and when it has lost the lease.
+// Reports on standard output when it has started, when it leads, when it sends a write, and when it has lost the lease.
 import { writeSync } from "node:fs";
 import { sleep, systemClock } from "../../../src/base/index.ts";
 import { LeaderElector, stopOnSignals } from "../../../src/controller/index.ts";
@@ -50,6 +50,7 @@ async function lead(signal: AbortSignal, lost: AbortSignal): Promise<void> {
   }
 }
 
+say("started");
 await elector.run({ signal: stopOnSignals(), lead });
 say("stopped");
 process.exit();
