@@ -35,6 +35,8 @@ spec:
                     // Text from the cluster must not become a mention or a link.
                     const text = "```\n" + report.slice(0, 3000).replace(/[<>`]/g, "'") + "\n```";
                     const headers = { "content-type": "application/json" };
+                    // The error of fetch would print the secret URL.
+                    if (!URL.canParse(process.env.WEBHOOK_URL)) throw new Error("WEBHOOK_URL is not a URL");
                     const response = await fetch(process.env.WEBHOOK_URL, { method: "POST", headers, body: JSON.stringify({ text }) });
                     if (!response.ok) throw new Error("the webhook answered " + response.status);
                   }

@@ -15,7 +15,7 @@ const cronJob = parse(readFileSync("examples/report-cronjob.yaml", "utf8")) as J
 const { spec } = cronJob["spec"].jobTemplate.spec.template;
 
 /** Runs the container's command, and returns what it has posted. */
-async function report(kubeconfig: string, namespace: string): Promise<readonly unknown[]> {
+async function report(kubeconfig: string, namespace: string, url?: string): Promise<readonly unknown[]> {
   const posted: unknown[] = [];
   await using webhook = createServer(
     (request, response) => void json(request).then((body) => response.end(void posted.push(body))),
@@ -25,7 +25,7 @@ async function report(kubeconfig: string, namespace: string): Promise<readonly u
   const env = {
     KUBECONFIG: kubeconfig,
     STALEWATCH_NAMESPACE: namespace,
-    WEBHOOK_URL: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`,
+    WEBHOOK_URL: url ?? `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`,
   };
   await promisify(execFile)(process.execPath, args, { env });
   return posted;
@@ -45,6 +45,12 @@ describeReal("the CronJob that reports without Prometheus", clusterTools, () => 
     await expect(
       cluster.raw.post(`/api/v1/namespaces/${namespace}/pods?${query}`, { metadata, spec }),
     ).resolves.toBeDefined();
+  });
+
+  test("does not print an invalid address of the webhook", async () => {
+    const failure = await report("absent", "default", "chat.example.test/hunter2").catch(String);
+    expect(failure).toContain("Error: WEBHOOK_URL is not a URL");
+    expect(failure).not.toContain("hunter2");
   });
 
   test("posts only if a Job has failed, or if it cannot read the cluster", async () => {
