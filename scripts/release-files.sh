@@ -17,6 +17,7 @@ sed "s|^  repository: stalewatch\$|  repository: $image|" charts/stalewatch/valu
 helm package "$work/stalewatch" --version "$version" --app-version "$version" --destination "$work"
 mv "$work/stalewatch-$version.tgz" "$out/stalewatch-chart-$version.tgz"
 sed -E "s|image: \"?stalewatch:.*|image: $image:$version|" deploy/stalewatch.yaml >"$out/stalewatch.yaml"
+cp deploy/servicemonitor.yaml "$out"
 helm template "$out/stalewatch-chart-$version.tgz" >"$work/rendered.yaml"
 for file in "$work/rendered.yaml" "$out/stalewatch.yaml"; do
   grep -qF "$image:$version" "$file" || { echo "error: $file does not use the image $image:$version" >&2 && exit 1; }

@@ -36,9 +36,9 @@ jobs:
       - uses: docker/setup-buildx-action@v3
       - name: Create the files of the release
         run: |
-          image="$REGISTRY/${GITHUB_REPOSITORY,,}"
+          image="${REGISTRY:?set this variable of the repository}/${GITHUB_REPOSITORY,,}"
           printf 'IMAGE=%s\nVERSION=%s\n' "$image" "${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
-          npm ci
+          npm ci --ignore-scripts # this job can sign and publish
           # npm accepts provenance only for a package that names its repository.
           npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
           scripts/release-files.sh "$GITHUB_REF_NAME" "$image" "$RUNNER_TEMP/release"
