@@ -236,7 +236,8 @@ describe("/api/v1", () => {
         ],
       },
     ]);
-    for (const path of ["/api/v1/cronjobs", "/api/v1/jobs"]) expect((await manager.get("status", path)).status).toBe(404);
+    for (const path of ["/api/v1/cronjobs", "/api/v1/jobs"])
+      expect((await manager.get("status", path)).status).toBe(404);
   });
 });
 

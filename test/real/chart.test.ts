@@ -105,7 +105,7 @@ describeReal(
     }, 240_000);
     afterAll(() => cluster.stop());
 
-    test.each(MODES)("passes a server-side dry run with restricted pods in mode %s", async (mode) => {
+    test.each(MODES)("is accepted in a server-side dry run with restricted pods in mode %s", async (mode) => {
       const text = await template("-f", valuesOf(mode));
       const accepted = await kubectl(cluster, "apply", "--server-side", "--dry-run=server", "-f", fileWith(text));
       expect(accepted.trim().split("\n")).toHaveLength(objectsOf(text).length);

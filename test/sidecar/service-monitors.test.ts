@@ -56,7 +56,7 @@ it.each([
   ["other", requiring("team", "In", "a")],
   ["other", requiring("team", "Exists")],
   ["shop", { serviceMonitorSelector: {} }],
-])("doctor passes if a second Prometheus in %s has %j", async (namespace, spec) => {
+])("doctor succeeds if a second Prometheus in %s has %j", async (namespace, spec) => {
   addPrometheus({});
   addPrometheus(spec, namespace);
   expect(await diagnosis()).toMatchObject({

@@ -15,7 +15,10 @@ Informer.prototype.run = function observed(this: Informer, options) {
 const { now } = Date;
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
-  if (pathname === "/memory") return void memoryInUse().then((usage) => response.end(JSON.stringify(usage)));
+  if (pathname === "/memory") {
+    void memoryInUse().then((usage) => response.end(JSON.stringify(usage)));
+    return;
+  }
   if (pathname === "/clock") {
     const aheadMs = Number(searchParams.get("ahead"));
     Date.now = () => now() + aheadMs;

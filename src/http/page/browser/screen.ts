@@ -19,24 +19,20 @@ export function announce(text: string): void {
 
 /** Draws the page. An update never moves findings that the user points at, has focused or reads: they wait behind a button. */
 export class Screen {
-  readonly connection: Connection = new Connection(() => this.update());
+  readonly connection: Connection = new Connection(() => this.update({ force: false }));
   view: View = parseView(location.hash);
   #shown: PageState | undefined;
   #added: ReadonlySet<string> = new Set();
   #isPaused = false;
   #isOld = false;
 
-  update({ force = false }: { force?: boolean } = {}): void {
+  update({ force }: { force: boolean }): void {
     const { state } = this.connection;
     if (!state || (this.#isPaused && this.#shown && !force)) return;
     const before = this.#shown;
-    const [old, current] = [problemsOf(before ?? state), problemsOf(state)];
-    const ids = new Set(old.map(({ id }) => id));
-    const added = current.filter(({ id }) => !ids.has(id));
-    const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
+    const { added, moves } = changesBetween(before ?? state, state);
     const held = { ...state, findings: (before ?? state).findings };
-    const hidesProblem = answerOf(held).tone === "ok" && answerOf(state).tone !== "ok";
-    const waits = moves && !force && !hidesProblem && isReading();
+    const waits = moves && !force && canWait(held, state);
     if (moves && !waits) this.#added = new Set(added.map(({ id }) => id));
     this.#shown = waits ? held : state;
     offer(waits, added);
@@ -94,8 +90,16 @@ export class Screen {
   }
 }
 
-function problemsOf({ findings }: PageState): readonly Problem[] {
-  return findings?.problems ?? [];
+function changesBetween(before: PageState, after: PageState): { added: readonly Problem[]; moves: boolean } {
+  const [old = [], current = []] = [before.findings?.problems, after.findings?.problems];
+  const ids = new Set(old.map(({ id }) => id));
+  const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
+  return { added: current.filter(({ id }) => !ids.has(id)), moves };
+}
+
+function canWait(held: PageState, current: PageState): boolean {
+  const hidesProblem = answerOf(held).tone === "ok" && answerOf(current).tone !== "ok";
+  return !hidesProblem && isReading();
 }
 
 function isReading(): boolean {
