@@ -13,6 +13,9 @@ const idle = [
 /** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */
 const alerts = ["test/real/alerts.test.ts", "test/real/other-prometheus.test.ts"];
 
+/** Chromium needs both cores, so it does not run while the idle clusters start. */
+const browser = ["test/real/status-page.test.ts"];
+
 const config: ReturnType<typeof defineConfig> = defineConfig({
   resolve: { conditions: sourceConditions },
   ssr: { resolve: { conditions: sourceConditions } },
@@ -26,12 +29,13 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "busy",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...alerts],
+          exclude: [...idle, ...alerts, ...browser],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
       { extends: true, test: { name: "idle", include: idle, fileParallelism: true, maxWorkers: idle.length } },
       { extends: true, test: { name: "alerts", include: alerts } },
+      { extends: true, test: { name: "browser", include: browser } },
     ],
   },
 });

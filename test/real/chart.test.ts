@@ -158,7 +158,11 @@ describeReal(
 
     test("without the role, the sidecar stays alive and names the missing rule", async () => {
       await using sidecar = await Sidecar.start({ kubeconfig: await kubeconfigOf("unbound") });
-      await eventually("the log has the rule", () => /add to a ClusterRole.*jobs/.test(sidecar.log));
+      // One line covers all resource types, with the error of whichever failed first.
+      await eventually("the log has a rule", () => sidecar.log.includes("add to a ClusterRole"));
+      await eventually("/readyz has the rule", async () =>
+        /add to a ClusterRole.*jobs/.test((await sidecar.readyz()).body),
+      );
       expect(await sidecar.readyz()).toMatchObject({
         status: 500,
         body: expect.stringContaining("forbidden") as string,

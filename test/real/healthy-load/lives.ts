@@ -58,10 +58,7 @@ export const lives: readonly JobLife[] = [
   {
     name: "suspended-at-work",
     steps: ({ made, seconds }) => works(made === 0 ? 3_600 : seconds),
-    acts: [
-      { after: 15, act: (place, job) => place.patchJob(job, { suspend: true }) },
-      { after: 35, act: (place, job) => place.patchJob(job, { suspend: false }) },
-    ],
+    acts: [{ after: 15, act: (place, job) => place.interrupt(job) }],
     end: "Complete CompletionsReached",
   },
   {

@@ -1,4 +1,4 @@
-import { type ClusterAccess, type Json, Kubelet, pause, type PodStep } from "../harness/index.ts";
+import { type ClusterAccess, eventually, type Json, Kubelet, pause, type PodStep } from "../harness/index.ts";
 import { type JobLife, lives } from "./lives.ts";
 
 export const JOBS = 500;
@@ -31,9 +31,31 @@ export class LoadNamespace {
   }
 
   async deletePods(job: string): Promise<void> {
-    const pods = `/api/v1/namespaces/${this.namespace}/pods`;
-    const { items = [] } = await this.#access.raw.get(`${pods}?labelSelector=batch.kubernetes.io/job-name=${job}`);
-    await Promise.all(items.map(({ metadata: { name } }) => this.#access.raw.delete(`${pods}/${name}`)));
+    const pods = await this.#whenPods(job, (count) => count > 0);
+    await Promise.all(
+      pods.map(({ metadata: { name } }) =>
+        this.#access.raw.delete(`/api/v1/namespaces/${this.namespace}/pods/${name}`),
+      ),
+    );
+  }
+
+  /** Suspends a running Job for at least 20 seconds. */
+  async interrupt(job: string): Promise<void> {
+    await this.#whenPods(job, (count) => count > 0);
+    await this.patchJob(job, { suspend: true });
+    await pause(20_000);
+    await this.#whenPods(job, (count) => count === 0);
+    await this.patchJob(job, { suspend: false });
+  }
+
+  /** On a busy machine, the Job controller may not have acted yet. */
+  #whenPods(job: string, holds: (count: number) => boolean): Promise<Json[]> {
+    const path = `/api/v1/namespaces/${this.namespace}/pods?labelSelector=batch.kubernetes.io/job-name=${job}`;
+    const read = async (): Promise<Json[] | false> => {
+      const { items = [] } = await this.#access.raw.get(path);
+      return holds(items.length) && items;
+    };
+    return eventually(`the pods of ${job}`, read, { timeoutMs: 120_000, everyMs: 3_000 });
   }
 
   async jobs(): Promise<Json[]> {
