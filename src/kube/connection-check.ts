@@ -51,7 +51,8 @@ export class ConnectionCheck {
       let delayMs = INTERVAL_MS;
       if (!(await this.#isAnswered())) {
         if (failedSince === undefined) delayMs = RETRY_MS;
-        failedSince ??= sentAt;
+        // The interruption may have begun while the ping was in progress, so data from shortly after its start proves nothing.
+        failedSince ??= (sentAt + clock.monotonic()) / 2;
       } else if (failedSince !== undefined) {
         onInterruption(failedSince);
         failedSince = undefined;

@@ -258,6 +258,22 @@ describe("a watch without events", () => {
     await expect(read).rejects.toMatchObject({ reason: "ConnectionLost" });
     expect(await text(await watch.transport.exchange(request()))).toBe("ok");
   });
+
+  it("also fails if its last data arrived while the unanswered ping was in progress", async () => {
+    let pings = 0;
+    await using server = await LoopbackServer.start(({ url }, response) => {
+      if (url !== "/livez") response.write("first");
+      else if (++pings > 1) response.end();
+    });
+    const clock = new VirtualClock();
+    const { transport } = await clusterOf({ server: server.url }, clock);
+    const reader = (await transport.exchange(request({ pool: "watches" }))).body[Symbol.asyncIterator]();
+    await reader.next();
+    await expect.poll(() => pings).toBe(1);
+    const failed = expect(reader.next()).rejects.toThrow("connection stopped responding");
+    await clock.advance(7_000);
+    await failed;
+  });
 });
 
 describe("a closed cluster", () => {
