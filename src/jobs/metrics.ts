@@ -9,6 +9,16 @@ const reasons = [...new Set(checks.flatMap((check) => Object.keys(check.reasons)
 
 type FindingLabel = "check" | "namespace" | "owner_kind" | "owner_name" | "resource" | "name" | "cause";
 
+/** Alerts and dashboards join the metrics of a finding on these labels. */
+const objectLabels = {
+  namespace: "open",
+  owner_kind: "open",
+  owner_name: "open",
+  resource: "open",
+  name: "open",
+  cause: "open",
+} as const;
+
 export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" | "caused_by"> = {
   name: "stalewatch_stuck_since_timestamp_seconds",
   type: "gauge",
@@ -17,12 +27,7 @@ export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" |
     check: ids,
     reason: reasons,
     severity: ["info", "warning", "critical"],
-    namespace: "open",
-    owner_kind: "open",
-    owner_name: "open",
-    resource: "open",
-    name: "open",
-    cause: "open",
+    ...objectLabels,
     caused_by: "open",
   },
   stability: "BETA",
@@ -42,12 +47,7 @@ export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
   help: "Always 1. The message says why the object is stuck or has failed. Present for findings that raise an alert.",
   labels: {
     check: ids,
-    namespace: "open",
-    owner_kind: "open",
-    owner_name: "open",
-    resource: "open",
-    name: "open",
-    cause: "open",
+    ...objectLabels,
     message: "open",
   },
   stability: "ALPHA",

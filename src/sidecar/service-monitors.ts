@@ -9,6 +9,7 @@ import {
   metadataOf,
   parseLabelSelector,
   type Resource,
+  resources,
 } from "../kube/index.ts";
 
 interface LabelSelector {
@@ -55,13 +56,7 @@ const scraperTypes = [
     keep,
   }),
 ];
-const namespaces = metadataOf({
-  group: "",
-  version: "v1",
-  kind: "Namespace",
-  resource: "namespaces",
-  namespaced: false,
-});
+const namespaces = metadataOf(resources.namespaces);
 
 const OWN_LABEL = "app.kubernetes.io/name=stalewatch";
 
