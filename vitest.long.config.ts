@@ -6,6 +6,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
     include: ["test/long/**/*.test.ts"],
+    globalSetup: ["test/real/harness/packed-product.ts"],
     fileParallelism: false,
     testTimeout: 2 * 3_600_000,
     hookTimeout: 120_000,

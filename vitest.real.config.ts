@@ -1,4 +1,5 @@
 import { defineConfig } from "vitest/config";
+import { packedLibrary } from "./test/real/harness/packed-library.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
 /** Mostly wait, in clusters of their own: `--project idle` runs them beside the others. */
@@ -17,9 +18,11 @@ const alerts = ["test/real/alerts.test.ts", "test/real/other-prometheus.test.ts"
 const browser = ["test/real/status-page.test.ts"];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
+  plugins: [packedLibrary],
   resolve: { conditions: sourceConditions },
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
+    globalSetup: ["test/real/harness/packed-product.ts"],
     fileParallelism: false,
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -10,6 +10,8 @@ export { Daemon, eventually, freePort, pause } from "./daemon.ts";
 export { DelayingProxy } from "./proxies.ts";
 export { Jaeger, type JaegerSpan } from "./jaeger.ts";
 export { Kubelet, type PodStep } from "./kubelet.ts";
+export { WITH_PACKED_LIBRARY } from "./packed-library.ts";
+export { packedProduct, stalewatch } from "./packed-product.ts";
 export { usageOf } from "./process-usage.ts";
 export { lintMetrics, Prometheus, type PrometheusOptions } from "./prometheus.ts";
 export { type Json, RawClient } from "./raw-client.ts";

@@ -2,12 +2,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Daemon, freePort } from "./daemon.ts";
+import { packedProduct } from "./packed-product.ts";
 
 export interface SidecarOptions {
   kubeconfig: string;
   args?: readonly string[];
   env?: Readonly<Record<string, string>>;
-  /** Path of stalewatch.js. Defaults to the one that runs the source. */
+  /** Path of stalewatch.js. Defaults to that of the packed product. */
   bin?: string;
 }
 
@@ -15,8 +16,6 @@ export interface Page {
   status: number;
   body: string;
 }
-
-const sourceBin = join(import.meta.dirname, "../../../bin/stalewatch.js");
 
 /** Runs `stalewatch run` as a process. */
 export class Sidecar implements AsyncDisposable {
@@ -44,7 +43,7 @@ export class Sidecar implements AsyncDisposable {
       directory,
       ...(options.env ? { env: options.env } : {}),
       args: [
-        options.bin ?? sourceBin,
+        options.bin ?? packedProduct().bin,
         "run",
         `--kubeconfig=${options.kubeconfig}`,
         `--metrics-bind-address=127.0.0.1:${ports[0]}`,
