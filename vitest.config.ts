@@ -27,6 +27,18 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         },
       },
       { extends: true, test: { name: "isolated", include: ISOLATED } },
+      {
+        extends: true,
+        test: {
+          name: "types",
+          typecheck: {
+            enabled: true,
+            only: true,
+            include: ["test/**/*.test-d.ts"],
+            tsconfig: "tsconfig.type-tests.json",
+          },
+        },
+      },
     ],
   },
 });

@@ -1,11 +1,10 @@
 import { Readable } from "node:stream";
 import { inspect } from "node:util";
-import type { V1Deployment, V1LimitRange } from "@kubernetes/client-node";
-import { describe, expect, expectTypeOf, test } from "vitest";
+import type { V1Deployment } from "@kubernetes/client-node";
+import { describe, expect, test } from "vitest";
 import {
   Controller,
   defineResource,
-  type FromModel,
   KubeClient,
   metadataOf,
   type ReconcileContext,
@@ -64,8 +63,6 @@ describe("caches", () => {
       read: ({ cached }) => cached(deployments).get("shop/web")?.status?.conditions?.[0]?.lastUpdateTime,
     });
     expect(times).toEqual([lastUpdateTime]);
-    expectTypeOf(times).toEqualTypeOf<(string | undefined)[]>();
-    expectTypeOf<NonNullable<FromModel<V1LimitRange>["spec"]>["limits"][number]>().toHaveProperty("default");
   });
 
   test("contain the pod template of fullJobs", async () => {

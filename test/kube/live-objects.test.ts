@@ -1,4 +1,4 @@
-import { describe, expect, expectTypeOf, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   isAlreadyExists,
   isConflict,
@@ -56,13 +56,6 @@ describe("live objects", () => {
     await expect(client.update(jobs, structuredClone(live))).rejects.toMatchObject(error);
     await client.patch(jobs, cached.metadata, { type: "merge", body: { spec: { suspend: true } } });
     await expect(client.get(jobs, cached.metadata)).resolves.toMatchObject({ spec: { suspend: true } });
-  });
-
-  it("have their own type", () => {
-    expectTypeOf<Parameters<typeof KubeClient.prototype.update<Job>>[1]>().toEqualTypeOf<Live<Job>>();
-    expectTypeOf<Job>().not.toExtend<Live<Job>>();
-    expectTypeOf<Live<Job>>().toExtend<Job>();
-    expectTypeOf<Awaited<ReturnType<typeof KubeClient.prototype.get<Job>>>>().toEqualTypeOf<Live<Job>>();
   });
 
   it("are reported as missing or existing by the API server", async () => {

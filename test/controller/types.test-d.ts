@@ -1,9 +1,12 @@
-import { expect, expectTypeOf, test } from "vitest";
+import type { V1Deployment, V1LimitRange } from "@kubernetes/client-node";
+import { expectTypeOf, test } from "vitest";
 import {
   Controller,
   defineInterval,
+  defineResource,
   defineWatch,
   type DeepReadonly,
+  type FromModel,
   type Job,
   type Lister,
   type Live,
@@ -23,7 +26,7 @@ function noteOf({ object }: ReconcileContext<Run>): string | undefined {
 }
 
 test("types of objects and intervals are inferred", () => {
-  const runner = new Controller("runner", {
+  void new Controller("runner", {
     for: runs,
     owns: [jobs],
     watches: [
@@ -53,11 +56,28 @@ test("types of objects and intervals are inferred", () => {
       return requeue.after(Approval);
     },
   });
-  expect(runner.intervals.map(({ name }) => name)).toContain("Approval");
 });
 
 test("reconcile cannot return a number", () => {
-  const options = { for: runs, reconcile: () => 30 };
+  void new Controller("runner", { for: runs, reconcile: () => undefined });
   // @ts-expect-error -- return requeue.after(interval)
-  expect(() => new Controller("runner", options)).not.toThrow();
+  void new Controller("runner", { for: runs, reconcile: () => 30 });
+});
+
+test("a cached model of client-node has the types of its JSON", () => {
+  const deployments = defineResource<V1Deployment>({
+    group: "apps",
+    version: "v1",
+    kind: "Deployment",
+    resource: "deployments",
+  });
+  void new Controller("runner", {
+    for: runs,
+    owns: [deployments],
+    reconcile({ cached }) {
+      const condition = cached(deployments).get("shop/web")?.status?.conditions?.[0];
+      expectTypeOf(condition?.lastUpdateTime).toEqualTypeOf<string | undefined>();
+    },
+  });
+  expectTypeOf<NonNullable<FromModel<V1LimitRange>["spec"]>["limits"][number]>().toHaveProperty("default");
 });
