@@ -32,6 +32,6 @@ export function objectsOf(manifests: string): Json[] {
 }
 
 export async function installOperatorCrds(cluster: ClusterAccess): Promise<void> {
-  await kubectl(cluster, "create", "--validate=false", "-f", join(buildCache, "operator-crds"));
+  await kubectl(cluster, "create", "--validate=false", "-f", join(buildCache, "bin/operator-crds"));
   await kubectl(cluster, "wait", "--for=condition=Established", "crd", "--all", "--timeout=90s");
 }
