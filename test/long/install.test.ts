@@ -2,10 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { CacheView, JobsAnswer } from "../../src/http/index.ts";
 import type { Diagnosis } from "../../src/sidecar/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, run } from "../real/chart/tools.ts";
 import {
   clusterTools,
@@ -16,6 +14,7 @@ import {
   Prometheus,
   RealCluster,
   type Rule,
+  stalewatch,
 } from "../real/harness/index.ts";
 import { ACCOUNT_FOLDER, startPod } from "./install/pod.ts";
 
@@ -190,12 +189,9 @@ async function brokenFeatures(): Promise<string[]> {
 /** Includes the checks that doctor skips for a missing permission. */
 async function doctorProblems(): Promise<string[]> {
   const token = await cluster.serviceAccountToken("stalewatch", "stalewatch", 600);
-  const terminal = memoryTerminal();
-  await main(
-    ["doctor", "--metrics-secure", `--kubeconfig=${cluster.kubeconfig({ credentials: { token } })}`, "-o", "json"],
-    { terminal },
-  );
-  const diagnoses = JSON.parse(terminal.stdout()) as Diagnosis[];
+  const kubeconfig = cluster.kubeconfig({ credentials: { token } });
+  const { stdout } = await stalewatch("doctor", "--metrics-secure", `--kubeconfig=${kubeconfig}`, "-o", "json");
+  const diagnoses = JSON.parse(stdout) as Diagnosis[];
   return diagnoses.filter(({ ok, message }) => !ok || message.startsWith("cannot")).map(({ message }) => message);
 }
 

@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { expect, test } from "vitest";
+import { packedProduct } from "../real/harness/index.ts";
 import { stringify } from "yaml";
 import { typicalJob } from "../../bench/load/objects.ts";
 import { CREATED } from "../jobs/objects.ts";
@@ -43,7 +43,7 @@ test.each([
   ["JSON", json],
   ["YAML", yaml],
 ])("reads a dump of 50,000 Jobs as %s with a heap of 128 MB", async (_, dump) => {
-  const bin = join(import.meta.dirname, "../../bin/stalewatch.js");
+  const { bin } = packedProduct();
   const argv = [`--max-old-space-size=${HEAP}`, bin, "jobs", "-f", "-", "--at", "2026-01-02T03:05:00Z", "-o", "json"];
   const child = spawn(process.execPath, argv, { stdio: ["pipe", "pipe", "inherit"] });
   const answer = text(child.stdout);

@@ -3,10 +3,15 @@ import { createServer as createPlainServer } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { Diagnosis } from "../../src/sidecar/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
-import { type ClusterAccess, clusterTools, describeReal, eventually, sharedCluster } from "./harness/index.ts";
+import {
+  type ClusterAccess,
+  clusterTools,
+  describeReal,
+  eventually,
+  sharedCluster,
+  stalewatch,
+} from "./harness/index.ts";
 
 const GROUP = "/apis/aggregated.example.com/v1";
 const API_SERVICE = "/apis/apiregistration.k8s.io/v1/apiservices";
@@ -70,9 +75,9 @@ describeReal("an aggregated API without the end of the initial events", clusterT
   });
 
   test("doctor names the resource type that informers never sync, and no other", async () => {
-    const terminal = memoryTerminal();
-    expect(await main(["doctor", `--kubeconfig=${cluster.kubeconfig()}`, "-o", "json"], { terminal })).toBe(1);
-    const diagnoses = JSON.parse(terminal.stdout()) as Diagnosis[];
+    const { code, stdout } = await stalewatch("doctor", `--kubeconfig=${cluster.kubeconfig()}`, "-o", "json");
+    expect(code).toBe(1);
+    const diagnoses = JSON.parse(stdout) as Diagnosis[];
     expect(diagnoses.filter(({ ok }) => !ok)).toEqual([
       {
         check: "api",
@@ -95,10 +100,9 @@ describeReal("an aggregated API without the end of the initial events", clusterT
     onTestFinished(() => void metrics.close());
     await once(metrics, "listening");
     const target = `--target=shop=http://127.0.0.1:${(metrics.address() as AddressInfo).port}`;
-    const terminal = memoryTerminal();
-    const args = ["lag", `--kubeconfig=${cluster.kubeconfig()}`, target, "--exit-code"];
-    expect(await main(args, { terminal })).toBe(10);
-    const lines = terminal.stdout().split("\n");
+    const { code, stdout } = await stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, target, "--exit-code");
+    expect(code).toBe(10);
+    const lines = stdout.split("\n");
     expect(lines.find((line) => line.includes("widgets"))).toMatch(
       /never_synced .* no first list for at least \d+s: APIService v1\./,
     );

@@ -2,9 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { loadCluster } from "stalewatch";
-import { systemClock } from "../../src/base/index.ts";
-import { type Diagnosis, examine } from "../../src/sidecar/index.ts";
+import type { Diagnosis } from "../../src/sidecar/index.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -13,6 +11,7 @@ import {
   type Json,
   type Rule,
   sharedCluster,
+  stalewatch,
 } from "./harness/index.ts";
 
 const NAMESPACE = "stalewatch";
@@ -69,12 +68,8 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
   }
 
   async function denied(): Promise<readonly Diagnosis[]> {
-    await using cluster = await loadCluster({ kubeconfig: kubeconfig() });
-    const found: Diagnosis[] = [];
-    const signal = AbortSignal.timeout(30_000);
-    const options = { cluster, reviewsTokens: true, variables: {}, clock: systemClock, signal };
-    for await (const diagnosis of examine(options)) found.push(diagnosis);
-    return found.filter(({ ok }) => !ok);
+    const { stdout } = await stalewatch("doctor", "--metrics-secure", `--kubeconfig=${kubeconfig()}`, "-o", "json");
+    return (JSON.parse(stdout) as Diagnosis[]).filter(({ ok }) => !ok);
   }
 
   test("grants the permissions that the sidecar needs, and no others", async () => {

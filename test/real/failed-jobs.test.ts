@@ -1,7 +1,14 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { main } from "../../src/cli/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
-import { clusterTools, describeReal, eventually, type Json, pause, RealCluster, Sidecar } from "./harness/index.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  type Json,
+  pause,
+  RealCluster,
+  Sidecar,
+  stalewatch,
+} from "./harness/index.ts";
 import { deployedPermissions } from "./stuck-jobs/findings.ts";
 import { podStatus, running, TestNamespace, timestamp, transitionOf } from "./stuck-jobs/test-namespace.ts";
 
@@ -10,9 +17,8 @@ const ended = (exitCode: number, more: object = {}): object => ({
 });
 
 async function jobs({ name }: TestNamespace, ...args: string[]): Promise<string> {
-  const terminal = memoryTerminal();
-  await main(["jobs", "-n", name, ...args], { terminal });
-  return terminal.stdout() + terminal.stderr();
+  const { stdout, stderr } = await stalewatch("jobs", "-n", name, ...args);
+  return stdout + stderr;
 }
 
 async function startPod(namespace: TestNamespace, number = 1): Promise<Json> {

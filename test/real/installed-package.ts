@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { packedProduct } from "./harness/index.ts";
 
 export interface Output {
   stdout: string;
@@ -24,11 +25,9 @@ export class InstalledPackage implements AsyncDisposable {
   /** Also installs the named packages from the npm registry. */
   static async create(...others: readonly string[]): Promise<InstalledPackage> {
     const folder = await mkdtemp(join(tmpdir(), "stalewatch-package-"));
-    const packed = await run("npm", ["pack", "--json", "--pack-destination", folder], root);
-    // The build in `prepack` may print something first.
-    const [made] = JSON.parse(packed.stdout.slice(packed.stdout.indexOf("[\n"))) as [{ filename: string }];
-    const tarball = join(folder, made.filename);
-    await run("npm", ["install", "--prefix", folder, "--no-audit", "--no-fund", tarball, ...others], folder);
+    const { tarball } = packedProduct();
+    const options = ["--prefix", folder, "--prefer-offline", "--no-audit", "--no-fund"];
+    await run("npm", ["install", ...options, tarball, ...others], folder);
     return new InstalledPackage(folder, tarball);
   }
 

@@ -1,8 +1,14 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { CachesAnswer } from "../../src/http/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
-import { clusterTools, ControllerManager, describeReal, Kubelet, pause, RealCluster } from "./harness/index.ts";
+import {
+  clusterTools,
+  ControllerManager,
+  describeReal,
+  Kubelet,
+  pause,
+  RealCluster,
+  stalewatch,
+} from "./harness/index.ts";
 import { createJob, jobNames } from "./jobs.ts";
 import { TARGET, targetFlags } from "./lag-proof/proof.ts";
 
@@ -24,15 +30,15 @@ describeReal("stalewatch lag with a kube-controller-manager as target", clusterT
     kubelet = new Kubelet(cluster, { namespace: "shop", plan: () => ["running", "succeeded"] });
     await cluster.raw.post(`/apis/batch/v1/namespaces/shop/cronjobs`, cronJob());
     await cluster.raw.post(`/apis/apps/v1/namespaces/shop/deployments`, deployment());
-    const terminal = memoryTerminal();
     const flags = [`--for=${FOR_S}s`, "--watch-resource=apps/v1/deployments", ...targetFlags(cluster, manager)];
-    const looking = main(["lag", `--kubeconfig=${cluster.kubeconfig()}`, ...flags, "-o", "json"], { terminal });
+    const looking = stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, ...flags, "-o", "json");
     await pause(20_000);
     for (const name of jobNames(20)) await createJob(cluster, "shop", name);
     await cluster.raw.patch(DEPLOYMENT, { spec: { minReadySeconds: 1 } });
-    expect(await looking).toBe(0);
-    answer = JSON.parse(terminal.stdout()) as CachesAnswer;
-    errors = terminal.stderr();
+    const { code, stdout, stderr } = await looking;
+    expect(code, stderr).toBe(0);
+    answer = JSON.parse(stdout) as CachesAnswer;
+    errors = stderr;
   }, 180_000);
 
   afterAll(async () => {

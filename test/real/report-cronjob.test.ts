@@ -7,7 +7,15 @@ import { json } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { clusterTools, describeReal, eventually, type Json, Kubelet, sharedCluster } from "./harness/index.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  type Json,
+  Kubelet,
+  packedProduct,
+  sharedCluster,
+} from "./harness/index.ts";
 import { createJob, endOf } from "./jobs.ts";
 import { deployedPermissions } from "./stuck-jobs/findings.ts";
 
@@ -21,7 +29,9 @@ async function report(kubeconfig: string, namespace: string, url?: string): Prom
     (request, response) => void json(request).then((body) => response.end(void posted.push(body))),
   );
   await once(webhook.listen(0, "127.0.0.1"), "listening");
-  const args = (spec.containers[0].command as string[]).slice(1).map((arg) => arg.replace("/app/", "./"));
+  const args = (spec.containers[0].command as string[])
+    .slice(1)
+    .map((arg) => arg.replace("/app/bin/stalewatch.js", packedProduct().bin));
   const env = {
     KUBECONFIG: kubeconfig,
     STALEWATCH_NAMESPACE: namespace,

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { ruleFile } from "../../src/mixin/index.ts";
-import { read, root } from "../docs/markdown.ts";
+import { read } from "../docs/markdown.ts";
 import { runbookLines } from "../mixin/runbooks.ts";
 import {
   Alertmanager,
@@ -14,6 +14,7 @@ import {
   describeReal,
   eventually,
   type Json,
+  packedProduct,
   Prometheus,
   requireTool,
   sharedCluster,
@@ -53,7 +54,7 @@ describeReal(
       folder = mkdtempSync(join(tmpdir(), "stalewatch-runbooks-"));
       stack.defer(() => rmSync(folder, { recursive: true, force: true }));
       for (const tool of ["kubectl", "amtool"] as const) symlinkSync(requireTool(tool), join(folder, tool));
-      symlinkSync(join(root, "bin/stalewatch.js"), join(folder, "stalewatch"));
+      symlinkSync(packedProduct().bin, join(folder, "stalewatch"));
 
       const cluster = sharedCluster();
       kubeconfig = cluster.kubeconfig();

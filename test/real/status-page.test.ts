@@ -10,6 +10,7 @@ import {
   describeReal,
   eventually,
   freePort,
+  packedProduct,
   pause,
   requireTool,
   TcpProxy,
@@ -112,10 +113,10 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     [browser] = await Promise.all([startBrowser(), states.start()]);
     // These states take a minute, so they begin first.
     const billing = await states.stalledController();
-    urls.stalled = await states.sidecar({ namespaces: ["default"], targets: [billing.target("billing")] });
+    urls.stalled = await states.sidecar({ namespaces: ["default"], targets: [billing] });
     urls.everything = await states.sidecar({
       namespaces: ["shop", "policy", "ops"],
-      targets: [billing.target("billing")],
+      targets: [billing],
     });
     await states.breakWebhook("policy", 40);
     const ops = await states.namespace("ops", ["backup-once"]);
@@ -208,7 +209,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     });
 
     test("in the demo, which prints its address first", async () => {
-      const args = [join(process.cwd(), "bin/stalewatch.js"), "demo"];
+      const args = [packedProduct().bin, "demo"];
       await using demo = new Daemon({
         name: "demo",
         command: process.execPath,

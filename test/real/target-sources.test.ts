@@ -1,6 +1,4 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { main } from "../../src/cli/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { MetricsServer } from "../lag/metrics-server.ts";
 import {
   clusterTools,
@@ -12,6 +10,7 @@ import {
   Prometheus,
   RealCluster,
   Sidecar,
+  stalewatch,
 } from "./harness/index.ts";
 import { JobLoad } from "./lag-proof/proof.ts";
 import { type RelayedScrape, startRelay } from "./lag-proof/relay.ts";
@@ -62,12 +61,8 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
   });
 
   async function run(command: string, ...args: string[]): Promise<string> {
-    const terminal = memoryTerminal();
-    await main([command, `--kubeconfig=${cluster.kubeconfig()}`, ...args], {
-      terminal,
-      signal: new AbortController().signal,
-    });
-    return terminal.stdout() + terminal.stderr();
+    const { stdout, stderr } = await stalewatch(command, `--kubeconfig=${cluster.kubeconfig()}`, ...args);
+    return stdout + stderr;
   }
 
   test("rejects several clusters, and explains a selector that selects nothing", async () => {

@@ -2,10 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import { renderTable } from "../../src/cli/output.ts";
 import type { Recommendation } from "../../src/tuning/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { Daemon, freePort } from "./harness/daemon.ts";
 import {
   clusterTools,
@@ -15,6 +13,8 @@ import {
   Prometheus,
   RealCluster,
   requireTool,
+  stalewatch,
+  WITH_PACKED_LIBRARY,
 } from "./harness/index.ts";
 import { forEach } from "./jobs.ts";
 
@@ -39,9 +39,8 @@ interface Result {
 type Periods = Readonly<Record<"orders" | "invoices", string>>;
 
 async function tune({ url }: Prometheus, ...args: string[]): Promise<{ out: string; err: string }> {
-  const terminal = memoryTerminal();
-  await main(["tune", ...args, `--prometheus=${url}`], { terminal });
-  return { out: terminal.stdout(), err: terminal.stderr() };
+  const { stdout, stderr } = await stalewatch("tune", ...args, `--prometheus=${url}`);
+  return { out: stdout, err: stderr };
 }
 
 async function resultOf(prometheus: Prometheus, controller: string, period: string): Promise<Result> {
@@ -80,7 +79,7 @@ async function run(
       env: { KUBECONFIG: cluster.kubeconfig() },
       command: name === "orders" ? requireTool("resync-peer") : process.execPath,
       args: [
-        ...(name === "orders" ? [] : [join(import.meta.dirname, "tune/library-peer.ts")]),
+        ...(name === "orders" ? [] : [WITH_PACKED_LIBRARY, join(import.meta.dirname, "tune/library-peer.ts")]),
         `--sync-period=${periods[name]}`,
         `--workers=${TRUTH.workers}`,
         `--reconcile-time=${TRUTH.reconcileSeconds}s`,

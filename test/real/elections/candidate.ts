@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { type ClusterAccess, Daemon, requireTool } from "../harness/index.ts";
+import { type ClusterAccess, Daemon, requireTool, WITH_PACKED_LIBRARY } from "../harness/index.ts";
 
 export interface Terms {
   /** Namespace of the Lease and the ConfigMap. */
@@ -30,7 +30,7 @@ export class Candidate implements AsyncDisposable {
   /** `server` can be that of a `Cable`. */
   static ours(access: ClusterAccess, terms: Terms, identity: string, server: string = access.server): Candidate {
     const task = { ...terms, identity, kubeconfig: access.kubeconfig({ server }) };
-    const args = [fileURLToPath(new URL("./elector.ts", import.meta.url)), JSON.stringify(task)];
+    const args = [WITH_PACKED_LIBRARY, fileURLToPath(new URL("./elector.ts", import.meta.url)), JSON.stringify(task)];
     const { directory } = access;
     return new Candidate(identity, new Daemon({ name: identity, command: process.execPath, args, directory }));
   }

@@ -1,16 +1,31 @@
 // Loaded into `stalewatch run` with --import: serves the names and versions in its caches and its memory usage, and can change its clock.
 // See observed-sidecar.ts.
 import { createServer } from "node:http";
+import { registerHooks } from "node:module";
 import { setImmediate } from "node:timers/promises";
-import { Informer } from "../../../src/cache/index.ts";
+import type { Informer } from "../../../src/cache/index.ts";
 
 const informers = new Set<Informer>();
-// oxlint-disable-next-line typescript/unbound-method -- called with the informer below
-const { run } = Informer.prototype;
-Informer.prototype.run = function observed(this: Informer, options) {
-  informers.add(this);
-  return run.call(this, options).finally(() => informers.delete(this));
-};
+
+function observe({ prototype }: typeof Informer): void {
+  // oxlint-disable-next-line typescript/unbound-method -- called with the informer below
+  const { run } = prototype;
+  prototype.run = function observed(this: Informer, options) {
+    informers.add(this);
+    return run.call(this, options).finally(() => informers.delete(this));
+  };
+}
+
+// The bundle does not export the class, so its file gets one more line. If none does, the tests find no caches and fail.
+Object.assign(globalThis, { observe });
+registerHooks({
+  load(url, context, next) {
+    const loaded = next(url, context);
+    const { source } = loaded;
+    const isDefinition = typeof source === "string" && /^(var Informer = class|class Informer) /m.test(source);
+    return isDefinition ? { ...loaded, source: `${source}\nobserve(Informer);` } : loaded;
+  },
+});
 
 const { now } = Date;
 const server = createServer((request, response) => {

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { packedProduct } from "../harness/index.ts";
 
-const bin = join(import.meta.dirname, "../../../bin/stalewatch.js");
 /** Prints the maximum resident memory in KiB. */
 const atExit = "process.on('exit',()=>console.error('maxRSS='+process.resourceUsage().maxRSS))";
 
@@ -38,7 +38,7 @@ export async function readYamlBombs(): Promise<number> {
 }
 
 async function memoryOf(args: readonly string[]): Promise<number> {
-  const argv = [`--import=data:text/javascript,${atExit}`, bin, ...args];
+  const argv = [`--import=data:text/javascript,${atExit}`, packedProduct().bin, ...args];
   const child = spawn(process.execPath, argv, { stdio: ["ignore", "ignore", "pipe"], timeout: 30_000 });
   const output = await text(child.stderr);
   const [, kibibytes = "Infinity"] = /maxRSS=(\d+)/.exec(output) ?? [];

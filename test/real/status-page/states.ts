@@ -1,8 +1,9 @@
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { noopLog } from "../../../src/base/index.ts";
 import { ExternalController } from "../../../src/demo/external-controller.ts";
 import { loadCluster } from "../../../src/index.ts";
-import { Sidecar, type SidecarOptions } from "../../../src/sidecar/index.ts";
-import { Kubelet, type PodStep, RealCluster } from "../harness/index.ts";
+import { Kubelet, type PodStep, RealCluster, Sidecar } from "../harness/index.ts";
 import { forEach, jobNames, jobSpec } from "../jobs.ts";
 import { podStatus, TestNamespace, timestamp } from "../stuck-jobs/test-namespace.ts";
 import { Webhooks } from "../stuck-jobs/webhooks.ts";
@@ -71,34 +72,30 @@ export class PageCluster implements AsyncDisposable {
     await forEach(jobNames(jobs), (job) => namespace.createJob({}, { name: job }));
   }
 
-  /** Starts a controller whose cache of Jobs receives no events. */
-  async stalledController(): Promise<ExternalController> {
+  /** Starts a controller whose cache of Jobs receives no events. Returns its entry of `targets`. */
+  async stalledController(): Promise<object> {
     const { transport } = this.#stack.use(await loadCluster({ kubeconfig: this.cluster.kubeconfig() }));
     const controller = await ExternalController.start("billing", transport, noopLog);
     this.#stack.defer(() => controller.stop());
     controller.pause();
-    return controller;
+    return { name: "billing", url: controller.target("billing").address, scope: "all" };
   }
 
   /** Returns the address of the page. */
-  async sidecar(options: Partial<SidecarOptions>, server: string = this.cluster.server): Promise<string> {
+  async sidecar(
+    { namespaces, targets = [] }: { namespaces: readonly string[]; targets?: readonly object[] },
+    server: string = this.cluster.server,
+  ): Promise<string> {
+    const folder = mkdtempSync(join(this.cluster.directory, "sidecar-"));
+    const [config, thresholds] = [join(folder, "config.yaml"), join(folder, "thresholds.yaml")];
     const checks = ["image-pull", "admission-denied", "unschedulable", "container-config"];
-    const sidecar = new Sidecar({
-      cluster: this.#stack.use(await loadCluster({ kubeconfig: this.cluster.kubeconfig({ server }) })),
-      version: "0.0.0-test",
-      metricsBindAddress: "0",
-      healthProbeBindAddress: "0",
-      statusBindAddress: "127.0.0.1:0",
-      thresholds: checks.map((check) => ({ check, ages: { warningMs: 0 } })),
-      ...options,
+    writeFileSync(thresholds, JSON.stringify(checks.map((check) => ({ check, warning: "0s" }))));
+    writeFileSync(config, JSON.stringify({ namespace: namespaces, thresholds, targets }));
+    const sidecar = await Sidecar.start({
+      kubeconfig: this.cluster.kubeconfig({ server }),
+      args: [`--config=${config}`],
     });
-    const stop = new AbortController();
-    const running = sidecar.run({ signal: stop.signal });
-    this.#stack.defer(() => {
-      stop.abort();
-      return running;
-    });
-    return `${(await sidecar.whenListening()).status}/`;
+    return `${this.#stack.use(sidecar).urls.status}/`;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

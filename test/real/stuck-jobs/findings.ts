@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { parseAllDocuments } from "yaml";
-import { type ClusterAccess, type Json, requireTool, type Rule } from "../harness/index.ts";
+import { type ClusterAccess, type Json, requireTool, type Rule, stalewatch } from "../harness/index.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const run = promisify(execFile);
@@ -42,8 +42,8 @@ export async function dumpOf(access: ClusterAccess, ...more: readonly string[]):
 
 /** Returns the output of `stalewatch jobs -f` with --all. */
 export async function jobsInFile(file: string, ...args: readonly string[]): Promise<Answer> {
-  const command = [join(root, "bin/stalewatch.js"), "jobs", "-f", file, "-o", "json", "--all", ...args];
-  const { stdout } = await run(process.execPath, command, { maxBuffer: 64 << 20 });
+  const { code, stdout, stderr } = await stalewatch("jobs", "-f", file, "-o", "json", "--all", ...args);
+  if (code !== 0) throw new Error(`stalewatch jobs exited with ${code}: ${stderr}`);
   return JSON.parse(stdout) as Answer;
 }
 
