@@ -76,6 +76,7 @@ describe("stalewatch record", () => {
     const times = lines.map(({ at }) => at);
     expect(times).toEqual(times.toSorted());
     expect(lines.at(-1)?.type).toBe("END");
+    expect(lines[0]).toMatchObject({ formatVersion: 2 });
     const jobs = lines.find(({ object }) => object?.kind === "JobList");
     expect(jobs).toMatchObject({ type: "LISTED", sentAt: expect.any(String) as string });
     expect(jobs?.object).toMatchObject({ apiVersion: "batch/v1", metadata: { resourceVersion: /^\d+$/ } });

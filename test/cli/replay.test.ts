@@ -94,6 +94,11 @@ kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1
       /cannot read .* line 1: .*: use stalewatch jobs -f for files with objects\n$/,
     ],
     ["objects in JSON", jsonList([job]), /cannot read .* line 1: .*: use stalewatch jobs -f for files with objects\n$/],
+    [
+      "a newer format version",
+      JSON.stringify({ at: CREATED, type: "LISTED", formatVersion: 3, object: LIST }),
+      /^error: .*r\.ndjson has format version 3, but this Stalewatch reads only versions up to 2: upgrade Stalewatch\n$/,
+    ],
     ["no lines", "", /r\.ndjson is empty\n$/],
     [
       "an invalid first line",

@@ -199,7 +199,7 @@ describe("the file with saved ages", () => {
 
   it.each([
     ["truncated", '{"version":1,"sta', "Unterminated string in JSON"],
-    ["of another version", '{"version":2,"states":[]}', "it does not have format version 1"],
+    ["of a newer version", '{"version":2,"states":[]}', "it does not have format version 1"],
     ["damaged", '{"version":1,"states":[["uid-1"]]}', "it contains an invalid state"],
   ])("is ignored and replaced if it is %s", async (_what, text, error) => {
     incident.begin();

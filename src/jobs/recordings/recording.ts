@@ -11,6 +11,12 @@ import { MAX_OBJECT_LENGTH } from "../dumps/format.ts";
 import { textPieces } from "../dumps/text.ts";
 
 /**
+ * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
+ * `undecodable`. A recording without `formatVersion` has version 1 or 2.
+ */
+const FORMAT_VERSION = 2;
+
+/**
  * A line of a recording (docs/jobs.md). `at` is wall time in milliseconds. `sentAt` is the time of the request, if known.
  */
 export type RecordedLine = { readonly at: number; readonly line: number; readonly sentAt: number | undefined } & (
@@ -39,13 +45,17 @@ export interface RecordedSample {
   readonly value: number;
 }
 
-/** Writes lines in the order of the calls, each with its time. Compresses them if the name of the file ends with .gz. */
+/**
+ * Writes lines in the order of the calls, each with its time, and the first with the format version. Compresses them if the name of the
+ * file ends with .gz.
+ */
 export class RecordingFile {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #out: Writable;
   readonly #closed: Promise<void>;
   #lastAt = 0;
+  #isEmpty = true;
   #drained: Promise<void> | undefined;
 
   private constructor(path: string, clock: Clock, file: Writable) {
@@ -92,7 +102,9 @@ export class RecordingFile {
   /** Times never decrease, even if the clock is set back. */
   #line(type: RecordedLine["type"], fields: object): string {
     this.#lastAt = Math.max(this.#lastAt, this.#clock.now());
-    return JSON.stringify({ at: new Date(this.#lastAt).toISOString(), type, ...fields });
+    const version = this.#isEmpty ? { formatVersion: FORMAT_VERSION } : {};
+    this.#isEmpty = false;
+    return JSON.stringify({ at: new Date(this.#lastAt).toISOString(), type, ...version, ...fields });
   }
 
   /** Writes all texts synchronously, so that no other line separates them. */
@@ -122,7 +134,7 @@ function unwritable(path: string, error: unknown): StalewatchError {
 
 /**
  * Yields the lines of a recording in order of time. Skips lines of unknown types, which later versions may write. Throws `BAD_RECORDING`
- * with the number of an invalid line, after all lines before it.
+ * with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines before it.
  */
 export async function* readRecording(path: string): AsyncGenerator<RecordedLine, void, void> {
   let line = 0;
@@ -131,7 +143,10 @@ export async function* readRecording(path: string): AsyncGenerator<RecordedLine,
     for await (const text of linesOf(createReadStream(path))) {
       line += 1;
       if (text.trim() === "") continue;
-      const { at, read } = parseLine(text, line);
+      const json = JSON.parse(text) as unknown;
+      if (!isRecord(json)) throw new Error("it is not a JSON object");
+      checkVersion(json, path);
+      const { at, read } = parseLine(json, line);
       if (at < lastAt) throw new Error("it is older than the previous line");
       lastAt = at;
       if (read) yield read;
@@ -161,10 +176,18 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string
   if (line !== "") yield line;
 }
 
+/** Any line may have a version, because a file may be joined from several recordings. */
+function checkVersion({ formatVersion: version = FORMAT_VERSION }: Json, path: string): void {
+  if (typeof version !== "number" || !Number.isInteger(version) || version < 1) {
+    throw new Error('"formatVersion" is not a positive integer');
+  }
+  if (version <= FORMAT_VERSION) return;
+  const message = `${oneLine(path)} has format version ${version}, but this Stalewatch reads only versions up to ${FORMAT_VERSION}`;
+  throw new StalewatchError("RECORDING_TOO_NEW", message, "upgrade Stalewatch");
+}
+
 /** Throws an error that says in a few words what is wrong. */
-function parseLine(text: string, line: number): { readonly at: number; readonly read: RecordedLine | undefined } {
-  const json = JSON.parse(text) as unknown;
-  if (!isRecord(json)) throw new Error("it is not a JSON object");
+function parseLine(json: Json, line: number): { readonly at: number; readonly read: RecordedLine | undefined } {
   const at = Date.parse(textIn(json, "at"));
   if (Number.isNaN(at)) throw new Error('"at" is not a time');
   const sentAt = typeof json["sentAt"] === "string" ? Date.parse(json["sentAt"]) : Number.NaN;
@@ -181,7 +204,7 @@ function parseLine(text: string, line: number): { readonly at: number; readonly 
     case "MODIFIED":
     case "DELETED":
     case "BOOKMARK": {
-      const isUndecodable = json["undecodable"] !== undefined;
+      const isUndecodable = json[undecodableKeyOf(json)] !== undefined;
       return { at, read: { ...position, type, object: objectIn(json), isUndecodable } };
     }
     case "WATCH_ENDED": {
@@ -208,8 +231,15 @@ function objectIn({ object }: Json): Json {
   return object;
 }
 
-function undecodableIn({ undecodable = [] }: Json): readonly (Json | undefined)[] {
-  if (!Array.isArray(undecodable)) throw new Error('"undecodable" is not a list');
+/** Version 1 has another name for the field. */
+function undecodableKeyOf(json: Json): string {
+  return "undecodable" in json ? "undecodable" : "unreadable";
+}
+
+function undecodableIn(json: Json): readonly (Json | undefined)[] {
+  const key = undecodableKeyOf(json);
+  const { [key]: undecodable = [] } = json;
+  if (!Array.isArray(undecodable)) throw new Error(`"${key}" is not a list`);
   return undecodable.map((each: unknown) => (isRecord(each) && isRecord(each["object"]) ? each["object"] : undefined));
 }
 

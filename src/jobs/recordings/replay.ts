@@ -39,13 +39,13 @@ interface Transition {
 
 export interface Replayed {
   readonly answer: ReplayAnswer;
-  /** `BAD_RECORDING` if a line could not be used. The answer then covers the lines before it. */
+  /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The answer then covers the lines before it. */
   readonly failure: StalewatchError | undefined;
   /** Wall time in milliseconds of the first line. */
   readonly startedAt: number;
 }
 
-/** Evaluates a recording. Rejects with `BAD_RECORDING` if its first line cannot be used. */
+/** Evaluates a recording. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if its first line cannot be used. */
 export async function replayRecording(path: string, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
   const found = discoverOwners ? await recordedOwners(path, ownerRules) : [];
