@@ -12,7 +12,7 @@ that link to traces.
   \`namespace\`, which is the namespace of the object, to \`exported_namespace\`.
 - Counters start at 0. A histogram appears with its first observation.
 - Metrics with one series per object export at most \`--max-series\` objects (default 5000). \`stalewatch_series_dropped_total\` counts the others.
-- Stability: ALPHA metrics may change in any release. BETA metrics keep their name. STABLE metrics also keep their labels.
+- Stability: every metric [keeps](releases.md#promises) its name, type and labels. ALPHA, BETA and STABLE show how mature it is.
 - \`process_*\` and \`nodejs_*\` describe the process. They come from the Prometheus client and are not listed here.
 
 ## OTLP

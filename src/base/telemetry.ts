@@ -7,7 +7,7 @@ export interface MetricDefinition<L extends string = string> {
   readonly labels: Readonly<Record<L, readonly string[] | "open">>;
   /** Upper bounds of histogram buckets, without +Inf. */
   readonly buckets?: readonly number[];
-  /** An ALPHA metric may change in any release. BETA keeps its name, STABLE also keeps its labels. */
+  /** How mature the metric is. A released metric keeps its name, type and labels at every level. */
   readonly stability: "ALPHA" | "BETA" | "STABLE";
   /** Set for gauges and counters with series per object. `--max-series` limits their number. */
   readonly perObject?: true;
