@@ -1,0 +1,77 @@
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { matchesIn, metricsIn, namesAfter } from "./names-in.ts";
+import type { Release } from "./releases.ts";
+import { PACKAGE, root, type Workspace } from "./workspace.ts";
+
+/** The suffix keeps the formatter, the linter and the type checker of this project away from frozen programs. */
+const PROGRAMS = "programs/*.ts.txt";
+/** A program may save a page of `/metrics` here. */
+const METRICS_FILE = "manager-metrics.txt";
+
+/** Entry points, and the values and types that they export. */
+export async function exported(workspace: Workspace, promised: readonly string[]): Promise<readonly string[]> {
+  const { exports: paths } = JSON.parse(workspace.read(`${PACKAGE}/package.json`)) as { exports: object };
+  const entries = Object.keys(paths).flatMap((path) => (path.endsWith(".json") ? [] : [join("stalewatch", path)]));
+  const names: string[] = [];
+  const types: { readonly entry: string; readonly name: string }[] = [];
+  for (const entry of entries) {
+    const script = `console.log(Object.keys(await import("${entry}")).join(" "))`;
+    const values = (await workspace.outputOf(process.execPath, ["--input-type=module", "-e", script]))
+      .trim()
+      .split(" ");
+    names.push(`entry point ${entry}`, ...values.map((name) => `value ${entry} ${name}`));
+    const unknown = reportedTypes(entry).filter((name) => !values.includes(name));
+    for (const name of new Set([...unknown, ...namesAfter(`type ${entry} `, promised)])) types.push({ entry, name });
+  }
+  const lines = types.map(({ entry, name }, at) => `export type { ${name} as T${at} } from "${entry}";\n`);
+  workspace.write("types.ts", lines.join(""));
+  const { code, stdout, stderr } = await workspace.run(...typeCheck(workspace, ["types.ts"]));
+  const failed = new Set(matchesIn(stdout, /^types\.ts\((\d+),/gm).map(Number));
+  if (code !== 0 && failed.size === 0) throw new Error(`the declarations do not compile:\n${stdout}${stderr}`);
+  const found = types.filter((_, at) => !failed.has(at + 1));
+  await workspace.outputOf(process.execPath, ["--input-type=commonjs", "-e", 'require("stalewatch")']);
+  return [...names, ...found.map(({ entry, name }) => `type ${entry} ${name}`)];
+}
+
+/** Types do not exist at run time, so the API report of the checkout lists the candidates. */
+function reportedTypes(entry: string): readonly string[] {
+  const report = readFileSync(join(root, "etc", `${entry.replace("/", "-")}.api.md`), "utf8");
+  return matchesIn(report, /^export (?:type|interface|(?:abstract )?class) (\w+)/gm);
+}
+
+/** Compiles and runs the programs of the release, and rejects if one fails. Also returns the metrics that their `Manager` serves. */
+export async function programs(workspace: Workspace): Promise<readonly string[]> {
+  const files = globSync(PROGRAMS, { cwd: workspace.folder }).map((frozen) => {
+    const file = frozen.slice(0, -".txt".length);
+    workspace.write(file, workspace.read(frozen));
+    return file;
+  });
+  await workspace.outputOf(...typeCheck(workspace, files));
+  for (const file of files) await workspace.outputOf(process.execPath, [file]);
+  const page = existsSync(workspace.path(METRICS_FILE)) ? workspace.read(METRICS_FILE) : "";
+  return [...files.map((file) => `${file} runs`), ...metricsIn(page).map((name) => `metric ${name}`)];
+}
+
+/** Entry points of the release that none of its programs imports. */
+export function entryPointsWithoutProgram({ folder, names }: Release): readonly string[] {
+  const sources = globSync(PROGRAMS, { cwd: folder }).map((file) => readFileSync(join(folder, file), "utf8"));
+  const imported = new Set(matchesIn(sources.join("\n"), / from "([^"]+)"/g));
+  return namesAfter("entry point ", names["exports"] ?? []).filter((entry) => !imported.has(entry));
+}
+
+/** Returns the command that checks the files and the declarations that they import. */
+function typeCheck(workspace: Workspace, files: readonly string[]): [program: string, args: readonly string[]] {
+  const compilerOptions = {
+    module: "nodenext",
+    types: ["node"],
+    typeRoots: [join(root, "node_modules/@types")],
+    strict: true,
+    skipLibCheck: false,
+    noEmit: true,
+    erasableSyntaxOnly: true,
+    verbatimModuleSyntax: true,
+  };
+  workspace.write("tsconfig.json", JSON.stringify({ compilerOptions, files }));
+  return [join(root, "node_modules/.bin/tsc"), ["--project", ".", "--pretty", "false"]];
+}

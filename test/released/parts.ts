@@ -1,0 +1,48 @@
+import { checks, monitoring, reference } from "./catalogs.ts";
+import { chart } from "./chart.ts";
+import { commands, exitCodes } from "./commands.ts";
+import { exported, programs } from "./library.ts";
+import { recordings } from "./recordings.ts";
+import type { Release } from "./releases.ts";
+import { routes, settings } from "./sidecar.ts";
+import { type Product, Workspace } from "./workspace.ts";
+
+/** Returns what one part of the product offers. Rejects if it cannot use a file or run a program of the release. */
+type Observer = (workspace: Workspace, promised: readonly string[]) => readonly string[] | Promise<readonly string[]>;
+
+/** The keys are those of `names` in a release. */
+const OBSERVERS: Readonly<Record<string, Observer>> = {
+  programs,
+  exports: exported,
+  commands,
+  exitCodes,
+  checks,
+  monitoring,
+  reference,
+  routes,
+  settings,
+  recordings,
+  chart,
+};
+
+export const PARTS: readonly string[] = Object.keys(OBSERVERS);
+
+/** Returns the sorted names that a part of the product offers to a user with the files in the folder. */
+export async function observe(
+  product: Product,
+  folder: string,
+  part: string,
+  promised: readonly string[] = [],
+): Promise<readonly string[]> {
+  const observer = OBSERVERS[part];
+  if (!observer) throw new Error(`${folder} has names for the unknown part ${part}`);
+  using workspace = new Workspace(product, folder);
+  return [...new Set(await observer(workspace, promised))].toSorted();
+}
+
+/** Returns the names of a release that a part of the product has lost. Additions never count. */
+export async function lostNames(product: Product, release: Release, part: string): Promise<readonly string[]> {
+  const promised = release.names[part] ?? [];
+  const offered = new Set(await observe(product, release.folder, part, promised));
+  return promised.filter((name) => !offered.has(name));
+}
