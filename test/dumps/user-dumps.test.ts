@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
@@ -155,26 +155,3 @@ it("groups the notes of many files, and prints the important ones first", async 
   expect(err).toMatch(/^warning: .*there are no pods.*\nwarning: .*z.json line 1: is truncated/);
   expect(err.match(/duplicate.*/g)).toEqual(["duplicate: the newest version is used (149 times in 149 files)"]);
 });
-
-/** Dumps from other projects, which cannot be part of this repository. The tests above have fixtures of the same forms. */
-const ORIGINALS = join(import.meta.dirname, "../../../shared/dumps");
-
-if (existsSync(ORIGINALS)) {
-  it.each([
-    ["typed-list.json", /Job\/export-1 .* image-pull/],
-    ["typed-list.yaml", /Job\/export-1 .* image-pull/],
-    ["pods-only.json", /there are no Jobs[^]*Pod\/.* image-pull/],
-    ["issues/k8s-109429-pod.yaml", /tracking-finalizer/],
-    ["openshift-scheduler-lease.yaml", /^No stuck Jobs/],
-    ["slow-dump", /No stuck Jobs/],
-    ["must-gather.tar.xz", /\(timestamp file\)/],
-    ["failed-job.yaml", /job-failed .*backoff limit[^]*0 of 1 Job healthy, 1 failed/],
-    ["pods-gone.yaml", /unknown +stale-status/],
-    ["trunc.yaml", /is truncated/],
-    ["table.txt", /is a table/],
-    ["describe.txt", /kubectl describe/],
-  ])("answers for the original %s", async (name, expected) => {
-    const { out, err } = await jobs(join(ORIGINALS, name));
-    expect(err + out).toMatch(expected);
-  });
-}
