@@ -12,6 +12,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
     setupFiles: ["test/setup.ts"],
+    // Files share workers, so a patch that a test leaves behind would reach the next file.
+    restoreMocks: true,
+    unstubEnvs: true,
+    unstubGlobals: true,
     maxWorkers: availableParallelism() + 1, // some tests wait for timers or processes
     // Tests must pass on a busy machine. A test that hangs is the only reason to time out.
     testTimeout: trials({ quick: 120_000, full: 1_200_000 }),

@@ -58,7 +58,7 @@ describe("the lag of the sidecar's own caches", () => {
   });
 
   it("is computed once per cache for a readiness check", async () => {
-    const status = vi.spyOn(LocalCaches.prototype, "status");
+    using status = vi.spyOn(LocalCaches.prototype, "status");
     const watchResources = ["events", "namespaces", "nodes"].map((resource) => ({
       group: "",
       version: "v1",

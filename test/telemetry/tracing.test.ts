@@ -139,19 +139,18 @@ describe("OTEL_TRACES_EXPORTER", () => {
     ["otlp", 0, 1],
     ["none,console", 0, 0],
   ])("%s prints %i spans and sends %i", async (exporters, printed, sent) => {
-    const print = vi.spyOn(console, "dir").mockReturnValue();
+    using print = vi.spyOn(console, "dir").mockReturnValue();
     vi.stubEnv("OTEL_TRACES_EXPORTER", exporters);
     const { receiver, tracing } = await traced();
     await using _receiver = receiver;
     tracing.tracer.startSpan("reconcile jobs").end();
     await expect.poll(() => print.mock.calls.length).toBe(printed);
     await tracing.stop(5_000);
-    print.mockRestore();
     expect(receiver.spans).toHaveLength(sent);
   });
 
   it("otlp,console logs why a collector rejects spans", async () => {
-    vi.spyOn(console, "dir").mockReturnValue();
+    using _print = vi.spyOn(console, "dir").mockReturnValue();
     vi.stubEnv("OTEL_TRACES_EXPORTER", "otlp,console");
     vi.stubEnv("OTEL_BSP_SCHEDULE_DELAY", "1");
     const warnings: unknown[] = [];
@@ -161,7 +160,6 @@ describe("OTEL_TRACES_EXPORTER", () => {
     tracing.tracer.startSpan("reconcile jobs").end();
     await expect.poll(() => warnings).toEqual([["OpenTelemetry problem", { problem: "Bad Request" }]]);
     await tracing.stop(5_000);
-    vi.restoreAllMocks();
   });
 });
 

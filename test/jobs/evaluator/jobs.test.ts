@@ -97,7 +97,8 @@ describe("a Job", () => {
 
   it("keeps its finding while it cannot be decoded", async () => {
     const { watch } = KubeClient.prototype;
-    vi.spyOn(KubeClient.prototype, "watch").mockImplementation(async function* (this: KubeClient, resource, options) {
+    using spy = vi.spyOn(KubeClient.prototype, "watch");
+    spy.mockImplementation(async function* (this: KubeClient, resource, options) {
       for await (const events of watch.call(this, resource, options)) {
         yield events.map((event) => {
           const isBroken = event.type === "MODIFIED" && event.object.metadata.labels?.["broken"] !== undefined;
@@ -114,7 +115,6 @@ describe("a Job", () => {
     await cluster.settle({ advance: 60_000 });
     expect(other.states()).toEqual(["untouched job-ignored stuck critical"]);
     expect(other.waiting()).toEqual([]);
-    vi.restoreAllMocks();
   });
 
   it("is never changed", async () => {

@@ -1,8 +1,8 @@
 import { array, assert, asyncProperty, constantFrom, integer, record as recordOf } from "fast-check";
-import { existsSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join } from "node:path";
-import { Writable } from "node:stream";
-import { expect, test, vi } from "vitest";
+import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
+import { expect, onTestFinished, test } from "vitest";
 import { resolveEnv } from "../../../src/base/index.ts";
 import { record, type ReplayAnswer, replayRecording } from "../../../src/jobs/index.ts";
 import { KubeClient, keyOf, resources } from "../../../src/kube/index.ts";
@@ -74,7 +74,7 @@ async function recordLive(path: string, story: readonly Step[]): Promise<readonl
     },
     stop.signal,
   );
-  await vi.waitFor(() => expect(existsSync(path)).toBe(true));
+  await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
   await using live = await LiveEvaluation.start(cluster);
   const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
   const { metadata } = cluster.objects.create(resources.cronJobs, { metadata: { name: "nightly" }, spec });
@@ -119,11 +119,9 @@ function missingIn(others: readonly Alert[], some: readonly Alert[]): readonly A
 
 test("a replay raises the same alerts as the live evaluator", { timeout: 600_000 }, async () => {
   // The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
-  const { write } = Writable.prototype;
-  vi.spyOn(Writable.prototype, "write").mockImplementation(function (this: Writable, ...chunk) {
-    write.apply(this, chunk);
-    return true;
-  });
+  const highWaterMark = getDefaultHighWaterMark(false);
+  setDefaultHighWaterMark(false, 2 ** 30);
+  onTestFinished(() => setDefaultHighWaterMark(false, highWaterMark));
   await assert(
     asyncProperty(steps, async (story) => {
       const path = join(folderOf({}), "recording.ndjson");
