@@ -10,7 +10,7 @@ import { CONTAINER } from "../../../bench/load/built-sidecar.ts";
 import { clusterTools, describeReal, eventually, pause, RealCluster, Sidecar, usageOf } from "../harness/index.ts";
 import { forEach, jobNames, jobSpec } from "../jobs.ts";
 import { type Attack, attacks } from "./attacks.ts";
-import { publish, type Table } from "./table.ts";
+import { printTable, type Table } from "./table.ts";
 
 /** They make /metrics and /api/v1/jobs large. */
 const JOBS = 6_000;
@@ -48,7 +48,7 @@ async function measure(cluster: RealCluster, attack: Attack, seconds: number): P
   return { memoryBytes: Math.max(usageOf(sidecar.pid).maximumResidentBytes, otherMemory ?? 0), healthMs };
 }
 
-/** Defines one test per attack. Prints a table of the results, and writes that of all attacks to docs/reliability.md. */
+/** Defines one test per attack. Prints a table of the results. */
 export function attackTable({ quick = false }: { quick?: boolean } = {}): void {
   describeReal(`a sidecar with ${JOBS} stuck Jobs under attack`, clusterTools, () => {
     const table: Table = [["attack", "memory", "median of /healthz", "goals met"]];
@@ -59,7 +59,7 @@ export function attackTable({ quick = false }: { quick?: boolean } = {}): void {
     });
     afterAll(async () => {
       await cluster?.stop();
-      publish("attacks", table, attacks.length);
+      printTable(table);
     });
 
     test.each(attacks.filter(({ isQuick }) => isQuick || !quick))("$name", async (attack) => {

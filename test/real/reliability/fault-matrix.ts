@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, pause, sampleOf } from "../harness/index.ts";
 import { FaultBed } from "./fault-bed.ts";
 import { type Fault, faults } from "./faults.ts";
-import { publish, type Table } from "./table.ts";
+import { printTable, type Table } from "./table.ts";
 
 const GOAL = { seconds: 30, logLines: 10 };
 /** Waits this long for a recovery, and then for late log lines. */
@@ -44,7 +44,7 @@ async function measure(bed: FaultBed, fault: Fault, faultSeconds: number): Promi
   };
 }
 
-/** Defines one test per fault. Prints a table of the results, and writes that of all faults to docs/reliability.md. */
+/** Defines one test per fault. Prints a table of the results. */
 export function faultMatrix({ quick = false }: { quick?: boolean } = {}): void {
   describeReal("caches after a fault", clusterTools, () => {
     const table: Table = [["fault", "recovery", "log lines", "memory", "goals met"]];
@@ -54,7 +54,7 @@ export function faultMatrix({ quick = false }: { quick?: boolean } = {}): void {
     });
     afterAll(async () => {
       await bed?.[Symbol.asyncDispose]();
-      publish("faults", table, faults.length);
+      printTable(table);
     });
 
     test.each(faults.filter(({ isQuick }) => isQuick || !quick))("$name", async (fault) => {
