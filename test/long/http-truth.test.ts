@@ -3,10 +3,9 @@ import { type Clock, seededRandom, systemClock } from "../../src/base/index.ts";
 import { type Cluster, loadCluster } from "../../src/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { TemporaryFiles } from "../kube/temporary-files.ts";
-import { trials } from "../trials.ts";
-import { clusterTrial, type Outcome, sumOf } from "./cluster-trial.ts";
+import { clusterTrial, type Outcome, sumOf } from "../lag/cluster-trial.ts";
 
-const TRIALS = trials({ quick: 25, full: 200 });
+const TRIALS = 200;
 /** Number of concurrent trials. They mostly wait. */
 const CONCURRENCY = 25;
 /** Real time per simulated time. */
@@ -19,7 +18,7 @@ const preciseClock: Clock = {
   setTimer: (run, delayMs, options) => systemClock.setTimer(run, delayMs, options),
 };
 
-/** Runs the trial of cluster-truth.test.ts over HTTP and in real time. */
+/** Runs the trial of test/lag/cluster-truth.test.ts over HTTP and in real time. */
 async function trial(seed: number, files: TemporaryFiles): Promise<Outcome> {
   await using cluster = await EmbeddedCluster.start({ clock: preciseClock, http: true, replicas: 2 });
   const open: Cluster[] = [];

@@ -1,0 +1,72 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+
+const root = join(import.meta.dirname, "../..");
+
+/** Plays the whole demo, then calls `during` while it still runs. */
+async function play(during: (output: string) => Promise<void> = async () => {}): Promise<string> {
+  const terminal = memoryTerminal();
+  const stop = new AbortController();
+  const { promise: played, resolve } = Promise.withResolvers<void>();
+  const out = (text: string): void => {
+    terminal.out(text);
+    if (text.includes("Ctrl-C")) resolve();
+  };
+  const running = main(["demo"], { terminal: { ...terminal, out }, signal: stop.signal });
+  await Promise.race([played, running]);
+  await during(terminal.stdout());
+  stop.abort();
+  expect({ code: await running, err: terminal.stderr() }).toEqual({ code: 0, err: "" });
+  return terminal.stdout();
+}
+
+describe("stalewatch demo, in real time", () => {
+  it("finds a stuck Job, tolerates a stale cache, finds a stale cache, and cleans up", async () => {
+    let urls: readonly string[] = [];
+    const output = await play(async (text) => {
+      urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
+      expect(urls).toHaveLength(5);
+      for (const url of urls) expect((await fetch(url)).status).toBe(200);
+      expect(existsSync(kubeconfigIn(text))).toBe(true);
+    });
+    const [, first = "", second = "", third = "", fourth = ""] = output.split(
+      /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|Recovery)$/m,
+    );
+    expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
+    expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop describe pod nightly-export-\w+$/m);
+
+    const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
+    expect(Number(skipped)).toBeGreaterThanOrEqual(3);
+
+    const [, min, max] = /^billing +billing +jobs\.batch +lagging +([\d.]+)-([\d.]+)s /m.exec(third) ?? [];
+    const [, lag] = /The true lag is ([\d.]+) seconds\./.exec(third) ?? [];
+    // The demo rounds the true lag.
+    expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
+    expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
+
+    expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
+    expect(fourth).toMatch(
+      /Waiting objects at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Waiting objects at \2:[ \d]* 0\./,
+    );
+    for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
+    expect(existsSync(kubeconfigIn(output))).toBe(false);
+  });
+
+  it("shuts down if the reader of its output exits", async () => {
+    const child = spawn(process.execPath, ["bin/stalewatch.js", "demo"], { cwd: root, stdio: "pipe" });
+    let errors = "";
+    child.stderr.on("data", (chunk) => (errors += String(chunk)));
+    child.stdout.once("data", () => child.stdout.destroy());
+    const [code] = (await once(child, "exit")) as [number];
+    expect({ code, errors }).toEqual({ code: 0, errors: "" });
+  });
+});
+
+function kubeconfigIn(output: string): string {
+  return /kubectl --kubeconfig (\S+)/.exec(output)?.[1] ?? "";
+}
