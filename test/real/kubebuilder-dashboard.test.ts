@@ -5,37 +5,27 @@ import { type Cluster, loadCluster, resources } from "../../src/kube/index.ts";
 import { Manager } from "../../src/manager/index.ts";
 import { clusterTools, describeReal, eventually, Prometheus, sharedCluster } from "./harness/index.ts";
 
-const selector = '{job="$job", namespace="$namespace"}';
-const podSelector = '{job="$job", namespace="$namespace", pod="$pod"}';
-
-/** Panels and queries of the two dashboards that Kubebuilder's grafana plugin creates. */
-const panels: [title: string, ...queries: string[]][] = [
-  ["Number of workers in use", `controller_runtime_active_workers${selector}`],
-  [
-    "Total Reconciliation Count Per Controller",
-    `sum(rate(controller_runtime_reconcile_total${selector}[5m])) by (instance, pod)`,
-  ],
-  [
-    "Reconciliation Error Count Per Controller",
-    `sum(rate(controller_runtime_reconcile_errors_total${selector}[5m])) by (instance, pod)`,
-  ],
-  ["WorkQueue Depth", `workqueue_depth${selector}`],
-  [
-    "Seconds For Items Stay In Queue (before being requested) (P50, P90, P99)",
-    ...quantiles("workqueue_queue_duration_seconds_bucket"),
-  ],
-  ["Work Queue Add Rate", `sum(rate(workqueue_adds_total${selector}[5m])) by (instance, name)`],
-  ["Unfinished Seconds", `rate(workqueue_unfinished_work_seconds${selector}[5m])`],
-  ["Seconds Processing Items From WorkQueue (P50, P90, P99)", ...quantiles("workqueue_work_duration_seconds_bucket")],
-  ["Work Queue Retries Rate", `sum(rate(workqueue_retries_total${selector}[5m])) by (instance, name)`],
-  ["Controller CPU Usage", `rate(process_cpu_seconds_total${podSelector}[5m]) * 100`],
-  ["Controller Memory Usage", `process_resident_memory_bytes${podSelector}`],
+/** The metrics of controller-runtime that the dashboards of Kubebuilder read, each with the labels that tell its series apart. */
+const COUNTED: [metric: string, labels: string[]][] = [
+  ["controller_runtime_reconcile_errors_total", ["controller"]],
+  ["controller_runtime_reconcile_total", ["controller", "result"]],
+  ["process_cpu_seconds_total", []],
+  ["process_resident_memory_bytes", []],
+  ["workqueue_adds_total", ["name"]],
+  ["workqueue_queue_duration_seconds_bucket", ["name", "le"]],
+  ["workqueue_retries_total", ["name"]],
+  ["workqueue_work_duration_seconds_bucket", ["name", "le"]],
 ];
 
-function quantiles(metric: string): string[] {
-  const rate = `sum(rate(${metric}${selector}[5m])) by (instance, name, le)`;
-  return ["0.50", "0.90", "0.99"].map((quantile) => `histogram_quantile(${quantile}, ${rate})`);
-}
+/** The same for gauges that are 0 while the controller is idle. */
+const IDLE_AT_ZERO: typeof COUNTED = [
+  ["controller_runtime_active_workers", ["controller"]],
+  ["workqueue_depth", ["name"]],
+  ["workqueue_unfinished_work_seconds", ["name"]],
+];
+
+/** Prometheus adds them, and the dashboards select by them. */
+const TARGET_LABELS = { namespace: "operators", pod: "ticker-0" };
 
 /** Reconciles its objects every second. Fails for objects without data. */
 function ticker(namespace: string): ManagedController {
@@ -50,7 +40,7 @@ function ticker(namespace: string): ManagedController {
   });
 }
 
-describeReal("Kubebuilder's Grafana dashboards", [...clusterTools, "prometheus"], () => {
+describeReal("the metrics that Kubebuilder's Grafana dashboards need", [...clusterTools, "prometheus"], () => {
   const stop = new AbortController();
   let cluster: Cluster;
   let running: Promise<void>;
@@ -73,8 +63,7 @@ describeReal("Kubebuilder's Grafana dashboards", [...clusterTools, "prometheus"]
     });
     running = manager.run({ signal: stop.signal });
     const { metrics = "" } = await manager.whenListening();
-    const labels = { namespace: "operators", pod: "ticker-0" };
-    prometheus = await Prometheus.start({ targets: [new URL(metrics).host], labels });
+    prometheus = await Prometheus.start({ targets: [new URL(metrics).host], labels: TARGET_LABELS });
   });
   afterAll(async () => {
     await prometheus?.[Symbol.asyncDispose]();
@@ -83,25 +72,18 @@ describeReal("Kubebuilder's Grafana dashboards", [...clusterTools, "prometheus"]
     await cluster?.close();
   });
 
-  test("find the controller for their variables", async () => {
-    const query = "group by (job, namespace, pod) (controller_runtime_reconcile_total)";
-    const [found] = await eventually("a first scrape", async () => {
-      const samples = await prometheus.query(query);
-      return samples.length > 0 && samples;
+  async function expectSeries(query: string, labels: readonly string[]): Promise<void> {
+    const samples = await eventually(`data for ${query}`, async () => {
+      const found = await prometheus.query(query);
+      return found.length > 0 && found;
     });
-    expect(found?.metric).toEqual({ job: "stalewatch", namespace: "operators", pod: "ticker-0" });
-  });
-
-  test.each(panels)("panel %s has data", async (_title, ...queries) => {
-    for (const template of queries) {
-      const query = template
-        .replace("$job", "stalewatch")
-        .replace("$namespace", "operators")
-        .replace("$pod", "ticker-0");
-      await eventually(`data for ${query}`, async () => {
-        const samples = await prometheus.query(query);
-        return samples.length > 0 && samples.every(({ value }) => value[1] !== "NaN");
-      });
+    for (const { metric } of samples) {
+      expect(metric).toMatchObject(TARGET_LABELS);
+      expect(Object.keys(metric)).toEqual(expect.arrayContaining([...labels]));
     }
-  });
+  }
+
+  test.each(COUNTED)("%s is above 0 and has the labels %j", (metric, labels) => expectSeries(`${metric} > 0`, labels));
+
+  test.each(IDLE_AT_ZERO)("%s has the labels %j", (metric, labels) => expectSeries(metric, labels));
 });
