@@ -19,10 +19,10 @@ export async function fieldCaseTable(): Promise<FieldCaseTable> {
   const correct = results.filter(({ outcome }) => isCorrect(outcome)).length;
   const falseAlarms = results.reduce((sum, { outcome }) => sum + outcome.falseAlarms.length, 0);
   const rows = [...results.map(recordedRow), ...unrecordedCases.map(unrecordedRow)].sort();
-  const covered = unrecordedCases.filter(({ testedBy }) => testedBy !== undefined).length;
+  const related = unrecordedCases.filter((one) => "related" in one).length;
   const text = [
-    `${fieldCases.length} of ${rows.length} reports have a recording. ${correct} of them give the expected findings, with ${falseAlarms} false alarms in the healthy recordings.`,
-    `Other tests cover ${covered} more reports, and no test covers the remaining ${unrecordedCases.length - covered}.`,
+    `${fieldCases.length} of ${rows.length} reports have a constructed recording. ${correct} of them give the expected findings, with ${falseAlarms} false alarms in the healthy recordings.`,
+    `No test reproduces the other ${unrecordedCases.length}. For ${related} of them, the table names a related test of the behavior that prevents or shows the problem.`,
     "",
     "| Report | Problem | Result |",
     "|---|---|---|",
@@ -45,8 +45,11 @@ function recordedRow({ fieldCase, outcome }: { fieldCase: FieldCase; outcome: Ou
 }
 
 function unrecordedRow(unrecorded: UnrecordedCase): string {
-  const { problem, testedBy, why } = unrecorded;
-  return rowOf(unrecorded, problem, testedBy ? `tested by \`${testedBy}\`` : `not tested: ${why}`);
+  const result =
+    "related" in unrecorded
+      ? `related test: \`${unrecorded.related.name}\` in \`${unrecorded.related.file}\``
+      : `not tested: ${unrecorded.why}`;
+  return rowOf(unrecorded, unrecorded.problem, result);
 }
 
 function rowOf({ id, url }: { readonly id: string; readonly url: string }, problem: string, result: string): string {
@@ -64,7 +67,8 @@ const INTRODUCTION = `# Field cases
 These tests are based on public reports of stuck Jobs, stale caches, expensive resyncs, lost leaders and wrong alerts. This page is generated from the
 cases in \`test/field\`: run \`npm run generate\`. \`npm run field-cases\` replays the cases and prints the table.
 
-Most reports have a recording in \`test/field/recordings\`, with made-up names. Next to it is a recording of a similar healthy cluster. Replay one of them:
+Most reports have a recording in \`test/field/recordings\`. It is constructed from the report, with made-up names, and does not come from a cluster.
+Next to it is a constructed recording of a similar healthy cluster. Replay one of them:
 
 \`\`\`sh
 stalewatch replay test/field/recordings/A08.ndjson

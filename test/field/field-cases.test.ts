@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { groupsOf, replayRecording } from "../../src/jobs/index.ts";
@@ -64,11 +64,7 @@ describe("the list of cases", () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  it.each(unrecordedCases.map(({ id, testedBy, why }) => [id, testedBy, why] as const))(
-    "names the test that covers %s, or why there is none",
-    (_id, testedBy, why) => {
-      if (testedBy) expect(existsSync(testedBy)).toBe(true);
-      else expect(why).toBeTruthy();
-    },
-  );
+  it.each(unrecordedCases.filter((one) => "related" in one))("names an existing test for $id", ({ related }) => {
+    expect(readFileSync(related.file, "utf8")).toContain(JSON.stringify(related.name));
+  });
 });

@@ -1,12 +1,14 @@
-/** A public report that no recording can show, because it is not about a finding. Other tests cover it. */
-export interface UnrecordedCase {
-  readonly id: string;
-  readonly url: string;
-  readonly problem: string;
-  /** Undefined if no test covers the report. */
-  readonly testedBy?: string;
-  /** Why no test covers it. */
-  readonly why?: string;
+/** A public report that no recording can show, because it is not about a finding. */
+export type UnrecordedCase = { readonly id: string; readonly url: string; readonly problem: string } & (
+  | { readonly related: RelatedTest }
+  | { readonly why: string }
+);
+
+/** A test of the behavior that prevents or shows the problem. It does not reproduce the report. */
+interface RelatedTest {
+  readonly file: string;
+  /** Of the test, its group or its case. */
+  readonly name: string;
 }
 
 const kubernetes = (path: string): string => `https://github.com/kubernetes/kubernetes/${path}`;
@@ -19,163 +21,196 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/instaclustr/cassandra-operator/issues/402",
     problem:
       "After a restart, a stale API server replays an old deletion, and the controller deletes objects of the new owner.",
-    testedBy: "test/cache/informer.test.ts",
+    why: "no test replays an old deletion to a controller",
   },
   {
     id: "B02",
     url: "https://github.com/instaclustr/cassandra-operator/issues/407",
     problem: "After scaling, a controller with a stale list of pods deletes a volume in use.",
-    testedBy: "test/lag/cache-lag.test.ts",
+    why: "no test has a controller that deletes volumes",
   },
   {
     id: "B04",
     url: "https://github.com/pravega/zookeeper-operator/issues/312",
     problem: "Another operator also deletes a volume in use.",
-    testedBy: "test/lag/cache-lag.test.ts",
+    why: "no test has a controller that deletes volumes",
   },
   {
     id: "B06",
     url: "https://github.com/opensearch-project/opensearch-k8s-operator/issues/1471",
     problem: "A controller acts on a cache that does not yet show its own delete.",
-    testedBy: "test/controller/unconfirmed-writes.test.ts",
+    related: {
+      file: "test/controller/unconfirmed-writes.test.ts",
+      name: "blocks the next reconcile until the cache no longer contains the object",
+    },
   },
   {
     id: "B07",
     url: "https://github.com/tektoncd/pipeline/issues/3557",
     problem: "A tenth of the runs have duplicate children.",
-    testedBy: "test/controller/read-your-writes.test.ts",
+    related: {
+      file: "test/controller/read-your-writes.test.ts",
+      name: "creates exactly one, because it waits for its own writes",
+    },
   },
   {
     id: "B09",
     url: kubernetes("issues/120790"),
     problem: "A controller with a stale cache creates pods twice.",
-    testedBy: "test/controller/read-your-writes.test.ts",
+    related: {
+      file: "test/controller/read-your-writes.test.ts",
+      name: "creates exactly one, because it waits for its own writes",
+    },
   },
   {
     id: "B10",
     url: kubernetes("pull/137210"),
     problem: "Reconciles with a stale cache are skipped and counted. An alert needs a rate and a duration.",
-    testedBy: "test/mixin/cases/controllers.ts",
+    related: { file: "test/mixin/cases/controllers.ts", name: "the skips end after 5 minutes" },
   },
   {
     id: "B12",
     url: "https://github.com/ai-dynamo/grove/pull/747",
     problem: "A write is skipped because the cache is stale, and nothing reconciles the object again.",
-    testedBy: "test/controller/read-your-writes.test.ts",
+    related: {
+      file: "test/controller/read-your-writes.test.ts",
+      name: "is checked again after LagRequeue, and enqueued by a bookmark",
+    },
   },
   {
     id: "B14",
     url: "https://github.com/kubernetes/kube-state-metrics/issues/2372",
     problem: "Some shards of an exporter are an hour behind.",
-    testedBy: "test/lag/cache-lag.test.ts",
+    why: "no test has an exporter with shards",
   },
   {
     id: "B18",
     url: javascript("issues/958"),
     problem: "An informer stops after an hour without an error.",
-    testedBy: "test/lag/local-caches.test.ts",
+    related: {
+      file: "test/cache/reflector.test.ts",
+      name: "is restarted if bookmarks stop, after a read of the current version",
+    },
   },
   {
     id: "B19",
     url: javascript("issues/596"),
     problem: "An informer stops, and users restart it with a timer.",
-    testedBy: "test/lag/local-caches.test.ts",
+    related: {
+      file: "test/cache/reflector.test.ts",
+      name: "resumes from the last version after a delay if it breaks, without a relist",
+    },
   },
   {
     id: "B22",
     url: javascript("issues/1933"),
     problem: "A client sends dozens of watch requests per second after a reconnect.",
-    testedBy: "test/cache/reflector.test.ts",
+    related: {
+      file: "test/cache/reflector.test.ts",
+      name: "is restarted with growing delays if it keeps ending early",
+    },
   },
   {
     id: "B24",
     url: "https://github.com/kubernetes-client/java/issues/2330",
     problem: "An informer stops without an error after five minutes without a network.",
-    testedBy: "test/lag/local-caches.test.ts",
+    related: {
+      file: "test/cache/reflector.test.ts",
+      name: "is restarted if bookmarks stop, after a read of the current version",
+    },
   },
   {
     id: "B26",
     url: "https://github.com/derailed/k9s/pull/4186",
     problem: "A proxy drops the bookmark that ends a streamed list, so the cache never syncs.",
-    testedBy: "test/cache/reflector.test.ts",
+    related: { file: "test/cache/reflector.test.ts", name: "stops waiting for an end bookmark that does not arrive" },
   },
   {
     id: "C01",
     url: kubernetes("issues/68179"),
     problem: "Each resync of 10,000 objects delays events for minutes.",
-    testedBy: "test/cache/resync.test.ts",
+    related: {
+      file: "test/cache/resync.test.ts",
+      name: "resyncs every object once per period, evenly spread, with one timer",
+    },
   },
   {
     id: "C02",
     url: kubernetes("issues/24375"),
     problem: "A list of 10,000 objects takes 20 s, and users wait.",
-    testedBy: "test/controller/aging.test.ts",
+    related: { file: "test/controller/aging.test.ts", name: "is reconciled before them" },
   },
   {
     id: "C04",
     url: runtime("issues/3496"),
     problem: "Low-priority objects of the initial list starve under load.",
-    testedBy: "test/controller/aging.test.ts",
+    related: { file: "test/controller/aging.test.ts", name: "105 %, are reconciled within a minute" },
   },
   {
     id: "C06",
     url: "https://github.com/ironcore-dev/network-operator/pull/285",
     problem: "Objects that did not get a lock are requeued with the same priority and starve.",
-    testedBy: "test/controller/aging.test.ts",
+    related: {
+      file: "test/controller/aging.test.ts",
+      name: "no key waits forever: once aged, it leaves within ten steps for itself and for each older key",
+    },
   },
   {
     id: "C07",
     url: runtime("issues/392"),
     problem: "A requeue does not reset the failure count, and the next failure waits 16 minutes.",
-    testedBy: "test/controller/reconcile.test.ts",
+    related: { file: "test/controller/reconcile.test.ts", name: "resets the number of failures" },
   },
   {
     id: "C09",
     url: "https://github.com/rabbitmq/messaging-topology-operator/issues/864",
     problem: "A resync every ten hours causes an unexpected burst of reconciles.",
-    testedBy: "test/cache/resync.test.ts",
+    related: {
+      file: "test/cache/resync.test.ts",
+      name: "resyncs every object once per period, evenly spread, with one timer",
+    },
   },
   {
     id: "C10",
     url: "https://github.com/argoproj/argo-cd/issues/29767",
     problem: "Hundreds of clusters resync without jitter.",
-    testedBy: "test/cache/resync.test.ts",
+    related: { file: "test/cache/resync.test.ts", name: "varies the length of each period by at most ten percent" },
   },
   {
     id: "C12",
     url: "https://github.com/crossplane/upjet/issues/116",
     problem: "With one worker and a poll interval of a minute, new objects wait longer the more objects exist.",
-    testedBy: "test/tuning/tune.test.ts",
+    related: { file: "test/tuning/tune.test.ts", name: "C12" },
   },
   {
     id: "C13",
     url: "https://github.com/crossplane-contrib/provider-kubernetes/issues/32",
     problem: "300 claims take half an hour.",
-    testedBy: "test/tuning/tune.test.ts",
+    related: { file: "test/tuning/tune.test.ts", name: "C13" },
   },
   {
     id: "C15",
     url: "https://github.com/open-policy-agent/kube-mgmt/pull/45",
     problem: "The sync period is too short, so the controller never finishes a resync.",
-    testedBy: "test/tuning/tune.test.ts",
+    related: { file: "test/tuning/tune.test.ts", name: "C15" },
   },
   {
     id: "C16",
     url: "https://github.com/kubernetes-sigs/cluster-api/issues/8052",
     problem: "600 clusters with a sync period of ten minutes cause a constant load.",
-    testedBy: "test/tuning/tune.test.ts",
+    related: { file: "test/tuning/tune.test.ts", name: "C16" },
   },
   {
     id: "C18",
     url: "https://github.com/fluxcd/kustomize-controller/issues/1624",
     problem: "A reconcile hangs. Nothing makes progress, and nothing fails.",
-    testedBy: "test/mixin/cases/controllers.ts",
+    related: { file: "test/mixin/cases/controllers.ts", name: "StalewatchControllerStopped" },
   },
   {
     id: "C19",
     url: "https://github.com/crossplane-contrib/provider-terraform/issues/73",
     problem: "With one worker, ten seconds per object and a poll interval of a minute, 20 objects are too many.",
-    testedBy: "test/tuning/tune.test.ts",
+    related: { file: "test/tuning/tune.test.ts", name: "C19" },
   },
   {
     id: "D03",
@@ -187,36 +222,48 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "D04",
     url: "https://github.com/cilium/cilium/issues/21482",
     problem: "A new leader acts before its cache has synced.",
-    testedBy: "test/controller/new-leader.test.ts",
+    related: { file: "test/controller/new-leader.test.ts", name: "does not repeat the writes of the previous leader" },
   },
   {
     id: "D11",
     url: kubernetes("issues/125761"),
     problem: "A clock changes, and two replicas lead for two seconds.",
-    testedBy: "test/controller/leader-elector.test.ts",
+    related: {
+      file: "test/controller/leader-elector.test.ts",
+      name: "back by one hour does not extend the leadership",
+    },
   },
   {
     id: "D13",
     url: "https://github.com/kubernetes-client/csharp/issues/1599",
     problem: "An expired lease is not acquired immediately.",
-    testedBy: "test/controller/leader-elector.test.ts",
+    related: {
+      file: "test/controller/leader-elector.test.ts",
+      name: "is replaced after its lease has expired, at most 24 s after the last renewal",
+    },
   },
   {
     id: "E01",
     url: "https://github.com/mitodl/ol-infrastructure/pull/5457",
     problem: "An Alertmanager route that mutes `Kube.*` also mutes the project's own alerts.",
-    testedBy: "test/field/alert-delivery.test.ts",
+    related: { file: "test/field/alert-delivery.test.ts", name: "Alertmanager routes" },
   },
   {
     id: "E05",
     url: "https://github.com/Smana/cloud-native-ref/issues/1733",
     problem: "An alert rule on a removed metric never fires.",
-    testedBy: "test/mixin/queries.test.ts",
+    related: {
+      file: "test/mixin/queries.test.ts",
+      name: "only use exported metrics and labels, also in their templates",
+    },
   },
   {
     id: "E06",
     url: "https://github.com/prometheus-operator/prometheus-operator/issues/3767",
     problem: "The Prometheus Operator ignores a PrometheusRule because its labels do not match.",
-    testedBy: "test/field/alert-delivery.test.ts",
+    related: {
+      file: "test/field/alert-delivery.test.ts",
+      name: "needs the labels of other ruleSelectors, as docs/alerts.md explains",
+    },
   },
 ];
