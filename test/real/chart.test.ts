@@ -6,11 +6,12 @@ import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
-import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf, run } from "./chart/tools.ts";
+import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
 import { clusterTools, describeReal, eventually, type Json, RealCluster, Sidecar } from "./harness/index.ts";
 
 const MODES = ["cluster", "namespace", "sidecar"];
-const valuesOf = (mode: string, chart = CHART): string => `${chart}/ci/${mode}-values.yaml`;
+const RELEASED_CHART = "test/real/chart/released";
+const valuesOf = (mode: string): string => `${CHART}/ci/${mode}-values.yaml`;
 const template = (...args: string[]): Promise<string> => helm("template", "stalewatch", CHART, "-n", "shop", ...args);
 
 function temporaryFolder(): string {
@@ -23,19 +24,6 @@ function fileWith(text: string): string {
   const path = join(temporaryFolder(), "file.yaml");
   writeFileSync(path, text);
   return path;
-}
-
-/** Returns the newest committed chart that differs from this one. Without such a commit, returns this one. */
-async function previousChart(): Promise<string> {
-  const commits = await run("git", "log", "-2", "--format=%H", "--", CHART).catch(() => ""); // not a repository
-  for (const commit of commits.split("\n").filter(Boolean)) {
-    if ((await run("git", "diff", "--name-only", commit, "--", CHART)) === "") continue;
-    const folder = temporaryFolder();
-    await run("git", "archive", `--output=${folder}/chart.tar`, commit, CHART);
-    await run("tar", "-xf", `${folder}/chart.tar`, "-C", folder);
-    return join(folder, CHART);
-  }
-  return CHART;
 }
 
 describeReal("the templates of the chart", ["helm"], () => {
@@ -125,11 +113,10 @@ describeReal(
       });
     });
 
-    test("keeps every setting in an upgrade from the previous chart", async () => {
-      const previous = await previousChart();
-      const file = valuesOf("cluster", previous);
+    test("keeps every setting in an upgrade from the released chart", async () => {
+      const file = `${RELEASED_CHART}/user-values.yaml`;
       const values = parse(readFileSync(file, "utf8")) as Json;
-      await install(previous, "-f", file);
+      await install(RELEASED_CHART, "-f", file);
       await helmInShop("upgrade", "stalewatch", CHART, "--reset-then-reuse-values");
       expect(JSON.parse(await helmInShop("get", "values", "stalewatch", "-o", "json"))).toEqual(values);
       const wanted = await template("-f", file);
