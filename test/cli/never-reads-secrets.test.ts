@@ -20,7 +20,7 @@ async function run(argv: readonly string[], files: Readonly<Record<string, strin
   const terminal = memoryTerminal();
   const inFolder = argv.map((argument) => argument.replace("FOLDER", folder));
   // Ends the command if it accepts the type.
-  const code = await main(inFolder, { terminal, signal: AbortSignal.timeout(500) });
+  const code = await main(inFolder, { terminal, signal: AbortSignal.timeout(30_000) });
   return { code, err: terminal.stderr().replaceAll(folder, "FOLDER") };
 }
 

@@ -129,7 +129,8 @@ describe("Listener", () => {
   });
 
   it("closes although a connection is idle", async () => {
-    const listener = await opened();
+    // The deadline never comes, because this clock stands still.
+    const listener = await opened({ clock: testEnv().clock });
     const socket = await new Promise<Socket>((resolve) => {
       const made = connect(Number(new URL(listener.url).port), "127.0.0.1", () => resolve(made));
     });
@@ -137,7 +138,9 @@ describe("Listener", () => {
       socket.once("data", () => resolve());
       socket.write("GET / HTTP/1.1\r\nHost: x\r\n\r\n");
     });
+    void listener.close(60_000);
+    // Node ends an idle connection by itself after 75 s, which is longer than a poll.
+    await expect.poll(() => socket.closed).toBe(true);
     await listener.close(60_000);
-    socket.destroy();
   });
 });

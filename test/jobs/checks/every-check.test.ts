@@ -145,9 +145,13 @@ describe("every check", () => {
     expect(found?.cause).toBe(one.cause);
   });
 
-  it.each(named)("%s has a cause if it blames kube-controller-manager", (_, one) => {
-    const found = findingAt(one.scene, one.since, one.since + (one.shownFrom ?? 6 * 3_600));
-    const blamesController = found?.next.some(({ command = "" }) => command.includes("kube-controller-manager"));
-    if (blamesController) expect(found?.cause).toMatch(/ controller$|^finalizer /);
+  it("has a cause if it blames kube-controller-manager", () => {
+    const blaming = named.flatMap(([title, one]) => {
+      const found = findingAt(one.scene, one.since, one.since + (one.shownFrom ?? 6 * 3_600));
+      const blames = found?.next.some(({ command = "" }) => command.includes("kube-controller-manager"));
+      return blames ? [{ title, cause: found?.cause ?? "" }] : [];
+    });
+    expect(blaming).not.toEqual([]);
+    expect(blaming.filter(({ cause }) => !/ controller$|^finalizer /.test(cause))).toEqual([]);
   });
 });
