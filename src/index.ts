@@ -28,7 +28,7 @@ export {
   addFinalizer,
   annotationsChanged,
   type BaseManagerOptions,
-  type ConsistencyError,
+  ConsistencyError,
   ConsistencyStore,
   Controller,
   type ControllerOptions,
@@ -48,7 +48,7 @@ export {
   type LeaderElectionOptions,
   LeaderElector,
   type LeaderElectorOptions,
-  type LeadershipLostError,
+  LeadershipLostError,
   type ManagedController,
   type OwnedChange,
   PriorityQueue,
@@ -137,3 +137,4 @@ export {
   type Writer,
 } from "./kube/index.ts";
 export type { AttachedRegistry } from "./telemetry/index.ts";
+export * from "./deprecated/index.ts";

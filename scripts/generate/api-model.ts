@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig, ExtractorLogLevel, type IConfigFile } from "@microsoft/api-extractor";
 
@@ -30,8 +30,11 @@ export interface ApiItem {
 export interface ApiModel {
   /** The public API in one file, so that a review sees every change. */
   readonly report: string;
+  /** Without what is deprecated. */
   readonly items: readonly ApiItem[];
 }
+
+const DEPRECATED_EXPORTS = /^export \* from "\.\/deprecated\b.*$/m;
 
 let models: ReadonlyMap<EntryPoint, ApiModel> | undefined;
 
@@ -47,10 +50,26 @@ function extractAll(): ReadonlyMap<EntryPoint, ApiModel> {
   try {
     const options = ["--project", "tsconfig.build.json", "--emitDeclarationOnly", "--outDir", folder];
     execFileSync(join(root, "node_modules/.bin/tsc"), options, { cwd: root, stdio: "inherit" });
-    return new Map(entryPoints.map((entry) => [entry, extract(folder, entry)]));
+    return new Map(entryPoints.map((entry) => [entry, modelOf(folder, entry)]));
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** API Extractor does not see comments on export specifiers. So the items come from a second run without the deprecated exports. */
+function modelOf(folder: string, entry: EntryPoint): ApiModel {
+  const whole = extract(folder, entry);
+  const path = join(folder, entries[entry]);
+  const declarations = readFileSync(path, "utf8");
+  writeFileSync(path, declarations.replace(DEPRECATED_EXPORTS, ""));
+  const { items } = DEPRECATED_EXPORTS.test(declarations) ? extract(folder, entry) : whole;
+  return { report: whole.report, items: withoutDeprecated(items) };
+}
+
+function withoutDeprecated(items: readonly ApiItem[]): ApiItem[] {
+  return items
+    .filter(({ docComment = "" }) => !docComment.includes("@deprecated"))
+    .map((item) => (item.members ? { ...item, members: withoutDeprecated(item.members) } : item));
 }
 
 function extract(folder: string, entry: EntryPoint): ApiModel {

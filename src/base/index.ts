@@ -3,6 +3,7 @@
 export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
 export { BoundedMap, KeyedHeap, omitUndefined } from "./collections.ts";
+export { requireOneName, withAliases } from "./deprecated.ts";
 export {
   type Clock,
   endsWithin,

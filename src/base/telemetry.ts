@@ -60,7 +60,7 @@ export interface SpanContext {
   readonly traceFlags: number;
 }
 
-type AttributeValue = string | number | boolean | readonly string[];
+export type AttributeValue = string | number | boolean | readonly string[];
 export type Attributes = Readonly<Record<string, AttributeValue | undefined>>;
 
 export interface SpanOptions {

@@ -2,7 +2,7 @@ import type { DeepReadonly, KubeObject, ObjectRef, Resource } from "../kube/inde
 import type { Index } from "./indexes.ts";
 
 /** What changed the cache: a watch event, the first list, a relist, or a resync that repeats cached objects. */
-type Cause = "watch" | "list" | "relist" | "resync";
+export type Cause = "watch" | "list" | "relist" | "resync";
 
 export type InformerEvent<T extends KubeObject> =
   | { readonly type: "add"; readonly object: DeepReadonly<T>; readonly cause: Cause }
@@ -48,6 +48,8 @@ export interface Lister<T extends KubeObject> {
    * object: it exists and has an owner, but its other fields are unknown.
    */
   undecodable(ref: ObjectRef | string): string | undefined;
+  /** @deprecated Use `undecodable`. */
+  unreadable?(ref: ObjectRef | string): string | undefined;
 }
 
 /** The part of a cache that the ConsistencyStore needs. */
@@ -76,6 +78,8 @@ export interface InformerStatus {
   readonly storeVersion: string;
   /** Completed lists. */
   readonly lists: number;
+  /** @deprecated Use `lists`. */
+  readonly listings?: number;
   /** The last failure and its remedy in one line. Undefined after the next success. */
   readonly lastError: string | undefined;
   /** When the API server last sent anything: an event, a bookmark or a list. Wall time in milliseconds. */

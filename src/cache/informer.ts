@@ -1,4 +1,12 @@
-import { type BackoffOptions, type Env, errorFields, isAbort, resolveEnv, StalewatchError } from "../base/index.ts";
+import {
+  type BackoffOptions,
+  type Env,
+  errorFields,
+  isAbort,
+  resolveEnv,
+  StalewatchError,
+  withAliases,
+} from "../base/index.ts";
 import {
   type DeepReadonly,
   keyOf,
@@ -21,6 +29,7 @@ import type {
 } from "./api.ts";
 import { CacheConditions } from "./conditions.ts";
 import { DeltaQueue } from "./delta-queue.ts";
+import { followVersion, type VersionListener } from "./deprecated.ts";
 import { EventHandlers } from "./event-handlers.ts";
 import {
   type CacheCounters,
@@ -48,6 +57,8 @@ export interface InformerOptions<T extends KubeObject> {
   env?: Partial<Env>;
   /** Delay after failed lists and watches. Defaults to 0.8 s, doubling to 12 s, plus up to 100 % jitter. */
   backoff?: Partial<BackoffOptions>;
+  /** @deprecated Remove it: the first call of `byLabel` builds the index. */
+  labelIndices?: readonly string[];
 }
 
 /**
@@ -89,6 +100,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     const env = resolveEnv(options.env);
     const counters = cacheCounters(env.meter, resource);
     const store = this.#store;
+    for (const label of options.labelIndices ?? []) store.byLabel(label, "");
     this.name = name;
     this.resource = resource;
     this.scope = scope;
@@ -174,8 +186,21 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
    * Calls `listener` when a list shows a resourceVersion regression: earlier versions mean nothing now. Returns a function that
    * removes the listener.
    */
-  onRewind(listener: () => void): () => void {
-    return this.#handlers.onRewind(listener);
+  onRewind(listener: () => void): () => void;
+  /** @deprecated Call `lastStoreSyncResourceVersion` in the listener. */
+  onRewind(listener: VersionListener): () => void;
+  onRewind(listener: VersionListener): () => void {
+    return this.#handlers.onRewind(() => listener(this.#store.version));
+  }
+
+  /** @deprecated Use `when` or `whenAtVersion`. */
+  onProgress(listener: VersionListener): () => void {
+    return followVersion(this, listener, (thrown) => this.#handlerFailed(thrown, undefined));
+  }
+
+  /** @deprecated Use `isDelivering`. */
+  isTelling(): boolean {
+    return this.isDelivering();
   }
 
   /**
@@ -200,7 +225,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   }
 
   status(): InformerStatus {
-    return {
+    const status = {
       name: this.name,
       resource: this.resource,
       state: this.#reflector.state,
@@ -211,6 +236,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       lastError: this.#reflector.lastError,
       lastContactAt: this.#reflector.lastContactAt,
     };
+    return withAliases(status, { listings: status.lists });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

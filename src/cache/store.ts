@@ -100,6 +100,10 @@ export class Store<T extends KubeObject> implements Lister<T> {
     return this.#undecodable.size === 0 ? undefined : this.#undecodable.get(keyOf(toRef(ref)));
   }
 
+  unreadable(ref: ObjectRef | string): string | undefined {
+    return this.undecodable(ref);
+  }
+
   /** Returns the previous state. `undecodable` is the reason if `object` has only its metadata. */
   put(object: DeepReadonly<T>, undecodable?: string): DeepReadonly<T> | undefined {
     const { metadata } = object;

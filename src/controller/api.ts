@@ -86,6 +86,10 @@ export interface ControllerOptions<
    * its own sweeps.
    */
   sweep?(context: SweepContext): Promise<void> | void;
+  /** @deprecated Use `onDeleted`. */
+  gone?: (ref: ObjectRef) => void;
+  /** @deprecated Use `onOwnedChange`. */
+  onOwned?: (change: OwnedChange) => void;
 }
 
 /** Resource type whose objects are related to the controller's objects, but not owned by them. Created by `defineWatch`. */
@@ -188,7 +192,7 @@ export interface ReconcileWriter<T extends KubeObject = KubeObject> extends Writ
 export type StatusPatch<T> = T extends { status?: infer S } ? MergePatch<NonNullable<S>> : object;
 
 /** A JSON merge patch of `V`: null deletes a field, and lists are replaced as a whole. */
-type MergePatch<V> = V extends readonly unknown[]
+export type MergePatch<V> = V extends readonly unknown[]
   ? DeepReadonly<V>
   : V extends object
     ? { readonly [K in keyof V]?: MergePatch<V[K]> | null }

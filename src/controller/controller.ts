@@ -2,6 +2,7 @@ import { parseDuration, requireKnownOptions, StalewatchError } from "../base/ind
 import { keyOf, type KubeObject, type ObjectRef, type Resource } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
 import { resourceOf, sourceOptions } from "./caches.ts";
+import { withCurrentOptions } from "./deprecated.ts";
 import { RateLimiter } from "./queue/rate-limiter.ts";
 import { builtInIntervals, type Interval, uniqueIntervals } from "./requeue/intervals.ts";
 import { type ControllerHost, RunningController } from "./running-controller.ts";
@@ -16,7 +17,7 @@ export interface ManagedController {
   attach(host: ControllerHost): RunningController;
 }
 
-const OPTIONS: Readonly<Record<keyof ControllerOptions<KubeObject, never>, true>> = {
+const OPTIONS: Readonly<Record<Exclude<keyof ControllerOptions<KubeObject, never>, "gone" | "onOwned">, true>> = {
   for: true,
   namespaces: true,
   select: true,
@@ -62,7 +63,11 @@ export class Controller<
 
   /** `name` is a label of every metric. Throws `BAD_CONTROLLER` or `BAD_INTERVAL` for invalid options. */
   constructor(name: string, options: ControllerOptions<T, N, O>) {
-    requireKnownOptions(options, OPTIONS, { code: "BAD_CONTROLLER", owner: `controller ${name}` });
+    options = withCurrentOptions(name, options);
+    requireKnownOptions<Omit<typeof options, "gone" | "onOwned">>(options, OPTIONS, {
+      code: "BAD_CONTROLLER",
+      owner: `controller ${name}`,
+    });
     // The type checker does not check plain JavaScript.
     if (typeof options.reconcile !== "function" || !options.for) {
       throw badController(

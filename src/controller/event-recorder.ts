@@ -1,4 +1,4 @@
-import { type Counter, type Env, messageOf, omitUndefined, resolveEnv, sleep } from "../base/index.ts";
+import { type Counter, type Env, messageOf, omitUndefined, resolveEnv, sleep, whenAborted } from "../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -78,10 +78,14 @@ export class EventRecorder {
    * Writes the remaining Events immediately and without retries, for shutdown. If the API server is not available, they are dropped.
    * Resolves when there are none left.
    */
-  async flush(): Promise<void> {
+  flush(): Promise<void>;
+  /** @deprecated Call it without a signal. */
+  flush(signal: AbortSignal | undefined): Promise<void>;
+  async flush(signal?: AbortSignal): Promise<void> {
     this.#retries.abort();
-    await this.#draining;
+    await (signal ? Promise.race([this.#draining, whenAborted(signal)]) : this.#draining);
     this.#retries = new AbortController();
+    signal?.throwIfAborted();
   }
 
   async #drain(): Promise<void> {

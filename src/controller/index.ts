@@ -22,6 +22,7 @@ export {
   type ControllerGroupOptions,
   type ControllerGroupStatus,
 } from "./controller-group.ts";
+export { withAskedAt, withKind } from "./deprecated.ts";
 export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from "./election/leader-elector.ts";
 export type { LeaderElectionOptions } from "./election/leadership.ts";
 export { EventRecorder, type EventRecorderOptions } from "./event-recorder.ts";

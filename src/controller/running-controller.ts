@@ -12,6 +12,7 @@ import {
 import type { ControllerOptions } from "./api.ts";
 import { type CachedResource, resourceOf, type SharedCache } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
+import type { PassOutcome } from "./deprecated.ts";
 import { EventRecorder } from "./event-recorder.ts";
 import type { ReconcileOutcome } from "./metrics.ts";
 import { Partition, type PartitionOptions } from "./partition.ts";
@@ -71,6 +72,10 @@ export interface ControllerStatus {
   readonly recoveredTriggers: Readonly<Record<FallbackType, number>>;
   readonly load: ControllerLoad;
   readonly lastError: { readonly key: string; readonly message: string; readonly at: number } | undefined;
+  /** @deprecated Use `reconciles`, which has `unchanged` for `noop`, and `terminal_error` for `terminal`. */
+  readonly passes?: Readonly<Record<PassOutcome, number>>;
+  /** @deprecated Use `recoveredTriggers`. */
+  readonly rescues?: Readonly<Record<FallbackType, number>>;
 }
 
 type WorkType = "firstList" | "resyncs" | "changes";

@@ -29,6 +29,8 @@ export interface ListPage<T> {
   readonly items: readonly DeepReadonly<T>[];
   /** Objects that are missing in `items`. They exist, so a cache must not delete them. */
   readonly undecodable?: readonly UndecodableObject[];
+  /** @deprecated Use `undecodable`. */
+  readonly opaque?: readonly UndecodableObject[];
   /** The same on all pages. */
   readonly resourceVersion: string;
   /** True on the last page. */

@@ -1,4 +1,11 @@
-import { type Env, resolveEnv, StalewatchError, type Transport, withoutCredentials } from "../base/index.ts";
+import {
+  type Env,
+  resolveEnv,
+  StalewatchError,
+  type Transport,
+  withAliases,
+  withoutCredentials,
+} from "../base/index.ts";
 import { CredentialPlugin } from "./credential-plugin.ts";
 import { Credentials } from "./credentials.ts";
 
@@ -12,6 +19,8 @@ export interface Cluster extends AsyncDisposable {
   readonly namespace: string;
   /** Where its configuration comes from. `embedded` is the API server of `stalewatch/testing`. */
   readonly source: "kubeconfig" | "pod" | "embedded";
+  /** @deprecated Use `source === "pod"`. */
+  readonly inCluster?: boolean;
   readonly transport: Transport;
   close(): Promise<void>;
 }
@@ -43,7 +52,8 @@ export async function loadCluster(options: LoadClusterOptions = {}): Promise<Clu
     clock: env.clock,
   });
   const close = (): Promise<void> => transport.close();
-  return { ...selected, server: withoutCredentials(server), transport, close, [Symbol.asyncDispose]: close };
+  const cluster = { ...selected, server: withoutCredentials(server), transport, close, [Symbol.asyncDispose]: close };
+  return withAliases(cluster, { inCluster: selected.source === "pod" });
 }
 
 function httpUrl(text: string, field: string): URL {

@@ -1,4 +1,4 @@
-import type { ExchangeResponse } from "../base/index.ts";
+import { type ExchangeResponse, withAliases } from "../base/index.ts";
 import type { ListOptions, ListPage } from "./api.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
 import type { KubeObject } from "./objects.ts";
@@ -51,7 +51,8 @@ export async function* listPages<T extends KubeObject>(
     const page = await executor.run(request, (response) => readPage(decoder, response, subject));
     token = page.metadata.continue;
     const { items, undecodable, metadata } = page;
-    yield { items, undecodable, resourceVersion: metadata.resourceVersion ?? "", last: !token };
+    const result = { items, undecodable, resourceVersion: metadata.resourceVersion ?? "", last: !token };
+    yield withAliases(result, { opaque: undecodable });
   } while (token);
 }
 

@@ -1,8 +1,16 @@
 import { type Env, type Log, noopLog, requireKnownOptions, StalewatchError } from "../base/index.ts";
-import { type BaseManagerOptions, ControllerGroup, type ControllerGroupStatus } from "../controller/index.ts";
+import type { Informer } from "../cache/index.ts";
+import {
+  type BaseManagerOptions,
+  ControllerGroup,
+  type ControllerGroupOptions,
+  type ControllerGroupStatus,
+  type ManagedController,
+} from "../controller/index.ts";
 import type { ListenerUrls, MetricsSecurity } from "../http/index.ts";
-import { type Cluster, KubeClient, loadCluster } from "../kube/index.ts";
+import { type Cluster, KubeClient, type LiveReader, loadCluster, type Writer } from "../kube/index.ts";
 import type { AttachedRegistry } from "../telemetry/index.ts";
+import { type DeprecatedOption, withDeprecatedStatus, withoutDeprecated } from "./deprecated.ts";
 import { guardTelemetry } from "./guard.ts";
 
 export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
@@ -22,6 +30,14 @@ export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
   readyz?: Readonly<Record<string, ManagerCheck>>;
   /** Your own logger, meter or tracer, instead of the defaults. Tests also replace the clock. */
   env?: Partial<Env>;
+  /** @deprecated Use `cluster`. With a client, the Manager has no listeners, and no telemetry other than `env`. */
+  client?: LiveReader & Writer;
+  /** @deprecated Run all controllers of a process in one Manager, so that they share their caches. */
+  cacheName?: string;
+  /** @deprecated Use the `namespaces` of a controller, or one Manager per controller. */
+  independent?: boolean;
+  /** @deprecated Wait for the resource type before you call `run`. */
+  startWhen?: NonNullable<ControllerGroupOptions["startWhen"]>;
 }
 
 /** Fails by throwing or rejecting. */
@@ -46,8 +62,8 @@ export class Manager implements AsyncDisposable {
 
   /** Throws `BAD_MANAGER`, `BAD_INTERVAL`, `BAD_FEATURE_GATE` or `BAD_DURATION` for invalid options. */
   constructor(options: ManagerOptions) {
-    requireKnownOptions(options, knownOptions, { code: "BAD_MANAGER", owner: "Manager" });
-    if (!(options.controllers?.length > 0)) {
+    requireKnownOptions(withoutDeprecated(options), knownOptions, { code: "BAD_MANAGER", owner: "Manager" });
+    if (!(options.controllers?.length >= (options.independent ? 0 : 1))) {
       throw new StalewatchError("BAD_MANAGER", "Manager has no controllers", "pass at least one");
     }
     this.#options = options;
@@ -71,7 +87,17 @@ export class Manager implements AsyncDisposable {
   }
 
   status(): ManagerStatus {
-    return this.#group.status();
+    return withDeprecatedStatus(this.#group.status());
+  }
+
+  /** @deprecated Pass the controller in `controllers`. Requires `independent`. */
+  add(controller: ManagedController): void {
+    this.#group.add(controller);
+  }
+
+  /** @deprecated Use `status().caches`, or `cached` in a reconcile. */
+  informers(): Iterable<Informer> {
+    return this.#group.informers();
   }
 
   /** Stops the Manager and waits for its shutdown. Errors are reported by `run`. */
@@ -84,13 +110,17 @@ export class Manager implements AsyncDisposable {
     const options = this.#options;
     let loaded: Cluster | undefined;
     try {
+      if (options.client) {
+        this.#urls.resolve(NO_LISTENERS);
+        return await this.#group.run({ signal, client: options.client, env: options.env ?? {} });
+      }
       const cluster = options.cluster ?? (loaded = await loadCluster(options));
       const run = (env: Partial<Env>): Promise<void> => this.#runControllers(cluster, env, signal);
       const { source } = cluster;
       const testEnv = source === "embedded" ? { log: testLog, ...options.env } : undefined;
       // Virtual time does not wait for modules that load.
       if (testEnv && !opensListeners(options)) {
-        this.#urls.resolve({ metrics: undefined, health: undefined, status: undefined });
+        this.#urls.resolve(NO_LISTENERS);
         return await run(guardTelemetry(testEnv));
       }
       const { withTelemetry } = await import("./telemetry.ts");
@@ -117,7 +147,9 @@ export class Manager implements AsyncDisposable {
   }
 }
 
-const knownOptions: Readonly<Record<keyof ManagerOptions, true>> = {
+const NO_LISTENERS: ListenerUrls = { metrics: undefined, health: undefined, status: undefined };
+
+const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOption>, true>> = {
   controllers: true,
   cluster: true,
   leaderElection: true,

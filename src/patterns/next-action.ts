@@ -23,8 +23,16 @@ export type NextAction =
 
 /** Returns what a reconcile should do next, or undefined if it has to wait for the next event. */
 export function nextAction(options: NextActionOptions, now: number): NextAction | undefined {
-  const { waitsFor, startNow = [], due, backoffs = [], inputChangePending = false } = options;
-  if (waitsFor) return { requeue: Requeue.after(waitsFor) };
+  if (options.waitsFor) return { requeue: Requeue.after(options.waitsFor) };
+  const next = earliestRun(options, now);
+  if (!next) return undefined;
+  const { op, at, interval } = next;
+  if (op !== undefined && at <= now) return { start: op };
+  return { requeue: Requeue.after(interval, Math.max(at - now, 0)) };
+}
+
+export function earliestRun(options: NextActionOptions, now: number): DueRun | undefined {
+  const { startNow = [], due, backoffs = [], inputChangePending = false } = options;
   let runs: readonly DueRun[] = [
     ...startNow.map((op) => ({ op, at: Number.NEGATIVE_INFINITY, interval: RetryBase, readsInputs: false })),
     ...due.filter((run) => run !== undefined),
@@ -34,11 +42,7 @@ export function nextAction(options: NextActionOptions, now: number): NextAction 
     const fallback = { op: undefined, at: now + RetryMax.ms, interval: RetryMax, readsInputs: false };
     runs = [...runs.filter(({ readsInputs }) => !readsInputs), fallback];
   }
-  const [next] = runs.map((run) => afterBackoff(run, backoffs)).toSorted((a, b) => a.at - b.at || 0);
-  if (!next) return undefined;
-  const { op, at, interval } = next;
-  if (op !== undefined && at <= now) return { start: op };
-  return { requeue: Requeue.after(interval, Math.max(at - now, 0)) };
+  return runs.map((run) => afterBackoff(run, backoffs)).toSorted((a, b) => a.at - b.at || 0)[0];
 }
 
 function afterBackoff(run: DueRun, backoffs: readonly (OpBackoff | undefined)[]): DueRun {

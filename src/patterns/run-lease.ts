@@ -1,3 +1,4 @@
+import { requireOneName, withAliases } from "../base/index.ts";
 import {
   type DeepReadonly,
   isFinishedJob,
@@ -19,6 +20,8 @@ export interface RunLeaseRules {
   readonly graceMs?: number;
   /** Maximum age of a lease without `leaseDurationSeconds`. Defaults to 75 minutes. */
   readonly maxAgeMs?: number;
+  /** @deprecated Use `maxAgeMs`. */
+  readonly backstopMs?: number;
 }
 
 /** State of the Job that holds a lease. Undefined fields were not read yet. */
@@ -45,9 +48,24 @@ export type RunLeaseState =
  */
 export function runLeaseState(
   lease: DeepReadonly<Lease>,
-  { job, podIsRunning }: HolderStatus,
+  input: HolderStatus,
   now: number,
   rules: RunLeaseRules = {},
+): RunLeaseState {
+  requireOneName(rules, ["backstopMs", "maxAgeMs"], {
+    code: "BAD_ARGUMENTS",
+    owner: `the rule set of lease ${lease.metadata.name}`,
+  });
+  const state = evaluate(lease, input, now, rules);
+  // Plain JavaScript that reads the deprecated `live` must not take a held lease for a free one.
+  return withAliases(state, { live: state.held });
+}
+
+function evaluate(
+  lease: DeepReadonly<Lease>,
+  { job, podIsRunning }: HolderStatus,
+  now: number,
+  rules: RunLeaseRules,
 ): RunLeaseState {
   const { graceMs = 60_000 } = rules;
   const holder = lease.spec.holderIdentity ?? "";
@@ -70,7 +88,7 @@ function acquiredAt({ metadata, spec }: DeepReadonly<Lease>, rules: RunLeaseRule
 
 function maxAgeMs({ spec }: DeepReadonly<Lease>, rules: RunLeaseRules): number {
   const { leaseDurationSeconds = 0 } = spec;
-  return leaseDurationSeconds > 0 ? leaseDurationSeconds * 1_000 : (rules.maxAgeMs ?? 75 * 60_000);
+  return leaseDurationSeconds > 0 ? leaseDurationSeconds * 1_000 : (rules.maxAgeMs ?? rules.backstopMs ?? 75 * 60_000);
 }
 
 /** State of a run lease according to the API server. */

@@ -27,6 +27,8 @@ import { type Lead, LeaderElector, type LeaderElectorOptions } from "./leader-el
 export interface LeaderElectionOptions extends Omit<LeaderElectorOptions, "client" | "env" | "lease"> {
   /** The namespace defaults to that of the pod, or of the kubeconfig's context. */
   lease: { name: string; namespace?: string };
+  /** @deprecated Remove it: the Manager has separate connections for the lease. */
+  client?: LeaderElectorOptions["client"];
 }
 
 /** Maximum delay of the lease's release by the last Event. */

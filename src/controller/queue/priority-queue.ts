@@ -1,4 +1,5 @@
 import { type Clock, type Env, resolveEnv } from "../../base/index.ts";
+import { rejectLimiter, type TriggerWithKind, withAskedAt, withType } from "../deprecated.ts";
 import { AvailableItems, DelayedItems, type Item, newItem } from "./items.ts";
 import { QueueMetrics, type RunningWork } from "./metrics.ts";
 import { RateLimiter } from "./rate-limiter.ts";
@@ -33,7 +34,7 @@ export interface PriorityQueueOptions<K> {
 }
 
 export interface AddOptions {
-  readonly trigger: Trigger;
+  readonly trigger: Trigger | TriggerWithKind;
   /** Higher priorities go first. Defaults to 0. */
   readonly priority?: number;
 }
@@ -68,6 +69,7 @@ export class PriorityQueue<K = string> {
   #isShutDown = false;
 
   constructor(options: PriorityQueueOptions<K>) {
+    rejectLimiter(options);
     const { clock, meter } = resolveEnv(options.env);
     this.name = options.name;
     this.controller = options.controller ?? options.name;
@@ -93,8 +95,8 @@ export class PriorityQueue<K = string> {
     const item = this.#itemFor(key, priority);
     const superseded = item.pending === "delayed" ? this.#cancelDelay(item) : undefined;
     // `push` reserves space for 16 more triggers, which adds up for the keys of a first list.
-    if (item.triggers.length === 0) item.triggers = [trigger];
-    else item.moreTriggers += mergeTrigger(item.triggers, trigger);
+    if (item.triggers.length === 0) item.triggers = [withType(trigger)];
+    else item.moreTriggers += mergeTrigger(item.triggers, withType(trigger));
     if (item.pending !== "ready") this.#becameReady(item, now, now);
     if (superseded) this.#onSuperseded(key, superseded);
   }
@@ -103,7 +105,12 @@ export class PriorityQueue<K = string> {
   addAfter(key: K, delayMs: number, { trigger, priority = 0 }: AddOptions): void {
     const now = this.#clock.monotonic();
     const delay = delayMs > 0 ? delayMs : 0;
-    const next: DelayedAdd = { trigger, addedAt: now, delayMs: delay, dueAt: now + delay };
+    const next: DelayedAdd = withAskedAt({
+      trigger: withType(trigger),
+      addedAt: now,
+      delayMs: delay,
+      dueAt: now + delay,
+    });
     if (this.#isShutDown) return this.#onDropped(key, next);
     this.#delayed.release(now);
     if (delay > 0) this.#metrics.retried();
@@ -130,6 +137,11 @@ export class PriorityQueue<K = string> {
   /** Number of `addRateLimited` calls for the key since the last `forget`. */
   failures(key: K): number {
     return this.#failures.get(key) ?? 0;
+  }
+
+  /** @deprecated Use `failures`. */
+  numRequeues(key: K): number {
+    return this.failures(key);
   }
 
   /** Resets the failures of the key. The key stays in the queue. */
@@ -187,7 +199,7 @@ export class PriorityQueue<K = string> {
     for (const { key, priority, delayed } of this.#delayed.items) {
       if (!delayed) continue;
       const { trigger, addedAt, delayMs, dueAt } = delayed; // much faster than a spread
-      yield { trigger, addedAt, delayMs, dueAt, key, priority };
+      yield withAskedAt({ trigger, addedAt, delayMs, dueAt, key, priority });
     }
   }
 

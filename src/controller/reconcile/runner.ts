@@ -18,6 +18,7 @@ import { type ControllerOptions, type ReconcileContext, type Requeues, TerminalE
 import type { ControllerCaches } from "../caches.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
+import { withKind } from "../deprecated.ts";
 import type { EventRecorder } from "../event-recorder.ts";
 import type { QueueEntry } from "../queue/triggers.ts";
 import { type Interval, LagRequeue, Requeue } from "../requeue/intervals.ts";
@@ -171,7 +172,7 @@ export class ReconcileRunner {
       object,
       key,
       now: () => env.clock.now(),
-      triggers,
+      triggers: triggers.map(withKind),
       cached: fallback ? (other) => fallback.lister(caches.require(other)) : this.#cached,
       live: new ReconcileReader(client, calls),
       write,

@@ -1,10 +1,10 @@
-import { parseDuration, StalewatchError } from "../../base/index.ts";
+import { parseDuration, requireOneName, StalewatchError, withAliases } from "../../base/index.ts";
 
 /**
  * Purpose of an interval. `wait`: a fallback in case an expected event does not arrive. `schedule`: work that becomes due at a certain
  * time. `backoff`: delay after a failure.
  */
-type IntervalType = "wait" | "schedule" | "backoff";
+export type IntervalType = "wait" | "schedule" | "backoff";
 
 /** Where the duration was set. */
 export type IntervalSource = "compiled in" | `flag --${string}` | `field ${string}`;
@@ -16,6 +16,8 @@ export type IntervalSource = "compiled in" | `flag --${string}` | `field ${strin
 export interface Interval<N extends string = string> {
   readonly name: N;
   readonly type: IntervalType;
+  /** @deprecated Use `type`. */
+  readonly sort?: IntervalType;
   readonly ms: number;
   readonly source: IntervalSource;
 }
@@ -30,9 +32,17 @@ export interface IntervalOptions<N extends string> {
   source?: IntervalSource;
 }
 
+/** @deprecated Use `type` instead of `sort`. */
+export function defineInterval<const N extends string>(
+  options: Omit<IntervalOptions<N>, "type"> & { sort: IntervalType },
+): Interval<N>;
 /** Defines an interval. Throws `BAD_INTERVAL` for an invalid name or duration, and `BAD_DURATION` if the duration cannot be parsed. */
-export function defineInterval<const N extends string>(options: IntervalOptions<N>): Interval<N> {
-  const { name, type, duration, source = "compiled in" } = options;
+export function defineInterval<const N extends string>(options: IntervalOptions<N>): Interval<N>;
+export function defineInterval<const N extends string>(
+  options: Omit<IntervalOptions<N>, "type"> & { type?: IntervalType; sort?: IntervalType },
+): Interval<N> {
+  const { name, sort, type = sort as IntervalType, duration, source = "compiled in" } = options;
+  requireOneName(options, ["sort", "type"], { code: "BAD_INTERVAL", owner: `interval ${name}` });
   if (!/^[A-Za-z][\w-]{0,62}$/.test(name)) {
     throw new StalewatchError(
       "BAD_INTERVAL",
@@ -46,7 +56,7 @@ export function defineInterval<const N extends string>(options: IntervalOptions<
     const shortest = type === "schedule" ? "0 or more" : "more than 0";
     throw new StalewatchError("BAD_INTERVAL", `interval ${name} has the duration ${ms} ms`, `set it to ${shortest}`);
   }
-  return { name, type, ms, source };
+  return withAliases({ name, type, ms, source }, { sort: type });
 }
 
 /** Returns the interval with the duration that a flag or field sets, or the interval itself if `duration` is undefined. */

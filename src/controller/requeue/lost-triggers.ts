@@ -188,6 +188,7 @@ export class FallbackReconcile {
         return lister.list(namespace);
       },
       undecodable: (ref) => lister.undecodable(ref),
+      unreadable: (ref) => lister.undecodable(ref),
     };
   }
 

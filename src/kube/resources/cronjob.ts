@@ -20,7 +20,7 @@ export interface CronJob {
   status: CronJobStatus;
 }
 
-interface CronJobSpec {
+export interface CronJobSpec {
   schedule?: string;
   timeZone?: string;
   startingDeadlineSeconds?: number;
@@ -30,7 +30,7 @@ interface CronJobSpec {
   failedJobsHistoryLimit?: number;
 }
 
-interface CronJobStatus {
+export interface CronJobStatus {
   active?: ObjectReference[];
   lastScheduleTime?: Time;
   lastSuccessfulTime?: Time;

@@ -18,7 +18,7 @@ export interface Event {
   reportingComponent?: string;
 }
 
-interface EventSeries {
+export interface EventSeries {
   count?: number;
   lastObservedTime?: Time;
 }

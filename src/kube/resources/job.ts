@@ -26,7 +26,7 @@ export interface Job {
   status: JobStatus;
 }
 
-interface JobSpec {
+export interface JobSpec {
   parallelism?: number;
   completions?: number;
   activeDeadlineSeconds?: number;

@@ -23,7 +23,7 @@ export interface Pod {
   status: PodStatus;
 }
 
-interface PodSpec {
+export interface PodSpec {
   initContainers?: PodContainer[];
   containers?: PodContainer[];
   restartPolicy?: string;
@@ -34,7 +34,7 @@ interface PodSpec {
   schedulingGates?: SchedulingGate[];
 }
 
-interface PodContainer {
+export interface PodContainer {
   name: string;
   image?: string;
   /** "Always" makes an init container a sidecar container. */
@@ -63,7 +63,7 @@ export interface ContainerStatus {
   restartCount?: number;
 }
 
-interface ContainerState {
+export interface ContainerState {
   waiting?: { reason?: string; message?: string };
   running?: { startedAt?: Time };
   terminated?: ContainerTerminated;

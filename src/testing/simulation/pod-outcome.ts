@@ -16,11 +16,15 @@ export type PodOutcome =
 /** Annotation of a Job: `succeeds 2s`, `fails 500ms`, `runs-on`, `image-pull-fails`, `unschedulable` or `over-quota`. */
 export const OUTCOME_ANNOTATION = "simulation.stalewatch.dev/outcome";
 
+/** The deprecated name of `OUTCOME_ANNOTATION`. */
+export const FATE_ANNOTATION = "simulation.stalewatch/fate";
+
 const WORDS = new Set(["runs-on", "image-pull-fails", "unschedulable", "over-quota"]);
 
 /** Returns the outcome from the Job's annotation. Throws `BAD_POD_OUTCOME` if it is invalid. */
 export function annotatedOutcome(job: Job): PodOutcome | undefined {
-  const text = job.metadata.annotations?.[OUTCOME_ANNOTATION];
+  const { annotations } = job.metadata;
+  const text = annotations?.[OUTCOME_ANNOTATION] ?? annotations?.[FATE_ANNOTATION];
   if (text === undefined) return undefined;
   const [word = "", after = "2s"] = text.split(" ");
   if (word === "succeeds" || word === "fails") return { end: word, afterMs: parseDuration(after) };
