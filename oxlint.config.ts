@@ -59,7 +59,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: ["typescript", "unicorn", "oxc", "import", "promise", "node"],
   categories: { correctness: "error", suspicious: "error", perf: "error" },
   options: { typeAware: true },
-  ignorePatterns: ["dist/**", "node_modules/**"],
+  ignorePatterns: ["dist/**", "node_modules/**", "test/deprecated/job-runner/**"],
   rules: {
     "import/no-default-export": "error",
     "import/no-cycle": "error",

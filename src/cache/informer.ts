@@ -186,10 +186,9 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
    * Calls `listener` when a list shows a resourceVersion regression: earlier versions mean nothing now. Returns a function that
    * removes the listener.
    */
+  onRewind(listener: (storeVersion: string) => void): () => void;
   onRewind(listener: () => void): () => void;
-  /** @deprecated Call `lastStoreSyncResourceVersion` in the listener. */
-  onRewind(listener: VersionListener): () => void;
-  onRewind(listener: VersionListener): () => void {
+  onRewind(listener: (storeVersion: string) => void): () => void {
     return this.#handlers.onRewind(() => listener(this.#store.version));
   }
 

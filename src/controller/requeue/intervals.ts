@@ -41,7 +41,8 @@ export function defineInterval<const N extends string>(options: IntervalOptions<
 export function defineInterval<const N extends string>(
   options: Omit<IntervalOptions<N>, "type"> & { type?: IntervalType; sort?: IntervalType },
 ): Interval<N> {
-  const { name, sort, type = sort as IntervalType, duration, source = "compiled in" } = options;
+  const { name, duration, source = "compiled in" } = options;
+  const type = (options.type ?? options.sort) as IntervalType;
   requireOneName(options, ["sort", "type"], { code: "BAD_INTERVAL", owner: `interval ${name}` });
   if (!/^[A-Za-z][\w-]{0,62}$/.test(name)) {
     throw new StalewatchError(
