@@ -1,4 +1,5 @@
-import { availableParallelism } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { trials } from "./test/trials.ts";
 
@@ -16,6 +17,8 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     restoreMocks: true,
     unstubEnvs: true,
     unstubGlobals: true,
+    // Many tests start a process from the source. Without the cache, each of them strips the types again.
+    env: { NODE_COMPILE_CACHE: join(tmpdir(), "node-compile-cache") },
     maxWorkers: availableParallelism() + 1, // some tests wait for timers or processes
     // Tests must pass on a busy machine. A test that hangs is the only reason to time out.
     testTimeout: trials({ quick: 120_000, full: 1_200_000 }),

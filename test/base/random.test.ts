@@ -18,7 +18,7 @@ test("spreads its numbers evenly over [0, 1)", () => {
       const tenths = Array.from({ length: 10 }, () => 0);
       for (let draw = 0; draw < 2_000; draw += 1) {
         const number = random();
-        expect(number >= 0 && number < 1).toBe(true);
+        if (!(number >= 0 && number < 1)) expect.unreachable(`${number} is out of range`);
         const tenth = Math.floor(number * 10);
         tenths[tenth] = (tenths[tenth] ?? 0) + 1;
       }

@@ -57,6 +57,6 @@ async function follow(history: History): Promise<void> {
 
 test("caches and event handlers end with the state of the API server, whatever failed before", async () => {
   await fc.assert(fc.asyncProperty(histories, follow), {
-    numRuns: trials({ quick: 200, full: 10_000 }),
+    numRuns: trials({ quick: 100, full: 10_000 }),
   });
 });

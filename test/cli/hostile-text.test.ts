@@ -85,7 +85,7 @@ describe("characters that a terminal obeys or hides are escaped", () => {
     else expect((parse(out) as CachesAnswer).caches.map(({ name }) => name)).toContain(NAME);
   });
 
-  it.each(["json", "text"])("by the listeners and the %s log of the sidecar", async (format) => {
+  it.concurrent.for(["json", "text"])("by the listeners and the %s log of the sidecar", async (format, { expect }) => {
     const terminal = memoryTerminal();
     const stop = new AbortController();
     const ports = ["metrics", "health-probe", "status"].map((name) => `--${name}-bind-address=127.0.0.1:0`);

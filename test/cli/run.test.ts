@@ -5,7 +5,7 @@ import { createServer as createTlsServer } from "node:https";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { resources } from "../../src/kube/index.ts";
@@ -23,11 +23,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const startCluster = (): Promise<EmbeddedCluster> => EmbeddedCluster.start({ http: true, users: { valid: "jane" } });
+
+/** Concurrent tests start their own. */
 let cluster: EmbeddedCluster;
 beforeEach(async () => {
-  cluster = await EmbeddedCluster.start({ http: true, users: { valid: "jane" } });
+  const started = (cluster = await startCluster());
+  return () => started[Symbol.asyncDispose]();
 });
-afterEach(() => cluster[Symbol.asyncDispose]());
 
 interface Kubeconfig {
   clusters: [{ cluster: Record<string, unknown> }];
@@ -36,10 +39,10 @@ interface Kubeconfig {
 }
 
 /** Writes a changed kubeconfig of the embedded cluster to a file. */
-function kubeconfig(change: (config: Kubeconfig) => void = () => {}): string {
-  const config = parse(cluster.kubeconfig()) as Kubeconfig;
+function kubeconfig(change: (config: Kubeconfig) => void = () => {}, of = cluster): string {
+  const config = parse(of.kubeconfig()) as Kubeconfig;
   change(config);
-  const path = join(folder, "kubeconfig");
+  const path = join(mkdtempSync(join(folder, "test-")), "kubeconfig");
   writeFileSync(path, stringify(config));
   return path;
 }
@@ -99,7 +102,8 @@ describe("stalewatch run", () => {
   });
 });
 
-describe("stalewatch run keeps running and logs a remedy for", () => {
+// The sidecar waits some seconds before it logs a problem.
+describe.concurrent("stalewatch run keeps running and logs a remedy for", () => {
   const bad: Record<string, { change: (config: Kubeconfig) => void | Promise<void>; argv?: string[]; logged: RegExp }> =
     {
       "an unreachable server": {
@@ -120,9 +124,10 @@ describe("stalewatch run keeps running and logs a remedy for", () => {
     };
 
   it.each(Object.entries(bad))("%s", async (_, { change, logged }) => {
-    const config = parse(cluster.kubeconfig()) as Kubeconfig;
+    await using own = await startCluster();
+    const config = parse(own.kubeconfig()) as Kubeconfig;
     await change(config);
-    const path = join(folder, "bad");
+    const path = join(mkdtempSync(join(folder, "test-")), "bad");
     writeFileSync(path, stringify(config));
     const code = await runUntil(["--kubeconfig", path], async (terminal) => {
       await terminal.whenErr(logged);
@@ -132,6 +137,7 @@ describe("stalewatch run keeps running and logs a remedy for", () => {
   });
 
   it("a certificate of an unknown authority", async () => {
+    await using own = await startCluster();
     const server = createTlsServer({
       cert: readFileSync(join(tls, "server.crt")),
       key: readFileSync(join(tls, "server.key")),
@@ -140,7 +146,7 @@ describe("stalewatch run keeps running and logs a remedy for", () => {
     const path = kubeconfig(({ clusters }) => {
       const ca = readFileSync(join(tls, "other-ca.crt")).toString("base64");
       clusters[0].cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority-data": ca };
-    });
+    }, own);
     const code = await runUntil(["--kubeconfig", path], async (terminal) => {
       await terminal.whenErr(/certificate.*: set certificate-authority in the kubeconfig/);
     });
@@ -149,8 +155,9 @@ describe("stalewatch run keeps running and logs a remedy for", () => {
   });
 
   it("a forbidden list and watch", async () => {
-    cluster.forbid({ resource: "jobs" });
-    const code = await runUntil(["--kubeconfig", kubeconfig()], async (terminal) => {
+    await using own = await startCluster();
+    own.forbid({ resource: "jobs" });
+    const code = await runUntil(["--kubeconfig", kubeconfig(undefined, own)], async (terminal) => {
       await terminal.whenErr(
         /apiGroups: \[\\"batch\\"\], resources: \[\\"jobs\\"\], verbs: \[\\"list\\", \\"watch\\"\]/,
       );
@@ -159,8 +166,9 @@ describe("stalewatch run keeps running and logs a remedy for", () => {
   });
 
   it("a missing resource type", async () => {
+    await using own = await startCluster();
     const code = await runUntil(
-      ["--kubeconfig", kubeconfig(), "--watch-resource", "batch/v1/job"],
+      ["--kubeconfig", kubeconfig(undefined, own), "--watch-resource", "batch/v1/job"],
       async (terminal) => {
         await terminal.whenErr(/does not serve job\.v1\.batch: did you mean batch\/v1\/jobs\?/);
       },

@@ -3,9 +3,10 @@ import { Controller, defineWatch } from "../../src/controller/index.ts";
 import { resources } from "../../src/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
+import { trials } from "../trials.ts";
 
 const { configMaps, jobs } = resources;
-const OWNERS = 1_000;
+const OWNERS = trials({ quick: 100, full: 1_000 });
 const stale = { controller: "runner", group: "batch", resource: "jobs" };
 
 /** Creates a Job for each Run, unless the cache contains one, and sets the status. */

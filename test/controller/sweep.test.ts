@@ -4,6 +4,7 @@ import { Controller, type ControllerOptions } from "../../src/controller/index.t
 import { resources } from "../../src/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig, type RigOptions } from "./rig.ts";
+import { trials } from "../trials.ts";
 
 const { jobs } = resources;
 const PERIOD_MS = 600_000;
@@ -23,12 +24,13 @@ describe("a sweep", () => {
     let startedAt = 0;
     await using rig = await sweeping(() => void at.push(rig.clock.monotonic()), { random: seededRandom(7) });
     startedAt = rig.clock.monotonic();
-    await rig.settle(100 * PERIOD_MS);
+    const periods = trials({ quick: 30, full: 100 });
+    await rig.settle(periods * PERIOD_MS);
     const gaps = at.map((time, nth) => time - (at[nth - 1] ?? startedAt));
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0.9 * PERIOD_MS);
     expect(Math.max(...gaps)).toBeLessThanOrEqual(1.1 * PERIOD_MS);
     expect(Math.max(...gaps) - Math.min(...gaps)).toBeGreaterThan(0.15 * PERIOD_MS);
-    expect(at.length).toBeGreaterThan(95);
+    expect(at.length).toBeGreaterThan(0.95 * periods);
   });
 
   test("can delete objects whose owner no longer exists", async () => {

@@ -17,6 +17,7 @@ import { PrometheusMeter } from "../../src/telemetry/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
+import { trials } from "../trials.ts";
 
 interface Widget extends KubeObject {
   spec: { size: number };
@@ -247,7 +248,7 @@ describe("the delay of observedGeneration", () => {
         // Two probes are up to 15 s apart, plus 2 s.
         if (lateness === 0) expect(upperBoundSeconds).toBeLessThanOrEqual(delayMs / 1_000 + 18);
       }),
-      { numRuns: 25 },
+      { numRuns: trials({ quick: 6, full: 25 }) },
     );
   });
 

@@ -95,7 +95,7 @@ describe("CronJobs in a sidecar", () => {
 
   it("count missed runs, except during a suspension", async () => {
     addCronJob();
-    await using sidecar = await startSidecar(cluster);
+    await using sidecar = await startSidecar(cluster, { probeIntervalMs: 0 }); // five hours of probes are slow
     expect(await metricsOf(sidecar)).toEqual({ missed_runs: 0, succeeded: 0, failed: 0 });
     await cluster.settle({ advance: 2 * HOUR + MINUTE });
     expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 2 });

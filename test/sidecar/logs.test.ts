@@ -3,9 +3,14 @@ import { defineResource, resources } from "../../src/kube/index.ts";
 import { EmbeddedCluster, type FaultControl } from "../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Line, type Rig, startSidecar } from "./rig.ts";
+import { trials } from "../trials.ts";
 
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };
-const types = Array.from({ length: 55 }, (_, index) =>
+/** More than the ten that a line names. */
+const TYPES = trials({ quick: 12, full: 55 });
+/** The sidecar caches four types itself. */
+const WATCHED = TYPES + 4;
+const types = Array.from({ length: TYPES }, (_, index) =>
   defineResource({ group: "example.com", version: "v1", kind: `Kind${index}`, resource: `kind${index}s` }),
 );
 
@@ -51,7 +56,7 @@ describe("an outage of the API server", () => {
       {
         level: "warn",
         message: "Cannot watch resource types",
-        fields: { count: 59, reason: "unreachable", error: expect.stringContaining("ECONNREFUSED") as string },
+        fields: { count: WATCHED, reason: "unreachable", error: expect.stringContaining("ECONNREFUSED") as string },
       },
     ]);
     const end = await linesDuring(sidecar, async () => {
@@ -62,7 +67,7 @@ describe("an outage of the API server", () => {
       {
         level: "info",
         message: "Watching resource types again",
-        fields: { count: 59, after: expect.stringMatching(/^(1m\d+s|2m)$/) as string },
+        fields: { count: WATCHED, after: expect.stringMatching(/^(1m\d+s|2m)$/) as string },
       },
     ]);
   });

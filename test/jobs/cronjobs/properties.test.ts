@@ -5,7 +5,7 @@ import type { CronJob, Event, Job } from "../../../src/kube/index.ts";
 import { cronJob, eventAbout, finishedRun, iso, evaluationAt, LAST_MS, run } from "./scene.ts";
 import { trials } from "../../trials.ts";
 
-const RUNS = { numRuns: trials({ quick: 60, full: 600 }) };
+const RUNS = { numRuns: trials({ quick: 25, full: 600 }) };
 const HOUR = 3_600_000;
 /** Times after the last run, often at a full hour. */
 const moments = fc.oneof(

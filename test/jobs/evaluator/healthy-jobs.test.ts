@@ -2,8 +2,9 @@ import { expect, it, vi } from "vitest";
 import { resources } from "../../../src/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
+import { trials } from "../../trials.ts";
 
-const JOBS = 5_000;
+const JOBS = trials({ quick: 1_000, full: 5_000 });
 const MINUTES = 10;
 const started = { startTime: "2026-01-01T00:00:00Z" };
 const fates = [
@@ -66,7 +67,7 @@ function callsBeyond(less: Cost, more: Cost): readonly string[] {
   });
 }
 
-it("5000 healthy Jobs need no timer and no more API requests than an empty cluster", async () => {
+it(`${JOBS} healthy Jobs need no timer and no more API requests than an empty cluster`, async () => {
   const none = await costOf(0);
   const many = await costOf(JOBS);
   expect(many.reconciles).toBeGreaterThan(JOBS);

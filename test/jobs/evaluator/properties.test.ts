@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { LiveEvaluation } from "./rig.ts";
 import { steps } from "./steps.ts";
+import { trials } from "../../trials.ts";
 
 /** Findings without UIDs, which are random. */
 function findingsOf(live: LiveEvaluation): readonly object[] {
@@ -31,7 +32,7 @@ describe("findings", () => {
       asyncProperty(orders, async (names) => {
         expect(await findingsAfter(names)).toEqual(expected);
       }),
-      { numRuns: 10 },
+      { numRuns: trials({ quick: 2, full: 10 }) },
     );
   });
 
@@ -46,7 +47,7 @@ describe("findings", () => {
         await cluster.settle({ advance: 500 });
         expect(findingsOf(second)).toEqual(findingsOf(first));
       }),
-      { numRuns: 10 },
+      { numRuns: trials({ quick: 2, full: 10 }) },
     );
   });
 

@@ -132,6 +132,6 @@ test("a replay raises the same alerts as the live evaluator", { timeout: 600_000
         additional: [],
       });
     }),
-    { numRuns: trials({ quick: 3, full: 40 }), endOnFailure: true },
+    { numRuns: trials({ quick: 1, full: 40 }), endOnFailure: true },
   );
 });
