@@ -1,3 +1,4 @@
+import type { Log } from "../base/index.ts";
 import type { Flags, FlagTable } from "./flags/flag.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -9,6 +10,8 @@ export interface Command<S> {
   /** A positional argument: "<FILE>" if it is required, otherwise "[FILE]". */
   readonly argument?: readonly [usage: string, help: string];
   readonly examples: readonly string[];
+  /** Set if standard error is a log. Remarks about the settings then go there. */
+  openLog?(settings: S, terminal: Terminal): Log;
   /** Returns the exit code. Main prints the message of an error. */
   run(settings: S, context: Context): Promise<number>;
 }

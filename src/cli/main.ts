@@ -1,10 +1,12 @@
 import { Command as Parser, CommanderError, type Option } from "commander";
 import { oneLine } from "../base/index.ts";
 import type { Command, CommandEntry } from "./command.ts";
+import { deprecatedKeysOf } from "./deprecated.ts";
 import { errorText, EXIT, exitCodeOf, unknownName, UsageError } from "./errors.ts";
-import { declareFlags } from "./flags/flag.ts";
+import { type Alias, aliasesOf } from "./flags/aliases.ts";
+import { declareFlags, nameOf } from "./flags/flag.ts";
 import { readSettings } from "./flags/settings.ts";
-import { systemTerminal, type Terminal } from "./terminal.ts";
+import { note, systemTerminal, type Terminal, warn } from "./terminal.ts";
 
 type AnyCommand = Command<Record<string, never>>;
 
@@ -82,14 +84,15 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     .usage("COMMAND [flags]")
     .addHelpText("after", '\nUse "stalewatch COMMAND --help" for more information about a command.');
   let exitCode: number = EXIT.success;
+  let aliases: readonly Alias[] = [];
   for (const { name, summary, load } of commands) {
     const parser = strict(program.command(name), terminal).description(summary);
     if (name !== selected) continue;
     const command = (await load()).command as AnyCommand;
-    declare(parser, command);
+    aliases = aliasesOf(name, command.flags);
+    declare(parser, command, aliases);
     parser.action(async () => {
-      const sources = { options: parser.opts(), env: terminal.env, fileFlags: command.fileFlags };
-      const settings = await readSettings(command.flags, sources);
+      const settings = await settingsOf(command, parser, aliases, terminal);
       exitCode = await command.run(settings, {
         terminal,
         commands,
@@ -103,15 +106,45 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return EXIT.success;
-    throw usageError(error, program, selected, terminal);
+    throw usageError(error, program, selected, aliases, terminal);
   }
   return exitCode;
 }
 
-function declare(parser: Parser, { flags, argument, examples }: AnyCommand): void {
+/** Reads the settings of a command, and prints each remark about them once. */
+async function settingsOf(
+  command: AnyCommand,
+  parser: Parser,
+  aliases: readonly Alias[],
+  terminal: Terminal,
+): Promise<Record<string, never>> {
+  const { flags, fileFlags } = command;
+  const [notes, warnings] = [new Set<string>(), new Set<string>()];
+  const settings = await readSettings(flags, {
+    options: parser.opts(),
+    env: terminal.env,
+    fileFlags,
+    aliases,
+    deprecatedKeys: deprecatedKeysOf(parser.name()),
+    remarks: { note: (message) => notes.add(message), warn: (message) => warnings.add(message) },
+  });
+  const log = command.openLog?.(settings, terminal);
+  for (const message of notes) {
+    if (log) log.info(`note: ${message}`);
+    else note(terminal, message);
+  }
+  for (const message of warnings) {
+    if (log) log.warn(message);
+    else warn(terminal, message);
+  }
+  return settings;
+}
+
+function declare(parser: Parser, { flags, argument, examples }: AnyCommand, aliases: readonly Alias[]): void {
   if (argument) parser.argument(...argument);
   parser.usage(`${argument ? `${argument[0].replace(/^<(.*)>$/, "$1")} ` : ""}[flags]`);
   declareFlags(parser, flags);
+  declareFlags(parser, Object.fromEntries(aliases.map(({ flag }) => [nameOf(flag), flag])));
   const title = examples.length === 1 ? "Example" : "Examples";
   parser.addHelpText("after", `\n${title}:\n${examples.map((example) => `  ${example}`).join("\n")}`);
 }
@@ -138,15 +171,12 @@ function usageError(
   error: CommanderError,
   program: Parser,
   selected: string | undefined,
+  aliases: readonly Alias[],
   { env }: Terminal,
 ): UsageError {
   const parser = program.commands.find((other) => other.name() === selected);
   const help = `see stalewatch ${parser ? `${parser.name()} ` : ""}--help`;
-  if (error.code === "commander.unknownOption") {
-    const flags = (parser ?? program).options.map((option: Option) => option.long ?? "").concat("--help");
-    const typed = /'([^'=]*)/.exec(error.message)?.[1] ?? "";
-    return unknownName("unknown flag", typed, flags, help);
-  }
+  if (error.code === "commander.unknownOption") return unknownFlag(error, parser ?? program, aliases, help);
   if (!parser && selected !== undefined && !selected.startsWith("-")) {
     return unknownName(
       "unknown command",
@@ -164,6 +194,22 @@ function usageError(
     return new UsageError(`unexpected argument ${argument}`, remedy);
   }
   return new UsageError(oneLine(reworded(error.message)), help);
+}
+
+function unknownFlag(
+  { message }: CommanderError,
+  { options }: Parser,
+  aliases: readonly Alias[],
+  help: string,
+): UsageError {
+  const typed = /'([^'=]*)/.exec(message)?.[1] ?? "";
+  const alias = aliases.find(({ flag }) => `--${nameOf(flag)}` === typed);
+  if (alias) {
+    const remedy = "current" in alias ? `use --${nameOf(alias.current)}` : alias.ignoredBecause;
+    return new UsageError(`unknown flag ${typed}`, remedy);
+  }
+  const flags = options.filter(({ hidden }) => !hidden).map((option: Option) => option.long ?? "");
+  return unknownName("unknown flag", typed, [...flags, "--help"], help);
 }
 
 /** Returns a message of commander in the style of Stalewatch's own, such as `--namespace requires a value`. */

@@ -56,6 +56,10 @@ export function warn(terminal: Pick<Terminal, "err">, message: string): void {
   terminal.err(`warning: ${oneLine(message)}\n`);
 }
 
+export function note(terminal: Pick<Terminal, "err">, message: string): void {
+  terminal.err(`note: ${oneLine(message)}\n`);
+}
+
 /** Shows a line that the next one replaces. Does nothing unless a person reads it. */
 export function showProgress({ interactive, err }: Pick<Terminal, "interactive" | "err">, text: string): void {
   if (interactive) err(`\r\u001b[K${oneLine(text)}`);

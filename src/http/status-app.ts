@@ -20,6 +20,7 @@ import type {
   WaitingView,
 } from "./answers.ts";
 import type { AppEnv } from "./app.ts";
+import { DEPRECATED_REQUEUES_PATH, deprecatedRequeuesView } from "./deprecated.ts";
 import { createApp, queryValues, sendError } from "./express.ts";
 import assets from "./page/assets.json" with { type: "json" };
 import { renderDocument } from "./page/document.ts";
@@ -139,6 +140,9 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
     get<RequeuesAnswer>("requeues", (limit) => ({
       controllers: controllers.requeues().map((source) => requeuesView(source, clock, limit)),
       lateRequeues: controllers.lateRequeues(),
+    }));
+    get(DEPRECATED_REQUEUES_PATH, (limit) => ({
+      controllers: controllers.requeues().map((source) => deprecatedRequeuesView(requeuesView(source, clock, limit))),
     }));
     get<SyncPeriodAnswer>("sync-period", () => ({ controllers: controllers.syncPeriods() }));
     if (!cluster) return;

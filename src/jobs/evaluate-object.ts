@@ -14,6 +14,7 @@ import { annotationNames } from "./annotations.ts";
 import type { Check, Stage } from "./check.ts";
 import { checks as allChecks } from "./checks.ts";
 import type { ClusterView } from "./cluster-view.ts";
+import { renamedCheck } from "./deprecated.ts";
 import { ageSeconds, type Finding, type FindingState, type RawFinding } from "./finding.ts";
 import { rfc3339 } from "./since.ts";
 import { conditionOf, createdMs, isDeleting, isRunOfCronJob } from "./state/job.ts";
@@ -134,7 +135,7 @@ function findingOf<T extends KubeObject>(
     evidence: [
       ...raw.evidence,
       ...(success ? [`${nameOf("Job", success)}, a later run, has succeeded`] : []),
-      ...silence.mistakes,
+      ...silence.remarks,
     ],
     next: raw.next,
     ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
@@ -168,33 +169,36 @@ function stateOf({ state }: RawFinding, isOldEnough: boolean): FindingState {
   return isOldEnough || state === "queued" ? (state ?? "stuck") : "pending";
 }
 
-const SILENCE_ENTRY = /^([a-z-]+)=(\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2})?(?:Z|[+-]\d{2}:\d{2}))?)$/;
+const SILENCE_ENTRY = /^([\w-]+)=(\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2})?(?:Z|[+-]\d{2}:\d{2}))?)$/;
 
 interface Silence {
   /** Until when the annotation silences the check, wall time in milliseconds. Undefined if it does not. */
   readonly untilMs: number | undefined;
-  /** One sentence per invalid entry. */
-  readonly mistakes: readonly string[];
+  /** One sentence per entry that is invalid, or that silences the check with a deprecated id. */
+  readonly remarks: readonly string[];
 }
 
 /** A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
 function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
-  const mistakes: string[] = [];
+  const remarks: string[] = [];
   let untilMs: number | undefined;
   for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {
-    const [, id = "", until = ""] = SILENCE_ENTRY.exec(entry.trim()) ?? [];
+    const [, typed = "", until = ""] = SILENCE_ENTRY.exec(entry.trim()) ?? [];
+    const id = renamedCheck(typed) ?? typed;
     const at = Date.parse(until);
     if (Number.isNaN(at)) {
-      mistakes.push(
+      remarks.push(
         `annotation ${annotationNames.silence}: "${oneLine(entry.trim())}" must have the form image-pull=2026-12-31`,
       );
     } else if (!allChecks.some((check) => check.id === id)) {
-      mistakes.push(`annotation ${annotationNames.silence}: there is no check "${id}"`);
+      remarks.push(`annotation ${annotationNames.silence}: there is no check "${id}"`);
     } else if (id === checkId && at > now) {
       untilMs = Math.max(at, untilMs ?? 0);
+      if (id !== typed)
+        remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is deprecated: use ${id}`);
     }
   }
-  return { untilMs, mistakes };
+  return { untilMs, remarks };
 }
 
 function hasSucceeded(job: DeepReadonly<Job>): boolean {

@@ -7,6 +7,7 @@ export { Schedule } from "./cron-schedule.ts";
 export { type CronJobList, CronJobs, cronJobsIn } from "./cronjobs/cronjobs.ts";
 export type { CronJobStatus } from "./cronjobs/cronjob-status.ts";
 export { type DelayAnswer, Delays, OBSERVED_GENERATION } from "./delays/delays.ts";
+export { renamedCheck } from "./deprecated.ts";
 export { Dump, type Note } from "./dumps/dump.ts";
 export { evaluateDump } from "./dumps/evaluate-dump.ts";
 export { CREATE_DUMP, dumpName, type DumpProgress, readDump } from "./dumps/read-dump.ts";

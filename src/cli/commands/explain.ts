@@ -1,10 +1,12 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { type CheckInfo, checks, renderCheckInfo } from "../../jobs/index.ts";
+import { type CheckInfo, checks, renamedCheck, renderCheckInfo } from "../../jobs/index.ts";
 import { alerts as alertRules, ruleFile } from "../../mixin/index.ts";
 import type { Command } from "../command.ts";
+import { renamedAlert } from "../deprecated.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";
+import { note } from "../terminal.ts";
 
 export const command: Command<OutputSettings> = {
   argument: ["[CHECK|REASON|ALERT]", "a check, a reason or an alert; lists all checks and alerts if omitted"],
@@ -15,7 +17,9 @@ export const command: Command<OutputSettings> = {
     "stalewatch explain StalewatchJobStuck",
   ],
   async run(settings, { terminal, argument: name }) {
-    const { result, text } = name === undefined ? listAll() : await explain(name);
+    const renamed = name === undefined ? undefined : (renamedCheck(name) ?? renamedAlert(name));
+    if (renamed !== undefined) note(terminal, `${name} is deprecated: use ${renamed}`);
+    const { result, text } = name === undefined ? listAll() : await explain(renamed ?? name);
     await print(terminal, settings, result, () => text);
     return EXIT.success;
   },

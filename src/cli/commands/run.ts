@@ -10,6 +10,7 @@ import { openTargets } from "../flags/targets.ts";
 export const command: Command<RunSettings> = {
   flags: runFlags,
   examples: ["stalewatch run --kubeconfig ~/.kube/config --namespace shop"],
+  openLog,
   async run(settings, { terminal, signal }) {
     const env = { log: openLog(settings, terminal) };
     const stop = signal ?? stopOnSignals();

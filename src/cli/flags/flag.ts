@@ -19,9 +19,20 @@ export interface Flag<T> {
   readonly only?: "flag" | "file";
   /** Names of flags that users cannot combine with this one. */
   readonly conflicts?: readonly string[];
+  /** Help and suggestions omit it. */
+  readonly hidden?: boolean;
+  /** Users can set it only with its variable or in the file. */
+  readonly withoutFlag?: boolean;
   /** Throws an error that says what to use instead. */
-  parse(texts: readonly string[]): T;
+  parse(texts: readonly string[], context: ParseContext): T;
   format(value: T): string;
+}
+
+export interface ParseContext {
+  /** The flag under the name that the user chose, such as `--owners`. */
+  readonly flag: string;
+  /** Tells the user about a deprecated name in the value. */
+  readonly note: (message: string) => void;
 }
 
 /** The flags that set the properties of S. A property without a default must be optional in S. */
@@ -143,9 +154,9 @@ export function nameOf({ usage }: Pick<Flag<unknown>, "usage">): string {
 }
 
 /** Parses the texts of a setting. `where` is how the user set it, such as `--sync-period` or `STALEWATCH_SYNC_PERIOD`. */
-export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: string): T {
+export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: string, note: ParseContext["note"]): T {
   try {
-    return flag.parse(texts);
+    return flag.parse(texts, { flag: `--${nameOf(flag)}`, note });
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const remedy = error instanceof StalewatchError && error.remedy !== "" ? error.remedy : messageOf(error);
@@ -155,12 +166,12 @@ export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: str
 
 export function declareFlags(command: Command, flags: FlagTable): void {
   for (const flag of Object.values(flags)) {
-    if (flag.only === "file") continue;
+    if (flag.only === "file" || flag.withoutFlag) continue;
     // Commander marks the value of a flag with brackets.
     const usage = / [A-Z]/.test(flag.usage) ? flag.usage.replace(/ ([A-Z].*)$/, " <$1>") : `${flag.usage} [true|false]`;
     const option = command.createOption(usage, helpOf(flag)).conflicts((flag.conflicts ?? []).map(attributeOf));
     if (flag.repeatable) option.argParser((text: string, before: string[] | undefined) => [...(before ?? []), text]);
-    command.addOption(option);
+    command.addOption(option.hideHelp(flag.hidden ?? false));
   }
 }
 

@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../base/index.ts";
 import { captfOwners, genericOwner, type OwnerOptions, type OwnerRules, type OwnerSchedule } from "../../jobs/index.ts";
 import { isRecord, isSecret, NEVER_READS_SECRETS } from "../../kube/index.ts";
-import type { Flag } from "./flag.ts";
+import type { Flag, ParseContext } from "./flag.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const ownersFlag: Flag<OwnerOptions> = {
@@ -27,10 +27,10 @@ const KEYS = [
   "activeJob",
 ];
 
-function readOwners(sources: readonly string[]): OwnerOptions {
+function readOwners(sources: readonly string[], { flag }: ParseContext): OwnerOptions {
   const rules = sources.filter((source) => source !== "generic");
   return {
-    ownerRules: rules.flatMap((source) => (source === "captf" ? captfOwners : readRules(source))),
+    ownerRules: rules.flatMap((source) => (source === "captf" ? captfOwners : readRules(source, flag))),
     discoverOwners: rules.length < sources.length,
   };
 }
@@ -39,8 +39,8 @@ function readOwners(sources: readonly string[]): OwnerOptions {
  * Reads a YAML list. Each entry names a resource type, and how it differs from `genericOwner`: a type that owns its Jobs and has the
  * condition Ready or Available.
  */
-function readRules(path: string): readonly OwnerRules[] {
-  return readEntries(path, "--owners", [...KEYS, "finalizers", "jobs", "waits", "schedules"]).map(rulesOf);
+function readRules(path: string, flag: string): readonly OwnerRules[] {
+  return readEntries(path, flag, [...KEYS, "finalizers", "jobs", "waits", "schedules"]).map(rulesOf);
 }
 
 function rulesOf(entry: Entry): OwnerRules {

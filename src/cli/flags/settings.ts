@@ -1,3 +1,4 @@
+import type { Alias } from "./aliases.ts";
 import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag } from "./flag.ts";
 
 export interface Sources {
@@ -6,26 +7,64 @@ export interface Sources {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Flags that the configuration file may set. Defaults to those of the command; commands share the file of `run`. */
   readonly fileFlags?: FlagTable | undefined;
+  /** The deprecated flags of the command. */
+  readonly aliases?: readonly Alias[];
+  /** Deprecated keys that the configuration file may have. */
+  readonly deprecatedKeys?: readonly string[];
+  /** Receives a note for each deprecated name that works, and a warning for each that has no effect. */
+  readonly remarks?: Remarks;
 }
+
+interface Remarks {
+  readonly note: (message: string) => void;
+  readonly warn: (message: string) => void;
+}
+
+const NO_REMARKS: Remarks = { note: () => {}, warn: () => {} };
 
 /**
  * Reads each setting from its flag, or else from its STALEWATCH_ variable, the file in `--config`, or its default.
- * Rejects with a `UsageError` that names the setting.
+ * A deprecated name counts only if none of these three uses the current name. Rejects with a `UsageError` that names the setting.
  */
 export async function readSettings<S>(flags: Flags<S>, sources: Sources): Promise<S> {
   const table = flags as FlagTable;
+  const { aliases = [], remarks = NO_REMARKS } = sources;
   const path = table["config"] && userValue(table["config"], sources)?.texts.at(-1);
-  const file = path === undefined ? undefined : await readConfigFile(path, sources.fileFlags ?? table);
+  const file = path === undefined ? undefined : await readConfigFile(path, sources.fileFlags ?? table, sources);
+  const valueOf = (flag: Flag<unknown>): UserValue | undefined => userValue(flag, sources) ?? file?.get(nameOf(flag));
+  const renamed = new Map<Flag<unknown>, UserValue>();
+  for (const alias of aliases) {
+    const given = valueOf(alias.flag);
+    if (!given) continue;
+    if (!("current" in alias)) {
+      remarks.warn(`${given.where} has no effect: ${alias.ignoredBecause}`);
+      continue;
+    }
+    const winner = valueOf(alias.current);
+    if (winner) remarks.warn(`${given.where} has no effect, because ${winner.where} is set: remove it`);
+    else remarks.note(`${given.where} is deprecated: use ${spelledLike(given, alias.current)}`);
+    renamed.set(alias.current, given);
+  }
   const settings = Object.entries(table).flatMap(([property, flag]) => {
-    const given = userValue(flag, sources) ?? file?.get(nameOf(flag));
-    const value = given ? parseFlag(flag, splitLists(flag, given.texts), given.where) : flag.default;
+    const given = valueOf(flag) ?? renamed.get(flag);
+    const value = given
+      ? parseFlag(given.flag, splitLists(flag, given.texts), given.where, remarks.note)
+      : flag.default;
     return value === undefined ? [] : [[property, value]];
   });
   return Object.fromEntries(settings) as S;
 }
 
+/** Returns the name of a flag in the place where the user has set a value. */
+function spelledLike({ source }: UserValue, flag: Flag<unknown>): string {
+  if (source === "file") return nameOf(flag);
+  return (source === "variable" ? variableOf(flag) : undefined) ?? `--${nameOf(flag)}`;
+}
+
 /** The text of a setting, and how the user set it. */
 interface UserValue {
+  readonly flag: Flag<unknown>;
+  readonly source: "flag" | "variable" | "file";
   readonly texts: readonly string[];
   readonly where: string;
 }
@@ -33,11 +72,13 @@ interface UserValue {
 function userValue(flag: Flag<unknown>, { options, env }: Sources): UserValue | undefined {
   if (flag.only === "file") return undefined;
   const name = nameOf(flag);
-  const option = options[attributeOf(name)];
-  if (option !== undefined) return { texts: [option].flat().map(String), where: `--${name}` };
+  const option = flag.withoutFlag ? undefined : options[attributeOf(name)];
+  if (option !== undefined) return { flag, source: "flag", texts: [option].flat().map(String), where: `--${name}` };
   const variable = variableOf(flag);
   const text = variable === undefined ? undefined : env[variable];
-  return text === undefined || text === "" ? undefined : { texts: [text], where: variable ?? "" };
+  return text === undefined || text === ""
+    ? undefined
+    : { flag, source: "variable", texts: [text], where: variable ?? "" };
 }
 
 /** `--sync-period` is STALEWATCH_SYNC_PERIOD. */
@@ -49,25 +90,32 @@ function splitLists({ repeatable, only }: Flag<unknown>, texts: readonly string[
   return repeatable && only !== "file" ? texts.flatMap((text) => text.split(",")).filter(Boolean) : texts;
 }
 
-async function readConfigFile(path: string, flags: FlagTable): Promise<ReadonlyMap<string, UserValue>> {
+async function readConfigFile(
+  path: string,
+  flags: FlagTable,
+  { aliases = [], deprecatedKeys }: Sources,
+): Promise<ReadonlyMap<string, UserValue>> {
   // Only users of the file need a YAML parser.
   const { readMap } = await import("./yaml.ts");
-  const byName = new Map(Object.values(flags).map((flag) => [nameOf(flag), flag]));
-  const entry = readMap(path, "--config", [...byName.keys()]);
+  const current = Object.values(flags);
+  const deprecated = aliases.map(({ flag }) => flag);
+  const entry = readMap(path, "--config", current.map(nameOf), deprecatedKeys);
+  const given = [...current, ...deprecated].filter((flag) => entry.keys().includes(nameOf(flag)));
   return new Map(
-    entry.keys().map((name) => {
-      const texts = textsOf(entry.get(name), byName.get(name));
+    given.map((flag) => {
+      const name = nameOf(flag);
+      const texts = textsOf(entry.get(name), flag);
       if (!texts) throw entry.invalid(name, "use a single value");
-      return [name, { texts, where: `${name} in ${entry.where}` }];
+      return [name, { flag, source: "file", texts, where: `${name} in ${entry.where}` }];
     }),
   );
 }
 
 /** Converts a value of the file to the texts of the same flag. */
-function textsOf(value: unknown, flag: Flag<unknown> | undefined): readonly string[] | undefined {
-  if (flag?.only === "file") return [value].flat().map((each) => JSON.stringify(each));
+function textsOf(value: unknown, flag: Flag<unknown>): readonly string[] | undefined {
+  if (flag.only === "file") return [value].flat().map((each) => JSON.stringify(each));
   if (isScalar(value)) return [String(value)];
-  if (!flag?.repeatable || typeof value !== "object" || value === null) return undefined;
+  if (!flag.repeatable || typeof value !== "object" || value === null) return undefined;
   // Feature gates and targets can be a map.
   const texts = Array.isArray(value) ? value : Object.entries(value).map(([name, each]) => `${name}=${String(each)}`);
   return texts.every(isScalar) ? texts.map(String) : undefined;

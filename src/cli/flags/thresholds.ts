@@ -1,16 +1,19 @@
-import { parseDuration } from "../../base/index.ts";
-import { checks, type ThresholdRule, type ThresholdRules } from "../../jobs/index.ts";
+import { oneLine, parseDuration } from "../../base/index.ts";
+import { checks, renamedCheck, type ThresholdRule, type ThresholdRules } from "../../jobs/index.ts";
 import { parseLabelSelector } from "../../kube/index.ts";
+import { DEPRECATED_CHECK_KEY } from "../deprecated.ts";
 import { unknownName, UsageError } from "../errors.ts";
-import { type Flag, flag } from "./flag.ts";
+import type { Flag, ParseContext } from "./flag.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
-export const thresholdsFlag: Flag<ThresholdRules> = flag(
-  "--thresholds FILE",
-  "YAML file with the ages at which findings become a warning or critical",
-  { parse: readThresholds },
-  { default: [], defaultHelp: "the ages in docs/checks.md" },
-);
+export const thresholdsFlag: Flag<ThresholdRules> = {
+  usage: "--thresholds FILE",
+  help: "YAML file with the ages at which findings become a warning or critical",
+  default: [],
+  defaultHelp: "the ages in docs/checks.md",
+  parse: (paths, context) => readThresholds(paths.at(-1) ?? "", context),
+  format: () => "",
+};
 
 const AGES = { info: "infoMs", warning: "warningMs", critical: "criticalMs" } as const;
 
@@ -18,11 +21,21 @@ const AGES = { info: "infoMs", warning: "warningMs", critical: "criticalMs" } as
  * Reads a YAML list. Each entry sets `info`, `warning` or `critical` of one `check` to a duration or "never", optionally for one `namespace`
  * or for objects with certain `labels`. Later entries override earlier ones.
  */
-function readThresholds(path: string): ThresholdRules {
-  return readEntries(path, "--thresholds", ["check", "namespace", "labels", ...Object.keys(AGES)]).map(ruleOf);
+function readThresholds(path: string, { flag, note }: ParseContext): ThresholdRules {
+  const entries = readEntries(
+    path,
+    flag,
+    ["check", "namespace", "labels", ...Object.keys(AGES)],
+    [DEPRECATED_CHECK_KEY],
+  );
+  const onDeprecated: OnDeprecated = (name, current) =>
+    note(`${name} in ${oneLine(path)} is deprecated: use ${current}`);
+  return entries.map((entry) => ruleOf(entry, onDeprecated));
 }
 
-function ruleOf(entry: Entry): ThresholdRule {
+type OnDeprecated = (name: string, current: string) => void;
+
+function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
   const namespace = entry.text("namespace");
   const labels = entry.parse("labels", parseLabelSelector);
   const ages = Object.entries(AGES).flatMap(([key, property]) => {
@@ -31,15 +44,22 @@ function ruleOf(entry: Entry): ThresholdRule {
   });
   if (ages.length === 0) throw new UsageError(`${entry.where} sets no age`, "add one, such as warning: 5m");
   return {
-    check: checkOf(entry),
+    check: checkOf(entry, onDeprecated),
     ...(namespace === undefined ? {} : { namespace }),
     ...(labels === undefined ? {} : { labels }),
     ages: Object.fromEntries(ages) as ThresholdRule["ages"],
   };
 }
 
-function checkOf(entry: Entry): string {
-  const id = entry.required("check");
+function checkOf(entry: Entry, onDeprecated: OnDeprecated): string {
+  const underDeprecatedKey = entry.text(DEPRECATED_CHECK_KEY);
+  if (underDeprecatedKey !== undefined) {
+    if (entry.get("check") !== undefined) throw entry.invalid(DEPRECATED_CHECK_KEY, "remove it, because check is set");
+    onDeprecated(DEPRECATED_CHECK_KEY, "check");
+  }
+  const typed = underDeprecatedKey ?? entry.required("check");
+  const id = renamedCheck(typed) ?? typed;
+  if (id !== typed) onDeprecated(typed, id);
   const ids = checks.map((check) => check.id);
   if (ids.includes(id)) return id;
   throw unknownName(`${entry.where}: unknown check`, id, ids, "run stalewatch explain to list all checks");

@@ -8,12 +8,22 @@ import { unknownName, UsageError } from "../errors.ts";
 const MAX_LENGTH = 128 * 1_024;
 
 /** Reads a map from the YAML file that a flag names. */
-export function readMap(path: string, flag: string, keys: readonly string[]): Entry {
-  return new Entry(parse(path, flag).value ?? {}, oneLine(path), keys);
+export function readMap(
+  path: string,
+  flag: string,
+  keys: readonly string[],
+  deprecatedKeys: readonly string[] = [],
+): Entry {
+  return new Entry(parse(path, flag).value ?? {}, oneLine(path), keys, deprecatedKeys);
 }
 
 /** Reads a list of maps from the YAML file that a flag names. */
-export function readEntries(path: string, flag: string, keys: readonly string[]): readonly Entry[] {
+export function readEntries(
+  path: string,
+  flag: string,
+  keys: readonly string[],
+  deprecatedKeys: readonly string[] = [],
+): readonly Entry[] {
   const { contents, value, lineOf } = parse(path, flag);
   if (contents === null) return [];
   if (!isSeq<Node>(contents)) {
@@ -24,7 +34,7 @@ export function readEntries(path: string, flag: string, keys: readonly string[])
   }
   const values = value as unknown[];
   return contents.items.map((item, index) => {
-    return new Entry(values[index], `${oneLine(path)} line ${lineOf(item)}`, keys);
+    return new Entry(values[index], `${oneLine(path)} line ${lineOf(item)}`, keys, deprecatedKeys);
   });
 }
 
@@ -70,9 +80,10 @@ export class Entry {
   readonly where: string;
   readonly #values: Json;
 
-  constructor(value: unknown, where: string, keys: readonly string[]) {
+  /** Accepts `deprecatedKeys` too, but never suggests them. */
+  constructor(value: unknown, where: string, keys: readonly string[], deprecatedKeys: readonly string[] = []) {
     if (!isRecord(value)) throw new UsageError(`${where} is not a map`, `use the keys ${keys.join(", ")}`);
-    const unknown = Object.keys(value).find((key) => !keys.includes(key));
+    const unknown = Object.keys(value).find((key) => !keys.includes(key) && !deprecatedKeys.includes(key));
     if (unknown !== undefined) throw unknownName(`${where}: unknown key`, unknown, keys, `use ${keys.join(", ")}`);
     this.where = where;
     this.#values = value;

@@ -1,0 +1,134 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { thresholdsFlag } from "../../src/cli/flags/thresholds.ts";
+import type { JobsAnswer } from "../../src/http/index.ts";
+import { type CheckInfo, checks } from "../../src/jobs/index.ts";
+import { folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
+import { casesEnding } from "../jobs/checks/cases-ending.ts";
+import { casesRunning } from "../jobs/checks/cases-running.ts";
+import { casesStarting } from "../jobs/checks/cases-starting.ts";
+import { casesSuspended } from "../jobs/checks/cases-suspended.ts";
+import { casesWithoutPods } from "../jobs/checks/cases-without-pods.ts";
+import { findingAt } from "../jobs/checks/scene.ts";
+import { OLD_CHECKS, oldFile, type Outcome, stalewatch } from "./commands.ts";
+
+const LIMITS = oldFile("limits.yaml");
+
+/** Evaluates a Job whose image is missing, some minutes after its start. */
+async function imagePull(minutes: number, metadata: Record<string, unknown>, ...argv: string[]): Promise<Outcome> {
+  const job = wireJob("export-1");
+  Object.assign(job.metadata, metadata);
+  const pod = wirePod("export-1-x", job, "ImagePullBackOff");
+  pod.metadata["namespace"] = job.metadata["namespace"];
+  const at = new Date(Date.parse(String(job.metadata["creationTimestamp"])) + minutes * 60_000).toISOString();
+  return await stalewatch(
+    ["jobs", "-f", "-", "--at", at, "-o", "json", "--exit-code", ...argv],
+    {},
+    jsonList([job, pod]),
+  );
+}
+
+function findingOf({ out }: Outcome): JobsAnswer["findings"][number] | undefined {
+  return (JSON.parse(out) as JobsAnswer).findings[0];
+}
+
+function fileWith(text: string): string {
+  return join(folderOf({ "limits.yaml": text }), "limits.yaml");
+}
+
+describe("a limits file", () => {
+  it.each([
+    [6, {}, undefined, "warning"],
+    [21, {}, "warning", "critical"],
+    [21, { namespace: "batch" }, "warning", undefined],
+    [21, { labels: { team: "ml" } }, "warning", "warning"],
+  ])("after %i minutes with %j turns %s into %s", async (minutes, metadata, without, withFile) => {
+    expect(findingOf(await imagePull(minutes, metadata))?.severity).toBe(without);
+    expect(findingOf(await imagePull(minutes, metadata, "--limits", LIMITS))?.severity).toBe(withFile);
+  });
+
+  it("works with --thresholds, and gets one note per deprecated name", async () => {
+    const outcome = await imagePull(21, {}, "--thresholds", LIMITS);
+    expect(findingOf(outcome)?.severity).toBe("critical");
+    expect(outcome.err).toBe(`note: kind in ${LIMITS} is deprecated: use check
+note: S13 in ${LIMITS} is deprecated: use image-pull
+note: image-cannot-be-pulled in ${LIMITS} is deprecated: use image-pull
+`);
+  });
+
+  it("can name every check by its number and by its name", () => {
+    const entries = OLD_CHECKS.flatMap(([number, name]) => [number, name]).map((old) => `- {kind: ${old}, info: 1s}\n`);
+    const rules = thresholdsFlag.parse([fileWith(entries.join(""))], { flag: "--limits", note: () => {} });
+    expect(rules).toHaveLength(2 * 43);
+    expect(rules.map(({ check }) => check)).toEqual(OLD_CHECKS.flatMap(([, , id]) => [id, id]));
+  });
+
+  it.each([
+    ["- {kind: S13, check: image-pull, info: 1s}", "line 1: invalid kind: remove it, because check is set"],
+    ["- {kind: S43, info: 1s}", "line 1: unknown check S43: run stalewatch explain to list all checks"],
+    ["- {kinds: S13, info: 1s}", "line 1: unknown key kinds: use check, namespace, labels, info, warning, critical"],
+  ])("is rejected with %s", async (text, message) => {
+    const path = fileWith(text);
+    expect(await imagePull(21, {}, "--limits", path)).toEqual({ code: 2, out: "", err: `error: ${path} ${message}\n` });
+  });
+});
+
+function silencing(entries: string): { annotations: Record<string, string> } {
+  return { annotations: { "stalewatch.dev/silence": entries } };
+}
+
+describe("a silence with a deprecated id", () => {
+  it("silences its check, and names the current id", async () => {
+    const outcome = await imagePull(21, silencing("R=2026-02-01, S13=2026-12-31T00:00:00Z"));
+    expect(outcome.code).toBe(0);
+    expect(findingOf(outcome)?.silencedUntil).toBe("2026-12-31T00:00:00Z");
+    expect(findingOf(outcome)?.evidence.filter((line) => line.includes("annotation"))).toEqual([
+      "note: S13 in annotation stalewatch.dev/silence is deprecated: use image-pull",
+    ]);
+  });
+
+  it.each(["S14=2026-12-31T00:00:00Z", "S13=2026-01-01T00:00:00Z"])("silences nothing with %s", async (entry) => {
+    const outcome = await imagePull(21, silencing(entry));
+    expect(outcome.code).toBe(10);
+    expect(findingOf(outcome)).not.toHaveProperty("silencedUntil");
+  });
+
+  it("works in every case of the checks of Jobs", () => {
+    const cases = [...casesWithoutPods, ...casesSuspended, ...casesStarting, ...casesRunning, ...casesEnding];
+    const ofJobs = cases.flatMap(({ id, since, shownFrom = 0, thresholds, scene }) => {
+      const [number] = OLD_CHECKS.find((old) => old[2] === id) ?? [];
+      if (number === undefined || !scene.job || scene.subject) return [];
+      const annotations = { ...scene.job.metadata.annotations, ...silencing(`${number}=2099-01-01`).annotations };
+      const job = { ...scene.job, metadata: { ...scene.job.metadata, annotations } };
+      const { infoMs, warningMs } = thresholds ?? (checks.find((check) => check.id === id) as CheckInfo).thresholds;
+      const age = infoMs ?? warningMs;
+      return { id, finding: findingAt({ ...scene, job }, since, since + Math.max(shownFrom, age / 1_000)) };
+    });
+    expect(ofJobs.length).toBeGreaterThan(30);
+    for (const { id, finding } of ofJobs) {
+      expect(finding).toMatchObject({ check: id, silencedUntil: "2099-01-01T00:00:00Z" });
+    }
+  });
+});
+
+describe("stalewatch explain", () => {
+  it.each(OLD_CHECKS)("explains %s and %s as %s", async (number, name, id) => {
+    for (const typed of [number, number.toLowerCase(), name]) {
+      const { code, out, err } = await stalewatch(["explain", typed]);
+      expect([code, out.split("\n")[0]]).toEqual([0, `## ${id}`]);
+      expect(err).toBe(typed === id ? "" : `note: ${typed} is deprecated: use ${id}\n`);
+    }
+  });
+
+  it.each([
+    ["StalewatchAbsent", "StalewatchDown"],
+    ["StalewatchCacheNotCatchingUp", "StalewatchStaleSkips"],
+    ["StalewatchCacheNotMoving", "StalewatchCacheStalled"],
+    ["StalewatchListsFailing", "StalewatchWatchFailing"],
+    ["stalewatchsharedcause", "StalewatchJobsBlocked"],
+    ["StalewatchWatchFlapping", "StalewatchWatchFailing"],
+  ])("explains %s as %s", async (old, alert) => {
+    const { out, err } = await stalewatch(["explain", old]);
+    expect([out.split("\n")[0], err]).toEqual([`# ${alert}`, `note: ${old} is deprecated: use ${alert}\n`]);
+  });
+});

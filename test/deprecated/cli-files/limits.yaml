@@ -1,0 +1,3 @@
+- { kind: S13, warning: 5m, critical: 20m }
+- { kind: S13, namespace: batch, warning: 1h, critical: never }
+- { kind: image-cannot-be-pulled, labels: "team in (data, ml)", critical: never }

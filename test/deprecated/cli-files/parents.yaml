@@ -1,0 +1,1 @@
+- { group: example.com, version: v1, kind: Run, resource: runs, activeJob: status.job }

@@ -1,0 +1,66 @@
+import { expect, it } from "vitest";
+import { defineInterval } from "../../src/controller/index.ts";
+import { type ControllerSources, Listener, statusApp } from "../../src/http/index.ts";
+import { testEnv } from "../http/env.ts";
+
+it("answers /api/v1/intervals with its own field names", async () => {
+  const env = testEnv();
+  const now = env.clock.monotonic();
+  const interval = defineInterval({ name: "Approval", type: "wait", duration: "30s" });
+  const counts = { requested: 15, fired: 5, superseded: 4, dropped: 3, recoveredTriggers: 1 };
+  const controllers: ControllerSources = {
+    caches: () => [],
+    delays: () => [],
+    queues: () => [],
+    lateRequeues: () => [],
+    syncPeriods: () => [],
+    requeues: () => [
+      {
+        controller: "runner",
+        accounts: [{ interval, ...counts, lateness: { mean: 12, max: 40 } }],
+        recoveredTriggers: { resync: 2, requeue: 1 },
+        waiting: () => [
+          { key: "shop/export-2", since: now, dueAt: now + 60_000 },
+          { key: "shop/export-1", interval: "Approval", since: now - 1_000, dueAt: now + 29_000 },
+        ],
+      },
+    ],
+  };
+  const { signal } = new AbortController();
+  const handler = statusApp({ controllers, process: { scope: "", metrics: { unreadMs: 0 } }, signal }, env);
+  const listener = await Listener.open({ name: "test", setBy: "--test", address: "127.0.0.1:0", handler });
+  try {
+    const answer = await fetch(`${listener?.url}/api/v1/intervals?limit=1`, { headers: { connection: "close" } });
+    expect(await answer.json()).toEqual({
+      at: "2026-01-02T03:04:05.000Z",
+      controllers: [
+        {
+          controller: "runner",
+          intervals: [
+            {
+              name: "Approval",
+              sort: "wait",
+              seconds: 30,
+              source: "compiled in",
+              requeues: { asked: 15, fired: 5, superseded: 4, dropped: 3, waiting: 3, rescues: 1 },
+              lateSeconds: { mean: 0.012, max: 0.04 },
+            },
+          ],
+          rescues: { resync: 2, requeue: 1 },
+          totals: { waiting: 2 },
+          waiting: [
+            {
+              key: "shop/export-1",
+              interval: "Approval",
+              since: "2026-01-02T03:04:04.000Z",
+              dueAt: "2026-01-02T03:04:34.000Z",
+              dueInSeconds: 29,
+            },
+          ],
+        },
+      ],
+    });
+  } finally {
+    await listener?.close(0);
+  }
+});
