@@ -58,14 +58,19 @@ describe("a connection", () => {
   });
 
   it("closes when the reader stops early", async () => {
-    await using server = await LoopbackServer.start((_request, response) => void response.write("first"));
+    let isClosed = false;
+    await using server = await LoopbackServer.start(({ socket }, response) => {
+      socket.once("close", () => (isClosed = true));
+      response.write("first");
+    });
     const { transport } = await clusterOf({ server: server.url });
     const { body } = await transport.exchange(request({ pool: "watches" }));
     for await (const part of body) {
       expect(Buffer.from(part).toString()).toBe("first");
       break;
     }
-    await server.whenClosed();
+    // undici opens another connection, which stays idle for some seconds.
+    await expect.poll(() => isClosed).toBe(true);
   });
 
   it("closes when the signal aborts, and the reader gets its reason", async () => {
