@@ -8,7 +8,13 @@ const isClone = builtIn("node:fs")?.existsSync(source);
 const [major, minor] = process.versions.node.split(".").map(Number);
 // Node 22 does not support `await using`, which only the build replaces.
 if (!(major === 24 || major >= 26 || (major === 22 && minor >= 19 && !isClone))) {
+  await (await import("./pinned-node.js")).runWithPinnedNode();
   console.error(`error: Node ${process.versions.node} is not supported: use Node 24, as in npx -p node@24 stalewatch`);
+  process.exit(2);
+}
+const bundle = new URL("../dist/cli/main.cjs", import.meta.url);
+if (!isClone && !builtIn("node:fs").existsSync(bundle)) {
+  console.error("error: this package was not built: install it from Git without --ignore-scripts, or use npm pack URL");
   process.exit(2);
 }
 if (process.argv[2] !== "version") configureV8(process.argv[2]);

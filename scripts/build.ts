@@ -2,7 +2,7 @@
 // less memory. Development needs no build: Node strips the types.
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join, posix } from "node:path";
 import { build, type Plugin } from "vite";
 import manifest from "../package.json" with { type: "json" };
 
@@ -31,6 +31,7 @@ const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", 
 if (status !== 0) process.exit(status ?? 1);
 await bundlePackages();
 await bundleCommands();
+await guardEntryPoints();
 // What `stalewatch version` tells; where there is no checkout to ask, as in an image's build, COMMIT may say it.
 const { stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" });
 const commit = process.env["COMMIT"] || (stdout ?? "").trim();
@@ -68,6 +69,40 @@ async function bundlePackages(): Promise<void> {
       },
     },
   });
+}
+
+/** Makes each entry point check the version of Node before it runs anything else. */
+async function guardEntryPoints(): Promise<void> {
+  // Node parses all imported files before it runs the check, and versions before 20.10 cannot parse an import of JSON.
+  writeFileSync(join(dist, "base/version.js"), `export const version = ${JSON.stringify(manifest.version)};\n`);
+  await build({
+    root,
+    configFile: false,
+    logLevel: "warn",
+    build: {
+      ssr: "src/check-node.ts",
+      outDir: dist,
+      emptyOutDir: false,
+      target: "es2022",
+      minify: false,
+      rolldownOptions: {
+        // If an imported CommonJS file throws, Node 20 exits even if the caller catches the error.
+        output: [
+          { format: "es", entryFileNames: "check-node.js", comments: false },
+          { format: "cjs", entryFileNames: "check-node.cjs", comments: false },
+        ],
+      },
+    },
+  });
+  for (const entry of Object.values(manifest.exports)) {
+    if (typeof entry === "string") continue;
+    const check = `./${posix.relative(dirname(entry.default), "dist/check-node")}`;
+    const file = join(root, entry.default);
+    writeFileSync(file, `import "${check}.js";\n${readFileSync(file, "utf8")}`);
+    // An old Node cannot require an ES module, and would report only that.
+    const forwarder = `require("${check}.cjs");\nmodule.exports = require("./${basename(file)}");\n`;
+    writeFileSync(join(root, entry.require), forwarder);
+  }
 }
 
 /** Writes dist/cli/, with the licenses of all bundled packages. */

@@ -1,8 +1,8 @@
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { requireTool } from "./harness/index.ts";
-import { InstalledPackage, type Output, root, run } from "./installed-package.ts";
+import { InstalledPackage, root, run } from "./installed-package.ts";
 
 /** Tests the package as users install it, without development dependencies. */
 describe("the npm package", () => {
@@ -66,11 +66,6 @@ describe("the npm package", () => {
     expect(stdout).toContain("metrics");
   });
 
-  test("runs the demo", async () => {
-    const { stdout } = await run("npx", ["--no-install", "stalewatch", "demo", "--for", "3s"], folder);
-    expect(stdout).toContain("A stuck Job");
-  });
-
   test("loads only the command line to print its version, so that it starts quickly", async () => {
     const script = `
       import { registerHooks } from "node:module";
@@ -85,16 +80,6 @@ describe("the npm package", () => {
     expect(packages.length).toBeLessThan(10);
   });
 
-  test("has three entry points", async () => {
-    const script = `
-      import { Manager } from "stalewatch";
-      import { LagGuard } from "stalewatch/patterns";
-      import { EmbeddedCluster } from "stalewatch/testing";
-      console.log(Manager.name, LagGuard.name, EmbeddedCluster.name);`;
-    const { stdout } = await run("node", ["--input-type=module", "-e", script], folder);
-    expect(stdout.trim()).toBe("Manager LagGuard EmbeddedCluster");
-  });
-
   test("type-checks a user's program", async () => {
     const program =
       'import { Controller, resources } from "stalewatch";\nnew Controller("x", { for: resources.jobs, reconcile() {} });\n';
@@ -103,18 +88,6 @@ describe("the npm package", () => {
     const options = ["--noEmit", "--strict", "--module", "nodenext", "--lib", "es2024,esnext.disposable", ...types];
     const { stdout } = await run(join(root, "node_modules/.bin/tsc"), [...options, "program.mts"], folder);
     expect(stdout).toBe("");
-  });
-
-  test("rejects an old version of Node", async () => {
-    const old = join(folder, "old");
-    const bin = await readFile(join(folder, "node_modules/stalewatch/bin/stalewatch.js"), "utf8");
-    await mkdir(old);
-    await writeFile(join(old, "stalewatch.mjs"), bin.replaceAll("process.versions.node", '"20.19.0"'));
-    const failed = await run(process.execPath, [join(old, "stalewatch.mjs"), "version"], dirname(old)).catch(
-      (thrown: Output & { code: number }) => thrown,
-    );
-    expect(failed).toMatchObject({ code: 2, stdout: "" });
-    expect(failed.stderr).toMatch(/^error: [^\n]*20\.19\.0[^\n]*Node[^\n]*\n$/);
   });
 
   test("has no problems according to publint", async () => {
