@@ -1,5 +1,6 @@
-// The deprecated `Informer.onProgress`, built on `Informer.when`.
+// The deprecated `Informer.onProgress`, and the deprecated type of watch events.
 import { callHandler } from "../base/index.ts";
+import type { WatchEvent } from "../kube/index.ts";
 import type { VersionedStore } from "./api.ts";
 
 export type VersionListener = (storeVersion: string) => void;
@@ -23,4 +24,9 @@ export function followVersion(cache: Cache, listener: VersionListener, onError: 
   const follow = (): void => void cache.when(report, removed.signal).then(follow, () => {});
   follow();
   return () => removed.abort();
+}
+
+/** A client that a user wrote may yield `OPAQUE` for `UNDECODABLE`. */
+export function withCurrentType<T>(event: WatchEvent<T>): WatchEvent<T> {
+  return (event.type as string) === "OPAQUE" ? ({ ...event, type: "UNDECODABLE" } as WatchEvent<T>) : event;
 }

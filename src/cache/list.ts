@@ -40,10 +40,13 @@ export async function listPages<T extends KubeObject>(
 ): Promise<CompleteList<T>> {
   const draft = source.store.draft();
   let version = "";
-  for await (const { items, undecodable = [], resourceVersion } of source.client.list(source.resource, {
-    ...source.scope,
-    signal,
-  })) {
+  for await (const { items, opaque = [], undecodable = opaque, resourceVersion } of source.client.list(
+    source.resource,
+    {
+      ...source.scope,
+      signal,
+    },
+  )) {
     onPage();
     version = resourceVersion;
     for (const object of items) apply(source, { type: "ADDED", object }, draft);

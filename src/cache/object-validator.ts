@@ -8,6 +8,7 @@ import {
   resourceName,
   type WatchEvent,
 } from "../kube/index.ts";
+import { withCurrentType } from "./deprecated.ts";
 import type { CacheCounters, Defect } from "./metrics.ts";
 
 /** Further defects are counted and not logged. */
@@ -36,7 +37,8 @@ export class ObjectValidator<T extends KubeObject> {
   }
 
   /** Returns the event for the cache, or undefined if it does not identify an object. */
-  validate(event: WatchEvent<T>): WatchEvent<T> | undefined {
+  validate(received: WatchEvent<T>): WatchEvent<T> | undefined {
+    const event = withCurrentType(received);
     if (event.type === "BOOKMARK") {
       this.#checkVersion(event.resourceVersion);
       return event;

@@ -1,6 +1,7 @@
 // Translates the deprecated options of Manager, and adds the deprecated members to its status.
 import { StalewatchError, withAliases } from "../base/index.ts";
 import { type ControllerGroupStatus, type ControllerStatus, withAskedAt, withKind } from "../controller/index.ts";
+import type { Cluster } from "../kube/index.ts";
 
 export type DeprecatedOption = "client" | "cacheName" | "independent" | "startWhen";
 
@@ -25,6 +26,12 @@ export function withoutDeprecated<T extends Partial<Record<DeprecatedOption | (t
   const conflict = NEED_CLUSTER.find((name) => options[name] !== undefined && options[name] !== "0");
   if (client === undefined || conflict === undefined) return current;
   throw new StalewatchError("BAD_MANAGER", `Manager has both client and ${conflict}`, "pass only a cluster, no client");
+}
+
+/** A cluster that a user wrote may have `inCluster` instead of `source`. Its Manager opens no ports by default, like an embedded one. */
+export function withSource(cluster: Cluster): Cluster {
+  if (cluster.source !== undefined || cluster.inCluster === undefined) return cluster;
+  return withAliases(Object.create(cluster) as Cluster, { source: "embedded" });
 }
 
 export function withDeprecatedStatus(status: ControllerGroupStatus): ControllerGroupStatus {

@@ -10,7 +10,7 @@ import {
 import type { ListenerUrls, MetricsSecurity } from "../http/index.ts";
 import { type Cluster, KubeClient, type LiveReader, loadCluster, type Writer } from "../kube/index.ts";
 import type { AttachedRegistry } from "../telemetry/index.ts";
-import { type DeprecatedOption, withDeprecatedStatus, withoutDeprecated } from "./deprecated.ts";
+import { type DeprecatedOption, withDeprecatedStatus, withoutDeprecated, withSource } from "./deprecated.ts";
 import { guardTelemetry } from "./guard.ts";
 
 export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
@@ -114,7 +114,7 @@ export class Manager implements AsyncDisposable {
         this.#urls.resolve(NO_LISTENERS);
         return await this.#group.run({ signal, client: options.client, env: options.env ?? {} });
       }
-      const cluster = options.cluster ?? (loaded = await loadCluster(options));
+      const cluster = withSource(options.cluster ?? (loaded = await loadCluster(options)));
       const run = (env: Partial<Env>): Promise<void> => this.#runControllers(cluster, env, signal);
       const { source } = cluster;
       const testEnv = source === "embedded" ? { log: testLog, ...options.env } : undefined;

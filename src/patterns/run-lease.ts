@@ -139,7 +139,7 @@ export async function readJob(live: Pick<LiveReader, "get">, ref: ObjectRef): Pr
 async function hasRunningPod(live: Pick<LiveReader, "list">, job: ObjectRef): Promise<boolean> {
   if (!isJobName(job.name)) return false;
   const scope = { ...(job.namespace && { namespace: job.namespace }), labelSelector: `${JOB_NAME_LABEL}=${job.name}` };
-  for await (const { items, undecodable = [] } of live.list(resources.pods, scope)) {
+  for await (const { items, opaque = [], undecodable = opaque } of live.list(resources.pods, scope)) {
     if (undecodable.length > 0 || items.some((pod) => !isFinishedPod(pod))) return true;
   }
   return false;

@@ -1,4 +1,7 @@
+import { once } from "node:events";
 import {
+  ApiError,
+  type Cluster,
   confirmRunLease,
   ConsistencyError,
   ConsistencyStore,
@@ -99,6 +102,19 @@ describe("run leases", () => {
     expect(free.state).toEqual({ live: false, why: "backstop passed" });
   });
 
+  test.each([
+    [[{ object: undefined, why: "bad" }], true],
+    [[], false],
+  ])("confirmRunLease counts a pod in `opaque` as running, case %#", async (opaque, isHeld) => {
+    const live = {
+      get: async () => finished as never,
+      async *list() {
+        yield { items: [], opaque, resourceVersion: "1", last: true };
+      },
+    };
+    expect((await confirmRunLease(live, lease, { now: 0 })).state.live).toBe(isHeld);
+  });
+
   test("rejects `backstopMs` together with `maxAgeMs`", () => {
     const rules = { backstopMs: 1, maxAgeMs: 2 };
     expect(() => runLeaseState(lease, {}, 0, rules)).toThrow(
@@ -115,7 +131,7 @@ test("nextLook applies `wants`, `dues`, `inputChangeWaits` and `waitsFor`", () =
   expect(nextLook({ dues: [due], waitsFor: GateRequeue }, 10)).toEqual({ requeue: Requeue.after(GateRequeue) });
 });
 
-test("LagGuard returns verdicts, and `consume` removes annotations", async () => {
+test("LagGuard returns a `verdict`, and `consume` removes annotations", async () => {
   const { cluster, client, env, run } = await start();
   const verdicts: Record<string, LagVerdict<ConfigMap>> = {};
   const guard = new LagGuard<ConfigMap>({
@@ -231,6 +247,15 @@ describe("Manager", () => {
     expect(JSON.stringify(manager.status())).not.toMatch(/"(passes|rescues|asked|listings|sort)"/);
   });
 
+  test("opens no ports for a cluster with `inCluster` instead of `source`", async () => {
+    const { cluster, env, run } = await start();
+    const { source: _source, ...others } = cluster.connect();
+    const own = { ...others, inCluster: false } as Cluster;
+    const manager = new Manager({ controllers: [idle("a")], cluster: own, env });
+    await run(manager);
+    expect([manager.status().state, await manager.whenListening()]).toEqual(["running", {}]);
+  });
+
   test("rejects `client` with an option that needs a cluster, and `add` without `independent`", async () => {
     const { cluster, client } = await start();
     const options = { controllers: [idle("a")], client };
@@ -265,6 +290,30 @@ test("Informer calls `onProgress` until the listener is removed, also after a re
   expect([versions, rewinds]).toEqual([[first, second, first, third], [first]]);
   expect(informer.lister.byLabel("team", "c")).toHaveLength(1);
   expect(informer.isTelling()).toBe(false);
+});
+
+test("Informer keeps the objects that a client reports as `opaque` or `OPAQUE`", async () => {
+  const { env, run } = await start();
+  const [listed, watched] = ["listed", "watched"].map((name) => {
+    return { object: { metadata: { ...metadata, name, uid: name, resourceVersion: "1" } }, why: `bad ${name}` };
+  });
+  const client = {
+    async *list() {
+      yield { items: [], opaque: [listed], resourceVersion: "1", last: true };
+    },
+    async *watch(
+      _resource: unknown,
+      { sendInitialEvents, signal }: { sendInitialEvents?: boolean; signal: AbortSignal },
+    ) {
+      if (sendInitialEvents) throw new ApiError({ status: 422, reason: "Invalid", message: "no streamed lists" });
+      yield [{ type: "OPAQUE", change: "ADDED", ...watched }];
+      await once(signal, "abort");
+    },
+  };
+  const informer = new Informer({ client: client as never, resource: configMaps, env });
+  await run(informer);
+  const reasons = ["listed", "watched"].map((name) => informer.lister.unreadable?.({ ...metadata, name }));
+  expect(reasons).toEqual(["bad listed", "bad watched"]);
 });
 
 describe("PriorityQueue", () => {
