@@ -62,7 +62,9 @@ describe("commands in the docs", () => {
     const known = new Set([...flags.values(), foreign].flat());
     // This table lists the flags of other programs.
     const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
-    const named = codeSpans(text).filter((code) => code.startsWith("--"));
+    // The first column of the upgrade steps names old flags.
+    const current = document === "docs/releases.md" ? text.replaceAll(/^\|[^|]*/gm, "") : text;
+    const named = codeSpans(current).filter((code) => code.startsWith("--"));
     expect(named.filter((flag) => !known.has(flag.replace(/[= ].*/, "")))).toEqual([]);
   });
 
