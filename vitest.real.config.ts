@@ -2,21 +2,34 @@ import { defineConfig } from "vitest/config";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
-/** Mostly wait, in clusters of their own: `--project idle` runs them beside the others. */
-const idle = [
-  "test/real/no-false-alarm.test.ts",
-  "test/real/healthy-load.test.ts",
-  "test/real/stuck-jobs.test.ts",
-  "test/real/secure-metrics.test.ts",
-  "test/real/tune.test.ts",
-];
+const filesOf = (names: readonly string[]): string[] => names.map((name) => `test/real/${name}.test.ts`);
+
+/** Wait for minutes, in clusters of their own. They all run at the same time. */
+const idle = filesOf(["no-false-alarm", "healthy-load", "stuck-jobs", "secure-metrics", "tune"]);
 
 /** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */
-const alerts = ["test/real/alerts.test.ts", "test/real/other-prometheus.test.ts"];
+const alerts = filesOf(["alerts", "other-prometheus"]);
 
-/** Chromium needs both cores, so it does not run while the idle clusters start. */
-const browser = ["test/real/status-page.test.ts"];
+/** Break or measure clusters of their own. */
+const faults = filesOf([
+  "chart",
+  "contract",
+  "failed-jobs",
+  "lag-command",
+  "lag-proof",
+  "outage",
+  "reliability",
+  "restore",
+  "target-sources",
+  "undecodable-history",
+]);
 
+/** Need no cluster, and mostly compute. */
+const packaging = filesOf(["demo", "install", "kubectl", "package", "released", "status-page-memory"]);
+
+const browser = filesOf(["status-page"]);
+
+// .ci/run runs several projects side by side.
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
   resolve: { conditions: sourceConditions },
@@ -30,14 +43,16 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       {
         extends: true,
         test: {
-          name: "busy",
+          name: "shared",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...alerts, ...browser],
+          exclude: [...idle, ...alerts, ...faults, ...packaging, ...browser],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
       { extends: true, test: { name: "idle", include: idle, fileParallelism: true, maxWorkers: idle.length } },
       { extends: true, test: { name: "alerts", include: alerts } },
+      { extends: true, test: { name: "faults", include: faults } },
+      { extends: true, test: { name: "packaging", include: packaging } },
       { extends: true, test: { name: "browser", include: browser } },
     ],
   },

@@ -85,11 +85,11 @@ for name in kube-apiserver kube-controller-manager kubectl; do
 done
 for name in elector resync-peer; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
+# Without service discovery, whose cloud clients take most of the time to build.
+prometheus=github.com/prometheus/prometheus/cmd/prometheus@v0.316.0
+provide prometheus-3 "$prometheus" from_module prometheus-3 "$prometheus" remove_all_sd
 
 [ "$*" = --all ] || exit 0
 build informer-bench real-components ./cmd/informer-bench
 metrics=k8s.io/kube-state-metrics/v2@v2.20.0
 provide kube-state-metrics "$metrics" from_module kube-state-metrics "$metrics" ""
-# Without service discovery, whose cloud clients take most of the time to build.
-prometheus=github.com/prometheus/prometheus/cmd/prometheus@v0.316.0
-provide prometheus-3 "$prometheus" from_module prometheus-3 "$prometheus" remove_all_sd

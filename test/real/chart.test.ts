@@ -3,11 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
-import { clusterTools, describeReal, eventually, type Json, RealCluster, Sidecar } from "./harness/index.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  type Json,
+  RealCluster,
+  Sidecar,
+  stalewatch,
+} from "./harness/index.ts";
 
 const MODES = ["cluster", "namespace", "sidecar"];
 const RELEASED_CHART = "test/real/chart/released";
@@ -135,12 +141,13 @@ describeReal(
         spec: { serviceMonitorSelector: { matchLabels: { release: "stack" } }, serviceMonitorNamespaceSelector: {} },
       });
       const args = ["doctor", "--metrics-secure", `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
-      const terminal = memoryTerminal();
-      expect(await main(args, { terminal })).toBe(1);
-      expect(terminal.stdout()).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels/);
+      const before = await stalewatch(...args);
+      expect(before.code).toBe(1);
+      expect(before.stdout).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels/);
       await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", "--set=monitoring.labels.release=stack");
-      expect(await main(args, { terminal })).toBe(0);
-      expect(terminal.stdout()).toContain("Prometheus default/main selects ServiceMonitor shop/stalewatch");
+      const after = await stalewatch(...args);
+      expect(after.code).toBe(0);
+      expect(after.stdout).toContain("Prometheus default/main selects ServiceMonitor shop/stalewatch");
     });
 
     test("without the role, the sidecar stays alive and names the missing rule", async () => {

@@ -1,28 +1,27 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
-import { memoryTerminal } from "../cli/memory-terminal.ts";
-
-const root = join(import.meta.dirname, "../..");
+import { describe, expect, it, onTestFinished } from "vitest";
+import { packedProduct } from "./harness/index.ts";
 
 /** Plays the whole demo, then calls `during` while it still runs. */
-async function play(during: (output: string) => Promise<void> = async () => {}): Promise<string> {
-  const terminal = memoryTerminal();
-  const stop = new AbortController();
+async function play(during: (output: string) => Promise<void>): Promise<string> {
+  const child = spawn(process.execPath, [packedProduct().bin, "demo"]);
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const closed = once(child, "close");
   const { promise: played, resolve } = Promise.withResolvers<void>();
-  const out = (text: string): void => {
-    terminal.out(text);
-    if (text.includes("Ctrl-C")) resolve();
-  };
-  const running = main(["demo"], { terminal: { ...terminal, out }, signal: stop.signal });
-  await Promise.race([played, running]);
-  await during(terminal.stdout());
-  stop.abort();
-  expect({ code: await running, err: terminal.stderr() }).toEqual({ code: 0, err: "" });
-  return terminal.stdout();
+  let [out, err] = ["", ""];
+  child.stderr.on("data", (chunk) => (err += String(chunk)));
+  child.stdout.on("data", (chunk) => {
+    out += String(chunk);
+    if (out.includes("get jobs,pods -A")) resolve();
+  });
+  await Promise.race([played, closed]);
+  expect(err).toBe("");
+  await during(out);
+  child.kill("SIGINT");
+  expect([await closed, err]).toEqual([[0, null], ""]);
+  return out;
 }
 
 describe("stalewatch demo, in real time", () => {
@@ -58,7 +57,7 @@ describe("stalewatch demo, in real time", () => {
   });
 
   it("shuts down if the reader of its output exits", async () => {
-    const child = spawn(process.execPath, ["bin/stalewatch.js", "demo"], { cwd: root, stdio: "pipe" });
+    const child = spawn(process.execPath, [packedProduct().bin, "demo"]);
     let errors = "";
     child.stderr.on("data", (chunk) => (errors += String(chunk)));
     child.stdout.once("data", () => child.stdout.destroy());

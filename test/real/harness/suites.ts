@@ -59,7 +59,7 @@ export function missingTools(needs: readonly Tool[]): Tool[] {
 }
 
 export function missingLine(missing: readonly Tool[]): string {
-  return `${missing.join(", ")} not found in KUBEBUILDER_ASSETS, the build cache or PATH: run scripts/ci/build-tools.sh, or install the packages that .ci/run names`;
+  return `${missing.join(", ")} not found in KUBEBUILDER_ASSETS, the build cache or PATH: run scripts/ci/build-tools.sh --all, or install the packages that .ci/run names`;
 }
 
 function isExecutable(path: string): boolean {

@@ -4,7 +4,7 @@ import { BuiltSidecar } from "../../../bench/load/built-sidecar.ts";
 import { BusyCluster } from "../../../bench/load/busy-cluster.ts";
 import { checkFindings, type ClusterSize } from "../../../bench/load/runs.ts";
 import { renderTable } from "../../../src/cli/output.ts";
-import { eventually, pause, samplesOf, usageOf } from "../harness/index.ts";
+import { eventually, pause, samplesOf, usageOf } from "../../real/harness/index.ts";
 
 const EVENTS_PER_SECOND = 1_000;
 const READINGS = 30;
