@@ -164,7 +164,8 @@ describe("stalewatch jobs -f", () => {
   });
 
   it("shows its progress through a large file on a terminal", async () => {
-    const many = jsonList(Array.from({ length: 20_000 }, (_, index) => doneJob(`job-${index}`)));
+    const spec = { template: { spec: { containers: [{ name: "main", args: ["x".repeat(50_000)] }] } } };
+    const many = jsonList(Array.from({ length: 200 }, (_, index) => ({ ...doneJob(`job-${index}`), spec })));
     expect(many.length).toBeGreaterThan(8 << 20);
     const { err } = await run(["jobs", "-f", "-", "--at", AT], many, true);
     expect(err).toMatch(/\r.*Reading standard input: \d+ MB, \d+ objects/);

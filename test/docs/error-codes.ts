@@ -15,11 +15,11 @@ export interface ErrorCodes {
 }
 
 /** Finds every error code that the sources in `folder` can throw. Follows constants and parameters with the type checker. */
-export function errorCodesOf(root: string, folder: string): ErrorCodes {
+export function errorCodesOf(root: string, folder: string, tsconfig: string): ErrorCodes {
   const api = new API({ cwd: root });
   try {
-    const [project] = api.updateSnapshot({ openProjects: [join(root, "tsconfig.json")] }).getProjects();
-    if (!project) throw new Error("tsconfig.json defines no project");
+    const [project] = api.updateSnapshot({ openProjects: [join(root, tsconfig)] }).getProjects();
+    if (!project) throw new Error(`${tsconfig} defines no project`);
     const { checker, program } = project;
     const files = program.getSourceFileNames().filter((name) => name.startsWith(join(root, folder) + sep));
     const nodes = files.flatMap((name) => [...walk(program.getSourceFile(name))]);

@@ -18,7 +18,7 @@ function codeOf(reason: string): string {
 }
 
 test("docs/errors.md lists every error code exactly once", () => {
-  const raised = errorCodesOf(root, "src");
+  const raised = errorCodesOf(root, "src", "tsconfig.source.json");
   const [errors = "", answers = ""] = readFileSync(join(root, "docs/errors.md"), "utf8").split(HTTP_API);
   expect(documentedIn(errors)).toEqual([...raised.codes, ...[...raised.reasons].map(codeOf)].toSorted());
   expect(documentedIn(answers)).toEqual([...raised.answers].toSorted());
@@ -27,7 +27,7 @@ test("docs/errors.md lists every error code exactly once", () => {
 });
 
 test("finds codes in literals, subclasses, constants, unions, parameters, options, tables and return values", () => {
-  const { codes, reasons, open } = errorCodesOf(root, "test/docs/fixture");
+  const { codes, reasons, open } = errorCodesOf(root, "test/docs/fixture", "test/docs/fixture/tsconfig.json");
   expect([...codes].toSorted().join(" ")).toBe("CONSTANT EITHER LITERAL OR PARAMETER PROPERTY SUPER UNION_A UNION_B");
   expect([...reasons].toSorted()).toEqual(["FromTable", "Returned", "Written"]);
   expect([...open]).toEqual(["said.reason"]);
