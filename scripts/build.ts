@@ -101,7 +101,8 @@ async function guardEntryPoints(): Promise<void> {
     writeFileSync(file, `import "${check}.js";\n${readFileSync(file, "utf8")}`);
     // An old Node cannot require an ES module, and would report only that.
     const forwarder = `require("${check}.cjs");\nmodule.exports = require("./${basename(file)}");\n`;
-    writeFileSync(join(root, entry.require), forwarder);
+    writeFileSync(join(root, entry.require.default), forwarder);
+    writeFileSync(join(root, entry.require.types), `export * from "./${basename(file)}";\n`);
   }
 }
 

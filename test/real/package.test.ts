@@ -80,13 +80,13 @@ describe("the npm package", () => {
     expect(packages.length).toBeLessThan(10);
   });
 
-  test("type-checks a user's program", async () => {
+  test.each(["program.mts", "program.cts"])("type-checks a user's %s", async (file) => {
     const program =
       'import { Controller, resources } from "stalewatch";\nnew Controller("x", { for: resources.jobs, reconcile() {} });\n';
-    await installed.write("program.mts", program);
+    await installed.write(file, program);
     const types = ["--typeRoots", join(root, "node_modules/@types"), "--types", "node"];
     const options = ["--noEmit", "--strict", "--module", "nodenext", "--lib", "es2024,esnext.disposable", ...types];
-    const { stdout } = await run(join(root, "node_modules/.bin/tsc"), [...options, "program.mts"], folder);
+    const { stdout } = await run(join(root, "node_modules/.bin/tsc"), [...options, file], folder);
     expect(stdout).toBe("");
   });
 
