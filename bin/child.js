@@ -20,13 +20,18 @@ export function runChild(command, args, options) {
     let stdout = "";
     let received;
     let witness = startWitness(child.pid);
+    let forwarded = Promise.resolve();
+    const sentToGroup = new Set();
     const forward = (signal) => {
       received = signal;
       if (options.killSignal) child.kill(options.killSignal);
-      // Ctrl-C already reaches the child, and a second signal would end it without a graceful shutdown.
-      const previous = witness;
+      const stopped = witness.stop();
       witness = startWitness(child.pid);
-      void previous.stop().then((wasSignaled) => wasSignaled || child.kill(signal));
+      // Ctrl-C already reaches the child, and a second signal would end it without a graceful shutdown.
+      forwarded = forwarded.then(async () => {
+        sentToGroup.add(await stopped); // Node may report two signals in any order
+        if (!sentToGroup.delete(signal)) child.kill(signal);
+      });
     };
     for (const name of FORWARDED) process.on(name, forward);
     child.stdout?.on("data", (text) => (stdout += text));
@@ -53,18 +58,18 @@ export function exitWithSignal(signal) {
  * kills the child.
  *
  * @param {number} pid
- * @returns {{ stop(): Promise<boolean> }} `stop` resolves with true if a signal had ended the shell.
+ * @returns {{ stop(): Promise<string | null> }} `stop` resolves with the signal that had ended the shell.
  */
 function startWitness(pid) {
   const shell = spawn("/bin/sh", ["-c", `read -r line || kill -KILL ${pid}`], { stdio: ["pipe", "ignore", "ignore"] });
-  const wasSignaled = new Promise((resolve) => {
-    shell.on("exit", (code) => resolve(code !== 0)).on("error", () => resolve(false));
+  const ended = new Promise((resolve) => {
+    shell.on("exit", (_, signal) => resolve(signal)).on("error", () => resolve(null));
   });
   shell.stdin.on("error", () => {}); // the shell has already ended
   return {
     stop() {
       shell.stdin.end("\n");
-      return wasSignaled;
+      return ended;
     },
   };
 }

@@ -85,6 +85,28 @@ describe("with Node 20", () => {
     expect(await demo.result).toMatchObject(end);
   });
 
+  test("Ctrl-C reaches the command only once", async () => {
+    const command = `
+      process.on("SIGINT", () => console.log("SIGINT")).on("SIGTERM", () => process.stdin.destroy());
+      process.stdin.resume();
+      console.log("ready");`;
+    const script = `
+      import { runChild } from "./node_modules/stalewatch/bin/child.js";
+      const ended = runChild("node", ["-e", process.argv[1]], { stdio: "inherit" });
+      console.log("forwarding");
+      await ended;`;
+    const launcher = shell.start("node", "--input-type=module", "-e", script, command);
+    await launcher.printed("forwarding");
+    await launcher.printed("ready");
+    // The operating system would merge two signals that arrive together.
+    process.kill(launcher.pid, "SIGSTOP");
+    process.kill(-launcher.pid, "SIGINT");
+    await launcher.printed("SIGINT");
+    process.kill(launcher.pid, "SIGCONT");
+    process.kill(launcher.pid, "SIGTERM");
+    expect((await launcher.result).stdout.match(/SIGINT/g)).toEqual(["SIGINT"]);
+  });
+
   test("STALEWATCH_DOWNLOAD_NODE=false makes the commands refuse", async () => {
     const result = await shell.with({ STALEWATCH_DOWNLOAD_NODE: "false" }).run("stalewatch", "version");
     expect(result).toMatchObject({ code: 2, stdout: "", stderr: REFUSAL });
