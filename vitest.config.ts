@@ -22,6 +22,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     maxWorkers: availableParallelism() + 1, // some tests wait for timers or processes
     // Tests must pass on a busy machine. A test that hangs is the only reason to time out.
     testTimeout: trials({ quick: 120_000, full: 1_200_000 }),
+    hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
     projects: [
       {

@@ -89,7 +89,6 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-
 ---
 # Source: stalewatch/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -120,7 +119,6 @@ subjects:
   - kind: ServiceAccount
     name: stalewatch
     namespace: "stalewatch"
-
 ---
 # Source: stalewatch/templates/service.yaml
 apiVersion: v1

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
+import { Controller } from "../../src/controller/index.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -12,12 +13,20 @@ import {
   type Json,
   Kubelet,
   lintMetrics,
+  packedProduct,
   Prometheus,
   RawClient,
   RealCluster,
   sharedCluster,
 } from "./harness/index.ts";
 import { createJob, endOf } from "./jobs.ts";
+
+test("an import from src/ loads the installed package", () => {
+  const frame = `${packedProduct().project}/node_modules/stalewatch/dist/controller/`;
+  expect(() => new Controller("", {} as never)).toThrow(
+    expect.objectContaining({ stack: expect.stringContaining(frame) }),
+  );
+});
 
 /** The other suites rely on this behavior. If one of these tests fails, start here. */
 describeReal("the harness", clusterTools, () => {
