@@ -25,7 +25,6 @@ spec:
   ingress:
     - ports:
         - port: 8444
-
 ---
 # Source: stalewatch/templates/serviceaccount.yaml
 apiVersion: v1
@@ -36,7 +35,6 @@ metadata:
   labels:
     app.kubernetes.io/name: stalewatch
     app.kubernetes.io/instance: "stalewatch"
-
 ---
 # Source: stalewatch/templates/configmap.yaml
 apiVersion: v1
@@ -50,7 +48,6 @@ metadata:
 data:
   config.yaml: |
     metrics-secure: true
-
 ---
 # Source: stalewatch/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -101,7 +98,6 @@ metadata:
 rules:
   - nonResourceURLs: [/metrics]
     verbs: [get]
-
 ---
 # Source: stalewatch/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -137,7 +133,6 @@ spec:
     - name: metrics
       port: 8444
       targetPort: stalewatch
-
 ---
 # Source: stalewatch/templates/deployment.yaml
 apiVersion: apps/v1

@@ -49,7 +49,8 @@ function render(...args: readonly string[]): string {
   );
   if (error) throw new Error("cannot start helm: install Helm 4, or run scripts/ci/build-tools.sh", { cause: error });
   if (status !== 0) throw new Error(`cannot render ${CHART}: ${stderr}`);
-  return stdout;
+  // Versions of Helm differ in the empty lines after an object.
+  return stdout.replaceAll(/\n+(?=\n---\n|\n$)/g, "");
 }
 
 /** The container's arguments would override these keys of `config`. */

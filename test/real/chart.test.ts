@@ -36,7 +36,8 @@ describeReal("the templates of the chart", ["helm"], () => {
   test.each(MODES)("pass the linter and match the snapshot in mode %s", async (mode) => {
     await helm("lint", "--strict", CHART, "-f", valuesOf(mode));
     const text = await template("-f", valuesOf(mode), "--set=monitoring.rules=false,monitoring.dashboards=false");
-    await expect(text).toMatchFileSnapshot(`chart/${mode}.snap`);
+    // Versions of Helm differ in the empty lines after an object.
+    await expect(text.replaceAll(/\n+(?=\n---\n|\n$)/g, "")).toMatchFileSnapshot(`chart/${mode}.snap`);
   });
 
   test("add the ServiceMonitor, the rules and the dashboards with one value", async () => {
