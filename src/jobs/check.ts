@@ -36,9 +36,14 @@ export interface CheckInfo {
 export interface Check<T extends KubeObject> extends CheckInfo {
   /**
    * Returns undefined if the check finds nothing, or if it needs an object that is not known yet. Pure: the same objects and the same
-   * `now` (wall time in milliseconds) give the same result.
+   * `now` (wall time in milliseconds) give the same result. `pending` is what earlier checks have found.
    */
-  evaluate(object: DeepReadonly<T>, cluster: ClusterView, now: number): RawFinding | undefined;
+  evaluate(
+    object: DeepReadonly<T>,
+    cluster: ClusterView,
+    now: number,
+    pending?: readonly RawFinding[],
+  ): RawFinding | undefined;
   /** Time at which `evaluate` may find something although no object has changed. Undefined if only a change can make a difference. */
   startsAt?(object: DeepReadonly<T>, cluster: ClusterView, now: number): number | undefined;
 }
@@ -51,6 +56,8 @@ export interface Stage<T extends KubeObject> {
   readonly checks: readonly Check<T>[];
   /** Skips the later stages, because they cannot explain an object in this state. */
   readonly final: boolean;
+  /** Runs after a final stage too, because it needs no explanation to report an object. */
+  readonly general?: true;
 }
 
 /** Describes a check in Markdown, for docs/checks.md and `stalewatch explain`. */

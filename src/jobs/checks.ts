@@ -30,6 +30,7 @@ import { missingJob } from "./checks/missing-job.ts";
 import { multikueueSync } from "./checks/multikueue-sync.ts";
 import { nameConflict } from "./checks/name-conflict.ts";
 import { noPods } from "./checks/no-pods.ts";
+import { noProgress } from "./checks/no-progress.ts";
 import { orphanFinalizer } from "./checks/orphan-finalizer.ts";
 import { ownerDeletionBlocked } from "./checks/owner-deletion-blocked.ts";
 import { ownerStatus } from "./checks/owner-status.ts";
@@ -73,7 +74,12 @@ export const jobOrder: readonly Stage<Job>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
   { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: false },
   { stage: "finished", applies: isFinishedJob, checks: [jobFailed], final: true },
-  { stage: "finishing", applies: isFinishing, checks: [failureNotRecorded, successNotRecorded], final: true },
+  {
+    stage: "finishing",
+    applies: isFinishing,
+    checks: [failureNotRecorded, successNotRecorded],
+    final: true,
+  },
   { stage: "has uncounted pods", applies: hasUncountedPods, checks: [uncountedPods], final: false },
   { stage: "has terminating pods", applies: hasTerminatingPods, checks: [podReplacement], final: false },
   {
@@ -82,7 +88,12 @@ export const jobOrder: readonly Stage<Job>[] = [
     checks: [multikueueSync, kueueSuspended, queued, suspended],
     final: true,
   },
-  { stage: "managed by another controller", applies: isManagedElsewhere, checks: [managerInactive], final: true },
+  {
+    stage: "managed by another controller",
+    applies: isManagedElsewhere,
+    checks: [managerInactive],
+    final: true,
+  },
   { stage: "has pods", applies: hasPods, checks: [tooManyPods], final: false },
   {
     stage: "has no unfinished pods",
@@ -99,7 +110,13 @@ export const jobOrder: readonly Stage<Job>[] = [
   { stage: "any", applies: () => true, checks: [deadlineIgnored], final: false },
   { stage: "any", applies: () => true, checks: [crashLoop], final: false },
   { stage: "any", applies: () => true, checks: [longRunning], final: false },
+  { stage: "waits for its next step", applies: isWaiting, checks: [noProgress], final: true, general: true },
 ];
+
+function isWaiting(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  if (isFinishedJob(job) || isDeleting(job) || isSuspended(job)) return false;
+  return isFinishing(job) || !hasPods(job, cluster) || abnormalPods.applies(job, cluster);
+}
 
 function hasPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   return cluster.podsOf(job.metadata.uid).length > 0;

@@ -60,12 +60,11 @@ export function evaluateObject<T extends KubeObject>(
   const { object, order } = subject;
   const times: (number | undefined)[] = [];
   let pending: Finding | undefined;
+  const young: RawFinding[] = [];
   let isWhole = true;
-  for (const stage of order) {
-    if (!stage.applies(object, cluster)) continue;
-    const { checks } = stage;
+  for (const { checks } of stagesOf(order, object, cluster)) {
     for (const check of checks) {
-      const raw = check.evaluate(object, cluster, now);
+      const raw = check.evaluate(object, cluster, now, young);
       // Only objects in dumps have invalid times.
       if (!raw || Number.isNaN(raw.sinceMs)) {
         times.push(check.startsAt?.(object, cluster, now));
@@ -75,15 +74,29 @@ export function evaluateObject<T extends KubeObject>(
       const thresholds = thresholdsFor(object, { id, thresholds: raw.thresholds ?? defaults }, cluster, rules);
       const silence = silenceOf(object, id, now);
       const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
-      times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs, raw.infoFromMs);
+      times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs);
+      times.push(raw.infoFromMs, raw.pendingUntilMs);
       if (finding.state !== "pending") return { finding, dueAt: earliest(times, now), isWhole: false };
       pending ??= finding;
+      young.push(raw);
       isWhole &&= check === checks.at(-1);
       break;
     }
-    if (stage.final) break;
   }
   return { finding: pending, dueAt: earliest(times, now), isWhole };
+}
+
+function* stagesOf<T extends KubeObject>(
+  order: readonly Stage<T>[],
+  object: DeepReadonly<T>,
+  cluster: ClusterView,
+): Generator<Stage<T>> {
+  let isAfterFinal = false;
+  for (const stage of order) {
+    if ((isAfterFinal && !stage.general) || !stage.applies(object, cluster)) continue;
+    yield stage;
+    isAfterFinal ||= stage.final;
+  }
 }
 
 function earliest(times: readonly (number | undefined)[], now: number): number | undefined {
@@ -113,7 +126,7 @@ function findingOf<T extends KubeObject>(
 ): Finding {
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;
-  const severity = severityAt(now - raw.sinceMs, thresholds);
+  const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);
   const state = stateOf(raw, severity !== undefined);
   // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
   const success = severity ? laterSuccessOf(resource, object, cluster) : undefined;

@@ -1,4 +1,5 @@
 import { compareText } from "../base/index.ts";
+import type { DeepReadonly, Pod } from "../kube/index.ts";
 import type { Since } from "./since.ts";
 import type { AgeThresholds, Severity } from "./thresholds.ts";
 
@@ -25,7 +26,11 @@ export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | 
   readonly infoFromMs?: number;
   /** Replaces the check's thresholds if they follow from the object, such as from its schedule. */
   readonly thresholds?: AgeThresholds;
-  /** When the finding ends although no object changes, wall time in milliseconds. */
+  /** Something proves progress until then, so the finding is pending at any age. Wall time in milliseconds. */
+  readonly pendingUntilMs?: number;
+  /** The pods whose state the finding explains. */
+  readonly pods?: readonly DeepReadonly<Pod>[];
+  /** When the finding ends or changes although no object changes, wall time in milliseconds. */
   readonly untilMs?: number;
   /** Identifies a root cause that several objects may share: `webhook deny.example.com`, `node worker-3`. */
   readonly cause?: string;

@@ -4,6 +4,7 @@ import { checks } from "./checks.ts";
 import { aged, byAge, type Finding } from "./finding.ts";
 import { checkThreshold, failedSince, findingInfo, silencedObjects, stuckObjects, stuckSince } from "./metrics.ts";
 import { RootCauses } from "./root-causes.ts";
+import { shortened } from "./text.ts";
 import { defaultThresholds, type Severity, type ThresholdRules } from "./thresholds.ts";
 
 type ResourceType = Pick<Resource, "group" | "version" | "resource">;
@@ -96,7 +97,7 @@ export class Findings {
     if (by === -1) this.#since[state].remove(labels);
     else if (finding.since !== null) this.#since[state].labels(labels).set(Date.parse(finding.since) / 1_000);
     if (finding.severity === "info" || finding.causedBy) return;
-    const info = { ...labels, message: labelText(finding.message, MAX_MESSAGE_LENGTH) };
+    const info = { ...labels, message: shortened(labelText(finding.message), MAX_MESSAGE_LENGTH) };
     if (by === -1) this.#info.remove(info);
     else this.#info.labels(info).set(1);
   }
@@ -110,13 +111,13 @@ const MAX_CAUSE_LENGTH = 120;
 const MAX_MESSAGE_LENGTH = 200;
 
 /** Labels end up in chat messages, where angle brackets create links and mentions. */
-function labelText(text: string, maxLength: number): string {
-  return oneLine(text).replaceAll("<", "(").replaceAll(">", ")").slice(0, maxLength);
+function labelText(text: string): string {
+  return oneLine(text).replaceAll("<", "(").replaceAll(">", ")");
 }
 
 /** Returns a cause as metrics and alerts have it. */
 export function causeLabel(cause: string): string {
-  return labelText(cause, MAX_CAUSE_LENGTH);
+  return labelText(cause).slice(0, MAX_CAUSE_LENGTH);
 }
 
 function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {

@@ -1,6 +1,6 @@
 import { compareText } from "../base/index.ts";
 import { byAge, type Finding } from "./finding.ts";
-import { controllerCause } from "./text.ts";
+import { controllerCause, DEFAULT_SCHEDULER, schedulerCause } from "./text.ts";
 
 /** Reasons of a CronJob that a stuck run explains. */
 const FOLLOWS_FROM_RUN: ReadonlySet<string> = new Set(["JobAlreadyActive", "JobsNotStarting"]);
@@ -14,11 +14,12 @@ const OF_FINISHED_JOBS: ReadonlySet<string> = new Set([
 ]);
 
 const CONTROLLER_MANAGER = "leader of Lease kube-system/kube-controller-manager";
+const SCHEDULER = "leader of Lease kube-system/kube-scheduler";
 const CONTROLLERS: ReadonlySet<string | undefined> = new Set(Object.values(controllerCause));
 
 /**
- * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, and a controller does
- * nothing because kube-controller-manager has no leader.
+ * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller or the
+ * scheduler does nothing because it has no leader, and a run whose events have expired waits for the same volume as another run.
  *
  * A cause may still be pending, so that its effects raise no alert before it does. A finding of severity `info` is never a cause, because
  * nothing would raise an alert.
@@ -29,11 +30,11 @@ export class RootCauses {
 
   constructor(findings: Iterable<Finding>) {
     for (const finding of findings) {
-      const problem = problemShownBy(finding);
-      if (problem === undefined) continue;
-      const other = this.#causes.get(problem);
-      const isOlder = !other || (byAge(finding, other) || compareText(finding.object.name, other.object.name)) < 0;
-      if (isOlder) this.#causes.set(problem, finding);
+      for (const problem of problemsShownBy(finding)) {
+        const other = this.#causes.get(problem);
+        const isOlder = !other || (byAge(finding, other) || compareText(finding.object.name, other.object.name)) < 0;
+        if (isOlder) this.#causes.set(problem, finding);
+      }
     }
   }
 
@@ -48,14 +49,18 @@ export class RootCauses {
   }
 }
 
-function problemShownBy({ check, severity, state, cause, object, owner }: Finding): string | undefined {
-  if (severity === "info" || state === "queued") return undefined;
-  if (cause === CONTROLLER_MANAGER) return cause;
-  const isStuckRun = object.kind === "Job" && owner.kind === "CronJob" && !OF_FINISHED_JOBS.has(check);
-  return isStuckRun ? `run of ${object.namespace}/${owner.name}` : undefined;
+function problemsShownBy({ check, reason, severity, state, cause, object, owner }: Finding): readonly string[] {
+  if (severity === "info" || state === "queued") return [];
+  if (cause === CONTROLLER_MANAGER || cause === SCHEDULER) return [cause];
+  if (object.kind !== "Job" || owner.kind !== "CronJob" || OF_FINISHED_JOBS.has(check)) return [];
+  const cronJob = `${object.namespace}/${owner.name}`;
+  const lacksVolume = state !== "pending" && (reason === "FailedAttachVolume" || reason === "FailedMount");
+  return lacksVolume ? [`run of ${cronJob}`, `volume of ${cronJob}`] : [`run of ${cronJob}`];
 }
 
-function problemThatExplains({ reason, cause, object }: Finding): string | undefined {
+function problemThatExplains({ reason, cause, object, owner }: Finding): string | undefined {
   if (CONTROLLERS.has(cause)) return CONTROLLER_MANAGER;
+  if (cause === schedulerCause(DEFAULT_SCHEDULER)) return SCHEDULER;
+  if (reason === "SandboxNotReady" && owner.kind === "CronJob") return `volume of ${object.namespace}/${owner.name}`;
   return FOLLOWS_FROM_RUN.has(reason) ? `run of ${object.namespace}/${object.name}` : undefined;
 }

@@ -44,9 +44,23 @@ export function firstLines(lines: readonly string[]): readonly string[] {
 /** A registry may answer with a page of HTML. */
 const MAX_LENGTH = 300;
 
-/** Makes text from an API object safe to print, and cuts it after 300 characters. */
+/** Makes text from an API object safe to print, and shortens it to 300 characters. */
 export function quoted(text: string | undefined): string {
-  return oneLine((text ?? "").slice(0, MAX_LENGTH));
+  return oneLine(shortened(text ?? "", MAX_LENGTH));
+}
+
+/** Omits the middle of a long text. An error names the operation first and the reason last. */
+export function shortened(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  const start = Math.floor(maxLength * 0.4);
+  return `${text.slice(0, start)} ... ${text.slice(start + 5 - maxLength)}`.toWellFormed();
+}
+
+/** The value of `spec.schedulerName` for kube-scheduler. */
+export const DEFAULT_SCHEDULER = "default-scheduler";
+
+export function schedulerCause(name: string): string {
+  return `scheduler ${name}`;
 }
 
 /**

@@ -16,7 +16,7 @@ describe("evaluateObject", () => {
 
   it("prefers a stuck finding to a pending one of an earlier stage", () => {
     const counting = job({ status: { startTime: CREATED, active: 1, uncountedTerminatedPods: { succeeded: ["a"] } } });
-    const alone = evaluateJob(counting, [waitingPod("ContainerCreating")], at(3_600));
+    const alone = evaluateJob(counting, [waitingPod("ContainerCreating")], at(700));
     expect(alone.finding).toMatchObject({ check: "uncounted-pods", state: "pending" });
     const pulling = evaluateJob(counting, [waitingPod("ErrImagePull")], at(700));
     expect(pulling).toMatchObject({ finding: { check: "image-pull", state: "stuck" }, dueAt: at(820) });

@@ -1,7 +1,7 @@
 import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { waitingContainers, waitingLine } from "../state/waiting-containers.ts";
-import { firstLines, readEvents, shell } from "../text.ts";
+import { firstLines, quoted, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
 const REASONS = {
@@ -40,7 +40,8 @@ export const containerConfig: Check<Job> = {
       reason: first.reason,
       sinceMs: first.sinceMs,
       sinceSource: first.sinceSource,
-      message: `Container ${first.container} cannot be created${first.message && `: ${first.message}`}`,
+      message: `Container ${first.container} cannot be created${first.message && `: ${quoted(first.message)}`}`,
+      pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
       next: [
         readEvents("Pod", first.pod),

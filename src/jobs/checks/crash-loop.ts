@@ -3,9 +3,10 @@ import { type ContainerStatus, type DeepReadonly, isFinishedPod, type Job, type 
 import type { Check } from "../check.ts";
 import type { RawFinding } from "../finding.ts";
 import { bySince, sinceOf } from "../since.ts";
+import { describeExit, stepsAfterExit } from "../state/container-exit.ts";
 import { isDeleting, startedSince } from "../state/job.ts";
 import { podStart } from "../state/pod.ts";
-import { firstLines, nameOf, readEvents, readLog, shell } from "../text.ts";
+import { firstLines, nameOf, readEvents, readLog } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
 /** A few failures are normal. */
@@ -39,17 +40,13 @@ export const crashLoop: Check<Job> = {
   reasons: { CrashLoop: "its container keeps crashing", PodsFailing: "its pods keep failing" },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
-    return crashingContainer(job, cluster.podsOf(job.metadata.uid), now) ?? failingPods(job);
+    return crashingContainer(cluster.podsOf(job.metadata.uid), now) ?? failingPods(job);
   },
 };
 
-function crashingContainer(
-  job: DeepReadonly<Job>,
-  pods: readonly DeepReadonly<Pod>[],
-  now: number,
-): RawFinding | undefined {
+function crashingContainer(pods: readonly DeepReadonly<Pod>[], now: number): RawFinding | undefined {
   const crashing = pods
-    .filter((pod) => pod.spec.restartPolicy === "OnFailure" && !isDeleting(pod) && !isFinishedPod(pod))
+    .filter((pod) => !isDeleting(pod) && !isFinishedPod(pod))
     .flatMap((pod) => {
       const since = podStart(pod);
       const status = pod.status.containerStatuses?.filter(isCrashing).toSorted(mostRestartsFirst)[0];
@@ -58,27 +55,21 @@ function crashingContainer(
     .toSorted((a, b) => bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
   const [first] = crashing;
   if (!first) return undefined;
-  const { namespace = "" } = job.metadata;
-  const { name } = first.pod.metadata;
+  const exit = first.status.lastState?.terminated ?? {};
   return {
     reason: "CrashLoop",
     sinceMs: first.sinceMs,
     sinceSource: first.sinceSource,
     untilMs: Math.min(...crashing.map(({ status }) => recoveredAt(status))),
-    message: `Container ${oneLine(first.status.name)} has crashed more than ${MAX_FAILURES} times`,
+    message: `Container ${oneLine(first.status.name)} has crashed more than ${MAX_FAILURES} times${exit.exitCode ? `: it ${describeExit(exit)}` : ""}`,
+    pods: crashing.map(({ pod }) => pod),
     evidence: firstLines(
       crashing.map(({ pod, status: { name: container, restartCount, lastState } }) => {
         const { exitCode = 0, reason = "" } = lastState?.terminated ?? {};
         return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restartCount} restarts, last exit code ${exitCode} ${oneLine(reason)}`;
       }),
     ),
-    next: [
-      {
-        text: "Read the log of the last crash.",
-        command: shell`kubectl -n ${namespace} logs ${name} -c ${first.status.name} --previous`,
-      },
-      readEvents("Pod", first.pod),
-    ],
+    next: stepsAfterExit(first.pod, first.status.name, exit, true),
   };
 }
 

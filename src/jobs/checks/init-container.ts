@@ -2,8 +2,10 @@ import { compareText, oneLine } from "../../base/index.ts";
 import { type ContainerStatus, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { bySince, latestOf, type Since, sinceOf } from "../since.ts";
+import { describeExit, stepsAfterExit } from "../state/container-exit.ts";
 import { isDeleting } from "../state/job.ts";
-import { podStart } from "../state/pod.ts";
+import { currentInitContainer } from "../state/pod-step.ts";
+import { isNativeSidecar, podStart } from "../state/pod.ts";
 import { firstLines, nameOf, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -11,8 +13,9 @@ export const initContainer: Check<Job> = {
   id: "init-container",
   title: "Init container does not complete",
   description: "An init container does not complete, so the main containers never start.",
-  detects: "An init container runs or crashes, and has not exited with 0.",
-  healthyCase: "The container is a native sidecar: an init container with `restartPolicy: Always`.",
+  detects:
+    "An init container runs or crashes, and has not exited with 0. Or a native sidecar has not started, and no main container has.",
+  healthyCase: "The container is a native sidecar (an init container with `restartPolicy: Always`) that has started.",
   explanation:
     "Main containers start only after all init containers have exited with 0. One that waits for a service blocks the pod without failing. With `restartPolicy: OnFailure`, restarts of one that crashes count toward `backoffLimit`, but a high limit lets the Job continue for hours. With `Never`, a crash fails the pod.",
   remedy: [
@@ -25,6 +28,7 @@ export const initContainer: Check<Job> = {
   reasons: {
     InitContainerCrashLoop: "its init container keeps crashing",
     InitContainerRunning: "its init container does not complete",
+    SidecarNotStarted: "its native sidecar does not start",
   },
   kubectlReasons: ["PodInitializing", "CrashLoopBackOff", "BackOff", "OOMKilled", "Error"],
   evaluate(job, cluster) {
@@ -36,56 +40,60 @@ export const initContainer: Check<Job> = {
     if (!first) return undefined;
     const { namespace = "" } = job.metadata;
     const { name } = first.pod.metadata;
-    const problem = first.reason === "InitContainerCrashLoop" ? "keeps crashing" : "has not completed";
+    const { name: container, state, lastState } = first.status;
+    const exit =
+      first.reason === "InitContainerRunning" || (state?.running && first.reason === "SidecarNotStarted")
+        ? undefined
+        : (state?.terminated ?? lastState?.terminated);
+    const command = shell`kubectl -n ${namespace} logs ${name} -c ${container}`;
     return {
       reason: first.reason,
       sinceMs: first.sinceMs,
       sinceSource: first.sinceSource,
-      message: `Init container ${oneLine(first.container)} ${problem}`,
+      message: `${PROBLEMS[first.reason](oneLine(container))}${exit ? `: it ${describeExit(exit)}` : ""}`,
+      pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),
-      next: [
-        {
-          text: "Read the log of the init container.",
-          command: shell`kubectl -n ${namespace} logs ${name} -c ${first.container}`,
-        },
-        readEvents("Pod", first.pod),
-      ],
+      next: exit
+        ? stepsAfterExit(first.pod, container, exit, state?.running !== undefined)
+        : [{ text: "Read the log of the init container.", command }, readEvents("Pod", first.pod)],
     };
   },
 };
 
+const PROBLEMS = {
+  InitContainerCrashLoop: (name: string): string => `Init container ${name} keeps crashing`,
+  InitContainerRunning: (name: string): string => `Init container ${name} has not completed`,
+  SidecarNotStarted: (name: string): string =>
+    `The main containers wait for sidecar ${name}, which does not count as started`,
+};
+
 interface BlockedPod extends Since {
   readonly pod: DeepReadonly<Pod>;
-  readonly container: string;
-  readonly reason: "InitContainerCrashLoop" | "InitContainerRunning";
+  readonly status: DeepReadonly<ContainerStatus>;
+  readonly reason: keyof typeof PROBLEMS;
   /** A line of evidence. */
   readonly line: string;
 }
 
 /** Returns the pod if its current init container runs or crashes. */
 function blockedPod(pod: DeepReadonly<Pod>): BlockedPod | undefined {
-  if (isDeleting(pod) || isFinishedPod(pod)) return undefined;
-  const sidecars = new Set(pod.spec.initContainers?.filter((c) => c.restartPolicy === "Always").map((c) => c.name));
-  const statuses = (pod.status.initContainerStatuses ?? []).filter(({ name }) => !sidecars.has(name));
-  const current = statuses.find((status) => !hasSucceeded(status));
+  const current = isDeleting(pod) || isFinishedPod(pod) ? undefined : currentInitContainer(pod);
   if (!current) return undefined;
+  const statuses = pod.status.initContainerStatuses ?? [];
   const crashes = isCrashing(current);
   const since = crashes
     ? reachedSince(pod, statuses.slice(0, statuses.indexOf(current)))
     : sinceOf(current.state?.running?.startedAt, "pod status: start of the init container");
   if (!since) return undefined;
   const { name, restartCount = 0 } = current;
+  const reason = crashes ? "InitContainerCrashLoop" : "InitContainerRunning";
   return {
     pod,
-    container: name,
-    reason: crashes ? "InitContainerCrashLoop" : "InitContainerRunning",
+    status: current,
+    reason: isNativeSidecar(pod, name) ? "SidecarNotStarted" : reason,
     line: `${nameOf("Pod", pod)}: init container ${oneLine(name)} ${stateOf(current)}, ${restartCount} restarts`,
     ...since,
   };
-}
-
-function hasSucceeded({ state }: DeepReadonly<ContainerStatus>): boolean {
-  return state?.terminated !== undefined && (state.terminated.exitCode ?? 0) === 0;
 }
 
 function isCrashing({ state, restartCount = 0 }: DeepReadonly<ContainerStatus>): boolean {

@@ -9,11 +9,12 @@ import {
 } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
-import type { NextStep, RawFinding } from "../finding.ts";
+import type { RawFinding } from "../finding.ts";
 import type { Since } from "../since.ts";
+import { describeExit, stepsAfterExit } from "../state/container-exit.ts";
 import { conditionOf, createdMs, finishedSince, isRunOfCronJob, startedSince } from "../state/job.ts";
 import { type ContainerFailure, failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
-import { nameOf, quoted, readEvents, shell } from "../text.ts";
+import { nameOf, quoted, readEvents } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
 const INFO_AFTER_MS = 24 * 60 * 60_000;
@@ -65,7 +66,7 @@ function describeFailure(
   failed: DeepReadonly<Condition>,
   cluster: ClusterView,
 ): Omit<RawFinding, keyof Since> {
-  const { uid, namespace = "" } = job.metadata;
+  const { uid } = job.metadata;
   const pods = cluster.podsOf(uid);
   const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(uid));
   const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
@@ -78,7 +79,9 @@ function describeFailure(
       `${nameOf("Job", job)}: ${conditionText(failed)}`,
       ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
     ],
-    next: [...(log ? [readContainerLog(namespace, log)] : []), pod ? readEvents("Pod", pod) : readEvents("Job", job)],
+    next: log
+      ? stepsAfterExit(pod, container.name, container, container.previous)
+      : [pod ? readEvents("Pod", pod) : readEvents("Job", job)],
     ...(log && { log }),
     ...(container?.terminationMessage && { terminationMessage: container.terminationMessage }),
   };
@@ -133,34 +136,7 @@ function whyPodFailed({ stopped, container }: PodFailure): Why {
   return { reason: "PodFailed", message: `The pod failed with ${reason}${details}` };
 }
 
-/** Conventions of shells and container runtimes. A process that a signal ends has 128 plus its number. */
-const EXIT_CODES: Readonly<Record<number, string>> = {
-  126: "command is not executable",
-  127: "command not found",
-  130: "interrupted by SIGINT",
-  132: "illegal instruction",
-  134: "aborted by SIGABRT",
-  135: "bus error",
-  137: "killed by SIGKILL",
-  139: "segmentation fault",
-  141: "broken pipe",
-  143: "stopped by SIGTERM",
-};
-
-/** The kubelet makes up an exit code for these reasons. */
-const NO_PROCESS: ReadonlyMap<string, string> = new Map([
-  ["StartError", "it could not start"],
-  ["ContainerCannotRun", "it could not start"],
-  ["ContainerStatusUnknown", "the kubelet has lost it"],
-]);
-
-function whyContainerFailed({ name, exitCode, reason }: ContainerFailure): Why {
-  if (reason === "OOMKilled") return { reason, message: `Container ${name} ran out of memory (exit code ${exitCode})` };
-  const meaning = NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error";
-  return { reason: "Error", message: `Container ${name} exited with code ${exitCode} (${meaning})` };
-}
-
-function readContainerLog(namespace: string, { pod, container, previous }: NonNullable<RawFinding["log"]>): NextStep {
-  const command = shell`kubectl -n ${namespace} logs ${pod} -c ${container} --tail=50`;
-  return { text: "Read the log of the failed container.", command: previous ? `${command} --previous` : command };
+function whyContainerFailed(container: ContainerFailure): Why {
+  const reason = container.reason === "OOMKilled" ? container.reason : "Error";
+  return { reason, message: `Container ${container.name} ${describeExit(container)}` };
 }

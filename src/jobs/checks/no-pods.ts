@@ -3,7 +3,7 @@ import { type DeepReadonly, isFinishedPod, type Job } from "../../kube/index.ts"
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import { afterSince, lastSeen, latestOf, type Since } from "../since.ts";
-import { startedSince } from "../state/job.ts";
+import { MAX_BACKOFF_MS, startedSince } from "../state/job.ts";
 import { endOf, unnoticedPods } from "../state/pod.ts";
 import { attemptsFrom, createAttempts } from "../state/rejected-pods.ts";
 import { controllerCause, controllerSteps, nameOf, readEvents } from "../text.ts";
@@ -54,9 +54,6 @@ export const noPods: Check<Job> = {
     };
   },
 };
-
-/** The Job controller waits no longer than this after a pod has failed. */
-const MAX_BACKOFF_MS = 10 * 60_000;
 
 /** Returns the time by which the Job controller should have created a pod. During backoff, this time is in the future. */
 function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since | undefined {

@@ -68,6 +68,7 @@ function findingOf(pods: readonly LingeringPod[], cluster: ClusterView): RawFind
     sinceMs: first.sinceMs,
     sinceSource: first.sinceSource,
     message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
+    pods: pods.map(({ pod }) => pod),
     evidence: firstLines(pods.map(lingeringLine)),
     next: lingeringSteps(first),
     ...nodeCause(first.pod),

@@ -2,7 +2,10 @@ import { compareText, oneLine } from "../../base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { bySince, latestOf, type Since, sinceOf } from "../since.ts";
+import { type ContainerExit, describeExit, stepsAfterExit } from "../state/container-exit.ts";
 import { isDeleting } from "../state/job.ts";
+import { hasEnded } from "../state/pod-step.ts";
+import { podStart } from "../state/pod.ts";
 import { firstLines, nameOf, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -10,11 +13,11 @@ export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
   title: "Sidecar keeps the Job running",
   description: "The main container has finished, but a sidecar keeps the pod running.",
-  detects: "One container of a pod has exited with 0, and another one still runs.",
+  detects: "One container of a pod has exited and does not restart, and another one still runs.",
   healthyCase:
     "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes.",
   explanation:
-    "A pod succeeds only after all its containers have exited. The work is done, but a proxy or an agent in the same pod runs forever, and so does the Job.",
+    "A pod succeeds or fails only after all its containers have exited. The work has ended, but a proxy or an agent in the same pod runs forever, and so does the Job.",
   remedy: [
     "Make the sidecar native: an init container with `restartPolicy: Always`.",
     "Or stop it when the work is done. Service meshes have an endpoint for that.",
@@ -26,7 +29,10 @@ export const sidecarNotExiting: Check<Job> = {
     "https://github.com/istio/istio/issues/11045",
     "https://github.com/istio/istio/issues/51883",
   ],
-  reasons: { SidecarRunning: "its main container has finished, but a sidecar still runs" },
+  reasons: {
+    SidecarRunning: "its main container has finished, but a sidecar still runs",
+    ContainerFailed: "a container has failed, but another one keeps its pod running",
+  },
   kubectlReasons: ["NotReady"],
   evaluate(job, cluster) {
     const pods = cluster
@@ -38,23 +44,25 @@ export const sidecarNotExiting: Check<Job> = {
     const { namespace = "" } = job.metadata;
     const { name } = first.pod.metadata;
     const [sidecar = ""] = first.running;
+    const { failed } = first;
+    const ended = failed ? `${oneLine(failed.name)} ${describeExit(failed)}` : `${list(first.finished)} has finished`;
+    const command = shell`kubectl -n ${namespace} logs ${name} -c ${sidecar} --tail=50`;
     return {
-      reason: "SidecarRunning",
+      reason: failed ? "ContainerFailed" : "SidecarRunning",
       sinceMs: first.sinceMs,
       sinceSource: first.sinceSource,
-      message: `Container ${list(first.finished)} has finished, but ${list(first.running)} still runs`,
+      message: `Container ${ended}, but ${list(first.running)} still runs`,
       evidence: firstLines(
         pods.map(
           ({ pod, finished, running }) => `${nameOf("Pod", pod)}: finished ${list(finished)}; running ${list(running)}`,
         ),
       ),
       next: [
+        ...(failed
+          ? stepsAfterExit(first.pod, failed.name, failed, false)
+          : [{ text: "Read the log of the sidecar.", command }]),
         {
-          text: "Read the log of the sidecar.",
-          command: shell`kubectl -n ${namespace} logs ${name} -c ${sidecar} --tail=50`,
-        },
-        {
-          text: "Stop its process.",
+          text: "Stop the process of the sidecar.",
           command: shell`kubectl -n ${namespace} exec ${name} -c ${sidecar} -- kill 1`,
         },
       ],
@@ -67,20 +75,30 @@ interface PodWithSidecar extends Since {
   /** Names of containers. */
   readonly finished: readonly string[];
   readonly running: readonly string[];
+  readonly failed: (ContainerExit & { readonly name: string }) | undefined;
 }
 
 function podWithSidecar(pod: DeepReadonly<Pod>): PodWithSidecar | undefined {
   const { containerStatuses = [] } = pod.status;
   if (containerStatuses.length < 2 || isDeleting(pod) || isFinishedPod(pod)) return undefined;
-  const finished = containerStatuses.filter(({ state }) => state?.terminated && (state.terminated.exitCode ?? 0) === 0);
+  const finished = containerStatuses.filter((status) => hasEnded(pod, status));
   const running = containerStatuses.filter(({ state }) => state?.running);
-  const since = latestOf(
-    ...finished.map(({ state }) =>
-      sinceOf(state?.terminated?.finishedAt, "pod status: end of the last container that finished"),
-    ),
+  if (finished.length === 0 || running.length === 0) return undefined;
+  const ends = finished.map(({ state }) =>
+    sinceOf(state?.terminated?.finishedAt, "pod status: end of the last container that finished"),
   );
-  if (!since || running.length === 0) return undefined;
-  return { pod, finished: finished.map(({ name }) => name), running: running.map(({ name }) => name), ...since };
+  const since = latestOf(...ends) ?? podStart(pod);
+  if (!since) return undefined;
+  const [failed] = finished.flatMap(({ name, state }) =>
+    state?.terminated?.exitCode ? { name, ...state.terminated } : [],
+  );
+  return {
+    pod,
+    failed,
+    finished: finished.map(({ name }) => name),
+    running: running.map(({ name }) => name),
+    ...since,
+  };
 }
 
 function list(names: readonly string[]): string {

@@ -1,10 +1,12 @@
-import type { DeepReadonly, Job, Pod } from "../../kube/index.ts";
+import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import { lastSeen, latestOf, type Since } from "../since.ts";
+import { announcedNode } from "../state/pod-events.ts";
 import { claimProblem, unschedulablePods } from "../state/pod.ts";
 import { firstLines, nameOf, quoted, readEvents } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
+
+/** The scheduler adds why preemption does not help, which would displace the reasons before it. */
+const NO_VICTIMS = / (no new claims to deallocate, )?preemption: .*/s;
 
 export const unschedulable: Check<Job> = {
   id: "unschedulable",
@@ -12,7 +14,7 @@ export const unschedulable: Check<Job> = {
   description: "No node fits the pod.",
   detects: "A pod is pending, and its condition `PodScheduled` is False with the reason `Unschedulable`.",
   healthyCase:
-    "The reason is `SchedulingGated`, which is intended. Or an autoscaler is adding a node: the age then counts from its event `TriggeredScaleUp`.",
+    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes.",
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
@@ -27,16 +29,18 @@ export const unschedulable: Check<Job> = {
   ],
   reasons: { Unschedulable: "no node fits its pod" },
   kubectlReasons: ["FailedScheduling", "NotTriggerScaleUp", "Pending"],
-  evaluate(job, cluster) {
+  evaluate(job, cluster, now) {
     const pods = unschedulablePods(job, cluster).filter(({ condition }) => !claimProblem(condition));
     const [first] = pods;
     if (!first) return undefined;
-    const { sinceMs, sinceSource } = latestOf(first, scaleUpSince(first.pod, cluster)) ?? first;
+    const { sinceMs, sinceSource } = first;
     return {
       reason: "Unschedulable",
       sinceMs,
       sinceSource,
-      message: `No node fits the pod: ${quoted(first.condition.message)}`,
+      ...announcedNode(cluster.eventsAbout(first.pod) ?? [], now),
+      pods: pods.map(({ pod }) => pod),
+      message: `No node fits the pod: ${quoted(first.condition.message?.replace(NO_VICTIMS, ""))}`,
       evidence: firstLines(
         pods.map(({ pod, condition }) => `${nameOf("Pod", pod)}: PodScheduled=False, ${quoted(condition.message)}`),
       ),
@@ -47,9 +51,3 @@ export const unschedulable: Check<Job> = {
     };
   },
 };
-
-/** An autoscaler needs minutes to add a node. The pod's condition does not change meanwhile. */
-function scaleUpSince(pod: DeepReadonly<Pod>, cluster: ClusterView): Since | undefined {
-  const events = cluster.eventsAbout(pod)?.filter(({ reason }) => reason === "TriggeredScaleUp");
-  return latestOf(...(events ?? []).map(lastSeen));
-}

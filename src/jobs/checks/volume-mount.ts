@@ -1,10 +1,10 @@
-import { compareText, oneLine } from "../../base/index.ts";
-import type { ContainerStatus, DeepReadonly, Event, Job, Pod } from "../../kube/index.ts";
+import type { DeepReadonly, Event, Job, Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { RawFinding } from "../finding.ts";
-import { bySince, firstSeen, lastSeen, latestOf, sinceOf } from "../since.ts";
-import { isDeleting } from "../state/job.ts";
+import { bySince, firstSeen, latestOf } from "../since.ts";
+import { eventLine, gistOf, lastMs, latestFirst, LOOKUP_AFTER_MS } from "../state/pod-events.ts";
+import { type PodStep, waitingPods } from "../state/pod-step.ts";
 import { claimProblem, podStart, unschedulablePods } from "../state/pod.ts";
 import { firstLines, nameOf, quoted, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
@@ -38,8 +38,8 @@ export const volumeMount: Check<Job> = {
   },
   kubectlReasons: ["ContainerCreating", "FailedScheduling", "FailedBinding", "ProvisioningFailed"],
   startsAt(job, cluster) {
-    const starts = startingPods(job, cluster).map(scheduledMs);
-    return starts.length > 0 ? Math.min(...starts) + LOOKUP_AFTER_MS : undefined;
+    const [oldest] = startingPods(job, cluster);
+    return oldest && (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS;
   },
   evaluate(job, cluster, now) {
     return unboundClaim(job, cluster) ?? failedMount(job, cluster, now);
@@ -47,7 +47,8 @@ export const volumeMount: Check<Job> = {
 };
 
 function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
-  const first = unschedulablePods(job, cluster).find(({ condition }) => claimProblem(condition));
+  const waiting = unschedulablePods(job, cluster).filter(({ condition }) => claimProblem(condition));
+  const [first] = waiting;
   const reason = first && claimProblem(first.condition);
   if (!reason) return undefined;
   const message = quoted(first.condition.message);
@@ -56,43 +57,50 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
     sinceMs: first.sinceMs,
     sinceSource: first.sinceSource,
     message: `The pod waits for a volume claim: ${message}`,
+    pods: waiting.map(({ pod }) => pod),
     evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],
     next: stepsFor(first.pod),
   };
 }
 
-/** Most volumes are mounted by then, so the pod's events are not worth a lookup before. */
-const LOOKUP_AFTER_MS = 2 * 60_000;
+const REASONS: ReadonlySet<string | undefined> = new Set(["FailedMount", "FailedAttachVolume"]);
 
-/**
- * The kubelet retries every two minutes. After 25 events about an object, its event recorder drops all but one event in five minutes.
- */
-const MAX_EVENT_GAP_MS = 15 * 60_000;
+/** The kubelet sends these only after all volumes are mounted. */
+const LATER_STEPS: ReadonlySet<string | undefined> = new Set(["FailedCreatePodSandBox", "Pulling", "Pulled"]);
 
-const REASONS: ReadonlySet<string> = new Set(["FailedMount", "FailedAttachVolume"]);
-
+/** The age of an event does not matter: a disk that another node holds is reported only once. */
 function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
-  const [oldest] = startingPods(job, cluster);
-  if (!oldest || now < scheduledMs(oldest) + LOOKUP_AFTER_MS) return undefined;
-  const events = (cluster.eventsAbout(oldest) ?? [])
-    .filter(({ reason }) => REASONS.has(reason ?? ""))
-    .toSorted(latestFirst);
-  const [latest] = events;
-  const last = latest && lastSeen(latest);
-  if (!latest || !last || now - last.sinceMs > MAX_EVENT_GAP_MS) return undefined;
+  const starting = startingPods(job, cluster);
+  const [oldest] = starting;
+  if (!oldest || now < (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS) return undefined;
+  const all = cluster.eventsAbout(oldest.pod) ?? [];
+  const events = all.filter((event) => REASONS.has(event.reason) && !all.some((other) => resolves(other, event)));
+  // The kubelet's timeout names no cause.
+  const latest =
+    events.sort(latestFirst).find(({ message }) => !message?.startsWith("Unable to attach or mount")) ?? events[0];
   const [first] = events.flatMap((event) => firstSeen(event) ?? []).toSorted(bySince);
-  const since = latestOf(first, podStart(oldest));
-  if (!since) return undefined;
-  const { reason = "", message } = latest;
-  const disk = /(?:Multi-Attach error|Attach failed) for volume "([^"]+)"/.exec(message ?? "")?.[1];
+  const isPlausible = first && first.sinceMs <= now;
+  const since = latestOf(isPlausible ? first : undefined, podStart(oldest.pod));
+  if (!latest || !since) return undefined;
+  const { reason = "", message = "" } = latest;
+  const disk = /(?:Multi-Attach error|Attach failed|Waiting for detach) for volume "([^"]+)"/.exec(message)?.[1];
   return {
     reason,
     ...since,
-    message: `A volume cannot be ${reason === "FailedMount" ? "mounted" : "attached"}: ${quoted(message)}`,
-    evidence: firstLines(events.map((event) => `Event ${event.reason}: ${quoted(event.message)}`)),
-    next: stepsFor(oldest),
-    ...(disk === undefined ? {} : { cause: `volume ${oneLine(disk)}` }),
+    ...(first && { untilMs: first.sinceMs }),
+    message: `A volume cannot be ${reason === "FailedMount" ? "mounted" : "attached"}: ${gistOf(message)}`,
+    pods: starting.map(({ pod }) => pod),
+    evidence: firstLines(events.map(eventLine)),
+    next: stepsFor(oldest.pod),
+    ...(disk === undefined ? {} : { cause: `volume ${quoted(disk)}` }),
   };
+}
+
+function resolves(event: DeepReadonly<Event>, failure: DeepReadonly<Event>): boolean {
+  if (lastMs(event) < lastMs(failure)) return false;
+  const [volume = ""] = /volume "[^"]*"/.exec(failure.message ?? "") ?? [];
+  const isAttached = event.reason === "SuccessfulAttachVolume" && event.message?.includes(volume) === true;
+  return LATER_STEPS.has(event.reason) || (isAttached && failure.reason === "FailedAttachVolume");
 }
 
 function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
@@ -105,33 +113,7 @@ function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
   ];
 }
 
-function latestFirst(a: DeepReadonly<Event>, b: DeepReadonly<Event>): number {
-  return (lastSeen(b)?.sinceMs ?? 0) - (lastSeen(a)?.sinceMs ?? 0) || compareText(a.message ?? "", b.message ?? "");
-}
-
-/** Returns scheduled pods without a started container, the oldest first. */
-function startingPods(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<Pod>[] {
-  return cluster
-    .podsOf(job.metadata.uid)
-    .filter((pod) => pod.status.phase === "Pending" && !isDeleting(pod) && isScheduled(pod) && !hasStarted(pod))
-    .toSorted((a, b) => scheduledMs(a) - scheduledMs(b) || compareText(a.metadata.name, b.metadata.name));
-}
-
-function isScheduled({ spec, status }: DeepReadonly<Pod>): boolean {
-  return spec.nodeName !== undefined || status.startTime !== undefined;
-}
-
-function scheduledMs(pod: DeepReadonly<Pod>): number {
-  const scheduled = pod.status.conditions?.find(({ type, status }) => type === "PodScheduled" && status === "True");
-  return (sinceOf(scheduled?.lastTransitionTime, "pod condition PodScheduled") ?? podStart(pod))?.sinceMs ?? 0;
-}
-
-function hasStarted({ status }: DeepReadonly<Pod>): boolean {
-  return ![...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].every(isCreating);
-}
-
-function isCreating({ state, lastState }: DeepReadonly<ContainerStatus>): boolean {
-  const waitingReason = state?.waiting?.reason ?? "ContainerCreating";
-  const isNew = state?.running === undefined && state?.terminated === undefined && lastState?.terminated === undefined;
-  return isNew && (waitingReason === "ContainerCreating" || waitingReason === "PodInitializing");
+/** Returns scheduled pods without a sandbox, the oldest first. */
+function startingPods(job: DeepReadonly<Job>, cluster: ClusterView): readonly PodStep[] {
+  return waitingPods(cluster.podsOf(job.metadata.uid)).filter(({ step }) => step === "sandbox" || step === "reported");
 }

@@ -1,10 +1,12 @@
-import { controllerOf, type DeepReadonly, type Job, type Pod, resources } from "../../kube/index.ts";
+import { controllerOf, type DeepReadonly, isFinishedPod, type Job, type Pod, resources } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { podOrder } from "../checks.ts";
 import { containerConfig } from "../checks/container-config.ts";
 import { crashLoop } from "../checks/crash-loop.ts";
 import { imagePull } from "../checks/image-pull.ts";
 import { initContainer } from "../checks/init-container.ts";
+import { noProgress } from "../checks/no-progress.ts";
+import { sidecarNotExiting } from "../checks/sidecar-not-exiting.ts";
 import { unschedulable } from "../checks/unschedulable.ts";
 import { volumeMount } from "../checks/volume-mount.ts";
 import type { ClusterView } from "../cluster-view.ts";
@@ -19,7 +21,7 @@ export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
     resource: resources.pods,
     order: [
       { stage: "being deleted", applies: isDeleting, checks: podOrder.flatMap(({ checks }) => checks), final: true },
-      { stage: "any", applies: () => true, checks: jobChecks.map(forPod), final: true },
+      { stage: "not finished", applies: (pod) => !isFinishedPod(pod), checks: jobChecks.map(forPod), final: true },
     ],
     reads: [],
     select(pod) {
@@ -35,7 +37,16 @@ export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
 }
 
 /** Checks that need only the pods of a Job. */
-const jobChecks = [imagePull, containerConfig, volumeMount, unschedulable, initContainer, crashLoop];
+const jobChecks = [
+  imagePull,
+  containerConfig,
+  volumeMount,
+  unschedulable,
+  initContainer,
+  sidecarNotExiting,
+  crashLoop,
+  noProgress,
+];
 
 function forPod(check: Check<Job>): Check<Pod> {
   return {

@@ -28,6 +28,7 @@ import {
   typeOfOwner,
 } from "./dependencies.ts";
 import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
+import { RememberedEvents, type Warnings } from "./remembered-events.ts";
 import type { EvaluatedType } from "./types.ts";
 
 export interface EvaluatorOptions {
@@ -54,7 +55,7 @@ type Failures = BoundedMap<string, PodFailure>;
  * clock. It returns which objects a change affects, and when to evaluate an object that does not change.
  *
  * The same objects at the same time have the same findings. Only states without an API timestamp depend on when they were first observed,
- * and why a deleted pod failed is known only if it was observed.
+ * and why a deleted pod failed or what an expired event said is known only if it was observed.
  */
 export class Evaluator {
   readonly type: EvaluatedType;
@@ -62,6 +63,7 @@ export class Evaluator {
   readonly #findings: TypeFindings;
   readonly #dependencies: Dependencies = new Dependencies();
   readonly #observed: Map<string, ObservedStates> = new Map();
+  readonly #warnings: Map<string, Warnings> = new Map();
   readonly #failures: Failures = new BoundedMap(MAX_FAILURES);
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
@@ -79,10 +81,12 @@ export class Evaluator {
     const { objects, thresholds, once = false } = this.#options;
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
+    const events = new RememberedEvents(this.#warnings.get(key));
     const view = new EvaluationView(
       object,
       objects,
       this.#failures,
+      events,
       once ? undefined : new StateObservation(object, before),
     );
     const { finding, dueAt, isWhole } = evaluateObject({ resource, object, order }, view, now, thresholds);
@@ -90,6 +94,9 @@ export class Evaluator {
     const observed = view.observed(isWhole);
     if (observed) this.#observed.set(key, observed);
     else this.#observed.delete(key);
+    const warnings = events.result();
+    if (warnings) this.#warnings.set(key, warnings);
+    else this.#warnings.delete(key);
     const waits = view.gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
     if (waits.length > 0) return Math.min(...waits);
     const known = once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
@@ -115,6 +122,7 @@ export class Evaluator {
     const key = keyOf(ref);
     this.#dependencies.set(key, new Set());
     this.#observed.delete(key);
+    this.#warnings.delete(key);
     this.#set(key, undefined);
   }
 
@@ -166,6 +174,7 @@ class EvaluationView implements ClusterView {
   readonly #object: DeepReadonly<KubeObject>;
   readonly #objects: ObjectReader;
   readonly #failures: Failures;
+  readonly #events: RememberedEvents;
   /** Undefined if the object is evaluated only once. */
   readonly #states: StateObservation | undefined;
   readonly #dependencies: Set<Dependency> = new Set();
@@ -177,11 +186,13 @@ class EvaluationView implements ClusterView {
     object: DeepReadonly<KubeObject>,
     objects: ObjectReader,
     failures: Failures,
+    events: RememberedEvents,
     states: StateObservation | undefined,
   ) {
     this.#object = object;
     this.#objects = objects;
     this.#failures = failures;
+    this.#events = events;
     this.#states = states;
   }
 
@@ -235,7 +246,7 @@ class EvaluationView implements ClusterView {
 
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
     this.#dependencies.add(eventsAbout(object.metadata.uid));
-    return this.#objects.eventsAbout(object, this.gaps);
+    return this.#events.complete(object.metadata.uid, this.#objects.eventsAbout(object, this.gaps));
   }
 
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {

@@ -32,6 +32,9 @@ export function isSuspended(job: DeepReadonly<Job>): boolean {
   return job.spec.suspend === true;
 }
 
+/** The Job controller waits no longer than this after a pod has failed. */
+export const MAX_BACKOFF_MS: number = 10 * 60_000;
+
 /** Value of spec.managedBy for the built-in Job controller (KEP-4368). */
 const BUILT_IN_CONTROLLER = "kubernetes.io/job-controller";
 

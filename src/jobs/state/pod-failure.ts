@@ -3,7 +3,7 @@ import type { ContainerStatus, DeepReadonly, Pod } from "../../kube/index.ts";
 import { sinceOf } from "../since.ts";
 import { quoted } from "../text.ts";
 import { conditionOf } from "./job.ts";
-import { endOf } from "./pod.ts";
+import { endOf, isNativeSidecar } from "./pod.ts";
 
 /** Why a pod or one of its containers failed. Small enough to keep after the pod is deleted. All strings are safe to print. */
 export interface PodFailure {
@@ -32,11 +32,8 @@ export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   const { phase, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const hasFailed = phase === "Failed" || containerStatuses.some(hasExited) || initContainerStatuses.some(hasExited);
   if (phase === "Succeeded" || !hasFailed) return undefined;
-  // Sidecar containers cannot fail a pod, and are killed at its end.
-  const isSidecar = ({ name }: DeepReadonly<ContainerStatus>): boolean =>
-    pod.spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
-  // The first container to fail often makes the others fail.
-  const [container] = [...initContainerStatuses.filter((status) => !isSidecar(status)), ...containerStatuses]
+  // Sidecar containers cannot fail a pod, and are killed at its end. The first container to fail often makes the others fail.
+  const [container] = [...initContainerStatuses.filter(({ name }) => !isNativeSidecar(pod, name)), ...containerStatuses]
     .flatMap((status) => containerFailure(status, pod) ?? [])
     .toSorted((a, b) => a.atMs - b.atMs || compareText(a.name, b.name));
   const stopped = phase === "Failed" ? whyStopped(pod) : undefined;

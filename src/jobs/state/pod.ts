@@ -27,8 +27,21 @@ export function isRunningNormally(pod: DeepReadonly<Pod>): boolean {
   if (phase !== "Running" || reason !== undefined || isDeleting(pod) || !containerStatuses) return false;
   return (
     containerStatuses.every(({ state, restartCount }) => state?.running && !restartCount) &&
-    !initContainerStatuses?.some(({ state, restartCount }) => state?.waiting ?? restartCount)
+    !initContainerStatuses?.some(({ state, restartCount }) => state?.waiting ?? restartCount) &&
+    !isMarkedNotReady(pod)
   );
+}
+
+/** The node controller has set Ready to False, because the node is not ready. The kubelet gives a reason, and changes the containers too. */
+export function isMarkedNotReady({ status: { conditions, containerStatuses } }: DeepReadonly<Pod>): boolean {
+  const ready = conditions?.find(({ type }) => type === "Ready");
+  if (ready?.status !== "False" || (ready.reason ?? "NodeNotReady") !== "NodeNotReady") return false;
+  return Boolean(containerStatuses?.length && containerStatuses.every((container) => container.ready));
+}
+
+/** An init container that runs beside the main containers. */
+export function isNativeSidecar({ spec }: DeepReadonly<Pod>, name: string): boolean {
+  return spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
 }
 
 /** When the kubelet accepted the pod, or else when the pod was created. */

@@ -5,14 +5,14 @@ import { nameOf, quoted } from "../text.ts";
 import { isDeleting } from "./job.ts";
 import { podStart } from "./pod.ts";
 
-/** A container that the kubelet cannot start. All strings are safe to print. */
-interface WaitingContainer extends Since {
+/** A container that the kubelet cannot start. Names are safe to print. */
+export interface WaitingContainer extends Since {
   readonly pod: DeepReadonly<Pod>;
   readonly container: string;
   readonly image: string;
   /** The reason to report. */
   readonly reason: string;
-  /** The reason and the message in the container's status. */
+  /** The reason and the message in the container's status. The message is whole, and not safe to print. */
   readonly waitingReason: string;
   readonly message: string;
 }
@@ -33,7 +33,7 @@ export function waitingContainers(
 
 /** A line of evidence. */
 export function waitingLine({ pod, container, waitingReason, message }: WaitingContainer): string {
-  return `${nameOf("Pod", pod)}: container ${container} is waiting, ${waitingReason}${message && `: ${message}`}`;
+  return `${nameOf("Pod", pod)}: container ${container} is waiting, ${waitingReason}${message && `: ${quoted(message)}`}`;
 }
 
 function waitingIn(pod: DeepReadonly<Pod>, reasons: Readonly<Record<string, string>>): readonly WaitingContainer[] {
@@ -50,7 +50,7 @@ function waitingIn(pod: DeepReadonly<Pod>, reasons: Readonly<Record<string, stri
       image: oneLine(containers.find(({ name }) => name === status.name)?.image ?? ""),
       reason,
       waitingReason,
-      message: quoted(status.state?.waiting?.message),
+      message: status.state?.waiting?.message ?? "",
       ...since,
     };
   });

@@ -6,6 +6,7 @@ import {
   message,
   messages,
   objectMetaShape,
+  optionalBool,
   optionalInt,
   optionalString,
   required,
@@ -31,6 +32,7 @@ export interface PodSpec {
   activeDeadlineSeconds?: number;
   serviceAccountName?: string;
   nodeName?: string;
+  schedulerName?: string;
   schedulingGates?: SchedulingGate[];
 }
 
@@ -61,6 +63,8 @@ export interface ContainerStatus {
   lastState?: ContainerState;
   ready?: boolean;
   restartCount?: number;
+  /** The container runs and has passed its startup probe. */
+  started?: boolean;
 }
 
 export interface ContainerState {
@@ -106,6 +110,7 @@ const containerStatusShape: Shape<ContainerStatus> = shape<ContainerStatus>({
   lastState: struct(3, containerStateShape),
   ready: bool(4),
   restartCount: int(5),
+  started: optionalBool(9),
 });
 
 /** Field numbers: k8s.io/api core/v1 generated.proto. */
@@ -121,6 +126,7 @@ export const podShape: Shape<Pod> = shape<Pod>({
       activeDeadlineSeconds: optionalInt(5),
       serviceAccountName: string(8),
       nodeName: string(10),
+      schedulerName: string(19),
       schedulingGates: messages(38, shape<SchedulingGate>({ name: string(1) })),
     }),
   ),

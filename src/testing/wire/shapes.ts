@@ -42,7 +42,7 @@ function builtInShapes(): typeof objectShapes {
   const pod = shapeOf(resources.pods);
   const podSpec = extend(
     nested(pod, "spec"),
-    { dnsPolicy: string(6), schedulerName: string(19) },
+    { dnsPolicy: string(6) },
     { containers: container, initContainers: container },
   );
   const containerStatus = extend(nested(nested(pod, "status"), "containerStatuses"), {

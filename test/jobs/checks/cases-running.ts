@@ -19,7 +19,7 @@ const crashing = (restartCount: number): Scene => ({
             name: "main",
             restartCount,
             state: { waiting: { reason: "CrashLoopBackOff" } },
-            lastState: { terminated: { exitCode: 1, reason: "Error" } },
+            lastState: { terminated: { exitCode: 1, reason: "Error", finishedAt: time(1_700) } },
           },
         ],
       },
@@ -77,7 +77,8 @@ export const casesRunning: readonly CheckCase[] = [
     reason: "SidecarRunning",
     since: 60,
     healthy: {
-      because: "the proxy is a native sidecar",
+      because: "the proxy is a native sidecar, which the kubelet is about to stop",
+      seconds: 900,
       scene: {
         job: job(),
         pods: [
@@ -95,7 +96,7 @@ export const casesRunning: readonly CheckCase[] = [
     scene: crashing(6),
     reason: "CrashLoop",
     since: 0,
-    healthy: { because: "it has restarted twice", scene: crashing(2) },
+    healthy: { because: "it has restarted twice", scene: crashing(2), seconds: 1_800 },
   },
   {
     id: "crash-loop",
@@ -136,7 +137,7 @@ export const casesRunning: readonly CheckCase[] = [
     reason: "UncountedPods",
     since: 0,
     cause: "Job controller",
-    healthy: { because: "the pod is counted", scene: uncounted([]) },
+    healthy: { because: "the pod is counted", scene: uncounted([]), seconds: 1_800 },
   },
   {
     id: "stale-status",

@@ -44,6 +44,11 @@ const noMount = eventAbout("export-1-x", "FailedMount", {
   count: 20,
 });
 
+const pulling = eventAbout("export-1-x", "Pulling", {
+  message: 'Pulling image "registry.example/export:v9"',
+  first: 40,
+});
+
 const tooLittle = "0/5 nodes are available: 5 Insufficient cpu.";
 const unboundClaim = "0/5 nodes are available: pod has unbound immediate PersistentVolumeClaims.";
 
@@ -55,7 +60,7 @@ export const casesStarting: readonly CheckCase[] = [
     scene: withPod(unscheduled("Unschedulable", tooLittle)),
     reason: "Unschedulable",
     since: 5,
-    healthy: { because: "it is gated", scene: withPod(unscheduled("SchedulingGated", tooLittle)) },
+    healthy: { because: "it is gated", scene: withPod(unscheduled("SchedulingGated", tooLittle)), seconds: 3_600 },
   },
   {
     id: "volume-mount",
@@ -64,8 +69,9 @@ export const casesStarting: readonly CheckCase[] = [
     reason: "FailedMount",
     since: 30,
     healthy: {
-      because: "no event reports a failure",
-      scene: withPod(creating, { events: [{ ...noMount, reason: "Scheduled" }] }),
+      because: "the mount has succeeded since, and the image is being pulled",
+      scene: withPod(creating, { events: [{ ...noMount, lastTimestamp: time(30) }, pulling] }),
+      seconds: 2_700,
     },
   },
   {
@@ -74,21 +80,26 @@ export const casesStarting: readonly CheckCase[] = [
     scene: withPod(unscheduled("Unschedulable", unboundClaim)),
     reason: "VolumeClaimNotBound",
     since: 5,
-    healthy: { because: "it is gated", scene: withPod(unscheduled("SchedulingGated", unboundClaim)) },
+    healthy: { because: "it is gated", scene: withPod(unscheduled("SchedulingGated", unboundClaim)), seconds: 3_600 },
   },
   {
     id: "image-pull",
     scene: withPod(waitingPod("ImagePullBackOff")),
     reason: "ImagePullBackOff",
     since: 0,
-    healthy: { because: "the first pull is in progress", scene: withPod(creating) },
+    cause: "image registry.example/export:v9",
+    healthy: {
+      because: "the first pull is in progress",
+      scene: withPod(creating, { events: [pulling] }),
+      seconds: 2_700,
+    },
   },
   {
     id: "container-config",
     scene: withPod(waitingPod("CreateContainerConfigError")),
     reason: "CreateContainerConfigError",
     since: 0,
-    healthy: { because: "the container is being created", scene: withPod(creating) },
+    healthy: { because: "the container is being created", scene: withPod(creating), seconds: 899 },
   },
   {
     id: "init-container",
@@ -96,5 +107,12 @@ export const casesStarting: readonly CheckCase[] = [
     reason: "InitContainerRunning",
     since: 10,
     healthy: { because: "it is a native sidecar", scene: withPod(initRunning("Always")) },
+  },
+  {
+    id: "no-progress",
+    scene: withPod(creating),
+    reason: "SandboxNotReady",
+    since: 0,
+    healthy: { because: "the image is being pulled", scene: withPod(creating, { events: [pulling] }), seconds: 2_700 },
   },
 ];

@@ -52,8 +52,8 @@ export const casesWithoutPods: readonly CheckCase[] = [
     since: 0,
     cause: "manager kueue.x-k8s.io/multiqueue",
     healthy: {
-      because: "its status changes",
-      scene: { job: job({ spec: { managedBy: "kueue.x-k8s.io/multiqueue" } }) },
+      because: "its status shows a ready pod",
+      scene: { job: job({ spec: { managedBy: "kueue.x-k8s.io/multiqueue" }, status: { active: 1, ready: 1 } }) },
     },
   },
   {

@@ -125,14 +125,15 @@ describe("every check", () => {
 
   it.each(named)("%s does not report the healthy case", (_, one) => {
     const thresholds = severitiesOf(one).flatMap(([, second]) => [second - 1, second]);
-    const last = Math.max(...thresholds, 0) + DAY;
+    const last = one.healthy.seconds ?? Math.max(...thresholds, 0) + DAY;
     for (const second of [one.since, ...thresholds, last]) {
       const found = findingAt(one.healthy.scene, one.since, second);
       expect({ second, stuck: found?.state === "stuck" && found.severity !== "info" && found }).toEqual({
         second,
         stuck: false,
       });
-      expect(found?.check).not.toBe(one.id);
+      // Slow work is pending, because it must end in time.
+      if (one.id !== "no-progress") expect(found?.check).not.toBe(one.id);
     }
   });
 

@@ -228,7 +228,7 @@ describe("sidecar-not-exiting", () => {
     expect(findingAt({ job: job(), pods: [pod] }, DAY)).toBeUndefined();
   });
 
-  it("reports nothing if the main container has crashed", () => {
+  it("reports a main container that has failed, unless the kubelet restarts it", () => {
     const pod = podOf({
       status: {
         phase: "Running",
@@ -238,6 +238,12 @@ describe("sidecar-not-exiting", () => {
         ],
       },
     });
-    expect(findingAt({ job: job(), pods: [pod] }, DAY)).toBeUndefined();
+    expect(findingAt({ job: job(), pods: [pod] }, 600)).toMatchObject({
+      reason: "ContainerFailed",
+      state: "stuck",
+      message: "Container main exited with code 2 (application error), but proxy still runs",
+    });
+    const restarted = { ...pod, spec: { ...pod.spec, restartPolicy: "OnFailure" } };
+    expect(findingAt({ job: job(), pods: [restarted] }, 600)?.state).toBe("pending");
   });
 });

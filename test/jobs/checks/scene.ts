@@ -114,7 +114,7 @@ export function eventAbout(
   return {
     metadata: meta(`${uidOf}.${reason}.${first}.${message.length}`),
     involvedObject: { namespace: "shop", name: uidOf, uid: `uid-of-${uidOf}` },
-    type: reason === "TriggeredScaleUp" ? "Normal" : "Warning",
+    type: /^(TriggeredScaleUp|Nominated|Pulling|Pulled|SuccessfulAttachVolume)$/.test(reason) ? "Normal" : "Warning",
     reason,
     message,
     firstTimestamp: time(first),

@@ -26,8 +26,45 @@ describe("image-pull", () => {
     }
   });
 
-  it.each(["ContainerCreating", "PodInitializing", "constructor"])("reports nothing for %s", (reason) => {
-    expect(seen([waitingPod(reason)], DAY)).toBeUndefined();
+  it.each(["ContainerCreating", "PodInitializing", "constructor"])("leaves %s to no-progress", (reason) => {
+    expect(seen([waitingPod(reason)], DAY)).toMatchObject({ check: "no-progress", state: "stuck" });
+  });
+
+  const IMAGE = "registry.example/export:v9";
+
+  it.each([
+    [
+      `rpc error: code = NotFound desc = failed to resolve reference "${IMAGE}": ${IMAGE}: not found`,
+      "it is not found in the registry",
+    ],
+    ["failed to authorize: unexpected status: 401 Unauthorized", "the registry answers unauthorized"],
+    [
+      "pull access denied, repository does not exist or may require authorization",
+      "the repository does not exist, or the pod is unauthorized",
+    ],
+    ["429 Too Many Requests - Server message: toomanyrequests", "pulls are rate limited"],
+    ["no match for platform in manifest: not found", "it is not built for the platform of the node"],
+    [`${"failed to pull: ".repeat(40)}certificate has expired`, "certificate has expired"],
+  ])("gives the same reason during a pull and in backoff: %s", (error, why) => {
+    const waiting = (reason: string, message: string): Pod =>
+      waitingPod(reason, {
+        status: { containerStatuses: [{ name: "main", state: { waiting: { reason, message } } }] },
+      });
+    const backOff = `Back-off pulling image "${IMAGE}"`;
+    const events = [about("Failed", `Failed to pull image "${IMAGE}": ${error}`, 200)];
+    const messages = [
+      seen([waiting("ErrImagePull", error)], DAY),
+      seen([waiting("ImagePullBackOff", `${backOff}: ErrImagePull: ${error}`)], DAY),
+      findingAt({ job: job(), pods: [waiting("ImagePullBackOff", backOff)], events }, DAY),
+    ].map((found) => found?.message);
+    expect([...new Set(messages)]).toEqual([expect.stringMatching(`^Image ${IMAGE} cannot be pulled: .*${why}$`)]);
+  });
+
+  it("reports an image that the container runtime cannot inspect", () => {
+    expect(seen([waitingPod("ImageInspectError")], DAY)).toMatchObject({
+      check: "image-pull",
+      reason: "ImageInspectError",
+    });
   });
 
   it("reports nothing about a terminating pod", () => {
@@ -97,19 +134,20 @@ describe("unschedulable", () => {
       conditions: [condition("PodScheduled", 0, { status: "False", reason: "Unschedulable", message: "0/5 nodes" })],
     },
   });
-  const scaled = eventAbout("export-1-x", "TriggeredScaleUp", { first: 600 });
 
-  it("counts from the last time an autoscaler started to add a node", () => {
-    const scene = { job: job(), pods: [unschedulable], events: [scaled] };
-    expect(findingAt(scene, 900)).toMatchObject({ state: "pending", since: time(600) });
-    expect(findingAt(scene, 1_500)).toMatchObject({
-      check: "unschedulable",
-      state: "stuck",
-      since: time(600),
-      sinceSource: "event TriggeredScaleUp lastTimestamp",
-    });
-    expect(findingAt({ ...scene, events: [] }, 900)).toMatchObject({ state: "stuck", since: time(0) });
-  });
+  it.each(["TriggeredScaleUp", "Nominated"])(
+    "counts %s as progress for 45 minutes, however often it is repeated",
+    (reason) => {
+      const scene = {
+        job: job(),
+        pods: [unschedulable],
+        events: [eventAbout("export-1-x", reason, { first: 600, last: 3_000 })],
+      };
+      expect(findingAt(scene, 3_299)).toMatchObject({ state: "pending" });
+      expect(findingAt(scene, 3_300)).toMatchObject({ check: "unschedulable", state: "stuck", since: time(0) });
+      expect(findingAt({ ...scene, events: [] }, 900)).toMatchObject({ state: "stuck", since: time(0) });
+    },
+  );
 
   it("needs no events", () => {
     expect(seen([unschedulable], 900)).toMatchObject({ check: "unschedulable", state: "stuck" });
@@ -130,17 +168,26 @@ describe("volume-mount", () => {
     });
   });
 
-  it("looks up events two minutes after scheduling, and reports nothing without them", () => {
-    expect(evaluationAt({ job: job(), pods: [creating] }, 10).dueAt).toBe(at(120));
-    expect(seen([creating], DAY)).toBeUndefined();
+  it("looks up events two minutes after scheduling, and leaves the pod to no-progress without them", () => {
+    expect(evaluationAt({ job: job(), pods: [creating] }, 60).dueAt).toBe(at(120));
+    expect(seen([creating], DAY)?.check).toBe("no-progress");
   });
 
-  it("ends 15 minutes after the last event, or when a container starts", () => {
-    const events = [about("FailedMount", "timed out", 900)];
-    expect(findingAt({ job: job(), pods: [creating], events }, 1_800)?.check).toBe("volume-mount");
-    expect(findingAt({ job: job(), pods: [creating], events }, 1_801)).toBeUndefined();
-    expect(findingAt({ job: job(), pods: [podOf()], events }, 1_800)).toBeUndefined();
-  });
+  it.each(["Multi-Attach error", "Waiting for detach"])(
+    "ends with progress, not when its event ages: %s",
+    (problem) => {
+      const events = [about("FailedAttachVolume", `${problem} for volume "pvc-12" Volume is already used`, 100)];
+      const scene = { job: job(), pods: [creating], events };
+      expect(findingAt(scene, DAY)).toMatchObject({ check: "volume-mount", state: "stuck", cause: "volume pvc-12" });
+      expect(findingAt({ ...scene, pods: [podOf()] }, DAY)).toBeUndefined();
+      const attached = (volume: string): string | undefined =>
+        findingAt(
+          { ...scene, events: [...events, about("SuccessfulAttachVolume", `for volume "${volume}"`, 200)] },
+          DAY,
+        )?.check;
+      expect([attached("pvc-12"), attached("pvc-13")]).toEqual(["no-progress", "volume-mount"]);
+    },
+  );
 
   it.each([
     ["VolumeClaimNotFound", '0/3 nodes are available: persistentvolumeclaim "data" not found.'],
@@ -175,7 +222,18 @@ describe("init-container", () => {
     }
   });
 
-  it("reports nothing if all containers exit with 0", () => {
-    expect(seen([withInits(done)], DAY)).toBeUndefined();
+  it("leaves the pod to no-progress if all containers exit with 0", () => {
+    expect(seen([withInits(done)], DAY)?.check).toBe("no-progress");
+  });
+
+  it.each([
+    ["Error", "exited with code 137 (killed by SIGKILL)", true],
+    ["OOMKilled", "ran out of memory (exit code 137)", false],
+    ["StartError", "exited with code 137 (it could not start)", false],
+  ])("suggests the log only if it can say why: %s", (reason, exit, hasLog) => {
+    const crashed = { name: "migrate", restartCount: 4, lastState: { terminated: { exitCode: 137, reason } } };
+    const found = seen([withInits(crashed)], DAY);
+    expect(found?.message).toBe(`Init container migrate keeps crashing: it ${exit}`);
+    expect(found?.next.some(({ command }) => command?.includes(" logs "))).toBe(hasLog);
   });
 });

@@ -34,9 +34,12 @@ describe("job-ignored", () => {
     expect(findingAt({ job: named }, 61)?.check).toBe("job-ignored");
   });
 
-  it("reports nothing about a Job without a creation time", () => {
+  it("leaves a Job without a creation time to no-progress", () => {
     const { creationTimestamp: _, ...metadata } = meta("export-1");
-    expect(findingAt({ job: { ...job(untouched), metadata } }, DAY)).toBeUndefined();
+    expect(findingAt({ job: { ...job(untouched), metadata } }, 0, DAY)).toMatchObject({
+      check: "no-progress",
+      state: "stuck",
+    });
   });
 });
 
@@ -239,10 +242,13 @@ describe("no-pods", () => {
     });
   });
 
-  it.each<[string, Job]>([
-    ["has all its completions", job({ status: { startTime: CREATED, succeeded: 1 } })],
-    ["has a parallelism of 0", job({ spec: { parallelism: 0 }, status: { startTime: CREATED } })],
-  ])("reports nothing about a Job that %s", (_, subject) => {
-    expect(findingAt({ job: subject, events: [] }, DAY)).toBeUndefined();
+  it("leaves a Job that has all its completions to no-progress", () => {
+    const done = job({ status: { startTime: CREATED, succeeded: 1 } });
+    expect(findingAt({ job: done, events: [] }, 0, DAY)).toMatchObject({ reason: "JobNotFinished", state: "stuck" });
+  });
+
+  it("reports nothing about a Job that has a parallelism of 0", () => {
+    const paused = job({ spec: { parallelism: 0 }, status: { startTime: CREATED } });
+    expect(findingAt({ job: paused, events: [] }, 0, DAY)).toBeUndefined();
   });
 });

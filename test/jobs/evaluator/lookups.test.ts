@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { resources } from "../../../src/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob, LiveEvaluation } from "./rig.ts";
+import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 
 const QUOTA = 'pods "a-x" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=4, limited: pods=4';
 
@@ -39,6 +39,30 @@ describe("lookups", () => {
 
   const readsOf = (resource: string): readonly string[] =>
     live.lookupPaths.filter((path) => path.includes(`/${resource}?`));
+
+  it("keep a warning that has expired, until the pod makes progress", async () => {
+    const startTime = "2026-01-01T00:00:00Z";
+    addPod(cluster, "a", addJob(cluster, "a", { status: { startTime, active: 1 } }).uid, {
+      spec: { nodeName: "worker-1" },
+      status: { phase: "Pending", startTime },
+    });
+    cluster.objects.create(resources.events, {
+      metadata: { name: "attach" },
+      involvedObject: { uid: cluster.objects.get(resources.pods, "a-x")?.metadata.uid ?? "" },
+      type: "Warning",
+      reason: "FailedAttachVolume",
+      message: 'Multi-Attach error for volume "pvc-1" Volume is already used by pod(s) db-0',
+      firstTimestamp: startTime,
+    });
+    await cluster.settle({ advance: 20 * 60_000 });
+    expect(live.states()).toEqual(["a volume-mount stuck warning"]);
+    cluster.objects.delete(resources.events, "attach");
+    await cluster.settle({ advance: 5 * 60_000 });
+    expect(live.states()).toEqual(["a volume-mount stuck warning"]);
+    cluster.objects.update(resources.pods, "a-x", (pod) => void (pod.status.phase = "Running"));
+    await cluster.settle({ advance: 1_000 });
+    expect(live.states()).toEqual([]);
+  });
 
   it("read the events about a Job only once it looks wrong", async () => {
     const { uid } = addWithoutPods("a");

@@ -1,0 +1,62 @@
+import type { DeepReadonly, Pod } from "../../kube/index.ts";
+import type { NextStep } from "../finding.ts";
+import { readEvents, shell } from "../text.ts";
+
+/** How a run of a container ended. */
+export interface ContainerExit {
+  readonly exitCode?: number;
+  /** The kubelet's reason, such as `OOMKilled`. */
+  readonly reason?: string;
+}
+
+/** Conventions of shells and container runtimes. A process that a signal ends has 128 plus its number. */
+const EXIT_CODES: Readonly<Record<number, string>> = {
+  126: "command is not executable",
+  127: "command not found",
+  130: "interrupted by SIGINT",
+  132: "illegal instruction",
+  134: "aborted by SIGABRT",
+  135: "bus error",
+  137: "killed by SIGKILL",
+  139: "segmentation fault",
+  141: "broken pipe",
+  143: "stopped by SIGTERM",
+};
+
+/** The kubelet makes up an exit code for these reasons. */
+const NO_PROCESS: ReadonlyMap<string, string> = new Map([
+  ["StartError", "it could not start"],
+  ["ContainerCannotRun", "it could not start"],
+  ["ContainerStatusUnknown", "the kubelet has lost it"],
+]);
+
+/** Completes "Container main …", for a run that has failed. */
+export function describeExit({ exitCode = 0, reason = "" }: ContainerExit): string {
+  if (reason === "OOMKilled") return `ran out of memory (exit code ${exitCode})`;
+  return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
+}
+
+/** Whether the container's log can say why it ended. */
+export function hasTellingLog({ reason = "" }: ContainerExit): boolean {
+  return reason !== "OOMKilled" && !NO_PROCESS.has(reason);
+}
+
+/** Returns what to do about a failed run of a container. `previous`: the container has started again since then, or waits for that. */
+export function stepsAfterExit(
+  pod: DeepReadonly<Pod>,
+  container: string,
+  exit: ContainerExit,
+  previous: boolean,
+): readonly NextStep[] {
+  const { namespace = "", name } = pod.metadata;
+  if (hasTellingLog(exit)) {
+    const command = shell`kubectl -n ${namespace} logs ${name} -c ${container} --tail=50`;
+    const text = "Read the log of the failed container.";
+    return [{ text, command: previous ? `${command} --previous` : command }, readEvents("Pod", pod)];
+  }
+  const text =
+    exit.reason === "OOMKilled"
+      ? "Read the container's memory limit, and raise it where the Job comes from."
+      : "Read the container's last state, and check its command and its image.";
+  return [{ ...readEvents("Pod", pod), text }];
+}
