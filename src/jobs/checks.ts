@@ -21,6 +21,7 @@ import { initContainer } from "./checks/init-container.ts";
 import { jobDeletionBlocked } from "./checks/job-deletion-blocked.ts";
 import { jobFailed } from "./checks/job-failed.ts";
 import { jobIgnored } from "./checks/job-ignored.ts";
+import { kueueInadmissible } from "./checks/kueue-inadmissible.ts";
 import { kueueQuotaLeak } from "./checks/kueue-quota-leak.ts";
 import { kueueSuspended } from "./checks/kueue-suspended.ts";
 import { longRunning } from "./checks/long-running.ts";
@@ -59,6 +60,7 @@ import type { ClusterView, Workload } from "./cluster-view.ts";
 import type { OwnerObject } from "./owners/owner.ts";
 import { captfOwners, type OwnerRules } from "./owners/rules.ts";
 import { isDeleting, isFinishing, isManagedElsewhere, isSuspended } from "./state/job.ts";
+import { hasAdmissionGate } from "./state/kueue.ts";
 import { hasUnfinishedPods, isRunningNormally, isTracked } from "./state/pod.ts";
 
 const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
@@ -85,7 +87,7 @@ export const jobOrder: readonly Stage<Job>[] = [
   {
     stage: "suspended",
     applies: isSuspended,
-    checks: [multikueueSync, kueueSuspended, queued, suspended],
+    checks: [multikueueSync, kueueSuspended, kueueInadmissible, queued, suspended],
     final: true,
   },
   {
@@ -111,7 +113,18 @@ export const jobOrder: readonly Stage<Job>[] = [
   { stage: "any", applies: () => true, checks: [crashLoop], final: false },
   { stage: "any", applies: () => true, checks: [longRunning], final: false },
   { stage: "waits for its next step", applies: isWaiting, checks: [noProgress], final: true, general: true },
+  {
+    stage: "has pods behind Kueue's admission gate",
+    applies: hasQueuedPods,
+    checks: [kueueSuspended, kueueInadmissible, queued],
+    final: true,
+    general: true,
+  },
 ];
+
+function hasQueuedPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  return cluster.podsOf(job.metadata.uid).some(hasAdmissionGate) && isWaiting(job, cluster) && !isFinishing(job);
+}
 
 function isWaiting(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   if (isFinishedJob(job) || isDeleting(job) || isSuspended(job)) return false;

@@ -23,6 +23,8 @@ export interface Node extends KubeObject {
 
 /** A Kueue Workload: the request of one Job for quota. */
 export interface Workload {
+  /** The version that was read. */
+  apiVersion?: string;
   metadata: ObjectMeta;
   spec: WorkloadSpec;
   status: WorkloadStatus;
@@ -31,6 +33,8 @@ export interface Workload {
 interface WorkloadSpec {
   /** The LocalQueue. */
   queueName?: string;
+  /** Defaults to true. */
+  active?: boolean;
 }
 
 interface WorkloadStatus {
@@ -81,14 +85,19 @@ export const lookupResources: {
       status: fields.required(shape<Node["status"]>({ conditions: fields.list(conditionShape) })),
     }),
   }),
-  workloads: defineResource({
+  workloads: { ...workloadsOf("v1beta2"), fallback: workloadsOf("v1beta1") },
+};
+
+function workloadsOf(version: string): Resource<Workload> {
+  return defineResource({
     group: "kueue.x-k8s.io",
-    version: "v1beta1",
+    version,
     kind: "Workload",
     resource: "workloads",
     shape: shape<Workload>({
+      apiVersion: fields.string(),
       metadata: fields.metadata(),
-      spec: fields.required(shape<WorkloadSpec>({ queueName: fields.string() })),
+      spec: fields.required(shape<WorkloadSpec>({ queueName: fields.string(), active: fields.optionalBool() })),
       status: fields.required(
         shape<WorkloadStatus>({
           conditions: fields.list(conditionShape),
@@ -104,8 +113,8 @@ export const lookupResources: {
         }),
       ),
     }),
-  }),
-};
+  });
+}
 
 /**
  * Gives checks read access to other objects: caches and lookups in a cluster, or the contents of a dump or recording. `undefined` means

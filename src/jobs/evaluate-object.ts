@@ -138,7 +138,7 @@ function findingOf<T extends KubeObject>(
     severity: isOutdated ? "info" : (severity ?? pendingSeverity(thresholds)),
     state,
     headline: `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
-    object: { apiVersion: apiVersionOf(resource), kind, namespace, name, uid },
+    object: { apiVersion: versionRead(resource, object), kind, namespace, name, uid },
     owner: { kind: owner.kind, name: owner.name },
     since: rfc3339(raw.sinceMs),
     sinceSource: raw.sinceSource,
@@ -154,6 +154,11 @@ function findingOf<T extends KubeObject>(
     ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
     ...(silence.untilMs === undefined ? {} : { silencedUntil: rfc3339(silence.untilMs) }),
   };
+}
+
+/** Objects of a type with a fallback keep their apiVersion. */
+function versionRead(resource: Pick<Resource, "group" | "version">, object: DeepReadonly<KubeObject>): string {
+  return "apiVersion" in object && typeof object.apiVersion === "string" ? object.apiVersion : apiVersionOf(resource);
 }
 
 function isJobType({ group, kind }: Pick<Resource, "group" | "kind">): boolean {

@@ -18,6 +18,7 @@ import type {
 import { requireArguments, requireLimitedDelete, requireSelection } from "./arguments.ts";
 import { discoverAll, type DiscoveredResource, discoverVersion, type UnavailableVersion } from "./discovery.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
+import { readServed } from "./fallback.ts";
 import { listPages } from "./list.ts";
 import type { KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Access } from "./permissions.ts";
@@ -98,13 +99,15 @@ export class KubeClient implements LiveReader, Writer {
   list<T extends KubeObject>(resource: Resource<T>, options: ListOptions = {}): AsyncIterable<ListPage<T>> {
     requireArguments("list", resource);
     requireSelection("list", resource, options);
-    return listPages(this.#executor, this.#decoderFor(resource), options);
+    return readServed(resource, (served) => listPages(this.#executor, this.#decoderFor(served), options));
   }
 
   watch<T extends KubeObject>(resource: Resource<T>, options: WatchOptions): AsyncIterable<readonly WatchEvent<T>[]> {
     requireSelection("watch", resource, options);
     const readIntervalMs = this.#watchIntervalMs;
-    return watchEvents(this.#executor, this.#decoderFor(resource), { ...options, readIntervalMs });
+    return readServed(resource, (served) =>
+      watchEvents(this.#executor, this.#decoderFor(served), { ...options, readIntervalMs }),
+    );
   }
 
   async get<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, options?: CallOptions): Promise<Live<T>> {

@@ -1,5 +1,6 @@
 import { type Clock, messageOf, similarName, sleep } from "../base/index.ts";
 import { isNotFound, isTransient } from "./errors.ts";
+import { withFallbacks } from "./fallback.ts";
 import { apiVersionOf, groupVersionOf, type Resource, resourceName } from "./resource.ts";
 import { isRecord, type Json } from "./wire/json-reader.ts";
 
@@ -16,11 +17,12 @@ export interface DiscoveredResource {
   readonly hasStatus: boolean;
 }
 
-type ResourceType = Pick<Resource, "group" | "version" | "resource">;
+type ResourceType = Pick<Resource, "group" | "version" | "resource" | "fallback">;
 
 /** Returns the resource type as the API server serves it, or undefined if it does not. */
 export function findServed(served: readonly DiscoveredResource[], type: ResourceType): DiscoveredResource | undefined {
-  return served.find((other) => resourceName(other) === resourceName(type));
+  const found = served.find((other) => resourceName(other) === resourceName(type));
+  return found ?? (type.fallback && findServed(served, type.fallback));
 }
 
 /** Returns true if the API server supports the verbs that a cache needs. */
@@ -74,7 +76,8 @@ export function whenServed({
   const names = new Set(optional.map(resourceName));
   const wait = async (resource: Resource, signal: AbortSignal): Promise<void> => {
     for (;;) {
-      const served = await client.discover(signal, apiVersionOf(resource)).catch(() => undefined);
+      const versions = withFallbacks(resource).map((version) => client.discover(signal, apiVersionOf(version)));
+      const served = (await Promise.all(versions).catch(() => undefined))?.flat();
       if (served && findServed(served, resource)) return;
       await sleep(clock, served ? CHECK_INTERVAL_MS : RETRY_MS, signal);
     }

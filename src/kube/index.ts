@@ -36,6 +36,7 @@ export {
   isUnauthorized,
   isVersionTooLarge,
 } from "./errors.ts";
+export { withFallbacks } from "./fallback.ts";
 export { invalidObjectsTotal, kubeMetrics } from "./metrics.ts";
 export {
   compareVersions,

@@ -19,6 +19,8 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly protobuf: boolean;
   /** Lists and watches return only metadata. */
   readonly metadataOnly?: true;
+  /** An older version with the same kept fields. Lists and watches read it if the API server does not serve this one. */
+  readonly fallback?: Resource<T>;
   /** Set by `subresourceOf`. */
   readonly subresource?: { readonly name: "scale" | "eviction" | "token"; readonly type: TypeMeta };
 }
@@ -71,7 +73,7 @@ function only<T>({ fields }: Shape<T>, names: readonly (keyof T)[]): Shape<T> {
 
 /** Returns the same resource type, but lists and watches return only metadata. */
 export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Resource {
-  const { group, version, kind, resource: plural, namespaced } = resource;
+  const { group, version, kind, resource: plural, namespaced, fallback } = resource;
   return {
     group,
     version,
@@ -81,6 +83,7 @@ export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Reso
     shape: metadataShape,
     protobuf: false,
     metadataOnly: true,
+    ...(fallback && { fallback: metadataOf(fallback) }),
   };
 }
 

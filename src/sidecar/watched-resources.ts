@@ -12,6 +12,7 @@ import {
   type Resource,
   resourceName,
   resources,
+  withFallbacks,
 } from "../kube/index.ts";
 import { cacheName, type MonitorOptions, type WatchedResource } from "./options.ts";
 
@@ -22,7 +23,7 @@ const DISCOVERY_INTERVAL_MS = 30_000;
 const EVALUATED: ReadonlySet<string> = new Set([resources.jobs, resources.cronJobs].map(resourceName));
 /** The checks cache only some objects of these types. */
 const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
-  [resources.pods, resources.leases, ...optionalTypes()].map(resourceName),
+  [resources.pods, resources.leases, ...optionalTypes().flatMap(withFallbacks)].map(resourceName),
 );
 
 export interface WatchedResourcesOptions extends Pick<

@@ -2,7 +2,8 @@ import { oneLine } from "../../base/index.ts";
 import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
-import { conditionOf, workloadFrom, workloadOf } from "../state/job.ts";
+import { conditionOf } from "../state/job.ts";
+import { ADMISSION_GATE, kueueWaitOf, workloadFrom } from "../state/kueue.ts";
 import { nameOf, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -10,7 +11,8 @@ export const kueueSuspended: Check<Job> = {
   id: "kueue-suspended",
   title: "Admitted Job is still suspended",
   description: "Kueue admitted the Job, but the Job is still suspended.",
-  detects: "The Job's Workload has the condition `Admitted` but not `Finished`, and `spec.suspend` is true.",
+  detects:
+    "The Job's Workload has the condition `Admitted` but not `Finished`, and `spec.suspend` is true. Or a pod with such a Workload still has Kueue's admission gate.",
   healthyCase: "The Job was admitted seconds ago, or its Workload is still queued.",
   explanation:
     "Kueue has reserved quota for the Job, but has not set `spec.suspend` to false. Kueue's Job controller does not run, fails, or is not allowed to update the Job. Meanwhile the quota is not used.",
@@ -28,8 +30,9 @@ export const kueueSuspended: Check<Job> = {
   reasons: { AdmittedNotStarted: "Kueue admitted it, but it is still suspended" },
   startsAt: workloadFrom,
   evaluate(job, cluster, now) {
-    const workload = workloadOf(job, cluster, now);
-    if (!workload || conditionOf(workload, "Finished")) return undefined;
+    const { held, workload } = kueueWaitOf(job, cluster, now) ?? {};
+    // An admitted parent may start its Jobs one after the other.
+    if (!workload || held === "parent" || conditionOf(workload, "Finished")) return undefined;
     const since = sinceOf(conditionOf(workload, "Admitted")?.lastTransitionTime, "Workload condition Admitted");
     if (!since) return undefined;
     const { namespace = "" } = job.metadata;
@@ -37,8 +40,11 @@ export const kueueSuspended: Check<Job> = {
     return {
       reason: "AdmittedNotStarted",
       ...since,
-      message: `Kueue admitted the Job${clusterQueue && ` to ClusterQueue ${clusterQueue}`}, but has not resumed it`,
-      evidence: [`${nameOf("Workload", workload)}: Admitted=True`, `${nameOf("Job", job)}: spec.suspend true`],
+      message: `Kueue admitted the Job${clusterQueue && ` to ClusterQueue ${clusterQueue}`}, but has not ${held === "pod" ? "removed the gate of its pod" : "resumed it"}`,
+      evidence: [
+        `${nameOf("Workload", workload)}: Admitted=True`,
+        `${nameOf("Job", job)}: ${held === "pod" ? `a pod has the gate ${ADMISSION_GATE}` : "spec.suspend true"}`,
+      ],
       next: [
         {
           text: "Check the Workload.",

@@ -2,7 +2,8 @@ import type { DeepReadonly, Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { Workload } from "../cluster-view.ts";
 import { latestOf, type Since, sinceOf } from "../since.ts";
-import { conditionOf, MULTIKUEUE, workloadFrom, workloadOf } from "../state/job.ts";
+import { conditionOf } from "../state/job.ts";
+import { kueueWaitOf, MULTIKUEUE, workloadFrom } from "../state/kueue.ts";
 import { nameOf, quoted, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -33,7 +34,8 @@ export const multikueueSync: Check<Job> = {
   },
   startsAt: workloadFrom,
   evaluate(job, cluster, now) {
-    const workload = workloadOf(job, cluster, now);
+    const wait = kueueWaitOf(job, cluster, now);
+    const workload = wait?.held === "job" ? wait.workload : undefined;
     const problem = workload && (unsyncedResult(job, workload) ?? pendingDispatch(job, workload));
     if (!problem) return undefined;
     const { namespace = "", name } = job.metadata;

@@ -5,6 +5,7 @@ import type { ClusterView } from "../cluster-view.ts";
 import type { RawFinding } from "../finding.ts";
 import { latestOf, type Since, sinceOf } from "../since.ts";
 import { conditionOf, isFinishing, isManagedElsewhere, MAX_BACKOFF_MS, startedSince } from "../state/job.ts";
+import { hasAdmissionGate } from "../state/kueue.ts";
 import { inGraceUntil } from "../state/lingering-pods.ts";
 import { announcedNode, imagePullWork, LOOKUP_AFTER_MS, SLOW_WORK_MS } from "../state/pod-events.ts";
 import { isUntouched, type PodStep, waitingPods } from "../state/pod-step.ts";
@@ -88,7 +89,7 @@ function pendingFrom({ status }: DeepReadonly<Job>, stalled: RawFinding | undefi
   return stalled.sinceMs + (stalled.reason === "PodNotCreated" && status.failed ? MAX_BACKOFF_MS : PENDING_AFTER_MS);
 }
 
-/** Leaves the pods of pending findings to their checks, whose thresholds the user may have raised. */
+/** Leaves the pods of pending findings to their checks, whose thresholds the user may have raised, and queued pods to those of Kueue. */
 function stalledPod(
   job: DeepReadonly<Job>,
   cluster: ClusterView,
@@ -96,7 +97,9 @@ function stalledPod(
   pending: readonly RawFinding[],
 ): RawFinding | undefined {
   const explained = new Set(pending.flatMap(({ pods = [] }) => pods));
-  const waiting = waitingPods(cluster.podsOf(job.metadata.uid)).filter(({ pod }) => !explained.has(pod));
+  const waiting = waitingPods(cluster.podsOf(job.metadata.uid)).filter(
+    ({ pod }) => !explained.has(pod) && !hasAdmissionGate(pod),
+  );
   // A gate has a longer threshold, so it must not hide a younger pod.
   const first = waiting.find(({ step }) => step !== "ungated") ?? waiting[0];
   const since = first && sinceOfStep(job, first, cluster, now);

@@ -1,10 +1,11 @@
 import { oneLine } from "../../base/index.ts";
-import type { DeepReadonly, Job } from "../../kube/index.ts";
+import { type DeepReadonly, isFinishedPod, type Job } from "../../kube/index.ts";
 import type { Check, CheckInfo } from "../check.ts";
-import type { Workload } from "../cluster-view.ts";
+import type { ClusterView, Workload } from "../cluster-view.ts";
 import { conditionSince, ownerEvents, type OwnerObject, waitOf } from "../owners/owner.ts";
 import type { OwnerRules } from "../owners/rules.ts";
-import { conditionOf, queueOf, suspendedSince, workloadOf } from "../state/job.ts";
+import { conditionOf } from "../state/job.ts";
+import { ADMISSION_GATE, hasAdmissionGate, isUnadmitted, type KueueWait, kueueWaitOf } from "../state/kueue.ts";
 import { nameOf, quoted, shell } from "../text.ts";
 
 const info: CheckInfo = {
@@ -12,7 +13,7 @@ const info: CheckInfo = {
   title: "Job is queued",
   description: "The Job or its owner waits for quota, a lease or a dependency.",
   detects:
-    "A suspended Job has a Kueue queue label or a Workload that is not admitted, or a condition of an owner names what it waits for.",
+    "A suspended Job or its parent, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
   healthyCase: "This is a healthy case: the object waits by design. It is listed as queued and never counted as stuck.",
   explanation:
     "The object continues without help when its turn comes. If that takes too long, check what it waits for.",
@@ -29,18 +30,18 @@ const info: CheckInfo = {
 export const queued: Check<Job> = {
   ...info,
   evaluate(job, cluster, now) {
-    const workload = workloadOf(job, cluster, now);
-    const queue = workload?.spec.queueName ?? queueOf(job);
-    const since = suspendedSince(job);
-    if (!since || (!workload && queue === undefined)) return undefined;
+    const wait = kueueWaitOf(job, cluster, now);
+    if (!wait || !isQueued(job, wait, cluster)) return undefined;
+    const { held, workload, queue, ...since } = wait;
     const { namespace = "" } = job.metadata;
     const where = queue === undefined ? "Kueue" : `LocalQueue ${oneLine(queue)}`;
+    const state = held === "pod" ? `its pods have the gate ${ADMISSION_GATE}` : "spec.suspend true";
     return {
       reason: "Queued",
       ...since,
-      message: `The Job waits in ${where} for ${workload ? missingAdmission(workload) : "quota"}`,
+      message: `The Job waits ${held === "parent" ? "with its parent " : ""}in ${where} for ${workload ? missingAdmission(workload) : "quota"}`,
       evidence: [
-        workload ? workloadLine(workload) : `${nameOf("Job", job)}: spec.suspend true, queue ${oneLine(queue ?? "")}`,
+        workload ? workloadLine(workload) : `${nameOf("Job", job)}: ${state}, queue ${oneLine(queue ?? "not set")}`,
       ],
       next: [
         {
@@ -62,6 +63,12 @@ export const queued: Check<Job> = {
     };
   },
 };
+
+function isQueued(job: DeepReadonly<Job>, wait: KueueWait, cluster: ClusterView): boolean {
+  if (wait.held === "parent") return isUnadmitted(wait);
+  if (wait.held === "job") return Boolean(wait.workload) || wait.queue !== undefined;
+  return cluster.podsOf(job.metadata.uid).every((pod) => isFinishedPod(pod) || hasAdmissionGate(pod));
+}
 
 function missingAdmission({ status }: DeepReadonly<Workload>): string {
   const reserved = status.conditions?.find(({ type }) => type === "QuotaReserved");

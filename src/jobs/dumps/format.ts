@@ -1,4 +1,4 @@
-import { apiVersionOf, groupVersionOf, isRecord, type Resource } from "../../kube/index.ts";
+import { apiVersionOf, groupVersionOf, isRecord, type Resource, withFallbacks } from "../../kube/index.ts";
 
 /** An object in a file, as parsed JSON or YAML. */
 export interface FileObject {
@@ -30,7 +30,8 @@ export class TypeIndex {
   /** Also finds other versions of a type: the fields that the checks read are the same in all versions. */
   find(apiVersion: string, kind: string): { resource: Resource; isOtherVersion: boolean } | undefined {
     const resource = this.#types.get(`${groupVersionOf(apiVersion).group}/${kind}`);
-    return resource && { resource, isOtherVersion: apiVersionOf(resource) !== apiVersion };
+    if (!resource) return undefined;
+    return { resource, isOtherVersion: withFallbacks(resource).every((known) => apiVersionOf(known) !== apiVersion) };
   }
 }
 

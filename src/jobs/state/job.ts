@@ -7,7 +7,6 @@ import {
   type KubeObject,
   resources,
 } from "../../kube/index.ts";
-import { type ClusterView, lookupResources, type Workload } from "../cluster-view.ts";
 import { type Since, sinceOf } from "../since.ts";
 
 /** Returns the condition of one of these types whose status is True. */
@@ -86,50 +85,4 @@ export function runDuration(job: DeepReadonly<Job>): number | undefined {
   const { startTime = "", completionTime = "" } = job.status;
   const ms = Date.parse(completionTime) - Date.parse(startTime);
   return conditionOf(job, "Complete") && ms >= 0 ? ms : undefined;
-}
-
-/** Label of a Job with its Kueue LocalQueue. */
-const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
-
-/** Label of a Kueue Workload with the UID of its Job. */
-const JOB_UID_LABEL = "kueue.x-k8s.io/job-uid";
-
-/** Value of spec.managedBy for Jobs that run in another cluster. */
-export const MULTIKUEUE = "kueue.x-k8s.io/multikueue";
-
-/** Returns the LocalQueue that the Job's label names. */
-export function queueOf({ metadata }: DeepReadonly<KubeObject>): string | undefined {
-  return metadata.labels?.[QUEUE_LABEL];
-}
-
-/** Kueue starts an admitted Job within seconds, so its Workload is not worth a lookup before. */
-const LOOKUP_AFTER_MS = 5 * 60_000;
-
-/** Kueue may also manage Jobs without the label. Their Workload matters when the Job would be reported as suspended. */
-const LOOKUP_UNLABELED_AFTER_MS = 24 * 60 * 60_000;
-
-/** Returns when to look up the Workload of a suspended Job. */
-export function workloadFrom(job: DeepReadonly<Job>): number | undefined {
-  const since = suspendedSince(job)?.sinceMs;
-  const isKueues = queueOf(job) !== undefined || job.spec.managedBy === MULTIKUEUE;
-  return since && since + (isKueues ? LOOKUP_AFTER_MS : LOOKUP_UNLABELED_AFTER_MS);
-}
-
-/** Returns the Workload of a suspended Job, null if it has none, or undefined if that is not known. */
-export function workloadOf(
-  job: DeepReadonly<Job>,
-  cluster: ClusterView,
-  now: number,
-): DeepReadonly<Workload> | null | undefined {
-  const from = workloadFrom(job);
-  if (from === undefined || now < from) return undefined;
-  const { namespace = "", uid } = job.metadata;
-  const workloads = cluster.byLabel(lookupResources.workloads, namespace, JOB_UID_LABEL, uid);
-  return workloads && (workloads.toSorted(newestFirst)[0] ?? null);
-}
-
-/** After a change of the Job's spec, the Job has two Workloads for a while. */
-function newestFirst({ metadata: a }: DeepReadonly<Workload>, { metadata: b }: DeepReadonly<Workload>): number {
-  const key = ({ creationTimestamp = "", name }: typeof a): string => `${creationTimestamp} ${name}`;
-  return key(a) < key(b) ? 1 : -1;
 }

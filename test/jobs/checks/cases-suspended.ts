@@ -16,6 +16,10 @@ const notReserved = {
   ],
 };
 
+function pendingWith(message: string): Workload["status"] {
+  return { conditions: [condition("QuotaReserved", 600, { status: "False", reason: "Pending", message })] };
+}
+
 const leak: Scene = {
   subject: "workload",
   job: job({ status: { conditions: [condition("Complete", 100)] } }),
@@ -48,6 +52,17 @@ export const casesSuspended: readonly CheckCase[] = [
     healthy: {
       because: "its Workload has no quota yet",
       scene: { job: inQueue, workloads: [workloadOf(notReserved)] },
+    },
+  },
+  {
+    id: "kueue-inadmissible",
+    scene: { job: inQueue, workloads: [workloadOf(pendingWith("LocalQueue nightly doesn't exist"))] },
+    reason: "QueueNotFound",
+    since: 600,
+    cause: "localqueue shop/nightly",
+    healthy: {
+      because: "the quota is in use",
+      scene: { job: inQueue, workloads: [workloadOf(pendingWith("insufficient unused quota for cpu in flavor a"))] },
     },
   },
   {

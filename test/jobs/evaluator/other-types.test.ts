@@ -112,17 +112,18 @@ describe("the evaluator", () => {
     expect(apart.logged[0]).toMatch(/^warn Cannot watch resource types/);
   });
 
-  it("evaluates Workloads as soon as Kueue is installed", async () => {
+  it.each(["v1beta1", "v1beta2"])("evaluates Workloads as soon as Kueue is installed with %s", async (version) => {
+    const served = { ...workloads, version };
     await cluster.settle({ advance: 120_000 });
     expect(live.logged).toEqual([]);
-    cluster.register(workloads);
+    cluster.register(served);
     const lastTransitionTime = new Date(cluster.clock.now()).toISOString();
     const { uid } = addJob(cluster, "done", {
       status: { conditions: [{ type: "Complete", status: "True", lastTransitionTime }] },
     });
     const done = { apiVersion: "batch/v1", kind: "Job", name: "done", uid, controller: true };
     const reserved = { type: "QuotaReserved", status: "True", lastTransitionTime };
-    cluster.objects.create(workloads, {
+    cluster.objects.create(served, {
       metadata: { name: "w", ownerReferences: [done] },
       status: { conditions: [reserved] },
     });
@@ -130,6 +131,10 @@ describe("the evaluator", () => {
     expect(live.states()).toEqual(["w kueue-quota-leak pending warning"]);
     await cluster.settle({ advance: 840_000 });
     expect(live.states()).toEqual(["w kueue-quota-leak stuck warning"]);
+    expect(live.list()[0]?.object.apiVersion).toBe(`kueue.x-k8s.io/${version}`);
+    cluster.objects.delete(served, "w");
+    await cluster.settle();
+    expect([live.states(), live.logged.filter((line) => line.includes("Cannot"))]).toEqual([[], []]);
   });
 });
 
