@@ -48,6 +48,8 @@ export interface Lister<T extends KubeObject> {
    * object: it exists and has an owner, but its other fields are unknown.
    */
   undecodable(ref: ObjectRef | string): string | undefined;
+  /** Returns all objects for which `undecodable` returns a reason. */
+  listUndecodable?(): readonly { readonly object: DeepReadonly<KubeObject>; readonly why: string }[];
   /** @deprecated Use `undecodable`. */
   unreadable?(ref: ObjectRef | string): string | undefined;
 }

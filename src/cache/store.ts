@@ -100,6 +100,13 @@ export class Store<T extends KubeObject> implements Lister<T> {
     return this.#undecodable.size === 0 ? undefined : this.#undecodable.get(keyOf(toRef(ref)));
   }
 
+  listUndecodable(): readonly { readonly object: DeepReadonly<KubeObject>; readonly why: string }[] {
+    return [...this.#undecodable].flatMap(([key, why]) => {
+      const object = this.get(key);
+      return object ? [{ object, why }] : [];
+    });
+  }
+
   unreadable(ref: ObjectRef | string): string | undefined {
     return this.undecodable(ref);
   }

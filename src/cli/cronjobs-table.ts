@@ -3,6 +3,7 @@ import type { CronJobsAnswer } from "../http/index.ts";
 import type { CronJobStatus } from "../jobs/index.ts";
 import { renderTable } from "./output.ts";
 import { type Style, styled, type Terminal } from "./terminal.ts";
+import { mayHideFindings, notRead } from "./unread.ts";
 
 const HEADER = ["NAMESPACE", "NAME", "STATUS", "RUNS", "LAST SUCCESS", "TAKES", "NEXT"];
 const COLORS: Readonly<Record<string, Style>> = { invalid: "red", missed: "red", failed: "red" };
@@ -10,11 +11,12 @@ const NONE = "<none>";
 
 /** Renders a row per CronJob. `namespaces` are those that the user selected. */
 export function renderCronJobs(
-  { at, observedSince, cronJobs }: CronJobsAnswer,
+  { at, observedSince, cronJobs, unread }: CronJobsAnswer,
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color">,
 ): string {
   if (cronJobs.length === 0) {
+    if (mayHideFindings(unread)) return `Cannot tell whether there are CronJobs.${notRead(unread)}\n`;
     const where = namespaces.length === 0 ? "" : ` in namespace${namespaces.length === 1 ? "" : "s"} `;
     return `No CronJobs found${where}${oneLine(namespaces.join(", "))}.\n`;
   }
@@ -28,7 +30,7 @@ export function renderCronJobs(
   return `${table}
 RUNS: successful and finished runs, of the last 10.
 Runs before ${observedSince} are missing if their Job was deleted.
-${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
+${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n` : ""}${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
 }
 
 function rowOf(cronJob: CronJobStatus, now: number): readonly string[] {

@@ -3,6 +3,7 @@ import type { JobsAnswer } from "../http/index.ts";
 import type { Finding } from "../jobs/index.ts";
 import { renderTable } from "./output.ts";
 import { type Style, styled, type Terminal } from "./terminal.ts";
+import { mayHideFindings, notRead } from "./unread.ts";
 
 const HEADER = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
 const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow" };
@@ -13,17 +14,30 @@ export function renderJobs(
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color">,
 ): string {
-  const { findings, healthy, counts, objects } = answer;
+  const { findings, counts, objects, unread } = answer;
   const { jobs = 0, pods = 0 } = objects;
-  const earlier = findings.some(({ state }) => state === "failed") ? "" : " earlier";
-  const summary = `${healthy} of ${pluralize(jobs, "Job")} healthy${counts.failed > 0 ? `, ${counts.failed} failed${earlier}` : ""}.\n`;
+  const summary = `${renderCounts(answer)}.${notRead(unread)}\n`;
   if (findings.length > 0)
     return `${renderFindings(findings, terminal)}${findings.map(renderLog).join("")}\n${summary}`;
+  if (mayHideFindings(unread) || counts.unknown > 0) {
+    // The counts of a sidecar cover all its namespaces, and are not about one that it does not watch.
+    const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
+    return `Cannot tell whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
+  }
   if (namespaces.length > 0 && jobs === 0 && pods === 0) {
     // The namespace may be misspelled.
-    return `No Jobs found in ${namespaces.length === 1 ? "namespace" : "namespaces"} ${oneLine(namespaces.join(", "))}.\n`;
+    return `No Jobs found in ${namespaces.length === 1 ? "namespace" : "namespaces"} ${oneLine(namespaces.join(", "))}.${notRead(unread)}\n`;
   }
   return `No stuck Jobs found: ${summary}`;
+}
+
+function renderCounts({ findings, healthy, counts: { failed, unknown }, objects, unread }: JobsAnswer): string {
+  const ofAll = `of ${pluralize(objects["jobs"] ?? 0, "Job")}`;
+  const known = `${healthy} ${ofAll} healthy${unknown > 0 ? `, ${unknown} unknown` : ""}`;
+  // A failed Job that could not be evaluated has no finding either.
+  const isEarlier = !findings.some(({ state }) => state === "failed") && !mayHideFindings(unread);
+  const failures = failed > 0 ? `, ${failed} failed${isEarlier ? " earlier" : ""}` : "";
+  return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
 }
 
 function renderLog({ object, log }: Finding): string {

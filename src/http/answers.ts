@@ -1,4 +1,4 @@
-import type { CronJobList, Finding, FindingGroup, JobCounts } from "../jobs/index.ts";
+import type { CronJobList, Finding, FindingGroup, JobCounts, Unread } from "../jobs/index.ts";
 import type { Recommendation } from "../tuning/index.ts";
 
 // The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
@@ -158,6 +158,10 @@ export interface JobsAnswer extends JobCounts {
   readonly groups: readonly FindingGroup[];
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];
+  /** The parts of the input that this answer lacks. */
+  readonly unread: readonly Unread[];
+  /** Only from a sidecar that does not watch all namespaces. */
+  readonly namespaces?: readonly string[];
 }
 
 /** `/api/v1/sync-period`. */
@@ -167,7 +171,7 @@ export interface SyncPeriodAnswer {
 }
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
-export interface CronJobsAnswer extends CronJobList {
+export interface CronJobsAnswer extends CronJobList, Pick<JobsAnswer, "unread" | "namespaces"> {
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];

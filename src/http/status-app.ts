@@ -197,7 +197,14 @@ function pageState({ controllers, cluster, process: { metrics, ...process } }: S
     at: new Date(clock.now()).toISOString(),
     process: { ...process, isScraped, scrapeNotes: isScraped ? [] : (process.scrapeNotes?.() ?? []) },
     findings: jobs ? pageFindings(jobs.findings) : null,
-    jobs: jobs ? { objects: jobs.objects, notes: jobs.notes.slice(0, 10), isStarting: jobs.isStarting } : null,
+    jobs: jobs
+      ? {
+          objects: jobs.objects,
+          notes: jobs.notes.slice(0, 10),
+          isStarting: jobs.isStarting,
+          unread: jobs.unread.filter(({ required }) => required).slice(0, 1),
+        }
+      : null,
     cronJobs: cluster ? pageCronJobs(cluster.cronJobs()) : null,
     targets: targets?.map(pageTarget) ?? null,
     caches: controllers.caches().map(pageCache),

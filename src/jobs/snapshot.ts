@@ -67,12 +67,20 @@ export class Snapshot implements ObjectReader {
     return (this.#types.get(resourceName(resource))?.values() ?? []) as Iterable<DeepReadonly<T>>;
   }
 
+  listDecodable<T extends KubeObject>(resource: Resource<T>): readonly DeepReadonly<T>[] {
+    return this.#decodable([...this.list(resource)]) as readonly DeepReadonly<T>[];
+  }
+
   podsOf(uid: string): readonly DeepReadonly<Pod>[] {
-    return this.#byOwner.list(ownerGroup(resources.pods, uid)) as readonly DeepReadonly<Pod>[];
+    return this.#decodable(this.#byOwner.list(ownerGroup(resources.pods, uid))) as readonly DeepReadonly<Pod>[];
+  }
+
+  hasUndecodablePods(uid: string): boolean {
+    return this.#undecodable.size > 0 && this.#hasUndecodable(this.#byOwner.list(ownerGroup(resources.pods, uid)));
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {
-    return this.#byOwner.list(ownerGroup(resources.jobs, uid)) as readonly DeepReadonly<Job>[];
+    return this.#decodable(this.#byOwner.list(ownerGroup(resources.jobs, uid))) as readonly DeepReadonly<Job>[];
   }
 
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
@@ -92,7 +100,8 @@ export class Snapshot implements ObjectReader {
     value: string,
   ): readonly DeepReadonly<T>[] | undefined {
     if (!this.knows(resource)) return undefined;
-    return this.#labelIndex(resource, label).list(`${namespace} ${value}`) as readonly DeepReadonly<T>[];
+    const objects = this.#labelIndex(resource, label).list(`${namespace} ${value}`);
+    return this.#hasUndecodable(objects) ? undefined : (objects as readonly DeepReadonly<T>[]);
   }
 
   eventsAbout({ metadata }: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
@@ -102,6 +111,15 @@ export class Snapshot implements ObjectReader {
 
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     return this.#byUid.get(controllerOf(object)?.uid ?? "");
+  }
+
+  #hasUndecodable(objects: readonly DeepReadonly<KubeObject>[]): boolean {
+    return this.#undecodable.size > 0 && objects.some((object) => this.#undecodable.has(object));
+  }
+
+  /** Checks need more than metadata. */
+  #decodable(objects: readonly DeepReadonly<KubeObject>[]): readonly DeepReadonly<KubeObject>[] {
+    return this.#hasUndecodable(objects) ? objects.filter((object) => !this.#undecodable.has(object)) : objects;
   }
 
   /** Every index that has the object, and the group in which it does. */

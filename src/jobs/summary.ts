@@ -29,14 +29,25 @@ export class ObjectCounts {
 export interface JobCounts {
   /** Number of Jobs that are running or have succeeded. */
   readonly healthy: number;
-  /** Each Job counts once. `failed` includes earlier runs, which have no finding. A pending finding does not count. */
-  readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued", number>>;
+  /**
+   * Each Job counts once. `failed` includes earlier runs, which have no finding. A pending finding does not count.
+   * `unknown`: the Job or its pods could not be read, and it has no finding.
+   */
+  readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued" | "unknown", number>>;
 }
 
-export function countJobs(lists: readonly (readonly DeepReadonly<Job>[])[], findings: readonly Finding[]): JobCounts {
+export function countJobs(
+  lists: readonly (readonly DeepReadonly<Job>[])[],
+  findings: readonly Finding[],
+  isUnread: (job: DeepReadonly<Job>) => boolean,
+): JobCounts {
   const states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
-  const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0 };
-  for (const jobs of lists) for (const job of jobs) counts[states.get(job.metadata.uid) ?? resultOf(job)] += 1;
+  const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0, unknown: 0 };
+  const stateOf = (job: DeepReadonly<Job>): keyof typeof counts => {
+    const result = resultOf(job);
+    return result !== "failed" && isUnread(job) ? "unknown" : result;
+  };
+  for (const jobs of lists) for (const job of jobs) counts[states.get(job.metadata.uid) ?? stateOf(job)] += 1;
   return { healthy: counts.running + counts.succeeded, counts };
 }
 

@@ -69,6 +69,12 @@ function problemOf({ synced, failure, lag }: CacheHealth): readonly string[] {
     return [synced ? problem : `not synced, ${problem}`];
   }
   if (!synced) return ["not synced yet"];
-  if (!STALE.has(lag.state)) return [];
-  return [lag.lowerBoundMs === undefined ? lag.state : `${lag.state} for at least ${formatDuration(lag.lowerBoundMs)}`];
+  const stale = staleness(lag);
+  return stale === undefined ? [] : [stale];
+}
+
+/** Undefined unless the cache is known to be stale. */
+export function staleness({ state, lowerBoundMs }: LagStatus): string | undefined {
+  if (!STALE.has(state)) return undefined;
+  return lowerBoundMs === undefined ? state : `${state} for at least ${formatDuration(lowerBoundMs)}`;
 }

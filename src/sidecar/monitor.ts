@@ -31,7 +31,11 @@ import {
   LookupReader,
   ObjectCounts,
   type OwnerDiscovery,
+  type OwnerRules,
+  requiredTypes,
   SavedStates,
+  unreadOfCronJobs,
+  UnreadParts,
   withoutTerminationMessage,
 } from "../jobs/index.ts";
 import { KubeClient, type Resource, resourceName, resources } from "../kube/index.ts";
@@ -41,6 +45,7 @@ import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "
 import type { CacheHealth } from "./health.ts";
 import { LagHistory } from "./lag-history.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
+import { addUnread, listProblem } from "./unread-caches.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
 /** Waking up costs more than reading an event. Findings appear up to this much later. */
@@ -66,6 +71,9 @@ interface RunOptions {
 export class ClusterMonitor implements ControllerSources, ClusterSources {
   readonly #clock: Clock;
   readonly #terminationMessages: boolean;
+  readonly #ownerRules: readonly OwnerRules[];
+  readonly #lagBudgetMs: number;
+  readonly #scope: Pick<JobsAnswer, "namespaces">;
   readonly #watchLog: WatchLog;
   readonly #findings: Findings;
   readonly #findingLog: FindingLog;
@@ -93,6 +101,10 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
     });
     this.#clock = env.clock;
     this.#terminationMessages = options.terminationMessages ?? true;
+    const { ownerRules = [], namespaces = [] } = options;
+    this.#ownerRules = ownerRules;
+    this.#lagBudgetMs = options.lagBudgetMs;
+    this.#scope = namespaces.length > 0 ? { namespaces } : {};
     this.#watchLog = WatchLog.of(client, env);
     this.#findings = new Findings(env, options.thresholds);
     this.#findingLog = new FindingLog(env);
@@ -167,14 +179,36 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
     const jobs = this.#evaluated().map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
     const findings = this.#redacted(this.#findings.list(this.#clock.now(), { all }));
     const { objects, notes } = this.#coverage();
-    return { objects, ...countJobs(jobs, findings), findings, groups: groupsOf(findings), notes };
+    const unread = this.#unread();
+    if (this.#isStarting() && unread.list().every(({ required }) => !required))
+      unread.addType(resources.jobs, undefined, "the sidecar has not evaluated all objects yet");
+    const counts = countJobs(jobs, findings, (job) => unread.hides(job));
+    return { objects, ...counts, findings, groups: groupsOf(findings), notes, unread: unread.list(), ...this.#scope };
   }
 
   findings(): ReturnType<ClusterSources["findings"]> {
-    const isStarting = this.#controllers().some(({ queue, reconciles, load }) => {
+    const findings = this.#redacted(this.#findings.list(undefined));
+    return { ...this.#coverage(), findings, isStarting: this.#isStarting(), unread: this.#unread().list() };
+  }
+
+  #isStarting(): boolean {
+    return this.#controllers().some(({ queue, reconciles, load }) => {
       return queue.depth > 0 && Object.values(reconciles).reduce((sum, count) => sum + count) < load.objects;
     });
-    return { ...this.#coverage(), findings: this.#redacted(this.#findings.list(undefined)), isStarting };
+  }
+
+  #unread(): UnreadParts {
+    const unread = new UnreadParts(this.#ownerRules);
+    const informers = this.#evaluators.flatMap(({ group }) => [...group.informers()]);
+    if (informers.length === 0) unread.addType(resources.jobs, undefined, "the caches have not started yet");
+    for (const informer of informers) {
+      // The cache of an optional type starts when the API server serves it.
+      const isExpected = requiredTypes.includes(informer.resource) || informer.status().state !== "starting";
+      if (isExpected) addUnread(unread, informer, this.#healthOf(informer), this.#lagBudgetMs);
+    }
+    this.#lookups.addUnread(unread);
+    for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
+    return unread;
   }
 
   #redacted(findings: JobsAnswer["findings"]): JobsAnswer["findings"] {
@@ -189,7 +223,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
     return {
       objects: counts.byPlural(),
       notes: [
-        ...informers.flatMap(listProblem),
+        ...informers.flatMap((informer) => listProblem(informer) ?? []),
         ...this.#lookups.notes(),
         ...this.#discoveries().flatMap((discovery) => discovery.notes()),
       ],
@@ -200,8 +234,8 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
   cronJobs(): Omit<CronJobsAnswer, "at"> {
     const notes = this.#evaluated()
       .filter(({ resource }) => CRONJOB_TYPES.has(resource))
-      .flatMap(listProblem);
-    return { ...this.#cronJobs.list(), notes };
+      .flatMap((informer) => listProblem(informer) ?? []);
+    return { ...this.#cronJobs.list(), notes, unread: unreadOfCronJobs(this.#unread().list()), ...this.#scope };
   }
 
   caches(): readonly CacheView[] {
@@ -240,11 +274,15 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
   /** Caches of one resource type, for health checks. */
   cachesOf(name: string): readonly CacheHealth[] {
     const informers = this.#informers().filter(({ resource }) => resourceName(resource) === name);
-    return informers.map((informer) => ({
+    return informers.map((informer) => this.#healthOf(informer));
+  }
+
+  #healthOf(informer: Informer): CacheHealth {
+    return {
       synced: informer.hasSynced(),
       failure: this.#watchLog.failureOf(informer.resource),
       lag: this.#localCaches.status(informer),
-    }));
+    };
   }
 
   /** Types of `watchResources` that have no cache, and why. */
@@ -274,10 +312,4 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
   #controllers(): readonly ControllerStatus[] {
     return this.#evaluators.flatMap(({ group }) => group.status().controllers);
   }
-}
-
-function listProblem(informer: Informer): readonly string[] {
-  const { lastError } = informer.status();
-  const isMissing = !informer.hasSynced() && lastError !== undefined;
-  return isMissing ? [`cannot list ${resourceName(informer.resource)}: ${lastError}`] : [];
 }

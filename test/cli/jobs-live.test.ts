@@ -157,10 +157,11 @@ describe("stalewatch jobs --sidecar", () => {
     at: "2026-01-02T03:20:05.000Z",
     objects: { jobs: 2 },
     healthy: 1,
-    counts: { running: 1, succeeded: 0, failed: 0, stuck: 1, queued: 0 },
+    counts: { running: 1, succeeded: 0, failed: 0, stuck: 1, queued: 0, unknown: 0 },
     findings: [finding],
     groups: [],
     notes: [],
+    unread: [],
   };
 
   it("prints the answer of the sidecar", async () => {

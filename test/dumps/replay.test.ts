@@ -102,7 +102,7 @@ describe("a replay", () => {
       end(3),
     ];
     expect(await replay(lines)).toEqual({
-      answer: { transitions: [], final: [], caches: [] },
+      answer: { transitions: [], final: [], caches: [], unread: [] },
       failure: undefined,
       startedAt: Date.parse(CREATED),
     });

@@ -68,7 +68,7 @@ async function get(
   return { status: answer.statusCode, headers: answer.headers, body, text: body.toString() };
 }
 
-const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0 };
+const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0, unknown: 0 };
 
 describe("every app", () => {
   const failing = {
@@ -239,9 +239,9 @@ describe("/api/v1", () => {
     requeues: () => [],
     lateRequeues: () => [],
     syncPeriods: () => [],
-    findings: () => ({ objects: {}, findings: [], notes: [], isStarting: false }),
-    jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [] }),
-    cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [] }),
+    findings: () => ({ objects: {}, findings: [], notes: [], unread: [], isStarting: false }),
+    jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [], unread: [] }),
+    cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [], unread: [] }),
   };
   const cache: CacheView = {
     target: "self",
@@ -306,6 +306,7 @@ describe("/api/v1", () => {
         findings: [],
         groups: [],
         notes: ["a note"],
+        unread: [],
       }),
     };
     const answer = await get(`${await serve(statusApp(sourcesOf(sources), testEnv()))}/api/v1/jobs${query}`);
@@ -317,6 +318,7 @@ describe("/api/v1", () => {
       findings: [],
       groups: [],
       notes: ["a note"],
+      unread: [],
     });
   });
 

@@ -1,6 +1,6 @@
 import { omitUndefined, systemClock, version } from "../../base/index.ts";
 import type { CronJobsAnswer } from "../../http/index.ts";
-import { cronJobsIn, listCluster } from "../../jobs/index.ts";
+import { cronJobsIn, listCluster, unreadOfCronJobs, UnreadParts } from "../../jobs/index.ts";
 import { resources } from "../../kube/index.ts";
 import type { Command, Context } from "../command.ts";
 import { renderCronJobs } from "../cronjobs-table.ts";
@@ -16,7 +16,7 @@ import {
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { querySidecar } from "../sidecar-client.ts";
-import { warn } from "../terminal.ts";
+import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 import { fileFlags, type FileSettings, namespacesOf, readFiles } from "./jobs.ts";
 
 /** The source of the answer. */
@@ -40,7 +40,7 @@ export const command: Command<CronJobsSettings> = {
       ({ namespace }) => namespaces.length === 0 || namespaces.includes(namespace),
     );
     const result = { ...answer, cronJobs: selected };
-    for (const note of result.notes) warn(context.terminal, note);
+    printRemarks(context.terminal, result);
     await print(context.terminal, settings, result, () => renderCronJobs(result, namespaces, context.terminal));
     return 0;
   },
@@ -49,13 +49,19 @@ export const command: Command<CronJobsSettings> = {
 async function findCronJobs(settings: CronJobsSettings, context: Context): Promise<CronJobsAnswer> {
   const { sidecar: url, files, at } = settings;
   if (url !== undefined) {
-    return await querySidecar<CronJobsAnswer>("cronjobs", "cronJobs", { ...settings, ...context, url });
+    const sent = await querySidecar<SidecarAnswer<CronJobsAnswer>>("cronjobs", "cronJobs", {
+      ...settings,
+      ...context,
+      url,
+    });
+    return { ...sent, unread: unreadBySidecar(sent, namespacesOf(settings)) };
   }
   if (files.length > 0) {
     const { dump, notes } = await readFiles(settings, context);
     // Runs that began after the CronJobs were read would look missed, and the other way around.
     const now = Math.min(dump.times.range[1], ...types.map((type) => dump.times.ofType(type, undefined)));
-    return { at: new Date(now).toISOString(), ...cronJobsIn(dump.snapshot, now), notes };
+    const unread = unreadOfCronJobs(dump.unread.list(namespacesOf(settings)));
+    return { at: new Date(now).toISOString(), ...cronJobsIn(dump.snapshot, now), notes, unread };
   }
   if (at !== undefined) throw new UsageError("--at requires --filename");
   return await fromCluster(settings, context);
@@ -63,13 +69,18 @@ async function findCronJobs(settings: CronJobsSettings, context: Context): Promi
 
 async function fromCluster(settings: CronJobsSettings, { terminal, signal }: Context): Promise<CronJobsAnswer> {
   await using cluster = await openCluster(settings, terminal);
-  const listed = await listCluster(types, {
-    cluster,
-    namespaces: namespacesOf(settings),
-    timeoutMs: settings.requestTimeoutMs ?? 30_000,
-    userAgent: `stalewatch/${version}`,
-    ...omitUndefined({ signal }),
-  });
+  const unread = new UnreadParts();
+  const listed = await listCluster(
+    types,
+    {
+      cluster,
+      namespaces: namespacesOf(settings),
+      timeoutMs: settings.requestTimeoutMs ?? 30_000,
+      userAgent: `stalewatch/${version}`,
+      ...omitUndefined({ signal }),
+    },
+    unread,
+  );
   const now = systemClock.now();
-  return { at: new Date(now).toISOString(), ...cronJobsIn(listed, now), notes: [] };
+  return { at: new Date(now).toISOString(), ...cronJobsIn(listed, now), notes: [], unread: unread.list() };
 }

@@ -35,6 +35,7 @@ import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { querySidecar } from "../sidecar-client.ts";
 import { showProgress, warn } from "../terminal.ts";
+import { countsBySidecar, mayHideFindings, printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 
 /** Selects a dump instead of a cluster. */
 export interface FileSettings {
@@ -70,7 +71,10 @@ const flags: Flags<JobsSettings> = {
   logs: toggle("--logs", "also print the last log lines of failed containers", { only: "flag" }),
   terminationMessages: terminationMessagesFlag,
   ...outputFlags,
-  exitCode: toggle("--exit-code", "exit with 10 if something is stuck or has failed"),
+  exitCode: toggle(
+    "--exit-code",
+    "exit with 10 if something is stuck or has failed, or else with 1 if what could not be read may hide it",
+  ),
   ...checkFlags,
   ...clusterFlags,
   ...sidecarFlags(["filename", "at", "thresholds", "owners", "kubeconfig", "context"]),
@@ -88,11 +92,13 @@ export const command: Command<JobsSettings> = {
     const answer = settings.terminationMessages
       ? found
       : { ...found, findings: found.findings.map(withoutTerminationMessage) };
-    for (const note of answer.notes) warn(context.terminal, note);
+    printRemarks(context.terminal, answer);
     await print(context.terminal, settings, answer, () => {
       return renderJobs(answer, namespacesOf(settings), context.terminal) + renderTime(answer);
     });
-    return settings.exitCode && answer.findings.some(needsAttention) ? EXIT.found : EXIT.success;
+    if (!settings.exitCode) return EXIT.success;
+    if (answer.findings.some(needsAttention)) return EXIT.found;
+    return mayHideFindings(answer.unread) ? EXIT.failure : EXIT.success;
   },
 };
 
@@ -125,8 +131,10 @@ async function fromCluster(settings: JobsSettings, { terminal, signal }: Context
 
 async function fromSidecar(settings: JobsSettings & { readonly url: string }, context: Context): Promise<JobsAnswer> {
   const path = settings.all ? "jobs?all" : "jobs";
-  const answer = await querySidecar<JobsAnswer>(path, "findings", { ...settings, ...context });
+  const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(path, "findings", { ...settings, ...context });
   const namespaces = namespacesOf(settings);
+  const unread = unreadBySidecar(sent, namespaces);
+  const answer = { ...sent, ...countsBySidecar(sent, unread), unread };
   if (namespaces.length === 0) return answer;
   const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
   return { ...answer, findings, groups: groupsOf(findings) };
@@ -186,8 +194,15 @@ function renderTime({ at, oldestAt = at, atSource }: JobsAnswer): string {
 
 function noteProblems(dump: Dump, files: string): void {
   const [hasJobs, hasPods] = [has(dump, resources.jobs), has(dump, resources.pods)];
-  if (hasJobs && !hasPods) dump.note(files, undefined, "there are no pods, so findings can be wrong or missing");
-  if (hasPods && !hasJobs) dump.note(files, undefined, "there are no Jobs, so only problems of pods are reported");
+  if (hasJobs === hasPods) return;
+  const message = hasJobs
+    ? "there are no pods, so findings can be wrong or missing"
+    : "there are no Jobs, so only problems of pods are reported";
+  dump.note(files, undefined, message);
+  // Jobs that have finished or wait need not have pods.
+  if (hasPods || [...dump.snapshot.list(resources.jobs)].some(({ status }) => status.active)) {
+    dump.unread.addAbsent(hasJobs ? resources.pods : resources.jobs, message);
+  }
 }
 
 function has(dump: Dump, resource: Resource): boolean {

@@ -10,6 +10,7 @@ import { renderFindings } from "../jobs-table.ts";
 import { renderLag } from "../lag-table.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";
 import { type Terminal, warn } from "../terminal.ts";
+import { mayHideFindings, notRead, printRemarks } from "../unread.ts";
 
 type ReplaySettings = CheckSettings & OutputSettings & { readonly stepMs: number; readonly until?: number };
 
@@ -31,6 +32,7 @@ export const command: Command<ReplaySettings> = {
       warn(terminal, `${oneLine(path)} starts at ${new Date(startedAt).toISOString()}, after --until`);
     }
     const result = { ...answer, caches: answer.caches.map(targetCacheView) };
+    printRemarks(terminal, { unread: answer.unread.filter(({ message }) => message !== failure?.message) });
     await print(terminal, settings, result, () => render(result, terminal));
     if (failure) throw failure;
     return EXIT.success;
@@ -39,9 +41,11 @@ export const command: Command<ReplaySettings> = {
 
 type Result = Omit<ReplayAnswer, "caches"> & { readonly caches: readonly CacheView[] };
 
-function render({ transitions, final, caches }: Result, terminal: Terminal): string {
+function render({ transitions, final, caches, unread }: Result, terminal: Terminal): string {
+  const none = mayHideFindings(unread) ? "Cannot tell whether Jobs were stuck." : "No findings.";
   const parts = [
-    transitions.length > 0 ? renderChanges(transitions) : "No findings.\n",
+    transitions.length > 0 ? renderChanges(transitions) : `${none}${notRead(unread)}\n`,
+    ...(transitions.length > 0 && unread.length > 0 ? [`${notRead(unread).trim()}\n`] : []),
     ...(final.length > 0 ? [`Findings at the end:\n${renderFindings(final, terminal)}`] : []),
     ...(caches.length > 0 ? [`Caches at the end:\n${renderLag({ caches, delays: [] }, terminal)}`] : []),
   ];

@@ -106,5 +106,7 @@ export function ownProblem({ caches, jobs, process }: PageState): string | undef
     if ((upper ?? lower ?? 0) > (process.lagBudgetSeconds ?? 0))
       return `The lag of its cache of ${resource} is ${lagText(cache)}.`;
   }
-  return jobs?.isStarting ? "It has not evaluated all objects yet." : undefined;
+  if (jobs?.isStarting) return "It has not evaluated all objects yet.";
+  const unread = jobs?.unread.find(({ required }) => required);
+  return unread && `It has not read all ${unread.what}: ${unread.message}`;
 }

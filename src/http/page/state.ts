@@ -10,7 +10,7 @@ export interface PageState {
   /** Null for a `Manager`. */
   readonly findings: PageFindings | null;
   /** `isStarting`: some objects still wait for their first evaluation. */
-  readonly jobs: (Pick<JobsAnswer, "objects" | "notes"> & { readonly isStarting: boolean }) | null;
+  readonly jobs: (Pick<JobsAnswer, "objects" | "notes" | "unread"> & { readonly isStarting: boolean }) | null;
   readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobStatus[] } | null;
   readonly targets: readonly PageTarget[] | null;
   readonly caches: readonly PageCache[];

@@ -21,8 +21,9 @@ export interface CronJobList {
 /** Lists the CronJobs of a dump or of a cluster that was listed once. `now` is wall time in milliseconds. */
 export function cronJobsIn(snapshot: Snapshot, now: number): CronJobList {
   const history = new CronJobHistory(now, { meter: noopMeter });
-  for (const object of snapshot.list(resources.jobs)) history.onJob({ type: "add", object, cause: "list" }, now);
-  for (const object of snapshot.list(resources.cronJobs)) {
+  for (const object of snapshot.listDecodable(resources.jobs))
+    history.onJob({ type: "add", object, cause: "list" }, now);
+  for (const object of snapshot.listDecodable(resources.cronJobs)) {
     history.onCronJob({ type: "add", object, cause: "list" }, now);
   }
   return { observedSince: rfc3339(now), cronJobs: history.list() };

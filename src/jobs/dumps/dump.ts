@@ -17,6 +17,7 @@ import { type OwnerType, typeKey } from "../owners/owner-type.ts";
 import type { OwnerObject } from "../owners/owner.ts";
 import type { OwnerOptions, OwnerRules } from "../owners/rules.ts";
 import { Snapshot } from "../snapshot.ts";
+import { UnreadParts } from "../unread.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { type FileObject, itemTypeOf, type ParseProblem, TypeIndex } from "./format.ts";
 import { keptFields } from "./kept-fields.ts";
@@ -42,6 +43,8 @@ export interface DumpFile {
   readonly name: string;
   /** When the file was last written, wall time in milliseconds. Undefined for standard input. */
   readonly modifiedMs: number | undefined;
+  /** The user named it. Directories and archives also have files that were never meant to contain objects. */
+  readonly isNamed?: boolean;
 }
 
 /** Clocks of a cluster differ by less. */
@@ -70,6 +73,8 @@ export class Dump {
   readonly snapshot: Snapshot = new Snapshot();
   /** Complete after `end`. */
   readonly times: DumpTimes;
+  /** The problems that may have cost an object. */
+  readonly unread: UnreadParts;
   readonly #types: TypeIndex;
   readonly #now: number;
   readonly #objects: JsonObjects = new JsonObjects();
@@ -87,6 +92,7 @@ export class Dump {
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
   #others = 0;
+  #isInNamedFile = false;
 
   /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
   constructor(
@@ -97,6 +103,7 @@ export class Dump {
     this.#types = new TypeIndex(types);
     this.#now = at ?? now;
     this.times = new DumpTimes(now, at);
+    this.unread = new UnreadParts(ownerRules);
     this.#ownerRules = ownerRules;
     this.#candidates = discoverOwners ? new OwnerCandidates(types) : undefined;
   }
@@ -119,20 +126,34 @@ export class Dump {
     this.#notes[line === undefined ? "files" : "objects"].add(file, line, message, object);
   }
 
+  /** Notes a problem because of which any object may be missing. */
+  noteUnread(file: string, line: number | undefined, message: string): void {
+    this.note(file, line, message);
+    this.#addUnread(file, line, message);
+  }
+
+  #addUnread(file: string, line: number | undefined, message: string): void {
+    this.unread.addFile(`${file}${line === undefined ? "" : ` line ${line}`}: ${message}`);
+  }
+
   /** Call this before the first object of each file. */
-  startFile({ name, modifiedMs }: DumpFile): void {
+  startFile({ name, modifiedMs, isNamed = false }: DumpFile): void {
+    this.#isInNamedFile = isNamed;
     this.times.addFile(name, modifiedMs);
   }
 
   add(file: string, parsed: FileObject | ParseProblem): void {
-    if ("problem" in parsed) return this.#notes.syntax.add(file, parsed.line, parsed.problem);
+    if ("problem" in parsed) {
+      this.#addUnread(file, parsed.line, parsed.problem);
+      return this.#notes.syntax.add(file, parsed.line, parsed.problem);
+    }
     const position = { file, line: parsed.line };
     try {
       if (!this.#defer(parsed)) this.#add(position, parsed.json, parsed.list, 0);
     } catch (error) {
       // Deeply nested JSON overflows the stack.
       if (!(error instanceof RangeError)) throw error;
-      this.#noteAt(position, `cannot be decoded: ${messageOf(error)}`);
+      this.noteUnread(file, parsed.line, `cannot be decoded: ${messageOf(error)}`);
     }
   }
 
@@ -174,13 +195,15 @@ export class Dump {
     const file = excess.flatMap(({ objects }) => objects.slice(0, 1)).at(0)?.position.file;
     if (file !== undefined) {
       const types = excess.map(({ resource }) => typeKey(resource)).join(", ");
-      this.note(file, undefined, `too many types control Jobs; these are not evaluated: ${oneLine(types)}`);
+      const message = `too many types control Jobs; these are not evaluated: ${oneLine(types)}`;
+      this.note(file, undefined, message);
+      this.unread.addOwners(message);
     }
     this.#ownerRules = [...this.#ownerRules, ...found.map(({ rules }) => rules)];
   }
 
   #add(position: Position, json: unknown, list: unknown, depth: number): void {
-    if (!isRecord(json)) return this.#noteAt(position, "is not an object");
+    if (!isRecord(json)) return this.#noteUnknown(position, json, "is not an object");
     const { apiVersion, kind } = typeOf(json, list);
     if (Array.isArray(json["items"]) && depth < MAX_LIST_DEPTH) {
       for (const item of json["items"] as unknown[]) this.#add(position, item, json, depth + 1);
@@ -189,7 +212,8 @@ export class Dump {
     if (isRecord(json["object"]) && typeof json["type"] === "string" && kind === undefined) {
       return this.#addWatchEvent(position, json, depth);
     }
-    if (apiVersion === undefined || kind === undefined) return this.#noteAt(position, "has no apiVersion or no kind");
+    if (apiVersion === undefined || kind === undefined)
+      return this.#noteUnknown(position, json, "has no apiVersion or no kind");
     const type = this.#types.find(apiVersion, kind);
     if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);
     const { resource } = type;
@@ -211,13 +235,18 @@ export class Dump {
 
   /** Adds a line of `kubectl get --watch --output-watch-events`. */
   #addWatchEvent(position: Position, json: Json, depth: number): void {
-    if (json["at"] !== undefined) return this.#noteAt(position, "is a line of a recording: use stalewatch replay");
+    if (json["at"] !== undefined)
+      return this.noteUnread(position.file, position.line, "is a line of a recording: use stalewatch replay");
     if (json["type"] === "DELETED") return undefined;
     return this.#add(position, json["object"], undefined, depth + 1);
   }
 
   #keep<T extends KubeObject>(resource: Resource<T>, { position, name, result }: Decoded<T>): void {
-    if ("why" in result) return this.#noteAt(position, `${resource.kind} ${name} cannot be decoded: ${result.why}`);
+    if ("why" in result) {
+      const message = `${resource.kind} ${name} cannot be decoded: ${result.why}`;
+      this.unread.addObject(resource, result, message);
+      return this.#noteAt(position, message);
+    }
     const { object } = result;
     if (!object.metadata.uid) {
       return this.#noteAt(position, "is skipped: it has no UID, so it is a manifest", describe(resource, object));
@@ -246,6 +275,11 @@ export class Dump {
     if (field === "deletionTimestamp") return;
     if (ms <= this.#now) this.times.addTime(position.file, ms);
     else if (ms > this.#now + MAX_SKEW_MS) this.#noteAt(position, `${field} is in the future, and counts as age 0`);
+  }
+
+  #noteUnknown({ file, line }: Position, json: unknown, message: string): void {
+    if (this.#isInNamedFile || (isRecord(json) && "metadata" in json)) this.noteUnread(file, line, message);
+    else this.note(file, line, message);
   }
 
   #noteAt({ file, line }: Position, message: string, object?: string): void {

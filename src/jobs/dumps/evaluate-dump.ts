@@ -12,24 +12,34 @@ import type { Gap, ObjectReader } from "../cluster-view.ts";
 import { type AnswerOptions, type EvaluationAnswer, OfflineEvaluation } from "../evaluator/offline.ts";
 import { evaluatedTypes } from "../evaluator/types.ts";
 import type { ThresholdRules } from "../thresholds.ts";
+import { lacksPods, type Unread } from "../unread.ts";
 import type { Dump } from "./dump.ts";
 import { podsWithoutJob } from "./pods-without-job.ts";
 
 /** Evaluates each object of a dump once, as of when the dump was made. */
 export function evaluateDump(
-  dump: Pick<Dump, "snapshot" | "ownerRules" | "times">,
-  { thresholds = [], ...options }: Omit<AnswerOptions, "now"> & { readonly thresholds?: ThresholdRules } = {},
-): EvaluationAnswer {
+  dump: Pick<Dump, "snapshot" | "ownerRules" | "times" | "unread">,
+  {
+    thresholds = [],
+    ...options
+  }: Omit<AnswerOptions, "now" | "isUnread"> & { readonly thresholds?: ThresholdRules } = {},
+): EvaluationAnswer & { readonly unread: readonly Unread[] } {
+  const { snapshot, unread } = dump;
+  const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>
+    unread.hides(job, () => snapshot.podsOf(job.metadata.uid).length);
   const objects = new DatedObjects(dump);
   const types = evaluatedTypes(dump.ownerRules).filter(({ resource }) => resource !== resources.pods);
   const evaluation = new OfflineEvaluation(dump.snapshot, {
     types: [...types, podsWithoutJob(dump.snapshot)],
     thresholds,
     objects,
+    hasUnreadPods,
     once: true,
   });
   evaluation.evaluateEach((object, evaluate) => objects.evaluate(object, evaluate));
-  return evaluation.answer(options);
+  const isUnread = (job: DeepReadonly<Job>): boolean =>
+    hasUnreadPods(job) || (!snapshot.knows(resources.pods) && lacksPods(job, 0));
+  return { ...evaluation.answer({ ...options, isUnread }), unread: unread.list(options.namespaces) };
 }
 
 /** The objects of a dump. Evaluates each as of the oldest file that its checks read, so that a newer file does not make it look old. */

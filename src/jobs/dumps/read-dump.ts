@@ -83,16 +83,25 @@ function isPartOfDump(path: string): boolean {
 /** Searches directories recursively, without following links. */
 async function filesIn(path: string, stdin: AsyncIterable<Uint8Array>, dump: Dump): Promise<readonly Input[]> {
   if (path === "-")
-    return [{ name: dumpName(path), path: undefined, size: undefined, modifiedMs: undefined, open: () => stdin }];
+    return [
+      {
+        name: dumpName(path),
+        path: undefined,
+        size: undefined,
+        modifiedMs: undefined,
+        isNamed: true,
+        open: () => stdin,
+      },
+    ];
   try {
     const stats = await stat(path);
-    if (!stats.isDirectory()) return [fileAt(path, stats)];
+    if (!stats.isDirectory()) return [{ ...fileAt(path, stats), isNamed: true }];
     const entries = await readdir(path, { recursive: true, withFileTypes: true });
     const files = entries.filter((entry) => entry.isFile() && isPartOfDump(entry.name));
     if (files.length === 0) {
       const hasRecording = entries.some(({ name }) => RECORDING.test(name));
       const hint = hasRecording ? ": use stalewatch replay for its recordings" : "";
-      dump.note(oneLine(path), undefined, `contains no YAML or JSON files${hint}`);
+      dump.noteUnread(oneLine(path), undefined, `contains no YAML or JSON files${hint}`);
     }
     const names = files.map((entry) => join(entry.parentPath, entry.name)).toSorted();
     return await Promise.all(names.map(async (name) => fileAt(name, await stat(name))));
@@ -113,7 +122,7 @@ async function readInput(file: Input, dump: Dump, options: DumpOptions): Promise
     if (format === undefined) await readFile(file, bytes, dump);
     else if (format === "tar") await readArchive(file.name, tarFiles(bytes), dump, options.signal);
     else if (file.path !== undefined) await readArchive(file.name, zipFiles(file.path), dump, options.signal);
-    else dump.note(file.name, undefined, "is a zip archive: save it, and run stalewatch jobs -f FILE");
+    else dump.noteUnread(file.name, undefined, "is a zip archive: save it, and run stalewatch jobs -f FILE");
   } finally {
     await close();
   }
@@ -134,7 +143,7 @@ async function readArchive(
     // A slice alone would keep the whole path in memory.
     const name = `${archive}/${oneLine(structuredClone(file.path.slice(-MAX_PATH_LENGTH)))}`;
     if (OUTSIDE_ROOT.test(file.path)) {
-      dump.note(
+      dump.noteUnread(
         name,
         undefined,
         "is skipped, because its path leaves the archive: pack the dump with tar -czf dump.tar.gz DIRECTORY",
@@ -157,7 +166,7 @@ const MAX_PATH_LENGTH = 1_024;
 
 function noteDamage(file: string, error: unknown, dump: Dump, signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
-  dump.note(
+  dump.noteUnread(
     file,
     undefined,
     `cannot be read completely (${oneLine(fileProblem(error))}): copy it again, or ${CREATE_DUMP}`,
@@ -180,8 +189,8 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void>
     const { start, pieces } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
     const [, mistake] = NOT_A_DUMP.find(([pattern]) => pattern.test(start)) ?? [];
-    if (mistake !== undefined) return dump.note(name, undefined, `${mistake}: ${CREATE_DUMP}`);
-    const lines = objectLines(pieces, (problem) => dump.note(name, undefined, `${problem}: ${CREATE_DUMP}`));
+    if (mistake !== undefined) return dump.noteUnread(name, undefined, `${mistake}: ${CREATE_DUMP}`);
+    const lines = objectLines(pieces, (problem) => dump.noteUnread(name, undefined, `${problem}: ${CREATE_DUMP}`));
     const objects = /^[[{]/.test(start) ? jsonObjects(lines) : yamlObjects(lines);
     for await (const object of objects) dump.add(name, object);
   } finally {

@@ -25,11 +25,24 @@ export class CachedObjects implements ObjectReader {
   }
 
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[] {
-    return this.#cacheOf(resources.pods)?.lister.ownedBy({ metadata: { uid, namespace } }) ?? [];
+    return this.#ownedBy(resources.pods, uid, namespace);
+  }
+
+  hasUndecodablePods({ metadata }: DeepReadonly<Job>): boolean {
+    const lister = this.#cacheOf(resources.pods)?.lister;
+    return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata }));
   }
 
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
-    return this.#cacheOf(resources.jobs)?.lister.ownedBy({ metadata: { uid, namespace } }) ?? [];
+    return this.#ownedBy(resources.jobs, uid, namespace);
+  }
+
+  /** Checks need more than the metadata of an undecodable object. */
+  #ownedBy<T extends KubeObject>(resource: Resource<T>, uid: string, namespace?: string): readonly DeepReadonly<T>[] {
+    const lister = this.#cacheOf(resource)?.lister;
+    const owned = lister?.ownedBy({ metadata: { uid, namespace } }) ?? [];
+    if (!lister || !hasUndecodable(lister, owned)) return owned;
+    return owned.filter(({ metadata }) => lister.undecodable(metadata) === undefined);
   }
 
   find<T extends KubeObject>(
@@ -53,7 +66,8 @@ export class CachedObjects implements ObjectReader {
   ): readonly DeepReadonly<T>[] | undefined {
     const cache = this.#cacheOf(resource);
     if (!cache || !holdsAll(cache, namespace, label)) return undefined;
-    return cache.lister.byLabel(label, value).filter(({ metadata }) => metadata.namespace === namespace);
+    const objects = cache.lister.byLabel(label, value).filter(({ metadata }) => metadata.namespace === namespace);
+    return hasUndecodable(cache.lister, objects) ? undefined : objects;
   }
 
   /** Events are never cached. */
@@ -104,6 +118,13 @@ export class CachedObjects implements ObjectReader {
     }
     return undefined;
   }
+}
+
+function hasUndecodable(
+  lister: Pick<Informer["lister"], "undecodable">,
+  objects: readonly DeepReadonly<KubeObject>[],
+): boolean {
+  return objects.some(({ metadata }) => lister.undecodable(metadata) !== undefined);
 }
 
 /** Whether an object in this namespace (with this label) exists only if it is cached. */

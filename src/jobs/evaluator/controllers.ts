@@ -109,6 +109,7 @@ export class EvaluationControllers {
       findings,
       thresholds,
       ...omitUndefined({ onEvaluated }),
+      hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),
     });
     savedStates?.addSource(() => evaluator.observed());

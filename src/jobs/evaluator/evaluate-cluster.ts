@@ -1,7 +1,9 @@
 import { type Env, messageOf, resolveEnv, StalewatchError, withTimeout } from "../../base/index.ts";
 import {
   type Cluster,
+  type DeepReadonly,
   isNotFound,
+  type Job,
   KubeClient,
   type KubeObject,
   type ListPage,
@@ -12,6 +14,7 @@ import {
 import type { OwnerOptions, OwnerRules } from "../owners/rules.ts";
 import { Snapshot } from "../snapshot.ts";
 import type { ThresholdRules } from "../thresholds.ts";
+import { type Unread, UnreadParts } from "../unread.ts";
 import type { Dependency } from "./dependencies.ts";
 import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import { type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
@@ -38,15 +41,23 @@ export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions
 export interface ClusterEvaluation extends EvaluationAnswer {
   /** What could not be read: one line each. */
   readonly notes: readonly string[];
+  readonly unread: readonly Unread[];
 }
 
-/** Lists all objects of these types once. Rejects if one of them cannot be listed, and with `EVALUATION_TIMEOUT`. */
-export async function listCluster(types: readonly Resource[], options: ListClusterOptions): Promise<Snapshot> {
+/**
+ * Lists all objects of these types once, and adds undecodable ones to `unread`. Rejects if a type cannot be listed, and with
+ * `EVALUATION_TIMEOUT`.
+ */
+export async function listCluster(
+  types: readonly Resource[],
+  options: ListClusterOptions,
+  unread: UnreadParts,
+): Promise<Snapshot> {
   const { cluster, userAgent, namespaces } = options;
   return await withinTimeout(options, async (env, signal) => {
     const client = new KubeClient({ transport: cluster.transport, env, userAgent });
     const listed = new Snapshot();
-    await Promise.all(types.map((resource) => listInto(listed, resource, { client, namespaces, signal })));
+    await Promise.all(types.map((resource) => listInto(listed, resource, { client, namespaces, signal, unread })));
     return listed;
   });
 }
@@ -76,20 +87,29 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
   const client = new KubeClient({ transport: cluster.transport, env, userAgent });
   const listed = new Snapshot();
   const notes: string[] = [];
+  const unread = new UnreadParts(options.ownerRules);
   const tryToList = async (resource: Resource): Promise<void> => {
-    await listInto(listed, resource, { client, namespaces, signal }).catch((error: unknown) => {
+    await listInto(listed, resource, { client, namespaces, signal, unread }).catch((error: unknown) => {
       signal.throwIfAborted();
-      if (!isNotFound(error)) notes.push(`cannot list ${resourceName(resource)}: ${messageOf(error)}`);
+      const problem = `cannot list ${resourceName(resource)}: ${messageOf(error)}`;
+      if (isNotFound(error)) return unread.addNotServed(resource, problem);
+      notes.push(problem);
+      unread.addType(resource, undefined, problem);
     });
   };
-  await listInto(listed, resources.jobs, { client, namespaces, signal });
+  await listInto(listed, resources.jobs, { client, namespaces, signal, unread });
   const ownerRules = [...options.ownerRules, ...(await ownersOf(listed, { options, client, env, notes, signal }))];
+  for (const problem of notes) unread.addOwners(problem);
   const others = [...requiredTypes, ...optionalTypes(ownerRules)].filter((resource) => resource !== resources.jobs);
   await Promise.all(others.map(tryToList));
 
   const lookups = new LookupReader({ client, env });
   const evaluation = new OfflineEvaluation(listed, {
-    types: evaluatedTypes(ownerRules).filter(({ reads }) => reads.every((resource) => listed.knows(resource))),
+    types: evaluatedTypes(ownerRules).filter(
+      ({ resource, reads }) => resource === resources.jobs || reads.every((type) => listed.knows(type)),
+    ),
+    // A Job that has failed is reported even then.
+    hasUnreadPods: () => !listed.knows(resources.pods),
     thresholds,
     objects: new ObjectsWithLookups(listed, lookups),
     once: true,
@@ -107,11 +127,15 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
     done.abort();
     await running;
   }
-  return { ...evaluation.answer({ now, namespaces, all }), notes: [...notes, ...lookups.notes()] };
+  lookups.addUnread(unread);
+  const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job, () => listed.podsOf(job.metadata.uid).length);
+  const answer = evaluation.answer({ now, namespaces, all, isUnread });
+  return { ...answer, notes: [...notes, ...lookups.notes()], unread: unread.list(namespaces) };
 }
 
 interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces"> {
   readonly client: KubeClient;
+  readonly unread: UnreadParts;
   readonly signal: AbortSignal;
 }
 
@@ -119,7 +143,7 @@ interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces"> {
 async function listInto(
   snapshot: Snapshot,
   resource: Resource,
-  { client, namespaces, signal }: ListOptions,
+  { client, namespaces, signal, unread }: ListOptions,
 ): Promise<void> {
   const pages: ListPage<KubeObject>[] = [];
   for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
@@ -129,6 +153,7 @@ async function listInto(
   snapshot.declare(resource);
   for (const { items, undecodable = [] } of pages) {
     for (const object of items) snapshot.set(resource, object);
+    for (const each of undecodable) unread.addObject(resource, each);
     for (const { object } of undecodable) if (object) snapshot.set(resource, object, true);
   }
 }

@@ -3,6 +3,7 @@ import {
   controllerOf,
   type DeepReadonly,
   type Event,
+  isFinishedJob,
   type Job,
   keyOf,
   type KubeObject,
@@ -16,6 +17,7 @@ import { evaluateObject } from "../evaluate-object.ts";
 import type { Finding } from "../finding.ts";
 import type { Findings, TypeFindings } from "../findings.ts";
 import { failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
+import { waitingPods } from "../state/pod-step.ts";
 import type { ThresholdRules } from "../thresholds.ts";
 import {
   byLabel,
@@ -40,6 +42,8 @@ export interface EvaluatorOptions {
   readonly onEvaluated?: (before: Finding | undefined, after: Finding | undefined) => void;
   /** Returns what an earlier process observed about the object with this UID. Called at each evaluation of an object without known states. */
   readonly earlierStates?: (uid: string) => ObservedStates | undefined;
+  /** Whether some pods of a Job exist, but could not be read. */
+  readonly hasUnreadPods: (job: DeepReadonly<Job>) => boolean;
   /** Nothing is known from before this evaluation, so states without an API timestamp have an unknown age. */
   readonly once?: boolean;
 }
@@ -97,11 +101,19 @@ export class Evaluator {
     const warnings = events.result();
     if (warnings) this.#warnings.set(key, warnings);
     else this.#warnings.delete(key);
+    if (finding && this.#isUnknown(object, view)) return undefined;
     const waits = view.gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
     if (waits.length > 0) return Math.min(...waits);
     const known = once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
     this.#set(key, known && withNotes(known, view.gaps));
     return dueAt;
+  }
+
+  /** Checks take a pod that could not be read for one that does not exist. Unless another pod waits, its Job keeps the last finding. */
+  #isUnknown(object: DeepReadonly<KubeObject>, view: ClusterView): boolean {
+    const job = object as DeepReadonly<Job>;
+    if (this.type.resource !== resources.jobs || isFinishedJob(job) || !this.#options.hasUnreadPods(job)) return false;
+    return waitingPods(view.podsOf(job.metadata.uid)).length === 0;
   }
 
   /** Call this for each state of another object. The Job controller may delete a failed pod before its Job is evaluated. */

@@ -19,6 +19,7 @@ import {
 import type { ObjectReader, Gap } from "../cluster-view.ts";
 import { lookupsTotal } from "../metrics.ts";
 import { typeKey } from "../owners/owner-type.ts";
+import { pluralOf, type UnreadParts } from "../unread.ts";
 import { byLabel, byName, type Dependency, eventsAbout } from "./dependencies.ts";
 
 /** Objects that a check needs and no cache holds: those with this name or label, or the events about the object with this UID. */
@@ -109,6 +110,13 @@ export class LookupReader {
     );
   }
 
+  /** Adds the lookups that have failed. */
+  addUnread(unread: UnreadParts): void {
+    for (const { lookup, answer } of this.#answers.values()) {
+      if ("note" in answer) unread.addLookup(lookup.resource, lookup.namespace, answer.note);
+    }
+  }
+
   /** Resolves when every lookup has an answer. */
   async whenIdle(): Promise<void> {
     while (this.#reading.size > 0) await Promise.all(this.#reading.values());
@@ -196,7 +204,7 @@ export class LookupReader {
     const isDenied = isForbidden(error);
     const note = isDenied
       ? describeMissingPermission({ ...resource, verbs: ["list"], namespace })
-      : `cannot list ${plural(resource)}: ${messageOf(error)}`;
+      : `cannot list ${pluralOf(resource)}: ${messageOf(error)}`;
     if (this.#failures.get(typeKey(resource))?.error !== note) this.#log.warn("Lookup failed", { error: note });
     this.#failures.set(typeKey(resource), { error: note, namespace });
     if (isDenied) return this.#answerAll(batch, `${typeKey(resource)} ${namespace ?? ""}`, { note });
@@ -352,9 +360,4 @@ export class ObjectsWithLookups implements ObjectReader {
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     return this.#cached.ownerOf(object);
   }
-}
-
-/** `events`, `workloads.kueue.x-k8s.io`. */
-function plural({ group, resource }: Pick<Resource, "group" | "resource">): string {
-  return group === "" ? resource : `${resource}.${group}`;
 }

@@ -1,5 +1,13 @@
 import { KeyedHeap, noopMeter } from "../../base/index.ts";
-import { type DeepReadonly, keyOf, type KubeObject, refOf, type Resource, resources } from "../../kube/index.ts";
+import {
+  type DeepReadonly,
+  type Job,
+  keyOf,
+  type KubeObject,
+  refOf,
+  type Resource,
+  resources,
+} from "../../kube/index.ts";
 import type { ObjectReader } from "../cluster-view.ts";
 import type { Finding } from "../finding.ts";
 import { Findings } from "../findings.ts";
@@ -14,6 +22,8 @@ export interface OfflineEvaluationOptions extends Pick<EvaluatorOptions, "thresh
   readonly types: readonly EvaluatedType[];
   /** What checks read. Defaults to the snapshot. */
   readonly objects?: ObjectReader;
+  /** Whether the snapshot lacks pods of a Job, besides those that it knows to be undecodable. */
+  readonly hasUnreadPods?: EvaluatorOptions["hasUnreadPods"];
 }
 
 export interface AnswerOptions {
@@ -23,6 +33,8 @@ export interface AnswerOptions {
   readonly namespaces?: readonly string[];
   /** Include pending findings. */
   readonly all?: boolean;
+  /** Whether a Job without a finding is unknown. Defaults to none. */
+  readonly isUnread?: (job: DeepReadonly<Job>) => boolean;
 }
 
 /** Result in the shape of `/api/v1/jobs`. */
@@ -55,7 +67,9 @@ export class OfflineEvaluation {
   constructor(snapshot: Snapshot, { types, objects = snapshot, ...others }: OfflineEvaluationOptions) {
     this.#snapshot = snapshot;
     this.#findings = new Findings({ meter: noopMeter }, others.thresholds);
-    const options = { ...others, objects, findings: this.#findings };
+    const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>
+      snapshot.hasUndecodablePods(job.metadata.uid) || others.hasUnreadPods?.(job) === true;
+    const options = { ...others, objects, findings: this.#findings, hasUnreadPods };
     this.#schedules = types.map((type) => ({ evaluator: new Evaluator(type, options), due: new KeyedHeap() }));
   }
 
@@ -111,7 +125,7 @@ export class OfflineEvaluation {
     }
   }
 
-  answer({ now, namespaces = [], all = false }: AnswerOptions): EvaluationAnswer {
+  answer({ now, namespaces = [], all = false, isUnread = () => false }: AnswerOptions): EvaluationAnswer {
     const isSelected = (namespace = ""): boolean => namespaces.length === 0 || namespaces.includes(namespace);
     const findings = this.#findings.list(now, { all }).filter(({ object }) => isSelected(object.namespace));
     const counts = new ObjectCounts();
@@ -120,7 +134,12 @@ export class OfflineEvaluation {
       if (selected.length > 0) counts.add(resource, selected.length);
     }
     const jobs = [...this.#snapshot.list(resources.jobs)].filter(({ metadata }) => isSelected(metadata.namespace));
-    return { objects: counts.byPlural(), ...countJobs([jobs], findings), findings, groups: groupsOf(findings) };
+    return {
+      objects: counts.byPlural(),
+      ...countJobs([jobs], findings, isUnread),
+      findings,
+      groups: groupsOf(findings),
+    };
   }
 
   #evaluate({ evaluator, due }: Schedule, key: string, now: number): void {

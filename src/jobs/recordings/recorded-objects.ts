@@ -1,4 +1,4 @@
-import { StalewatchError } from "../../base/index.ts";
+import { oneLine, StalewatchError } from "../../base/index.ts";
 import {
   apiVersionOf,
   groupVersionOf,
@@ -6,6 +6,7 @@ import {
   type Json,
   JsonObjects,
   type Resource,
+  resourceName,
   resources,
 } from "../../kube/index.ts";
 import { itemTypeOf, TypeIndex } from "../dumps/format.ts";
@@ -13,16 +14,26 @@ import { OwnerCandidates } from "../dumps/owner-candidates.ts";
 import type { Change } from "../evaluator/offline.ts";
 import type { OwnerRules } from "../owners/rules.ts";
 import type { Snapshot } from "../snapshot.ts";
+import type { UnreadParts } from "../unread.ts";
 import { type RecordedLine, readRecording } from "./recording.ts";
+
+/** After other failures, a watch resumes without a gap. */
+const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthorized"]);
+
+const ONLY_METADATA = "the recording has only its metadata";
 
 /** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
 export class RecordedObjects {
   readonly #snapshot: Snapshot;
   readonly #types: TypeIndex;
+  readonly #unread: UnreadParts;
+  /** Why the watch of a type has last ended. */
+  readonly #failures: Map<Resource, string> = new Map();
   readonly #objects: JsonObjects = new JsonObjects();
 
   /** Ignores objects of other types. */
-  constructor(snapshot: Snapshot, types: readonly Resource[]) {
+  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts) {
+    this.#unread = unread;
     this.#snapshot = snapshot;
     this.#types = new TypeIndex(types);
   }
@@ -40,10 +51,29 @@ export class RecordedObjects {
       case "WATCH_ENDED":
         // The API server does not serve the type, so no objects exist.
         if (line.reason === "NotFound") this.#declare(line.apiVersion, line.kind);
+        else this.#noteEnd(line);
         return [];
       default:
         return [];
     }
+  }
+
+  /** Whether the recorder has tried to list a type, and has not succeeded so far. */
+  isUnlisted(resource: Resource): boolean {
+    return this.#failures.has(resource) && !this.#snapshot.knows(resource);
+  }
+
+  /** Call this after the last line. */
+  end(): void {
+    for (const [resource, reason] of this.#failures) {
+      if (!DENIED.has(reason) && this.#snapshot.knows(resource)) continue;
+      this.#unread.addType(resource, undefined, `${resourceName(resource)} could not be recorded: ${oneLine(reason)}`);
+    }
+  }
+
+  #noteEnd({ apiVersion, kind, reason }: RecordedLine & { type: "WATCH_ENDED" }): void {
+    const resource = this.#types.find(apiVersion, kind)?.resource;
+    if (resource && !DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
   }
 
   #declare(apiVersion: string, kind: string): void {
@@ -60,6 +90,8 @@ export class RecordedObjects {
     const uids = new Map<Resource, Set<string>>();
     const listed = itemType && this.#types.find(itemType.apiVersion, itemType.kind)?.resource;
     if (listed) uids.set(listed, new Set());
+    if (listed && named.length < undecodable.length)
+      this.#unread.addObject(listed, { object: undefined, why: "the recording lacks it" });
     for (const change of [...objects, ...named]) {
       if (!change) continue;
       const [resource, { metadata }] = change;
@@ -86,6 +118,7 @@ export class RecordedObjects {
     if (!change) return [];
     const [resource, object] = change;
     const before = this.#snapshot.find(resource, object.metadata);
+    if (isUndecodable) this.#unread.addObject(resource, { object, why: ONLY_METADATA });
     this.#snapshot.set(resource, object, isUndecodable);
     return before ? [[resource, before], change] : [change];
   }

@@ -7,6 +7,7 @@ import type { Finding } from "../finding.ts";
 import type { OwnerOptions } from "../owners/rules.ts";
 import { Snapshot } from "../snapshot.ts";
 import type { ThresholdRules } from "../thresholds.ts";
+import { type Unread, UnreadParts } from "../unread.ts";
 import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedObjects, recordedOwners } from "./recorded-objects.ts";
 import { type RecordedLine, readRecording } from "./recording.ts";
@@ -26,6 +27,8 @@ export interface ReplayAnswer {
   readonly final: readonly Finding[];
   /** Lag of the targets' caches when they were last scraped. */
   readonly caches: readonly TargetCacheStatus[];
+  /** What could not be read at some time. */
+  readonly unread: readonly Unread[];
 }
 
 /** A change of a finding that is not pending. */
@@ -49,7 +52,8 @@ export interface Replayed {
 export async function replayRecording(path: string, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
   const found = discoverOwners ? await recordedOwners(path, ownerRules) : [];
-  const replay = new Replay({ ...options, ownerRules: [...ownerRules, ...found] });
+  const unread = new UnreadParts(ownerRules);
+  const replay = new Replay({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
   let startedAt: number | undefined;
   try {
     for await (const line of readRecording(path)) {
@@ -68,6 +72,7 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
     }
   } catch (error) {
     if (!(error instanceof StalewatchError) || startedAt === undefined) throw error;
+    unread.addFile(error.message);
     return { answer: replay.end(), failure: error, startedAt };
   }
   if (startedAt === undefined) throw new StalewatchError("BAD_RECORDING", `${oneLine(path)} is empty`);
@@ -79,6 +84,7 @@ class Replay {
   readonly #options: ReplayOptions;
   readonly #snapshot: Snapshot = new Snapshot();
   readonly #objects: RecordedObjects;
+  readonly #unread: UnreadParts;
   readonly #caches: RecordedCaches = new RecordedCaches();
   readonly #evaluation: OfflineEvaluation;
   readonly #transitions: Transition[] = [];
@@ -87,12 +93,14 @@ class Replay {
   /** False until the types are listed that nearly every check reads. */
   #isEvaluating = false;
 
-  constructor(options: ReplayOptions) {
+  constructor(options: ReplayOptions, unread: UnreadParts) {
+    this.#unread = unread;
     this.#options = options;
-    this.#objects = new RecordedObjects(this.#snapshot, recordedTypes(options));
+    this.#objects = new RecordedObjects(this.#snapshot, recordedTypes(options), unread);
     this.#evaluation = new OfflineEvaluation(this.#snapshot, {
       types: evaluatedTypes(options.ownerRules ?? []),
       thresholds: options.thresholds ?? [],
+      hasUnreadPods: () => this.#objects.isUnlisted(resources.pods),
       onEvaluated: (before, after) => {
         const transition = transitionOf(before, after, this.#now);
         if (transition) this.#transitions.push(transition);
@@ -119,10 +127,12 @@ class Replay {
     this.#advanceTo(this.#options.until ?? this.#now);
     if (!this.#isEvaluating) this.#evaluateAll();
     this.#evaluation.advance(this.#now);
+    this.#objects.end();
     return {
       transitions: this.#transitions,
       final: this.#evaluation.answer({ now: this.#now }).findings,
       caches: this.#caches.answers(),
+      unread: this.#unread.list(),
     };
   }
 

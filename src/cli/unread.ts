@@ -1,0 +1,58 @@
+import { oneLine } from "../base/index.ts";
+import type { JobsAnswer } from "../http/index.ts";
+import { type Unread, unreadIn, UnreadParts } from "../jobs/index.ts";
+import { resources } from "../kube/index.ts";
+import { note, type Terminal, warn } from "./terminal.ts";
+
+interface Remarks {
+  readonly notes?: readonly string[];
+  readonly unread: readonly Unread[];
+}
+
+/** Prints the notes of an answer, and what it could not read unless a note says so. */
+export function printRemarks(terminal: Terminal, { notes = [], unread }: Remarks): void {
+  for (const line of notes) warn(terminal, line);
+  for (const { required, message } of unread) {
+    const problem = message.replace(/ \(and \d+ more\)$/, "");
+    if (!notes.some((line) => line.includes(problem))) (required ? warn : note)(terminal, message);
+  }
+}
+
+export function mayHideFindings(unread: readonly Unread[]): boolean {
+  return unread.some(({ required }) => required);
+}
+
+/** The end of a summary line: ` Not read: pods, events.` */
+export function notRead(unread: readonly Unread[]): string {
+  return unread.length === 0 ? "" : ` Not read: ${oneLine([...new Set(unread.map(({ what }) => what))].join(", "))}.`;
+}
+
+/** An answer of a sidecar, which may be too old to know `unread`. */
+export type SidecarAnswer<T> = Omit<T, "unread"> & { readonly unread?: readonly Unread[] };
+
+/** What a sidecar has not read of these namespaces. Empty means all that it watches. */
+export function unreadBySidecar(
+  { notes, unread, namespaces: watched }: SidecarAnswer<Pick<JobsAnswer, "notes" | "unread" | "namespaces">>,
+  namespaces: readonly string[],
+): readonly Unread[] {
+  const more = new UnreadParts();
+  for (const line of unread ? [] : notes) {
+    const [, resource, group = ""] = /^cannot list ([^.\s]+)\.v[^.:\s]+(?:\.(\S+))?: /.exec(line) ?? [];
+    if (resource !== undefined) more.addType({ group, resource }, undefined, line);
+  }
+  for (const namespace of namespaces.filter((name) => watched?.includes(name) === false)) {
+    more.addType(resources.jobs, namespace, `the sidecar does not watch namespace ${namespace}: omit --sidecar`);
+  }
+  return unreadIn([...(unread ?? []), ...more.list()], namespaces);
+}
+
+/** An older sidecar counts Jobs as healthy although it could not evaluate them. */
+export function countsBySidecar(
+  { healthy, counts }: Pick<JobsAnswer, "healthy" | "counts">,
+  unread: readonly Unread[],
+): Pick<JobsAnswer, "healthy" | "counts"> {
+  if (counts.unknown !== undefined) return { healthy, counts };
+  if (!unread.some(({ what }) => what === resources.pods.resource))
+    return { healthy, counts: { ...counts, unknown: 0 } };
+  return { healthy: 0, counts: { ...counts, running: 0, succeeded: 0, unknown: healthy } };
+}

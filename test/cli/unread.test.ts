@@ -1,0 +1,249 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import type { JobsAnswer } from "../../src/http/index.ts";
+import { resources } from "../../src/kube/index.ts";
+import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
+import { addJob, addPod } from "../jobs/evaluator/rig.ts";
+import { startSidecar } from "../sidecar/rig.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+interface Result {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+async function run(...argv: string[]): Promise<Result> {
+  const terminal = memoryTerminal();
+  const code = await main(argv, { terminal });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+function jobs(...argv: string[]): Promise<Result> {
+  return run("jobs", "--exit-code", ...argv);
+}
+
+const UNKNOWN = "Cannot tell whether Jobs are stuck";
+const HEALTHY = "No stuck Jobs found: 2 of 2 Jobs healthy.";
+const STARTED = "2026-01-01T00:00:00Z";
+const RUNS = { group: "example.com", version: "v1", kind: "Run", resource: "runs" };
+
+async function serve(answerTo: (path: string) => object): Promise<string> {
+  const server = createServer(({ url = "" }, response) => {
+    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answerTo(url)));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => {
+    server.closeAllConnections();
+    server.close();
+  });
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+function addRunningJobs(cluster: EmbeddedCluster): void {
+  for (const name of ["a", "b"]) {
+    addPod(cluster, name, addJob(cluster, name, { status: { startTime: STARTED, active: 1, ready: 1 } }).uid);
+  }
+}
+
+function fileOf(text: string): string {
+  return join(folderOf({ file: text }), "file");
+}
+
+/** The type that cannot be listed, the HTTP status, the exit code and the summary line. */
+const LISTS: readonly (readonly [string, number, number, string])[] = [
+  ["secrets", 403, 0, HEALTHY],
+  ["pods", 403, 1, `${UNKNOWN}: 2 of 2 Jobs unknown. Not read: pods.`],
+  ["pods", 400, 1, `${UNKNOWN}: 2 of 2 Jobs unknown. Not read: pods.`],
+  ["cronjobs", 403, 1, `${UNKNOWN}: 2 of 2 Jobs healthy. Not read: cronjobs.batch.`],
+  ["cronjobs", 404, 0, HEALTHY],
+  ["leases", 403, 0, `${HEALTHY} Not read: leases.coordination.k8s.io.`],
+];
+
+describe("what was not read in a cluster", () => {
+  it.each(LISTS)("%s with status %i", async (resource, status, code, summary) => {
+    await using cluster = await EmbeddedCluster.start({ http: true });
+    addRunningJobs(cluster);
+    cluster.faults.failRequests({ match: { resource }, status });
+    const argv = ["--kubeconfig", fileOf(cluster.kubeconfig())];
+    expect(await jobs(...argv)).toMatchObject({ code, out: `${summary}\n` });
+    expect((await run("jobs", ...argv)).code).toBe(0);
+  });
+
+  it.each([
+    [403, 1],
+    [404, 0],
+  ])("an owner that the user named, with status %i", async (status, code) => {
+    await using cluster = await EmbeddedCluster.start({ http: true });
+    cluster.register(RUNS);
+    cluster.faults.failRequests({ match: { resource: "runs" }, status });
+    const argv = ["--kubeconfig", fileOf(cluster.kubeconfig()), "--owners", fileOf(JSON.stringify([RUNS]))];
+    expect((await jobs(...argv)).code).toBe(code);
+  });
+
+  it("does not hide a failed Job", async () => {
+    await using cluster = await EmbeddedCluster.start({ http: true });
+    addJob(cluster, "a", { status: { conditions: [{ type: "Failed", status: "True", lastTransitionTime: STARTED }] } });
+    cluster.forbid({ resource: "pods" });
+    const { code, out } = await jobs("--kubeconfig", fileOf(cluster.kubeconfig()), "-o", "json");
+    expect(code).toBe(10);
+    expect((JSON.parse(out) as JobsAnswer).unread[0]).toEqual({
+      what: "pods",
+      namespace: null,
+      required: true,
+      message: expect.stringMatching(/^cannot list pods\.v1: .*forbidden/) as string,
+    });
+  });
+});
+
+const job = wireJob("a", { status: { startTime: STARTED, active: 1, ready: 1 } });
+const pod = { ...wirePod("a-x", job, ""), status: { phase: "Running" } };
+const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "l", uid: "l" } };
+const cronJob = { apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "c", namespace: "shop", uid: "c" } };
+
+describe("an undecodable object in a cluster", () => {
+  async function clusterWith(items: Readonly<Record<string, readonly object[]>>): Promise<readonly string[]> {
+    const server = await serve((path) => {
+      const resource = /(\w+)(?:\?|$)/.exec(path)?.[1] ?? "";
+      return { kind: "List", metadata: { resourceVersion: "1" }, items: items[resource] ?? [] };
+    });
+    const config = {
+      "current-context": "a",
+      contexts: [{ name: "a", context: { cluster: "a" } }],
+      clusters: [{ name: "a", cluster: { server } }],
+    };
+    return ["--kubeconfig", fileOf(JSON.stringify(config))];
+  }
+
+  it.each([
+    ["pods", pod, 1, `${UNKNOWN}: 1 of 2 Jobs healthy, 1 unknown. Not read: pods.`, /^warning: Pod shop\/a-x cannot/],
+    ["jobs", job, 1, `${UNKNOWN}: 1 of 1 Job unknown. Not read: jobs.batch.`, /^warning: Job shop\/a cannot/],
+    ["leases", lease, 0, `${HEALTHY} Not read: leases.coordination.k8s.io.`, /^note: Lease l cannot/],
+  ])("of %s", async (resource, object, code, summary, err) => {
+    const argv = await clusterWith({ jobs: [job, doneJob("b")], pods: [pod], [resource]: [{ ...object, spec: 7 }] });
+    expect(await jobs(...argv)).toEqual({ code, out: `${summary}\n`, err: expect.stringMatching(err) as string });
+  });
+
+  it("is no reason to say that there are no CronJobs", async () => {
+    const { out } = await run("cronjobs", ...(await clusterWith({ cronjobs: [{ ...cronJob, spec: 7 }] })));
+    expect(out).toBe("Cannot tell whether there are CronJobs. Not read: cronjobs.batch.\n");
+  });
+});
+
+describe("what a sidecar has not read", () => {
+  it.each(LISTS)("%s with status %i", async (resource, status, code, summary) => {
+    await using cluster = await EmbeddedCluster.start();
+    addRunningJobs(cluster);
+    cluster.faults.failRequests({ match: { resource }, status });
+    await using sidecar = await startSidecar(cluster);
+    expect(await jobs("--sidecar", `${sidecar.urls.status}`)).toMatchObject({ code, out: `${summary}\n` });
+    const page = (await sidecar.get("status", "/")).body;
+    expect(page.includes("The state of the cluster is unknown")).toBe(code === 1);
+  });
+
+  it("a cache that has not synced, or has lost contact", async () => {
+    await using cluster = await EmbeddedCluster.start();
+    addRunningJobs(cluster);
+    cluster.faults.slowRequests({ match: { resource: "pods" }, ms: 3_000, times: 1 });
+    await using sidecar = await startSidecar(cluster);
+    const ask = (): Promise<Result> => jobs("--sidecar", `${sidecar.urls.status}`);
+    expect(await ask()).toMatchObject({ code: 1, err: "warning: the cache of pods.v1 has not synced yet\n" });
+    await cluster.settle({ advance: 10_000 });
+    expect(await ask()).toEqual({ code: 0, out: `${HEALTHY}\n`, err: "" });
+    cluster.faults.unreachable(true);
+    await cluster.settle({ advance: 10_000 });
+    expect(await ask()).toMatchObject({ code: 1, out: expect.stringContaining("2 of 2 Jobs unknown") as string });
+    cluster.faults.unreachable(false);
+    await cluster.settle({ advance: 90_000 });
+    expect((await ask()).code).toBe(0);
+  });
+
+  it("a cache whose watch is held back", async () => {
+    await using cluster = await EmbeddedCluster.start();
+    addRunningJobs(cluster);
+    await using sidecar = await startSidecar(cluster);
+    cluster.faults.delay(resources.jobs, 600_000);
+    addJob(cluster, "unseen");
+    await cluster.settle({ advance: 120_000 });
+    const { code, err } = await jobs("--sidecar", `${sidecar.urls.status}`);
+    expect(code).toBe(1);
+    expect(err).toMatch(/^warning: the cache of jobs\.v1\.batch is not up to date: the lag may be up to 2m/);
+  });
+
+  it("a namespace that it does not watch", async () => {
+    await using cluster = await EmbeddedCluster.start();
+    addRunningJobs(cluster);
+    await using sidecar = await startSidecar(cluster, { namespaces: ["default"] });
+    const argv = ["--sidecar", `${sidecar.urls.status}`, "-n"];
+    expect((await jobs(...argv, "default")).code).toBe(0);
+    expect(await jobs(...argv, "shop")).toMatchObject({ code: 1, out: `${UNKNOWN}. Not read: jobs.batch.\n` });
+  });
+
+  it.each([
+    [[], 0, HEALTHY],
+    [["cannot list pods.v1: forbidden"], 1, `${UNKNOWN}: 2 of 2 Jobs unknown. Not read: pods.`],
+    [["cannot list cronjobs.v1.batch: forbidden"], 1, `${UNKNOWN}: 2 of 2 Jobs healthy. Not read: cronjobs.batch.`],
+    [["cannot list leases.v1.coordination.k8s.io: no"], 0, `${HEALTHY} Not read: leases.coordination.k8s.io.`],
+  ])("an older sidecar with the notes %j", async (notes, code, summary) => {
+    const counts = { running: 1, succeeded: 1, failed: 0, stuck: 0, queued: 0 };
+    const url = await serve(() => ({ objects: { jobs: 2 }, healthy: 2, counts, findings: [], groups: [], notes }));
+    const err = notes.map((note) => `warning: ${note}\n`).join("");
+    expect(await jobs("--sidecar", url)).toEqual({ code, out: `${summary}\n`, err });
+  });
+});
+
+describe("what was not read in a dump", () => {
+  const [jobsFile, podsFile] = [jsonList([job, doneJob("b")]), jsonList([pod])];
+  const ONE_UNKNOWN = `${UNKNOWN}: 1 of 2 Jobs healthy, 1 unknown.`;
+
+  it.each<[string, Readonly<Record<string, string>>, number, string]>([
+    ["nothing", {}, 0, HEALTHY],
+    ["a truncated file", { "pods.json": podsFile.slice(0, 100) }, 1, `${ONE_UNKNOWN} Not read: files, pods.`],
+    ["a table", { "pods.json": "NAME   READY\na-x    1/1\n" }, 1, `${ONE_UNKNOWN} Not read: files, pods.`],
+    ["a pod", { "pods.json": jsonList([{ ...pod, spec: 7 } as never]) }, 1, `${ONE_UNKNOWN} Not read: pods.`],
+    ["an object without a kind", { "x.yaml": "metadata: {}" }, 1, `${UNKNOWN}: 2 of 2 Jobs healthy. Not read: files.`],
+    ["a file without objects", { "x.yaml": "members: {}" }, 0, HEALTHY],
+    [
+      "a lease",
+      { "x.json": JSON.stringify({ ...lease, spec: 7 }) },
+      0,
+      `${HEALTHY} Not read: leases.coordination.k8s.io.`,
+    ],
+  ])("%s", async (_, files, code, summary) => {
+    const folder = folderOf({ "jobs.json": jobsFile, "pods.json": podsFile, ...files });
+    const result = await jobs("-f", folder, "--at", "2026-01-03T00:00:00Z");
+    expect(result).toMatchObject({ code, out: `${summary}\n` });
+    expect(result.err.split("\n").filter((line) => !line.includes("there are no pods"))).toHaveLength(
+      Object.keys(files).length + 1,
+    );
+  });
+
+  it("an object in another namespace does not count", async () => {
+    const argv = ["-f", fileOf(jsonList([job, pod, { ...cronJob, spec: 7 } as never])), "-n"];
+    expect([(await jobs(...argv, "shop")).code, (await jobs(...argv, "other")).code]).toEqual([1, 0]);
+  });
+});
+
+describe("what was not read in a recording", () => {
+  const list = (kind: string, apiVersion: string, items: readonly object[]): object => ({
+    type: "LISTED",
+    object: { apiVersion, kind: `${kind}List`, metadata: { resourceVersion: "1" }, items },
+  });
+
+  it.each([
+    [list("Pod", "v1", [pod]), "No findings.\n"],
+    [
+      { type: "WATCH_ENDED", apiVersion: "v1", kind: "Pod", reason: "Forbidden" },
+      "Cannot tell whether Jobs were stuck. Not read: pods.\n",
+    ],
+  ])("pods: %#", async (pods, out) => {
+    const lines = [list("Job", "batch/v1", [job]), pods].map((line) => ({ at: "2026-01-03T00:00:00.000Z", ...line }));
+    const path = fileOf(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+    expect(await run("replay", path, "--until", "2026-01-04T00:00:00Z")).toMatchObject({ code: 0, out });
+  });
+});
