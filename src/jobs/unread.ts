@@ -79,7 +79,7 @@ export class UnreadParts {
   addObject(
     type: Type & Pick<Resource, "kind">,
     undecodable: UndecodableObject,
-    message: string = describe(type, undecodable),
+    message: string = describeUndecodable(type, undecodable),
   ): void {
     const { object } = undecodable;
     const what = pluralOf(type);
@@ -123,7 +123,7 @@ export class UnreadParts {
   }
 }
 
-function describe({ kind }: Pick<Resource, "kind">, { object, why }: UndecodableObject): string {
+export function describeUndecodable({ kind }: Pick<Resource, "kind">, { object, why }: UndecodableObject): string {
   return oneLine(`${kind} ${object ? keyOf(object.metadata) : "without a name"} cannot be decoded: ${why}`);
 }
 

@@ -108,7 +108,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
     this.#watchLog = WatchLog.of(client, env);
     this.#findings = new Findings(env, options.thresholds);
     this.#findingLog = new FindingLog(env);
-    this.#lookups = new LookupReader({ client, env });
+    this.#lookups = new LookupReader({ client, env, namespaces });
     const { stateDir: dir } = options;
     const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
     const [findings, findingLog, lookups] = [this.#findings, this.#findingLog, this.#lookups];

@@ -21,6 +21,9 @@ import { type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
 import { OwnerDiscovery } from "./owner-discovery.ts";
 import { cachedScope, evaluatedTypes, optionalTypes, requiredTypes } from "./types.ts";
 
+/** Lookups end after this part of the timeout: findings without details are better than none. */
+const LOOKUP_SHARE = 0.8;
+
 export interface ListClusterOptions {
   readonly cluster: Pick<Cluster, "server" | "transport">;
   readonly userAgent: string;
@@ -85,6 +88,7 @@ async function withinTimeout<T>(
 async function evaluate(options: EvaluateClusterOptions, env: Env, signal: AbortSignal): Promise<ClusterEvaluation> {
   const { cluster, userAgent, namespaces, thresholds, all } = options;
   const client = new KubeClient({ transport: cluster.transport, env, userAgent });
+  const lookUpUntil = env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
   const listed = new Snapshot();
   const notes: string[] = [];
   const unread = new UnreadParts(options.ownerRules);
@@ -103,7 +107,7 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
   const others = [...requiredTypes, ...optionalTypes(ownerRules)].filter((resource) => resource !== resources.jobs);
   await Promise.all(others.map(tryToList));
 
-  const lookups = new LookupReader({ client, env });
+  const lookups = new LookupReader({ client, env, namespaces, once: true });
   const evaluation = new OfflineEvaluation(listed, {
     types: evaluatedTypes(ownerRules).filter(
       ({ resource, reads }) => resource === resources.jobs || reads.every((type) => listed.knows(type)),
@@ -119,14 +123,17 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
   lookups.addUser({ hasSuspect: () => true, changed });
   const done = new AbortController();
   const running = lookups.run({ signal: AbortSignal.any([signal, done.signal]) });
+  const timer = env.clock.setTimer(() => done.abort(), Math.max(0, lookUpUntil - env.clock.monotonic()));
   try {
     evaluation.evaluateAll(now);
     await lookups.whenIdle();
     signal.throwIfAborted();
   } finally {
+    timer.cancel();
     done.abort();
     await running;
   }
+  lookups.giveUp("no time is left: increase --request-timeout, or select fewer objects with --namespace");
   lookups.addUnread(unread);
   const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job, () => listed.podsOf(job.metadata.uid).length);
   const answer = evaluation.answer({ now, namespaces, all, isUnread });

@@ -1,4 +1,4 @@
-import { type Clock, type Counter, type Env, type Family, messageOf, sleep } from "../../base/index.ts";
+import { type Clock, type Counter, type Env, type Family, messageOf, omitUndefined, sleep } from "../../base/index.ts";
 import {
   type DeepReadonly,
   describeMissingPermission,
@@ -9,6 +9,7 @@ import {
   type Job,
   type KubeObject,
   type ListerWatcher,
+  type ListPage,
   NEVER_READS_SECRETS,
   type ObjectRef,
   type Pod,
@@ -19,18 +20,9 @@ import {
 import type { ObjectReader, Gap } from "../cluster-view.ts";
 import { lookupsTotal } from "../metrics.ts";
 import { typeKey } from "../owners/owner-type.ts";
-import { pluralOf, type UnreadParts } from "../unread.ts";
+import { describeUndecodable, pluralOf, type UnreadParts } from "../unread.ts";
 import { byLabel, byName, type Dependency, eventsAbout } from "./dependencies.ts";
-
-/** Objects that a check needs and no cache holds: those with this name or label, or the events about the object with this UID. */
-export interface Lookup {
-  readonly resource: Resource;
-  /** Undefined for cluster-scoped types. */
-  readonly namespace: string | undefined;
-  readonly by: "name" | "label" | "about";
-  readonly label?: string;
-  readonly value: string;
-}
+import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
 
 /** Receives changed answers. */
 export interface LookupUser {
@@ -42,6 +34,10 @@ export interface LookupUser {
 export interface LookupReaderOptions {
   readonly client: Pick<ListerWatcher, "list">;
   readonly env: Env;
+  /** The namespaces that are evaluated. Only without them may a list cover the cluster. */
+  readonly namespaces?: readonly string[];
+  /** A user waits for one evaluation, so there are no pauses between requests. */
+  readonly once?: boolean;
 }
 
 type Answer = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
@@ -50,38 +46,41 @@ type Answer = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { read
 const WAIT_MS = 10_000;
 /** While an object looks wrong, its answers are read again this often: nothing announces their changes. */
 const REFRESH_MS = 60_000;
-/** Pause between two reads of one type, so that many suspects at the same time do not load the API server. */
+/** Pause after a read of one type, for each of its requests, so that many suspects at the same time do not load the API server. */
 const PAUSE_MS = 200;
 /** Time until a forbidden or missing type is tried again. */
 const RETRY_MS = 10 * 60_000;
-/** From this many similar lookups on, one list of everything is cheaper than a list for each. */
-const BATCH_FROM = 9;
-/** Longest list that may answer several lookups. */
-const MAX_LISTED = 10_000;
 
 /**
  * Reads objects for checks that no cache holds, only while an object looks wrong. `read` never waits: it returns what is known, starts the
  * read if necessary, and users are notified when the answer arrives or changes.
  *
  * Each type has at most one read in progress. Equal lookups share an answer, and many similar lookups share a list. Secrets are never read.
+ * On average, a type gets at most 300 requests per minute.
  */
 export class LookupReader {
   readonly #client: LookupReaderOptions["client"];
+  readonly #mayListCluster: boolean;
+  readonly #once: boolean;
   readonly #clock: Clock;
   readonly #log: Env["log"];
   readonly #reads: Family<keyof typeof lookupsTotal.labels, Counter>;
   readonly #users: LookupUser[] = [];
   readonly #answers: Map<Dependency, { readonly lookup: Lookup; readonly answer: Answer }> = new Map();
   /** Lookups without an answer, and when each was first requested (wall time). */
-  readonly #pending: Map<Dependency, number> = new Map();
+  readonly #pending: Map<Dependency, { readonly lookup: Lookup; readonly since: number }> = new Map();
   readonly #queues: Map<string, LookupQueue> = new Map();
   readonly #reading: Map<string, Promise<void>> = new Map();
   /** Answers for whole types and namespaces that cannot be read, and until when (monotonic time). */
   readonly #unreadable: Map<string, { readonly answer: Answer; readonly until: number }> = new Map();
   readonly #failures: Map<string, { readonly error: string; readonly namespace: string | undefined }> = new Map();
   #signal: AbortSignal | undefined;
+  /** Why no more lookups are answered. */
+  #gaveUp: string | undefined;
 
-  constructor({ client, env }: LookupReaderOptions) {
+  constructor({ client, env, namespaces = [], once = false }: LookupReaderOptions) {
+    this.#mayListCluster = namespaces.length === 0;
+    this.#once = once;
     this.#client = client;
     this.#clock = env.clock;
     this.#log = env.log;
@@ -122,13 +121,19 @@ export class LookupReader {
     while (this.#reading.size > 0) await Promise.all(this.#reading.values());
   }
 
+  /** Answers the waiting lookups, and all later ones, with a note. Call this after `run` has ended. */
+  giveUp(why: string): void {
+    this.#gaveUp = why;
+    for (const { lookup } of this.#pending.values()) this.#answer(lookup, { note: cannotList(lookup.resource, why) });
+  }
+
   /** Lookups wait until this runs. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;
     for (const type of this.#queues.keys()) this.#start(type);
     while (!signal.aborted) {
       await sleep(this.#clock, REFRESH_MS, signal).catch(() => {}); // aborted: the loop ends
-      this.#refresh();
+      if (!signal.aborted) this.#refresh();
     }
     await this.whenIdle();
   }
@@ -144,11 +149,11 @@ export class LookupReader {
 
   #request(lookup: Lookup, dependency: Dependency): Gap {
     const now = this.#clock.now();
-    const since = this.#pending.get(dependency);
+    const since = this.#pending.get(dependency)?.since;
     if (since !== undefined) return now - since < WAIT_MS ? { waitUntil: since + WAIT_MS } : {};
-    this.#pending.set(dependency, now);
+    this.#pending.set(dependency, { lookup, since: now });
     const type = typeKey(lookup.resource);
-    const queue = this.#queues.get(type) ?? new LookupQueue();
+    const queue = this.#queues.get(type) ?? new LookupQueue(this.#mayListCluster);
     this.#queues.set(type, queue);
     queue.add(lookup);
     this.#start(type);
@@ -166,60 +171,64 @@ export class LookupReader {
   async #readAll(type: string, queue: LookupQueue, signal: AbortSignal): Promise<void> {
     await Promise.resolve(); // the same evaluation may request more
     for (let batch = queue.take(); batch && !signal.aborted; batch = queue.take()) {
-      await this.#read(batch, queue, signal);
-      await sleep(this.#clock, PAUSE_MS, signal).catch(() => {}); // aborted: the loop ends
+      const requests = await this.#read(batch, queue, signal);
+      if (!this.#once) await sleep(this.#clock, requests * PAUSE_MS, signal).catch(() => {}); // aborted: the loop ends
     }
     // In the same turn as the last `take`, so that no lookup is left in the queue.
     this.#reading.delete(type);
   }
 
-  async #read(batch: Batch, queue: LookupQueue, signal: AbortSignal): Promise<void> {
-    const [lookup] = batch;
-    const { group, resource } = lookup.resource;
+  /** Returns the number of requests. */
+  async #read(batch: Batch, queue: LookupQueue, signal: AbortSignal): Promise<number> {
+    const [{ resource: type }] = batch.lookups;
+    const { group, resource } = type;
     const count = (result: "success" | "forbidden" | "not_served" | "error"): void =>
       this.#reads.labels({ group, resource, result }).inc();
+    const matches = new Matches(batch);
+    let pages = 0;
     try {
-      const scope = batch.length > 1 ? familyScope(lookup) : lookupScope(lookup);
-      const objects: DeepReadonly<KubeObject>[] = [];
-      for await (const { items } of this.#client.list(lookup.resource, { ...scope, signal })) {
-        for (const item of items) objects.push(item);
-        if (batch.length > 1 && objects.length > MAX_LISTED) return queue.putBack(batch);
+      for await (const page of this.#client.list(type, { ...listScope(batch), signal })) {
+        matches.add(page);
+        pages += 1;
+        if (page.last || pages < batch.maxPages) continue;
+        queue.putBack(batch);
+        return pages;
       }
       count("success");
-      if (this.#failures.get(typeKey(lookup.resource))?.namespace === lookup.namespace) {
-        this.#failures.delete(typeKey(lookup.resource));
-      }
-      const byValue = Map.groupBy(objects, (object) => valueIn(lookup, object));
-      for (const each of batch) this.#answer(each, { objects: byValue.get(each.value) ?? [] });
+      if (this.#failures.get(typeKey(type))?.namespace === batch.namespace) this.#failures.delete(typeKey(type));
+      for (const each of batch.lookups) this.#answer(each, matches.answerTo(each));
+      return Math.max(1, pages);
     } catch (error) {
-      if (signal.aborted) return;
+      if (signal.aborted) return pages;
       count(isNotFound(error) ? "not_served" : isForbidden(error) ? "forbidden" : "error");
       this.#failed(batch, error);
+      return pages + 1;
     }
   }
 
-  #failed(batch: Batch, error: unknown): void {
-    const [{ resource, namespace }] = batch;
-    if (isNotFound(error)) return this.#answerAll(batch, typeKey(resource), { objects: [] });
+  #failed({ lookups, namespace }: Batch, error: unknown): void {
+    const [{ resource }] = lookups;
+    if (isNotFound(error)) return this.#answerAll(lookups, typeKey(resource), { objects: [] });
     const isDenied = isForbidden(error);
     const note = isDenied
       ? describeMissingPermission({ ...resource, verbs: ["list"], namespace })
-      : `cannot list ${pluralOf(resource)}: ${messageOf(error)}`;
+      : cannotList(resource, messageOf(error));
     if (this.#failures.get(typeKey(resource))?.error !== note) this.#log.warn("Lookup failed", { error: note });
     this.#failures.set(typeKey(resource), { error: note, namespace });
-    if (isDenied) return this.#answerAll(batch, `${typeKey(resource)} ${namespace ?? ""}`, { note });
+    if (isDenied) return this.#answerAll(lookups, `${typeKey(resource)} ${namespace ?? ""}`, { note });
     // An old answer is better than none.
-    for (const lookup of batch) this.#answer(lookup, this.#answers.get(dependencyOf(lookup))?.answer ?? { note });
+    for (const lookup of lookups) this.#answer(lookup, this.#answers.get(dependencyOf(lookup))?.answer ?? { note });
   }
 
   /** The answer holds for every lookup of the type, or of the type in one namespace. */
-  #answerAll(batch: Batch, key: string, answer: Answer): void {
+  #answerAll(lookups: readonly Lookup[], key: string, answer: Answer): void {
     this.#unreadable.set(key, { answer, until: this.#clock.monotonic() + RETRY_MS });
-    for (const lookup of batch) this.#answer(lookup, answer);
+    for (const lookup of lookups) this.#answer(lookup, answer);
   }
 
   #unreadableAnswer({ resource, namespace }: Lookup): Answer | undefined {
     if (isSecret(resource)) return { note: NEVER_READS_SECRETS };
+    if (this.#gaveUp !== undefined) return { note: cannotList(resource, this.#gaveUp) };
     const type = typeKey(resource);
     const known = this.#unreadable.get(type) ?? this.#unreadable.get(`${type} ${namespace ?? ""}`);
     return known && known.until > this.#clock.monotonic() ? known.answer : undefined;
@@ -233,6 +242,10 @@ export class LookupReader {
     if (before && versionOf(before) === versionOf(answer)) return;
     for (const user of this.#users) user.changed(dependency);
   }
+}
+
+function cannotList(resource: Resource, why: string): string {
+  return `cannot list ${pluralOf(resource)}: ${why}`;
 }
 
 function versionOf(answer: Answer): string {
@@ -252,16 +265,43 @@ function lookupScope({ namespace, by, label, value }: Lookup): Scope {
   return { ...scope, fieldSelector: `${field}=${value.replace(/[\\,=]/g, String.raw`\$&`)}` };
 }
 
-/** Lookups of one family differ only in their values, so one list can answer all of them. */
-function familyOf({ namespace = "", by, label = "" }: Lookup): string {
-  return `${namespace} ${by} ${label}`;
+function listScope({ lookups, namespace }: Batch): Scope {
+  const [first] = lookups;
+  return lookups.length === 1 ? lookupScope(first) : omitUndefined({ namespace, labelSelector: first.label });
 }
 
-function familyScope({ namespace, label }: Lookup): Scope {
-  return {
-    ...(namespace === undefined ? {} : { namespace }),
-    ...(label === undefined ? {} : { labelSelector: label }),
-  };
+/** Keeps only the objects of a list that its lookups ask for, so that a long list needs no more memory. */
+class Matches {
+  readonly #batch: Batch;
+  readonly #answers: Map<string, { objects: DeepReadonly<KubeObject>[] } | { note: string }>;
+
+  constructor(batch: Batch) {
+    this.#batch = batch;
+    this.#answers = new Map(
+      batch.lookups.map(({ namespace, value }) => [this.#keyOf(namespace, value), { objects: [] }]),
+    );
+  }
+
+  add({ items, undecodable = [] }: ListPage<KubeObject>): void {
+    const [first] = this.#batch.lookups;
+    for (const object of items) {
+      const answer = this.#answers.get(this.#keyOf(object.metadata.namespace, valueIn(first, object)));
+      if (answer && "objects" in answer) answer.objects.push(object);
+    }
+    for (const { object, why } of undecodable) {
+      const key = object && this.#keyOf(object.metadata.namespace, valueIn(first, object));
+      if (key === undefined || !this.#answers.has(key)) continue;
+      this.#answers.set(key, { note: describeUndecodable(first.resource, { object, why }) });
+    }
+  }
+
+  answerTo({ namespace, value }: Lookup): Answer {
+    return this.#answers.get(this.#keyOf(namespace, value)) ?? { objects: [] };
+  }
+
+  #keyOf(namespace = "", value = ""): string {
+    return `${this.#batch.namespace ?? namespace} ${value}`;
+  }
 }
 
 function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): string | undefined {
@@ -269,42 +309,6 @@ function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): 
   if (by === "name") return metadata.name;
   if (by === "label") return metadata.labels?.[label];
   return (object as DeepReadonly<Event>).involvedObject?.uid;
-}
-
-type Batch = readonly [Lookup, ...Lookup[]];
-
-/** Waiting lookups of one type. Families take turns. */
-class LookupQueue {
-  readonly #families: Map<string, Set<Lookup>> = new Map();
-  /** Families whose common list was too long. */
-  readonly #long: Set<string> = new Set();
-
-  add(lookup: Lookup): void {
-    const family = familyOf(lookup);
-    const lookups = this.#families.get(family) ?? new Set();
-    this.#families.set(family, lookups.add(lookup));
-  }
-
-  /** Each of these now gets a list of its own. */
-  putBack(batch: Batch): void {
-    this.#long.add(familyOf(batch[0]));
-    for (const lookup of batch) this.add(lookup);
-  }
-
-  /** Returns one lookup, or a whole family if it is large enough. */
-  take(): Batch | undefined {
-    const [next] = this.#families;
-    if (!next) return undefined;
-    const [family, lookups] = next;
-    const isBatch = lookups.size >= BATCH_FROM && !this.#long.has(family);
-    const [first, ...others] = isBatch ? lookups : [...lookups].slice(0, 1);
-    this.#families.delete(family);
-    if (!first) return undefined;
-    for (const lookup of [first, ...others]) lookups.delete(lookup);
-    if (lookups.size > 0) this.#families.set(family, lookups);
-    else this.#long.delete(family);
-    return [first, ...others];
-  }
 }
 
 /** Cached objects, and lookups for what no cache holds. */

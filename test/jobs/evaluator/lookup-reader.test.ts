@@ -83,7 +83,7 @@ describe("the lookup reader", () => {
     expect(reads).toBe(events.length);
   });
 
-  it("serves other namespaces while one has too many objects for a common list", async () => {
+  it("serves other namespaces while one has a long list", async () => {
     const many = Array.from({ length: 10_001 }, (_, index) => eventAbout("nobody", index));
     await using reading = new Reading(({ namespace, fieldSelector }) =>
       namespace === "crowd" && fieldSelector === undefined ? many : [],
@@ -91,7 +91,7 @@ describe("the lookup reader", () => {
     for (let index = 0; index < 1_000; index += 1) reading.read("crowd", `job-${index}`);
     await reading.clock.advance(1_000);
     for (const name of ["a", "b"]) reading.read(name, "job");
-    await reading.clock.advance(2_000);
+    await reading.clock.advance(4_000);
     expect([reading.read("a", "job"), reading.read("b", "job")]).toEqual([[], []]);
     reading.hasSuspects = true;
     await reading.clock.advance(300_000);
@@ -102,11 +102,12 @@ describe("the lookup reader", () => {
     const many = Array.from({ length: 10_001 }, (_, index) => eventAbout("nobody", index));
     await using reading = new Reading(({ fieldSelector }) => (fieldSelector === undefined ? many : []));
     for (let round = 0; round < 5; round += 1) {
-      for (let index = 0; index < 100; index += 1) reading.read("crowd", `job-${index}`);
+      for (let index = 0; index < 20; index += 1) reading.read("crowd", `job-${index}`);
       await reading.clock.advance(1_000);
     }
     await reading.clock.advance(20_000);
-    expect(reading.lists.filter(({ fieldSelector }) => fieldSelector !== undefined)).toHaveLength(100);
+    expect(reading.lists.filter(({ fieldSelector }) => fieldSelector !== undefined)).toHaveLength(20);
+    expect(reading.lists).toHaveLength(21);
   });
 
   it("logs a repeated failure once, and again if the error changes", async () => {
