@@ -14,6 +14,7 @@ import { admissionDenied } from "./checks/admission-denied.ts";
 import { containerConfig } from "./checks/container-config.ts";
 import { crashLoop } from "./checks/crash-loop.ts";
 import { deadlineIgnored } from "./checks/deadline-ignored.ts";
+import { evictionLoop } from "./checks/eviction-loop.ts";
 import { failureNotRecorded } from "./checks/failure-not-recorded.ts";
 import { imagePull } from "./checks/image-pull.ts";
 import { indexesBlocked } from "./checks/indexes-blocked.ts";
@@ -59,7 +60,7 @@ import { volumeMount } from "./checks/volume-mount.ts";
 import type { ClusterView, Workload } from "./cluster-view.ts";
 import type { OwnerObject } from "./owners/owner.ts";
 import { captfOwners, type OwnerRules } from "./owners/rules.ts";
-import { isDeleting, isFinishing, isManagedElsewhere, isSuspended } from "./state/job.ts";
+import { isDeleting, isFinishing, isManagedElsewhere, isRemovedByTtl, isSuspended } from "./state/job.ts";
 import { hasAdmissionGate } from "./state/kueue.ts";
 import { hasUnfinishedPods, isRunningNormally, isTracked } from "./state/pod.ts";
 
@@ -68,6 +69,18 @@ const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
   applies: (job, cluster) => !cluster.podsOf(job.metadata.uid).every(isRunningNormally),
 };
 
+/** A TTL does not undo a failure, so this stage also follows "being deleted". */
+const result: Stage<Job> = {
+  stage: "finished",
+  applies: (job) => isFinishedJob(job) && (!isDeleting(job) || isRemovedByTtl(job)),
+  checks: [jobFailed],
+  final: true,
+  general: true,
+};
+
+/** The checks for a Job that its TTL has removed. */
+export const removedJobOrder: readonly Stage<Job>[] = [result];
+
 /**
  * The checks for a Job, from the most certain explanation to the least certain one. `evaluateObject` reports the first finding that is
  * old enough.
@@ -75,7 +88,7 @@ const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
 export const jobOrder: readonly Stage<Job>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
   { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: false },
-  { stage: "finished", applies: isFinishedJob, checks: [jobFailed], final: true },
+  result,
   {
     stage: "finishing",
     applies: isFinishing,
@@ -120,7 +133,19 @@ export const jobOrder: readonly Stage<Job>[] = [
     final: true,
     general: true,
   },
+  // Last, because its finding is `info` and must hide no other.
+  {
+    stage: "has a pod failure policy",
+    applies: mayIgnoreEvictions,
+    checks: [evictionLoop],
+    final: true,
+    general: true,
+  },
 ];
+
+function mayIgnoreEvictions(job: DeepReadonly<Job>): boolean {
+  return job.spec.podFailurePolicy !== undefined && !isFinishedJob(job) && !isDeleting(job) && !isSuspended(job);
+}
 
 function hasQueuedPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   return cluster.podsOf(job.metadata.uid).some(hasAdmissionGate) && isWaiting(job, cluster) && !isFinishing(job);

@@ -15,6 +15,7 @@ import {
   type Time,
 } from "../kube/index.ts";
 import type { PodFailure } from "./state/pod-failure.ts";
+import type { LastWords } from "./state/run-events.ts";
 
 /** Fields of a Node that show whether its kubelet is alive. */
 export interface Node extends KubeObject {
@@ -125,6 +126,13 @@ export interface ClusterView {
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
   /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
   lastFailureOf(uid: string): PodFailure | undefined;
+  /** What events say or have said about the end of a failed Job. In a cluster this is a lookup. */
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined;
+  /**
+   * When the newest finished run of a series was created (wall time in milliseconds), even if it no longer exists. Ignores Jobs that have
+   * an owner and no TTL: see `jobsOf`.
+   */
+  newestRunOf(series: string): number | undefined;
   /** Jobs whose controller has this UID. */
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** Returns null if the object does not exist. Secrets are always unknown. */
@@ -138,6 +146,8 @@ export interface ClusterView {
   ): readonly DeepReadonly<T>[] | undefined;
   /** Events about this object, in no order. In a cluster this is a lookup: ask only if the object looks wrong. */
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined;
+  /** Events about a Job and its pods, also deleted ones, without routine events. Includes those of Jobs with similar names. A lookup too. */
+  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined;
   /** The controller of this object if it is cached. Never causes a lookup. */
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
   /**
@@ -174,5 +184,6 @@ export interface ObjectReader {
     gaps?: Gap[],
   ): readonly DeepReadonly<T>[] | undefined;
   eventsAbout(object: DeepReadonly<KubeObject>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
+  eventsOfRun(job: DeepReadonly<Job>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
 }

@@ -12,6 +12,7 @@ import {
   resources,
 } from "../kube/index.ts";
 import type { ObjectReader, Gap } from "./cluster-view.ts";
+import { stemOf, stemOfEvent } from "./state/run-events.ts";
 
 type Type = Pick<Resource, "group" | "version" | "resource">;
 
@@ -24,6 +25,7 @@ export class Snapshot implements ObjectReader {
   readonly #byUid: Map<string, DeepReadonly<KubeObject>> = new Map();
   readonly #byOwner: Index = new Index();
   readonly #eventsAbout: Index = new Index();
+  readonly #eventsByStem: Index = new Index();
   /** By type, then by label. A label is indexed when it is first asked for. */
   readonly #byLabel: Map<string, Map<string, Index>> = new Map();
   readonly #undecodable: Set<DeepReadonly<KubeObject>> = new Set();
@@ -109,6 +111,11 @@ export class Snapshot implements ObjectReader {
     return this.#eventsAbout.list(metadata.uid);
   }
 
+  eventsOfRun({ metadata }: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
+    if (!this.knows(resources.events)) return undefined;
+    return this.#eventsByStem.list(`${metadata.namespace ?? ""} ${stemOf(metadata.name)}`);
+  }
+
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     return this.#byUid.get(controllerOf(object)?.uid ?? "");
   }
@@ -128,6 +135,8 @@ export class Snapshot implements ObjectReader {
     if (owner !== undefined) yield [this.#byOwner, ownerGroup(resource, owner)];
     const about = (object as DeepReadonly<Event>).involvedObject?.uid;
     if (about !== undefined && resource.kind === resources.events.kind) yield [this.#eventsAbout, about];
+    const stem = resource.kind === resources.events.kind ? stemOfEvent(object) : undefined;
+    if (stem !== undefined) yield [this.#eventsByStem, `${object.metadata.namespace ?? ""} ${stem}`];
     for (const [label, index] of this.#byLabel.get(resourceName(resource)) ?? []) {
       const group = labelGroup(object, label);
       if (group !== undefined) yield [index, group];

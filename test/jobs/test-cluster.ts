@@ -1,11 +1,20 @@
 import { type ClusterView, Snapshot } from "../../src/jobs/index.ts";
-import type { DeepReadonly, KubeObject } from "../../src/kube/index.ts";
+import { type LastWords, lastWordsIn } from "../../src/jobs/state/run-events.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../src/kube/index.ts";
 
 /** A snapshot as checks see it. Remembers observed states between evaluations, as an evaluator does. */
 export class TestCluster extends Snapshot implements ClusterView {
   readonly #states: Map<string, { readonly token: string; readonly sinceMs: number }> = new Map();
 
   lastFailureOf(): undefined {
+    return undefined;
+  }
+
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
+    return lastWordsIn(job, this.eventsOfRun(job) ?? []);
+  }
+
+  newestRunOf(): undefined {
     return undefined;
   }
 

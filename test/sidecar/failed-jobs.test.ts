@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
@@ -177,6 +178,129 @@ describe("a failed Job", () => {
       await jobs(url, "--output=json", "--termination-messages=false"),
     ];
     expect(JSON.stringify(others)).not.toContain("hunter2");
+  });
+});
+
+/** Without an evaluation in between, so that a deletion can follow at once. */
+function run(name: string, type: string, { ttl = 0, agoMs = 0 } = {}): void {
+  const conditions = [{ type, status: "True", lastTransitionTime: time(agoMs) }];
+  const draft = { metadata: { ownerReferences }, spec: { ttlSecondsAfterFinished: ttl } };
+  const { uid } = addJob(cluster, name, draft);
+  if (type === "Failed") addPod(cluster, name, uid, WITH_MESSAGE);
+  cluster.objects.patch(resources.jobs, name, { status: { conditions } });
+}
+
+async function remove(name: string): Promise<void> {
+  if (cluster.objects.get(resources.pods, `${name}-x`)) {
+    cluster.objects.delete(resources.pods, `${name}-x`, { gracePeriodSeconds: 0 });
+  }
+  cluster.objects.delete(resources.jobs, name);
+  await cluster.settle({ advance: 2_000 });
+}
+
+describe("a failed Job with a TTL", () => {
+  const DAY_MS = 24 * 3_600_000;
+
+  it("stays although it is gone at once, is replaced by a later failure, and ends with a success that is gone too", async () => {
+    run("a", "Failed");
+    await remove("a");
+    expect((await answer()).findings).toMatchObject([
+      { message: "Container main exited with code 3 (application error)", owner: { name: "export" } },
+    ]);
+    run("b", "Failed");
+    await remove("b");
+    expect(await reported()).toEqual(["b failed warning"]);
+    run("c", "Complete");
+    await remove("c");
+    expect(await reported()).toEqual([]);
+  });
+
+  it.each([
+    [60, ["a failed warning"]],
+    [30, []],
+  ])("of 60 seconds that is deleted after %i leaves %j", async (seconds, expected) => {
+    run("a", "Failed", { ttl: 60 });
+    await cluster.settle({ advance: seconds * 1_000 });
+    await remove("a");
+    expect(await reported()).toEqual(expected);
+  });
+
+  it("stays while a finalizer delays its removal", async () => {
+    run("a", "Failed");
+    cluster.objects.patch(resources.jobs, "a", { metadata: { finalizers: ["example.com/archive"] } });
+    await remove("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+  });
+
+  it("outlasts 24 hours with an owner, and ends when that is deleted", async () => {
+    run("a", "Failed", { agoMs: DAY_MS - 5_000 });
+    await remove("a");
+    await cluster.settle({ advance: 5_000 });
+    expect(await reported()).toEqual(["a failed info"]);
+    cluster.objects.delete(resources.cronJobs, "export");
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
+  it("ends after 24 hours without an owner", async () => {
+    ownerReferences = [];
+    run("a", "Failed", { agoMs: DAY_MS - 5_000 });
+    await remove("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+    await cluster.settle({ advance: 5_000 });
+    expect(await reported()).toEqual([]);
+  });
+
+  it("stays while a Job with the same name runs, until that succeeds", async () => {
+    ownerReferences = [];
+    run("a", "Failed");
+    await remove("a");
+    await start("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+    await finish("a", "Complete");
+    expect(await reported()).toEqual([]);
+  });
+
+  it.each(["before", "during"])(
+    "survives a restart if it is removed %s it, without its termination message",
+    async (when) => {
+      const stateDir = folderOf({});
+      const first = await startSidecar(cluster, { stateDir });
+      run("a", "Failed");
+      await (when === "before" ? remove("a") : cluster.settle());
+      await first.stop();
+      if (when === "during") await remove("a");
+      expect(readFileSync(join(stateDir, "observed-states.json"), "utf8")).not.toContain("hunter2");
+      await using second = await startSidecar(cluster, { stateDir });
+      expect((await answer(second)).findings).toMatchObject([
+        { severity: "warning", message: "Container main exited with code 3 (application error)" },
+      ]);
+    },
+  );
+});
+
+const lookups = async (): Promise<unknown> => /^stalewatch_lookups_total.*"events".*$/m.exec(await metrics())?.[0];
+
+describe("the events of a deleted pod", () => {
+  it("explain a failed Job, also after they expire", async () => {
+    addJob(cluster, "a", { status: { startTime: time() } });
+    cluster.objects.create(resources.events, {
+      metadata: { name: "down" },
+      involvedObject: { kind: "Pod", namespace: "default", name: "a-znqk9" },
+      reason: "ScaleDown",
+      message: "deleting pod for node scale down",
+      firstTimestamp: time(),
+    });
+    await finish("a");
+    const expected = [{ reason: "Evicted", message: "The pod was evicted: deleting pod for node scale down" }];
+    expect((await answer()).findings).toMatchObject(expected);
+    cluster.objects.delete(resources.events, "down");
+    await cluster.settle({ advance: 180_000 });
+    const before = await lookups();
+    await cluster.settle({ advance: 180_000 });
+    expect((await answer()).findings).toMatchObject(expected);
+    expect(before).toBeDefined();
+    expect(await lookups()).toBe(before);
   });
 });
 

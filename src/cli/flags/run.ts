@@ -105,7 +105,7 @@ export const runFlags: Flags<RunSettings> = {
   }),
   stateDir: flag(
     "--state-dir DIR",
-    "folder that survives restarts; keeps the ages of problems that have no timestamp in the API",
+    "folder that survives restarts; keeps the ages of problems that have no timestamp in the API, and failures whose Job a TTL removes",
     text,
   ),
   maxSeries: flag("--max-series N", "maximum number of per-object series per metric", integer(0, 1_000_000), {

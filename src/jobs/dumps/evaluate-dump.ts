@@ -86,6 +86,10 @@ class DatedObjects implements ObjectReader {
     return this.#from(resources.events, object.metadata.namespace).eventsAbout(object);
   }
 
+  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
+    return this.#from(resources.events, job.metadata.namespace).eventsOfRun(job);
+  }
+
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     return this.#dump.snapshot.ownerOf(object);
   }

@@ -67,6 +67,9 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
   return {
     podsOf: () => [pod],
     lastFailureOf: () => undefined,
+    lastWordsAbout: () => undefined,
+    newestRunOf: () => undefined,
+    eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),
     find: (resource, ref) => cluster.find(resource, ref),
     byLabel: (resource, namespace, label, value) => cluster.byLabel(resource, namespace, label, value),

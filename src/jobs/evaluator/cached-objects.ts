@@ -75,6 +75,10 @@ export class CachedObjects implements ObjectReader {
     return undefined;
   }
 
+  eventsOfRun(): undefined {
+    return undefined;
+  }
+
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     const owner = controllerOf(object);
     const lister = owner && this.#find(typeKey(typeOfOwner(owner)))?.lister;

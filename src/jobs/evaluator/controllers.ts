@@ -1,4 +1,4 @@
-import { type Env, omitUndefined, resolveEnv } from "../../base/index.ts";
+import { type Env, omitUndefined, resolveEnv, type Timer } from "../../base/index.ts";
 import type { Informer } from "../../cache/index.ts";
 import {
   Controller,
@@ -13,7 +13,9 @@ import {
 import {
   type DeepReadonly,
   type Job,
+  keyOf,
   type KubeObject,
+  type ObjectRef,
   type Resource,
   resources,
   type Scope,
@@ -53,7 +55,7 @@ export interface EvaluationControllersOptions {
   readonly ownerRules?: readonly OwnerRules[];
   /** Called for each reconciled Job. */
   readonly onJob?: (job: DeepReadonly<Job>) => void;
-  /** Keeps the ages of states without an API timestamp over a restart. Defaults to none. */
+  /** Keeps the ages of states without an API timestamp, and the failures of Jobs with a TTL, over a restart. Defaults to none. */
   readonly savedStates?: SavedStates;
   readonly env?: Partial<Env>;
 }
@@ -72,6 +74,8 @@ export class EvaluationControllers {
   readonly #objects: ObjectReader;
   readonly #running: { readonly evaluator: Evaluator; readonly controller: Controller<KubeObject, "NextThreshold"> }[] =
     [];
+  /** For Jobs that their TTL has removed, by key. A controller cannot requeue an object that does not exist. */
+  readonly #timers: Map<string, Timer> = new Map();
   #owners = 0;
 
   constructor(options: EvaluationControllersOptions) {
@@ -117,14 +121,15 @@ export class EvaluationControllers {
     const source = <T extends KubeObject>(resource: Resource<T>): { resource: Resource<T>; scope: Scope } => {
       return { resource, scope: cachedScope(resource, namespace) };
     };
-    const controller = new Controller<KubeObject, "NextThreshold">(nameOf(name), {
+    const controller: Controller<KubeObject, "NextThreshold"> = new Controller(nameOf(name), {
       for: source(type.resource),
       watches: [
         ...type.reads.map((resource) => {
           return defineWatch(
             { ...source(resource), predicate: (object, old) => affectsOthers(resource, object, old) },
             (object) => {
-              evaluator.observe(resource, object);
+              const other = evaluator.observe(resource, object);
+              if (other) controller.enqueue(other);
               return evaluator.affectedBy(resource, object);
             },
           );
@@ -136,11 +141,35 @@ export class EvaluationControllers {
       intervals: [NextThreshold],
       concurrency,
       reconcile: (context) => this.#reconcile(evaluator, seenUntil, context),
-      onDeleted: (ref) => evaluator.delete(ref),
+      onDeleted: (ref) => this.#deleted(evaluator, controller, ref),
       ...(type.select && { select: (object) => type.select?.(object) === true }),
     });
     this.#running.push({ evaluator, controller });
+    if (type.resource === resources.jobs) this.#restoreFailures(evaluator, controller);
     return controller;
+  }
+
+  #restoreFailures({ runs }: Evaluator, controller: Pick<Controller<KubeObject>, "enqueue">): void {
+    const { savedStates, namespace } = this.#options;
+    for (const kept of savedStates?.takeFailures(namespace, () => runs.kept()) ?? []) {
+      runs.restore(kept, this.#env.clock.now());
+      controller.enqueue(kept.job.metadata);
+    }
+  }
+
+  #deleted(evaluator: Evaluator, controller: Pick<Controller<KubeObject>, "enqueue">, ref: ObjectRef): void {
+    const { clock } = this.#env;
+    const dueAt = evaluator.delete(ref, clock.now());
+    if (evaluator.type.resource !== resources.jobs) return;
+    const key = keyOf(ref);
+    this.#timers.get(key)?.cancel();
+    this.#timers.delete(key);
+    if (dueAt === undefined) return;
+    const delayMs = Math.max(1, dueAt - clock.now());
+    this.#timers.set(
+      key,
+      clock.setTimer(() => controller.enqueue(ref), delayMs, { unref: true }),
+    );
   }
 
   #reconcile(

@@ -16,6 +16,8 @@ import {
 } from "../../kube/index.ts";
 import { typeKey } from "../owners/owner-type.ts";
 import { isRunningNormally } from "../state/pod.ts";
+import { stemOfEvent } from "../state/run-events.ts";
+import { seriesOf } from "../state/series.ts";
 
 /**
  * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
@@ -41,6 +43,11 @@ const EVENTS_ABOUT = `${typeKey(resources.events)} about `;
 
 export function eventsAbout(uid: string): Dependency {
   return EVENTS_ABOUT + uid;
+}
+
+/** The events of the Jobs whose names have this stem, and of their pods. */
+export function eventsByStem(namespace: string, stem: string): Dependency {
+  return `${EVENTS_ABOUT}${namespace}/${stem}`;
 }
 
 export function isEvents(dependency: Dependency): boolean {
@@ -91,6 +98,11 @@ function hasSameMetadata(
 
 const JOB = typeKey(resources.jobs);
 
+/** Unfinished Jobs never change the findings of other Jobs of their series. */
+function finishedSeriesOf(job: DeepReadonly<Job>): string | undefined {
+  return isFinishedJob(job) ? seriesOf(job) : undefined;
+}
+
 /** Index from dependencies to the evaluated objects whose findings have them. */
 export class Dependencies {
   readonly #dependents: Map<Dependency, Set<string>> = new Map();
@@ -117,15 +129,15 @@ export class Dependencies {
     if (!this.#types.has(typeKey(resource))) return;
     const { namespace = "", labels = {} } = object.metadata;
     yield* this.dependentsOf(byName(resource, object.metadata));
-    const owner = controllerOf(object);
-    // Unfinished Jobs never change the findings of other Jobs with the same owner.
-    const isCounted = typeKey(resource) !== JOB || isFinishedJob(object as DeepReadonly<Job>);
-    if (owner && isCounted) yield* this.dependentsOf(byOwner(resource, owner.uid));
+    const owner = typeKey(resource) === JOB ? finishedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
+    if (owner !== undefined) yield* this.dependentsOf(byOwner(resource, owner));
     for (const [label, value] of Object.entries(labels)) {
       yield* this.dependentsOf(byLabel(resource, namespace, label, value));
     }
     const about = (object as DeepReadonly<Event>).involvedObject?.uid;
     if (about !== undefined) yield* this.dependentsOf(eventsAbout(about));
+    const stem = stemOfEvent(object);
+    if (stem !== undefined) yield* this.dependentsOf(eventsByStem(namespace, stem));
   }
 
   #add(dependency: Dependency, key: string): void {

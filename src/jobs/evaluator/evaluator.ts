@@ -1,4 +1,3 @@
-import { BoundedMap } from "../../base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -9,15 +8,18 @@ import {
   type KubeObject,
   type ObjectRef,
   type Pod,
+  refOf,
   type Resource,
   resources,
 } from "../../kube/index.ts";
+import { removedJobOrder } from "../checks.ts";
 import type { ObjectReader, ClusterView, Gap } from "../cluster-view.ts";
-import { evaluateObject } from "../evaluate-object.ts";
+import { evaluateObject, type Evaluation } from "../evaluate-object.ts";
 import type { Finding } from "../finding.ts";
 import type { Findings, TypeFindings } from "../findings.ts";
-import { failureOf, laterFailure, type PodFailure } from "../state/pod-failure.ts";
+import type { PodFailure } from "../state/pod-failure.ts";
 import { waitingPods } from "../state/pod-step.ts";
+import { type LastWords, stemOf } from "../state/run-events.ts";
 import type { ThresholdRules } from "../thresholds.ts";
 import {
   byLabel,
@@ -26,11 +28,13 @@ import {
   Dependencies,
   type Dependency,
   eventsAbout,
+  eventsByStem,
   isEvents,
   typeOfOwner,
 } from "./dependencies.ts";
 import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
 import { RememberedEvents, type Warnings } from "./remembered-events.ts";
+import { RunMemory } from "./run-memory.ts";
 import type { EvaluatedType } from "./types.ts";
 
 export interface EvaluatorOptions {
@@ -48,27 +52,22 @@ export interface EvaluatorOptions {
   readonly once?: boolean;
 }
 
-/** About 2 MB. The Jobs that were evaluated longest ago are forgotten first. */
-const MAX_FAILURES = 5_000;
-
-/** The last failure of a pod, by the UID of its Job. */
-type Failures = BoundedMap<string, PodFailure>;
-
 /**
  * Evaluates the objects of one type and keeps their findings. Live clusters, dumps and recordings all use it, each with its own objects and
  * clock. It returns which objects a change affects, and when to evaluate an object that does not change.
  *
  * The same objects at the same time have the same findings. Only states without an API timestamp depend on when they were first observed,
- * and why a deleted pod failed or what an expired event said is known only if it was observed.
+ * and what a deleted pod, an expired event or a Job that its TTL has removed said is known only if it was observed.
  */
 export class Evaluator {
   readonly type: EvaluatedType;
+  /** Empty unless the type is Job. */
+  readonly runs: RunMemory = new RunMemory();
   readonly #options: EvaluatorOptions;
   readonly #findings: TypeFindings;
   readonly #dependencies: Dependencies = new Dependencies();
   readonly #observed: Map<string, ObservedStates> = new Map();
   readonly #warnings: Map<string, Warnings> = new Map();
-  readonly #failures: Failures = new BoundedMap(MAX_FAILURES);
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
@@ -86,14 +85,10 @@ export class Evaluator {
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
     const events = new RememberedEvents(this.#warnings.get(key));
-    const view = new EvaluationView(
-      object,
-      objects,
-      this.#failures,
-      events,
-      once ? undefined : new StateObservation(object, before),
-    );
-    const { finding, dueAt, isWhole } = evaluateObject({ resource, object, order }, view, now, thresholds);
+    const states = once ? undefined : new StateObservation(object, before);
+    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now });
+    const own = evaluateObject({ resource, object, order }, view, now, thresholds);
+    const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.#dependencies.set(key, view.dependencies(finding !== undefined));
     const observed = view.observed(isWhole);
     if (observed) this.#observed.set(key, observed);
@@ -102,10 +97,38 @@ export class Evaluator {
     if (warnings) this.#warnings.set(key, warnings);
     else this.#warnings.delete(key);
     if (finding && this.#isUnknown(object, view)) return undefined;
-    const waits = view.gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
+    return this.#publish(key, { finding, dueAt }, view.gaps);
+  }
+
+  /** The failure of a removed Job stays while its successor with the same name runs. */
+  #withPredecessor(object: DeepReadonly<KubeObject>, own: Evaluation, view: ClusterView, now: number): Evaluation {
+    const key = keyOf(object.metadata);
+    const kept = this.runs.keptJob(key);
+    if (kept?.metadata.uid === object.metadata.uid) {
+      if (!own.finding) this.runs.forget(key);
+      return own;
+    }
+    const removed = kept && this.#evaluateRemoved(key, view, now);
+    if (!removed || (own.finding && own.finding.severity !== "info" && own.finding.state !== "pending")) return own;
+    return { ...own, finding: removed.finding, dueAt: earlier(own.dueAt, removed.dueAt) };
+  }
+
+  /** Returns undefined if the failure of the Job with this key has ended. */
+  #evaluateRemoved(key: string, view: ClusterView, now: number): Evaluation | undefined {
+    const removed = this.runs.removedJob(key, view, now);
+    const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder };
+    const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
+    if (evaluation?.finding) return { ...evaluation, dueAt: earlier(evaluation.dueAt, removed?.untilMs) };
+    this.runs.forget(key);
+    return undefined;
+  }
+
+  /** While a lookup runs, the last finding stays. Returns when to evaluate the object again. */
+  #publish(key: string, { finding, dueAt }: Omit<Evaluation, "isWhole">, gaps: readonly Gap[]): number | undefined {
+    const waits = gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
     if (waits.length > 0) return Math.min(...waits);
-    const known = once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
-    this.#set(key, known && withNotes(known, view.gaps));
+    const known = this.#options.once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
+    this.#set(key, known && withNotes(known, gaps));
     return dueAt;
   }
 
@@ -116,12 +139,15 @@ export class Evaluator {
     return waitingPods(view.podsOf(job.metadata.uid)).length === 0;
   }
 
-  /** Call this for each state of another object. The Job controller may delete a failed pod before its Job is evaluated. */
-  observe(resource: Resource, object: DeepReadonly<KubeObject>): void {
-    if (resource !== resources.pods || this.type.resource !== resources.jobs) return;
-    const failure = failureOf(object as DeepReadonly<Pod>);
-    const job = failure && controllerOf(object)?.uid;
-    if (job && laterFailure(this.#failures.get(job), failure) === failure) this.#failures.set(job, failure);
+  /**
+   * Call this for each state of an object: Kubernetes may delete a failed pod or Job before the Job is evaluated. Returns a Job to
+   * evaluate besides those of `affectedBy`.
+   */
+  observe(resource: Resource, object: DeepReadonly<KubeObject>): ObjectRef | undefined {
+    if (this.type.resource !== resources.jobs) return undefined;
+    if (resource === resources.pods) this.runs.observePod(object as DeepReadonly<Pod>);
+    const forgotten = resource === resources.jobs ? this.runs.observeJob(object as DeepReadonly<Job>) : undefined;
+    return forgotten === undefined ? undefined : refOf(forgotten);
   }
 
   /** States without an API timestamp, of all objects that have any. */
@@ -129,13 +155,23 @@ export class Evaluator {
     return this.#observed.values();
   }
 
-  /** Forgets an object that no longer exists. */
-  delete(ref: ObjectRef): void {
+  /**
+   * Call this instead of `evaluate` for an object that does not exist. Forgets it, unless it is a failed Job that its TTL has removed.
+   * Returns when to call this again.
+   */
+  delete(ref: ObjectRef, now: number): number | undefined {
     const key = keyOf(ref);
-    this.#dependencies.set(key, new Set());
     this.#observed.delete(key);
     this.#warnings.delete(key);
+    const job = this.runs.keptJob(key);
+    const { objects } = this.#options;
+    const view =
+      job && new EvaluationView(job, { objects, runs: this.runs, events: new RememberedEvents(undefined), now });
+    const removed = view && this.#evaluateRemoved(key, view, now);
+    this.#dependencies.set(key, removed ? view.dependencies(true) : new Set());
+    if (removed) return this.#publish(key, removed, view.gaps);
     this.#set(key, undefined);
+    return undefined;
   }
 
   /** Objects to evaluate because this other object was added, updated or deleted: its owner, and those whose findings depend on it. */
@@ -167,6 +203,10 @@ export class Evaluator {
   }
 }
 
+function earlier(a: number | undefined, b: number | undefined): number | undefined {
+  return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
+}
+
 /** The source of ages that the API has no timestamp for. */
 const OBSERVED = "observed";
 
@@ -180,12 +220,22 @@ function withNotes(finding: Finding, gaps: readonly Gap[]): Finding {
   return notes.size === 0 ? finding : { ...finding, evidence: [...finding.evidence, ...notes] };
 }
 
+interface ViewParts {
+  readonly objects: ObjectReader;
+  readonly runs: RunMemory;
+  readonly events: RememberedEvents;
+  readonly states?: StateObservation | undefined;
+  /** Wall time in milliseconds. */
+  readonly now: number;
+}
+
 /** The cluster as the checks see it during one evaluation. Records what the finding depends on. */
 class EvaluationView implements ClusterView {
   readonly gaps: Gap[] = [];
   readonly #object: DeepReadonly<KubeObject>;
   readonly #objects: ObjectReader;
-  readonly #failures: Failures;
+  readonly #runs: RunMemory;
+  readonly #now: number;
   readonly #events: RememberedEvents;
   /** Undefined if the object is evaluated only once. */
   readonly #states: StateObservation | undefined;
@@ -194,16 +244,11 @@ class EvaluationView implements ClusterView {
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
 
-  constructor(
-    object: DeepReadonly<KubeObject>,
-    objects: ObjectReader,
-    failures: Failures,
-    events: RememberedEvents,
-    states: StateObservation | undefined,
-  ) {
+  constructor(object: DeepReadonly<KubeObject>, { objects, runs, events, states, now }: ViewParts) {
     this.#object = object;
     this.#objects = objects;
-    this.#failures = failures;
+    this.#runs = runs;
+    this.#now = now;
     this.#events = events;
     this.#states = states;
   }
@@ -230,7 +275,20 @@ class EvaluationView implements ClusterView {
   }
 
   lastFailureOf(uid: string): PodFailure | undefined {
-    return this.#failures.get(uid);
+    return this.#runs.lastFailureOf(uid);
+  }
+
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
+    const read = this.#runs.lastWordsAbout(job, this.#now, () => this.#objects.eventsOfRun(job, this.gaps));
+    // A failed lookup may be a long list, so only the next evaluation tries it again.
+    const hasFailed = this.gaps.some(({ note }) => note !== undefined);
+    if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));
+    return read?.words;
+  }
+
+  newestRunOf(series: string): number | undefined {
+    this.#siblings = byOwner(resources.jobs, series);
+    return this.#runs.newestRunOf(series);
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {
@@ -261,6 +319,11 @@ class EvaluationView implements ClusterView {
     return this.#events.complete(object.metadata.uid, this.#objects.eventsAbout(object, this.gaps));
   }
 
+  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
+    this.#dependencies.add(runEventsOf(job));
+    return this.#objects.eventsOfRun(job, this.gaps);
+  }
+
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     const owner = controllerOf(object);
     if (!owner) return undefined;
@@ -280,6 +343,10 @@ class EvaluationView implements ClusterView {
   seenSince(_object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
     return this.#states?.unchangedSince(what, token, now) ?? now;
   }
+}
+
+function runEventsOf({ metadata: { namespace = "", name } }: DeepReadonly<Job>): Dependency {
+  return eventsByStem(namespace, stemOf(name));
 }
 
 interface Owned<T> {

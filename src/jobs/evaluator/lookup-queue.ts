@@ -1,11 +1,14 @@
 import type { Resource } from "../../kube/index.ts";
 
-/** Objects that a check needs and no cache holds: those with this name or label, or the events about the object with this UID. */
+/**
+ * Objects that a check needs and no cache holds: those with this name or label, the events about the object with this UID, or those
+ * of the Jobs and pods whose names have this stem.
+ */
 export interface Lookup {
   readonly resource: Resource;
   /** Undefined for cluster-scoped types. */
   readonly namespace: string | undefined;
-  readonly by: "name" | "label" | "about";
+  readonly by: "name" | "label" | "about" | "stem";
   readonly label?: string;
   readonly value: string;
 }
@@ -60,22 +63,26 @@ export class LookupQueue {
     const { namespace } = first;
     this.#families.delete(family);
     lookups.delete(first);
-    if (this.#isBatch(family, lookups.size + 1)) {
+    if (this.#isBatch(first, family, lookups.size + 1)) {
       return { lookups: [first, ...lookups], namespace, maxPages: Math.max(MIN_PAGES, lookups.size + 1) };
     }
     if (lookups.size > 0) this.#families.set(family, lookups);
     return { lookups: [first], namespace, maxPages: Number.POSITIVE_INFINITY };
   }
 
-  #isBatch(family: string, size: number): boolean {
-    return size >= (this.#needed.get(family) ?? BATCH_FROM);
+  /** The list for one stem is that for all. */
+  #isBatch({ by }: Lookup, family: string, size: number): boolean {
+    return by === "stem" || size >= (this.#needed.get(family) ?? BATCH_FROM);
   }
 
   #takeCluster(first: Lookup): Batch | undefined {
     if (!this.#mayListCluster || this.#families.size === 1) return undefined;
     const cluster = familyOf({ ...first, namespace: undefined });
     const families = [...this.#families].filter(([family]) => family.endsWith(cluster));
-    const lists = families.reduce((sum, [family, { size }]) => sum + (this.#isBatch(family, size) ? 1 : size), 0);
+    const lists = families.reduce(
+      (sum, [family, { size }]) => sum + (this.#isBatch(first, family, size) ? 1 : size),
+      0,
+    );
     if (lists < (this.#needed.get(cluster) ?? CLUSTER_FROM)) return undefined;
     for (const [family] of families) this.#families.delete(family);
     const others = families.flatMap(([, lookups]) => [...lookups]).filter((lookup) => lookup !== first);

@@ -20,8 +20,9 @@ import {
 import type { ObjectReader, Gap } from "../cluster-view.ts";
 import { lookupsTotal } from "../metrics.ts";
 import { typeKey } from "../owners/owner-type.ts";
+import { ROUTINE_REASONS, stemOf, stemOfEvent } from "../state/run-events.ts";
 import { describeUndecodable, pluralOf, type UnreadParts } from "../unread.ts";
-import { byLabel, byName, type Dependency, eventsAbout } from "./dependencies.ts";
+import { byLabel, byName, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
 
 /** Receives changed answers. */
@@ -191,7 +192,7 @@ export class LookupReader {
         matches.add(page);
         pages += 1;
         if (page.last || pages < batch.maxPages) continue;
-        queue.putBack(batch);
+        this.#tooLong(batch, queue);
         return pages;
       }
       count("success");
@@ -204,6 +205,13 @@ export class LookupReader {
       this.#failed(batch, error);
       return pages + 1;
     }
+  }
+
+  #tooLong(batch: Batch, queue: LookupQueue): void {
+    if (batch.lookups[0].by !== "stem" || batch.namespace === undefined) return queue.putBack(batch);
+    // No selector matches a part of a name, so there is no shorter list.
+    const note = `did not read the events of deleted pods: namespace ${batch.namespace} has too many events`;
+    for (const lookup of batch.lookups) this.#answer(lookup, { note });
   }
 
   #failed({ lookups, namespace }: Batch, error: unknown): void {
@@ -255,6 +263,7 @@ function versionOf(answer: Answer): string {
 
 function dependencyOf({ resource, namespace = "", by, label = "", value }: Lookup): Dependency {
   if (by === "name") return byName(resource, { namespace, name: value });
+  if (by === "stem") return eventsByStem(namespace, value);
   return by === "label" ? byLabel(resource, namespace, label, value) : eventsAbout(value);
 }
 
@@ -267,6 +276,9 @@ function lookupScope({ namespace, by, label, value }: Lookup): Scope {
 
 function listScope({ lookups, namespace }: Batch): Scope {
   const [first] = lookups;
+  if (first.by === "stem") {
+    return omitUndefined({ namespace, fieldSelector: ROUTINE_REASONS.map((reason) => `reason!=${reason}`).join(",") });
+  }
   return lookups.length === 1 ? lookupScope(first) : omitUndefined({ namespace, labelSelector: first.label });
 }
 
@@ -307,6 +319,7 @@ class Matches {
 function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): string | undefined {
   const { metadata } = object;
   if (by === "name") return metadata.name;
+  if (by === "stem") return stemOfEvent(object);
   if (by === "label") return metadata.labels?.[label];
   return (object as DeepReadonly<Event>).involvedObject?.uid;
 }
@@ -359,6 +372,11 @@ export class ObjectsWithLookups implements ObjectReader {
     // Events about cluster-scoped objects are in "default".
     const { namespace = "default", uid } = metadata;
     return this.#lookups.read({ resource: resources.events, namespace, by: "about", value: uid }, gaps);
+  }
+
+  eventsOfRun({ metadata }: DeepReadonly<Job>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {
+    const { namespace = "default", name } = metadata;
+    return this.#lookups.read({ resource: resources.events, namespace, by: "stem", value: stemOf(name) }, gaps);
   }
 
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {

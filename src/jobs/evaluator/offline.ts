@@ -86,6 +86,7 @@ export class OfflineEvaluation {
   /** Calls `evaluateAt` for each object. It decides as of when to evaluate the object. */
   evaluateEach(evaluateAt: (object: DeepReadonly<KubeObject>, evaluate: (now: number) => void) => void): void {
     for (const schedule of this.#schedules) {
+      for (const job of this.#snapshot.list(resources.jobs)) schedule.evaluator.observe(resources.jobs, job);
       for (const object of this.#snapshot.list(schedule.evaluator.type.resource)) {
         evaluateAt(object, (now) => this.#evaluate(schedule, keyOf(object.metadata), now));
       }
@@ -98,7 +99,8 @@ export class OfflineEvaluation {
       const { evaluator } = schedule;
       const keys = new Set<string>();
       for (const [resource, object] of changes) {
-        evaluator.observe(resource, object);
+        const other = evaluator.observe(resource, object);
+        if (other) keys.add(keyOf(other));
         if (typeKey(resource) === typeKey(evaluator.type.resource)) keys.add(keyOf(object.metadata));
         for (const ref of evaluator.affectedBy(resource, object)) keys.add(keyOf(ref));
       }
@@ -148,8 +150,8 @@ export class OfflineEvaluation {
     due.delete(key);
     // An object that cannot be decoded keeps its last finding.
     if (object === undefined) return;
-    if (!object || type.select?.(object) === false) return evaluator.delete(refOf(key));
-    const dueAt = evaluator.evaluate(object, now);
+    const isGone = !object || type.select?.(object) === false;
+    const dueAt = isGone ? evaluator.delete(refOf(key), now) : evaluator.evaluate(object, now);
     if (dueAt !== undefined) due.set(key, dueAt);
   }
 }

@@ -4,15 +4,22 @@ import { join } from "node:path";
 import { type Clock, type Env, fileProblem, type Log, sleep } from "../../base/index.ts";
 import { isRecord } from "../../kube/index.ts";
 import type { ObservedState, ObservedStates } from "./observed-states.ts";
+import type { KeptFailure } from "./run-memory.ts";
+import { failuresIn, withoutSecrets } from "./saved-failures.ts";
 
 const FILE = "observed-states.json";
 const VERSION = 1;
 const SAVE_EVERY_MS = 10_000;
-/** Limits the file to about 1 MB. */
+/** Limits the states to about 1 MB. */
 const MAX_SAVED = 10_000;
 
 /** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
 type Line = readonly [uid: string, name: string, token: string, sinceMs: number];
+
+interface Saved {
+  readonly states: Map<string, ObservedStates>;
+  readonly failures: readonly KeptFailure[];
+}
 
 export interface SavedStatesOptions {
   /** A folder that survives a restart of the process. */
@@ -21,8 +28,8 @@ export interface SavedStatesOptions {
 }
 
 /**
- * Keeps since when states without an API timestamp were observed in a file, so that their ages survive a restart. The file contains only
- * UIDs, hashes and times.
+ * Keeps since when states without an API timestamp were observed in a file, so that their ages survive a restart. They consist of
+ * UIDs, hashes and times. The file also has the failed Jobs that a TTL removes, without termination messages.
  *
  * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
  * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
@@ -36,6 +43,9 @@ export class SavedStates {
   /** States from the file, of objects that have not been evaluated yet. */
   readonly #earlier: Map<string, ObservedStates>;
   readonly #sources: (() => Iterable<ObservedStates>)[] = [];
+  /** Failures from the file that no evaluator has taken. */
+  #earlierFailures: readonly KeptFailure[];
+  readonly #failureSources: (() => Iterable<KeptFailure>)[] = [];
   #saved: string | undefined;
   #problem: string | undefined;
 
@@ -43,7 +53,9 @@ export class SavedStates {
     this.#clock = env.clock;
     this.#log = env.log;
     this.#path = join(dir, FILE);
-    this.#earlier = this.#read();
+    const { states, failures } = this.#read();
+    this.#earlier = states;
+    this.#earlierFailures = failures;
   }
 
   /** Returns the saved states of an object once: if its first evaluation does not find them, they have ended. */
@@ -51,6 +63,15 @@ export class SavedStates {
     const states = this.#earlier.get(uid);
     this.#earlier.delete(uid);
     return states;
+  }
+
+  /** Returns the saved failures of a namespace, or of all. From now on, saves the `current` ones in their place. */
+  takeFailures(namespace: string | undefined, current: () => Iterable<KeptFailure>): readonly KeptFailure[] {
+    this.#failureSources.push(current);
+    const isTaken = ({ job }: KeptFailure): boolean => namespace === undefined || job.metadata.namespace === namespace;
+    const taken = this.#earlierFailures.filter(isTaken);
+    this.#earlierFailures = this.#earlierFailures.filter((failure) => !isTaken(failure));
+    return taken;
   }
 
   /** Adds states to save. */
@@ -67,14 +88,15 @@ export class SavedStates {
     await this.#save();
   }
 
-  #read(): Map<string, ObservedStates> {
+  #read(): Saved {
+    const nothing = { states: new Map(), failures: [] };
     try {
-      return statesIn(readFileSync(this.#path, "utf8"), this.#clock.now());
+      return savedIn(readFileSync(this.#path, "utf8"), this.#clock.now());
     } catch (error) {
       // The first start. If the folder is missing, `#save` logs it.
-      if (error instanceof Error && "code" in error && error.code === "ENOENT") return new Map();
+      if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;
       this.#log.warn("Ignoring saved ages", { file: this.#path, error: fileProblem(error) });
-      return new Map();
+      return nothing;
     }
   }
 
@@ -82,7 +104,8 @@ export class SavedStates {
     const current = this.#sources.flatMap((source) => [...source()]);
     // Above the limit, the states of objects that no longer exist are dropped first.
     const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
-    const text = JSON.stringify({ version: VERSION, states: lines });
+    const failedJobs = this.#failureSources.flatMap((source) => Array.from(source(), withoutSecrets));
+    const text = JSON.stringify({ version: VERSION, states: lines, ...(failedJobs.length > 0 && { failedJobs }) });
     if (text === this.#saved) return;
     try {
       await writeFile(`${this.#path}.new`, text, { mode: 0o600 });
@@ -102,7 +125,7 @@ function linesOf({ uid, states }: ObservedStates): readonly Line[] {
 }
 
 /** Throws an error if the text has another format. Ignores times after `now`, which a wrong clock has left. */
-function statesIn(text: string, now: number): Map<string, ObservedStates> {
+function savedIn(text: string, now: number): Saved {
   const saved: unknown = JSON.parse(text);
   if (!isRecord(saved) || saved["version"] !== VERSION || !Array.isArray(saved["states"])) {
     throw new Error(`it does not have format version ${VERSION}`);
@@ -115,7 +138,7 @@ function statesIn(text: string, now: number): Map<string, ObservedStates> {
     const { states } = byUid.get(uid) ?? { states: new Map<string, ObservedState>() };
     byUid.set(uid, { uid, states: states.set(name, { token, sinceMs }) });
   }
-  return byUid;
+  return { states: byUid, failures: failuresIn(saved["failedJobs"] ?? []) };
 }
 
 function isLine(value: unknown): value is Line {

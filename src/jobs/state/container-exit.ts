@@ -23,10 +23,12 @@ const EXIT_CODES: Readonly<Record<number, string>> = {
   143: "stopped by SIGTERM",
 };
 
+const NOT_STARTED = "it could not start";
+
 /** The kubelet makes up an exit code for these reasons. */
 const NO_PROCESS: ReadonlyMap<string, string> = new Map([
-  ["StartError", "it could not start"],
-  ["ContainerCannotRun", "it could not start"],
+  ["StartError", NOT_STARTED],
+  ["ContainerCannotRun", NOT_STARTED],
   ["ContainerStatusUnknown", "the kubelet has lost it"],
 ]);
 
@@ -34,6 +36,10 @@ const NO_PROCESS: ReadonlyMap<string, string> = new Map([
 export function describeExit({ exitCode = 0, reason = "" }: ContainerExit): string {
   if (reason === "OOMKilled") return `ran out of memory (exit code ${exitCode})`;
   return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
+}
+
+export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
+  return NO_PROCESS.get(reason) === NOT_STARTED;
 }
 
 /** Whether the container's log can say why it ended. */

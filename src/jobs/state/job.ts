@@ -63,6 +63,16 @@ export function finishedSince(job: DeepReadonly<Job>): Since | undefined {
   return sinceOf(finished?.lastTransitionTime, `Job condition ${finished?.type}`);
 }
 
+/** The clocks of the API server, the TTL controller and this process may differ by this much. */
+const TTL_SKEW_MS = 5_000;
+
+/** The Job's deletion began after its TTL had expired, so no user has asked for it. */
+export function isRemovedByTtl(job: DeepReadonly<Job>): boolean {
+  const { ttlSecondsAfterFinished: seconds = Number.NaN } = job.spec;
+  const expiryMs = (finishedSince(job)?.sinceMs ?? Number.NaN) + seconds * 1_000;
+  return Date.parse(job.metadata.deletionTimestamp ?? "") >= expiryMs - TTL_SKEW_MS;
+}
+
 /** When the Job was suspended. If it was created suspended, the condition may be missing. */
 export function suspendedSince(job: DeepReadonly<Job>): Since | undefined {
   const suspended = conditionOf(job, "Suspended");

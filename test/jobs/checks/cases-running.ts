@@ -1,7 +1,7 @@
 import type { ContainerStatus, Job, Pod } from "../../../src/kube/index.ts";
 import { CREATED, job, meta } from "../objects.ts";
 import type { CheckCase } from "./check-case.ts";
-import { condition, endedPod, podOf, type Scene, time } from "./scene.ts";
+import { condition, endedPod, podEvent, podOf, type Scene, time } from "./scene.ts";
 
 const appEnded: ContainerStatus = { name: "main", state: { terminated: { exitCode: 0, finishedAt: time(60) } } };
 const proxyRuns: ContainerStatus = { name: "proxy", state: { running: { startedAt: time(1) } } };
@@ -70,7 +70,21 @@ const uncounted = (uids: string[]): Scene => ({
 
 const tracked = { finalizers: ["batch.kubernetes.io/job-tracking"] };
 
+const evicted = (...pods: readonly string[]): Scene => ({
+  job: job({ spec: { completionMode: "Indexed", podFailurePolicy: {} } }),
+  pods: [podOf({ metadata: { creationTimestamp: time(1_800) } })],
+  events: pods.map((pod, index) => podEvent(`export-1-${pod}`, "Evicted", 600 + index, "Evicted pod: Underutilized")),
+});
+
 export const casesRunning: readonly CheckCase[] = [
+  {
+    id: "eviction-loop",
+    scene: evicted("0-bbbbb", "0-ccccc", "0-ddddd"),
+    reason: "EvictedRepeatedly",
+    since: 600,
+    lasts: 3_600,
+    healthy: { because: "one of the pods has another index", scene: evicted("0-bbbbb", "0-ccccc", "1-ddddd") },
+  },
   {
     id: "sidecar-not-exiting",
     scene: { job: job(), pods: [podOf({ status: { phase: "Running", containerStatuses: [appEnded, proxyRuns] } })] },

@@ -15,6 +15,8 @@ export interface CheckCase {
   readonly thresholds?: AgeThresholds;
   /** Seconds after `since` until which another check reports the object. */
   readonly shownFrom?: number;
+  /** Seconds after `since` at which the finding ends by itself. */
+  readonly lasts?: number;
   /** Healthy until a day after the last threshold, or for `seconds` after `CREATED` if the state must not last. */
   readonly healthy: { readonly because: string; readonly scene: Scene; readonly seconds?: number };
 }

@@ -123,6 +123,12 @@ export function eventAbout(
   };
 }
 
+/** An event about the pod with this name, which may no longer exist. */
+export function podEvent(pod: string, reason: string, first: number, message = ""): Event {
+  const event = eventAbout(pod, reason, { first, message });
+  return { ...event, involvedObject: { ...event.involvedObject, kind: "Pod" } };
+}
+
 export function nodeNamed(name: string, ready: string): Node {
   const { namespace: _, ...metadata } = meta(name);
   return { metadata, status: { conditions: [condition("Ready", 0, { status: ready })] } };
