@@ -33,6 +33,7 @@ import { multikueueSync } from "./checks/multikueue-sync.ts";
 import { nameConflict } from "./checks/name-conflict.ts";
 import { noPods } from "./checks/no-pods.ts";
 import { noProgress } from "./checks/no-progress.ts";
+import { noSuccess } from "./checks/no-success.ts";
 import { orphanFinalizer } from "./checks/orphan-finalizer.ts";
 import { ownerDeletionBlocked } from "./checks/owner-deletion-blocked.ts";
 import { ownerStatus } from "./checks/owner-status.ts";
@@ -193,6 +194,7 @@ export const cronJobOrder: readonly Stage<CronJob>[] = [
   { stage: "any", applies: () => true, checks: [staleActiveJobs], final: false },
   { stage: "any", applies: () => true, checks: [tooManyJobs], final: false },
   { stage: "any", applies: () => true, checks: [runBlocked, missedRuns, runOverdue], final: false },
+  { stage: "any", applies: () => true, checks: [noSuccess], final: false },
 ];
 
 export const leaseOrder: readonly Stage<Lease>[] = [

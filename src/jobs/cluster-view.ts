@@ -122,6 +122,8 @@ function workloadsOf(version: string): Resource<Workload> {
  * unknown: a lookup is still running or is forbidden, or the dump lacks the type. A check that needs the answer then reports nothing.
  */
 export interface ClusterView {
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
   /** Pods whose controller has this UID, including pods that are being deleted. */
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
   /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */

@@ -37,17 +37,17 @@ export class Schedule {
   /** The last call of `next`. An evaluation repeats the same call, and CronJobs with the same schedule have the same last run. */
   #lastAfter: number | undefined;
   #lastResult: number | undefined;
+  /** The last result of `missed`. The next call mostly asks for the same start times. */
+  #lastTimes: readonly number[] = [];
 
-  private constructor(expression: CronExpression, zone: TimeZone) {
+  private constructor(expression: CronExpression, zone: TimeZone, cron: Cron | undefined) {
     this.#expression = expression;
     this.#zone = zone;
-    if ("pattern" in expression && expression.pattern !== undefined) {
-      this.#cron = new Cron(expression.pattern, { utcOffset: 0, mode: "5-part", domAndDow: expression.needsBothDays });
-    }
+    this.#cron = cron;
   }
 
   /**
-   * Never throws. Without a time zone, the controller uses its own, which is UTC in a container. The API server rejects a zone in the
+   * Never throws. Without a time zone, computes in UTC. The API server rejects a zone in the
    * schedule itself (`TZ=`) for new CronJobs, but the controller still supports it for old ones.
    */
   static parse(text: string, timeZone: string | undefined): ParsedSchedule {
@@ -61,15 +61,42 @@ export class Schedule {
   }
 
   static #parse(text: string, timeZone: string | undefined): ParsedSchedule {
-    const [, zoneInText, rest] = /^(?:CRON_)?TZ=(\S*)\s+(.*)$/s.exec(text) ?? [];
+    const [, zoneInText, rest] = ZONE_IN_TEXT.exec(text) ?? [];
     const name = zoneInText ?? timeZone ?? UTC;
     const zone = TimeZone.of(name);
     if (!zone) return { reason: "UnknownTimeZone", why: `there is no time zone "${name}"` };
     try {
-      return { schedule: new Schedule(parseExpression(rest ?? text), zone) };
+      const expression = parseExpression(rest ?? text);
+      return { schedule: new Schedule(expression, zone, cronOf(expression)) };
     } catch (error) {
       return { reason: "UnparseableSchedule", why: messageOf(error) };
     }
+  }
+
+  /** Name of the time zone. */
+  get zone(): string {
+    return this.#zone.name;
+  }
+
+  /** No two start times are closer than this, in milliseconds. */
+  get minIntervalMs(): number {
+    return "everyMs" in this.#expression ? this.#expression.everyMs : 60_000;
+  }
+
+  /** Returns the same schedule in another zone, or undefined if there is no such zone. */
+  inZone(name: string): Schedule | undefined {
+    const zone = TimeZone.of(name);
+    return zone && new Schedule(this.#expression, zone, this.#cron);
+  }
+
+  /** Whether this is a start time. Much faster than `next`. With `@every`, any time can be one. */
+  startsAt(ms: number): boolean {
+    if ("everyMs" in this.#expression) return true;
+    const { values, needsBothDays } = this.#expression;
+    const at = new Date(ms + this.#zone.offsetAt(ms));
+    const local = [at.getUTCMinutes(), at.getUTCHours(), at.getUTCDate(), at.getUTCMonth() + 1, at.getUTCDay()];
+    const [minute, hour, day, month, weekday] = local.map((value, field) => values[field]?.has(value));
+    return Boolean(minute && hour && month && (needsBothDays ? day && weekday : day || weekday));
   }
 
   /** Returns the first start time after this one, or undefined if there is none within five years. Wall time in milliseconds. */
@@ -102,12 +129,33 @@ export class Schedule {
   /** Returns the start times after `from` and until `to`. */
   missed(from: number, to: number): Missed {
     const times: number[] = [];
-    for (let at = this.next(from); at !== undefined && at <= to; at = this.next(at)) {
-      if (times.length === MAX_MISSED) return { times, more: true };
+    let at = this.next(from);
+    const known = this.#lastTimes;
+    const start = known.indexOf(at ?? Number.NaN);
+    while (at !== undefined && at <= to && times.length <= MAX_MISSED) {
       times.push(at);
+      at = (start < 0 ? undefined : known[start + times.length]) ?? this.next(at);
     }
-    return { times, more: false };
+    if (at !== undefined && (start < 0 || start + times.length >= known.length)) this.#lastTimes = [...times, at];
+    return { times: times.slice(0, MAX_MISSED), more: times.length > MAX_MISSED };
   }
+}
+
+const ZONE_IN_TEXT = /^(?:CRON_)?TZ=(\S*)\s+(.*)$/s;
+
+/** Whether the start times of a schedule without `spec.timeZone` depend on the zone of kube-controller-manager. */
+export function dependsOnZone(text: string): boolean {
+  return !text.startsWith(EVERY) && !ZONE_IN_TEXT.test(text);
+}
+
+/** Whether Kubernetes knows a time zone with this name. */
+export function isTimeZone(name: string): boolean {
+  return TimeZone.of(name) !== undefined;
+}
+
+function cronOf(expression: CronExpression): Cron | undefined {
+  if ("everyMs" in expression || expression.pattern === undefined) return undefined;
+  return new Cron(expression.pattern, { utcOffset: 0, mode: "5-part", domAndDow: expression.needsBothDays });
 }
 
 const UTC = "UTC";
@@ -122,17 +170,19 @@ const formats: Map<string, Intl.DateTimeFormat> = new Map();
 
 /** A time zone of the IANA database. */
 class TimeZone {
+  readonly name: string;
   /** Undefined for UTC: most schedules use it, and the first format costs 5 MB. */
   readonly #format: Intl.DateTimeFormat | undefined;
 
-  private constructor(format: Intl.DateTimeFormat | undefined) {
+  private constructor(name: string, format: Intl.DateTimeFormat | undefined) {
+    this.name = name;
     this.#format = format;
   }
 
   /** Returns undefined if there is no such zone. Names are case-sensitive, as in Kubernetes. */
   static of(name: string): TimeZone | undefined {
     const known = formats.get(name);
-    if (known || name === UTC) return new TimeZone(known);
+    if (known || name === UTC) return new TimeZone(name, known);
     // JavaScript also accepts offsets ("+01:00") and any case, but Kubernetes does not.
     const isValid = /^[A-Z]/.test(name) && name.split("/").every((part) => ZONE_PART.test(part)) && name !== "Local";
     if (!isValid) return undefined;
@@ -141,7 +191,7 @@ class TimeZone {
       const canonical = format.resolvedOptions().timeZone;
       if (canonical !== name && canonical.toLowerCase() === name.toLowerCase()) return undefined;
       formats.set(name, format);
-      return new TimeZone(format);
+      return new TimeZone(name, format);
     } catch {
       // It throws only for unknown zones.
       return undefined;
@@ -183,8 +233,10 @@ class TimeZone {
 type CronExpression =
   | { readonly everyMs: number }
   | {
-      /** Five fields, each `*` or a list of numbers. Undefined if a field matches nothing, so that the schedule never runs. */
+      /** Five fields, each `*` or a list of numbers. Undefined if no date matches, so that the schedule never runs. */
       readonly pattern: string | undefined;
+      /** What each of the five fields matches. */
+      readonly values: readonly ReadonlySet<number>[];
       /** One of the two day fields is `*`, so a day must match both. Otherwise it may match either. */
       readonly needsBothDays: boolean;
     };
@@ -218,11 +270,18 @@ function parseExpression(text: string): CronExpression {
   const parts = (SHORTHANDS[text] ?? text).split(/\s+/).filter((part) => part !== "");
   if (parts.length !== FIELDS.length) throw new Error(`expected 5 fields, found ${parts.length}`);
   const fields = FIELDS.map((field, index) => parseField(field, parts[index] ?? ""));
+  const [, , days, months, weekdays] = fields;
+  const needsBothDays = days?.isStar === true || weekdays?.isStar === true;
+  // The cron library takes milliseconds to give up on February 30.
+  const firstDay = Math.min(...(days?.values ?? []));
+  const hasDate = DAYS_IN_MONTH.some((length, index) => firstDay <= length && months?.values.has(index + 1));
   return {
-    pattern: fields.every(({ values }) => values.size > 0)
-      ? fields.map(({ values, isStar }) => (isStar ? "*" : [...values].sort((a, b) => a - b).join(","))).join(" ")
-      : undefined,
-    needsBothDays: fields[2]?.isStar === true || fields[4]?.isStar === true,
+    pattern:
+      fields.every(({ values }) => values.size > 0) && (!needsBothDays || hasDate)
+        ? fields.map(({ values, isStar }) => (isStar ? "*" : [...values].sort((a, b) => a - b).join(","))).join(" ")
+        : undefined,
+    values: fields.map(({ values }) => values),
+    needsBothDays,
   };
 }
 
@@ -233,6 +292,7 @@ interface Field {
   readonly names?: readonly string[];
 }
 
+const DAYS_IN_MONTH = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
 const FIELDS: readonly Field[] = [

@@ -3,7 +3,7 @@
 export { type CheckInfo, renderCheckInfo, type Stage } from "./check.ts";
 export { checks, cronJobOrder, jobOrder, leaseOrder, ownerOrder, podOrder, workloadOrder } from "./checks.ts";
 export { type ClusterView, lookupResources, type Node, type Workload } from "./cluster-view.ts";
-export { Schedule } from "./cron-schedule.ts";
+export { isTimeZone, Schedule } from "./cron-schedule.ts";
 export { type CronJobList, CronJobs, cronJobsIn } from "./cronjobs/cronjobs.ts";
 export type { CronJobStatus } from "./cronjobs/cronjob-status.ts";
 export { type DelayAnswer, Delays, OBSERVED_GENERATION } from "./delays/delays.ts";

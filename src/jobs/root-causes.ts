@@ -52,14 +52,18 @@ export class RootCauses {
 function problemsShownBy({ check, reason, severity, state, cause, object, owner }: Finding): readonly string[] {
   if (severity === "info" || state === "queued") return [];
   if (cause === CONTROLLER_MANAGER || cause === SCHEDULER) return [cause];
-  if (object.kind !== "Job" || owner.kind !== "CronJob" || OF_FINISHED_JOBS.has(check)) return [];
+  if (object.kind !== "Job" || owner.kind !== "CronJob") return [];
   const cronJob = `${object.namespace}/${owner.name}`;
-  const lacksVolume = state !== "pending" && (reason === "FailedAttachVolume" || reason === "FailedMount");
-  return lacksVolume ? [`run of ${cronJob}`, `volume of ${cronJob}`] : [`run of ${cronJob}`];
+  if (OF_FINISHED_JOBS.has(check)) return state === "failed" ? [`failure of ${cronJob}`] : [];
+  // Replace may delete each run while its finding is pending, and then nothing would raise an alert.
+  if (state === "pending") return [`run of ${cronJob}`];
+  const lacksVolume = reason === "FailedAttachVolume" || reason === "FailedMount";
+  return [`run of ${cronJob}`, `failure of ${cronJob}`, ...(lacksVolume ? [`volume of ${cronJob}`] : [])];
 }
 
-function problemThatExplains({ reason, cause, object, owner }: Finding): string | undefined {
-  if (CONTROLLERS.has(cause)) return CONTROLLER_MANAGER;
+function problemThatExplains({ check, reason, cause, object, owner }: Finding): string | undefined {
+  if (CONTROLLERS.has(cause) || reason === "RunSkipped") return CONTROLLER_MANAGER;
+  if (check === "no-success") return `failure of ${object.namespace}/${object.name}`;
   if (cause === schedulerCause(DEFAULT_SCHEDULER)) return SCHEDULER;
   if (reason === "SandboxNotReady" && owner.kind === "CronJob") return `volume of ${object.namespace}/${owner.name}`;
   return FOLLOWS_FROM_RUN.has(reason) ? `run of ${object.namespace}/${object.name}` : undefined;

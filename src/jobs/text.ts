@@ -33,6 +33,11 @@ export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job
   return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs ${`job/${name}`} --tail=50` };
 }
 
+/** A step that starts a run of a CronJob. */
+export function runByHand({ metadata: { namespace = "", name } }: DeepReadonly<KubeObject>, text: string): NextStep {
+  return { text, command: shell`kubectl -n ${namespace} create job ${`${name}-manual`} --from=${`cronjob/${name}`}` };
+}
+
 const MAX_LINES = 5;
 
 /** Returns the first five lines and the number of omitted ones. */

@@ -44,6 +44,7 @@ export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): 
       informers: () => group.informers(),
       nameOf: (plural) => (everywhere.length > 1 ? controllerName(plural, namespace ?? "", index) : plural),
       ownerRules,
+      cronTimeZone: options.cronTimeZone,
       onJob: (job) => owners?.observe(job),
       onEvaluated: (before, after) => findingLog.evaluated(before, after),
       env,

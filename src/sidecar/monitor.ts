@@ -125,7 +125,7 @@ export class ClusterMonitor implements ControllerSources, ClusterSources {
       since: env.clock.now() - delayHistoryMs,
       env,
     });
-    this.#cronJobs = new CronJobs({ informers: () => this.#evaluated(), env });
+    this.#cronJobs = new CronJobs({ informers: () => this.#evaluated(), cronTimeZone: options.cronTimeZone, env });
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
     this.#parts = [
       ...this.#evaluators.map(({ group }) => ({

@@ -37,6 +37,8 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
   readonly featureGates?: string;
   /** Overrides the thresholds of checks. */
   readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string;
   /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */
   readonly terminationMessages?: boolean;
   /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */

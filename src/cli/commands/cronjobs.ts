@@ -8,6 +8,8 @@ import { UsageError } from "../errors.ts";
 import {
   clusterFlags,
   type ClusterSettings,
+  cronFlags,
+  type CronSettings,
   scopeFlags,
   type ScopeSettings,
   sidecarFlags,
@@ -22,15 +24,21 @@ import { fileFlags, type FileSettings, namespacesOf, readFiles } from "./jobs.ts
 /** The source of the answer. */
 const types = [resources.cronJobs, resources.jobs] as const;
 
-type CronJobsSettings = ClusterSettings & ScopeSettings & FileSettings & SidecarSettings & OutputSettings;
+type CronJobsSettings = ClusterSettings &
+  ScopeSettings &
+  FileSettings &
+  CronSettings &
+  SidecarSettings &
+  OutputSettings;
 
 export const command: Command<CronJobsSettings> = {
   flags: {
     ...scopeFlags,
     ...fileFlags,
     ...outputFlags,
+    ...cronFlags,
     ...clusterFlags,
-    ...sidecarFlags(["filename", "at", "kubeconfig", "context"]),
+    ...sidecarFlags(["filename", "at", "cron-time-zone", "kubeconfig", "context"]),
   },
   examples: ["stalewatch cronjobs -n shop", "stalewatch cronjobs --sidecar http://127.0.0.1:8083 -o json"],
   async run(settings, context) {
@@ -61,7 +69,7 @@ async function findCronJobs(settings: CronJobsSettings, context: Context): Promi
     // Runs that began after the CronJobs were read would look missed, and the other way around.
     const now = Math.min(dump.times.range[1], ...types.map((type) => dump.times.ofType(type, undefined)));
     const unread = unreadOfCronJobs(dump.unread.list(namespacesOf(settings)));
-    return { at: new Date(now).toISOString(), ...cronJobsIn(dump.snapshot, now), notes, unread };
+    return { at: new Date(now).toISOString(), ...cronJobsIn(dump.snapshot, now, settings.cronTimeZone), notes, unread };
   }
   if (at !== undefined) throw new UsageError("--at requires --filename");
   return await fromCluster(settings, context);
@@ -82,5 +90,10 @@ async function fromCluster(settings: CronJobsSettings, { terminal, signal }: Con
     unread,
   );
   const now = systemClock.now();
-  return { at: new Date(now).toISOString(), ...cronJobsIn(listed, now), notes: [], unread: unread.list() };
+  return {
+    at: new Date(now).toISOString(),
+    ...cronJobsIn(listed, now, settings.cronTimeZone),
+    notes: [],
+    unread: unread.list(),
+  };
 }

@@ -77,7 +77,7 @@ const flags: Flags<JobsSettings> = {
   ),
   ...checkFlags,
   ...clusterFlags,
-  ...sidecarFlags(["filename", "at", "thresholds", "owners", "kubeconfig", "context"]),
+  ...sidecarFlags(["filename", "at", "thresholds", "owners", "cron-time-zone", "kubeconfig", "context"]),
 };
 
 export const command: Command<JobsSettings> = {
@@ -120,6 +120,7 @@ async function fromCluster(settings: JobsSettings, { terminal, signal }: Context
     cluster,
     namespaces: namespacesOf(settings),
     thresholds: settings.thresholds,
+    cronTimeZone: settings.cronTimeZone,
     all: settings.all,
     timeoutMs,
     userAgent: `stalewatch/${version}`,
@@ -145,9 +146,9 @@ export function namespacesOf({ namespaces, allNamespaces }: ScopeSettings): read
 }
 
 async function fromFiles(settings: JobsSettings, context: Context): Promise<JobsAnswer> {
-  const { all, thresholds } = settings;
+  const { all, thresholds, cronTimeZone } = settings;
   const { dump, notes } = await readFiles({ ...settings, ...settings.owners }, context);
-  const result = evaluateDump(dump, { thresholds, all, namespaces: namespacesOf(settings) });
+  const result = evaluateDump(dump, { thresholds, cronTimeZone, all, namespaces: namespacesOf(settings) });
   const [from, to] = dump.times.range.map((ms) => new Date(ms).toISOString()) as [string, string];
   return { at: to, ...omitUndefined({ oldestAt: from, atSource: dump.times.source }), ...result, notes };
 }

@@ -1,4 +1,4 @@
-import type { OwnerOptions, ThresholdRules } from "../../jobs/index.ts";
+import { isTimeZone, type OwnerOptions, type ThresholdRules } from "../../jobs/index.ts";
 import { duration, flag, type Flag, type Flags, list, text, toggle } from "./flag.ts";
 import { ownersFlag } from "./owners.ts";
 import { thresholdsFlag } from "./thresholds.ts";
@@ -27,12 +27,30 @@ export const scopeFlags: Flags<ScopeSettings> = {
   allNamespaces: toggle("-A, --all-namespaces", "include all namespaces, regardless of --namespace"),
 };
 
-export interface CheckSettings {
+export interface CronSettings {
+  readonly cronTimeZone?: string;
+}
+
+export const cronFlags: Flags<CronSettings> = {
+  cronTimeZone: flag(
+    "--cron-time-zone ZONE",
+    "time zone of CronJobs without timeZone, which is that of kube-controller-manager",
+    { parse: parseTimeZone },
+    { defaultHelp: "inferred from the runs of each CronJob" },
+  ),
+};
+
+function parseTimeZone(name: string): string {
+  if (!isTimeZone(name)) throw new Error("use a name such as Europe/Berlin or UTC");
+  return name;
+}
+
+export interface CheckSettings extends CronSettings {
   readonly thresholds: ThresholdRules;
   readonly owners: OwnerOptions;
 }
 
-export const checkFlags: Flags<CheckSettings> = { thresholds: thresholdsFlag, owners: ownersFlag };
+export const checkFlags: Flags<CheckSettings> = { thresholds: thresholdsFlag, owners: ownersFlag, ...cronFlags };
 
 export const terminationMessagesFlag: Flag<boolean> = toggle(
   "--termination-messages",

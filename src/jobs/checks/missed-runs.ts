@@ -1,7 +1,8 @@
 import type { CronJob, DeepReadonly, Event } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { bySince, firstSeen, lastSeen, latestOf, type Since } from "../since.ts";
-import { activeRuns, forbidsOverlap, observedMissedFrom, scheduleOf } from "../state/cronjob.ts";
+import { type CronJobFacts, isBlocked, observedFacts } from "../state/cronjob.ts";
+import { missedFrom } from "../state/overdue-run.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -29,10 +30,11 @@ export const missedRuns: Check<CronJob> = {
   ],
   reasons: { TooManyMissedTimes: "it has missed more than 100 runs" },
   kubectlReasons: ["FailedNeedsStart", "MissSchedule"],
+  startsAt: (cronJob, cluster, now) => countMissed(observedFacts(cronJob, cluster, now), now)?.tooManyMs,
   evaluate(cronJob, cluster, now) {
-    const last = observedMissedFrom(cronJob, cluster, now);
-    if (!last || (forbidsOverlap(cronJob) && activeRuns(cronJob, cluster).length > 0)) return undefined;
-    if (!hasMissedTooMany(cronJob, last, now)) return undefined;
+    const missed = countMissed(observedFacts(cronJob, cluster, now), now);
+    if (!missed || now < missed.tooManyMs) return undefined;
+    const { last, untilMs } = missed;
     const [first] = (cluster.eventsAbout(cronJob) ?? [])
       .filter((event) => REASONS.has(event.reason ?? "") && (lastSeen(event)?.sinceMs ?? 0) > last.sinceMs)
       .flatMap((event) => dated(event, last))
@@ -44,6 +46,7 @@ export const missedRuns: Check<CronJob> = {
       reason: "TooManyMissedTimes",
       sinceMs: first.sinceMs,
       sinceSource: first.sinceSource,
+      untilMs,
       message: `The CronJob has missed more than 100 runs since ${quoted(cronJob.status.lastScheduleTime) || "its creation"}`,
       evidence: [
         `Event ${quoted(first.event.reason)}: ${quoted(first.event.message)}`,
@@ -60,11 +63,25 @@ export const missedRuns: Check<CronJob> = {
   },
 };
 
-/** Counts as the CronJob controller does: runs that missed their starting deadline are ignored. */
-function hasMissedTooMany(cronJob: DeepReadonly<CronJob>, last: Since, now: number): boolean {
-  const { startingDeadlineSeconds = Number.POSITIVE_INFINITY } = cronJob.spec;
-  const from = Math.max(last.sinceMs, now - startingDeadlineSeconds * 1_000);
-  return scheduleOf(cronJob)?.missed(from, now).more === true;
+/** Times are wall time in milliseconds. */
+interface MissedCount {
+  readonly last: Since;
+  /** When run 101 was or will be due. */
+  readonly tooManyMs: number;
+  /** When the first run no longer counts. */
+  readonly untilMs: number;
+}
+
+/** Counts as the CronJob controller does: runs that missed their starting deadline are ignored. Undefined if none is missed. */
+function countMissed(facts: CronJobFacts, now: number): MissedCount | undefined {
+  const { cronJob, schedule } = facts;
+  const last = missedFrom(facts, now);
+  if (!last || !schedule || isBlocked(cronJob) || (schedule.next(last.sinceMs) ?? now + 1) > now) return undefined;
+  const deadlineMs = (cronJob.spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1_000;
+  if (deadlineMs < 100 * schedule.minIntervalMs) return undefined;
+  const { times, more } = schedule.missed(Math.max(last.sinceMs, now - deadlineMs), Number.POSITIVE_INFINITY);
+  const tooManyMs = more ? schedule.next(times.at(-1) ?? now) : undefined;
+  return tooManyMs === undefined ? undefined : { last, tooManyMs, untilMs: (times[0] ?? now) + deadlineMs };
 }
 
 /** An event is updated each time it happens again, so it may be older than the last run. */

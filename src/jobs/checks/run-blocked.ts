@@ -1,18 +1,9 @@
-import { formatDuration } from "../../base/index.ts";
-import type { CronJob, DeepReadonly } from "../../kube/index.ts";
+import { formatDuration, omitUndefined } from "../../base/index.ts";
+import type { CronJob } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
-import type { ClusterView } from "../cluster-view.ts";
 import { rfc3339 } from "../since.ts";
-import {
-  type ActiveRun,
-  activeRuns,
-  CONTROLLER_GRACE_MS,
-  dueAfter,
-  forbidsOverlap,
-  observedMissedFrom,
-  overdueRuns,
-} from "../state/cronjob.ts";
-import { runDuration, startedSince } from "../state/job.ts";
+import { activeRuns, CONTROLLER_GRACE_MS, isBlocked, observedFacts } from "../state/cronjob.ts";
+import { firstDue, longestRun, overdueRun } from "../state/overdue-run.ts";
 import { firstLines, nameOf, quoted, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -40,24 +31,23 @@ export const runBlocked: Check<CronJob> = {
   ],
   reasons: { JobAlreadyActive: "an unfinished run blocks the next one" },
   startsAt(cronJob, cluster, now) {
-    const from = observedMissedFrom(cronJob, cluster, now);
-    return isBlocked(cronJob, activeRuns(cronJob, cluster)) ? dueAfter(cronJob, from) : undefined;
+    return isBlocked(cronJob) ? firstDue(observedFacts(cronJob, cluster, now), now) : undefined;
   },
   evaluate(cronJob, cluster, now) {
-    const from = observedMissedFrom(cronJob, cluster, now);
-    const runs = activeRuns(cronJob, cluster);
-    const overdue = isBlocked(cronJob, runs) ? overdueRuns(cronJob, from, now) : undefined;
+    if (!isBlocked(cronJob)) return undefined;
+    const facts = observedFacts(cronJob, cluster, now);
+    const overdue = overdueRun(facts, now);
     if (!overdue) return undefined;
-    const { since } = overdue;
-    const longest = longestRun(cronJob, cluster);
-    const usualEnd = longest === undefined ? since.sinceMs : Math.max(...runs.map(startOf)) + longest;
-    const warningMs = Math.max(CONTROLLER_GRACE_MS, usualEnd - since.sinceMs);
+    const { since, graceMs, doubtUntilMs } = overdue;
+    const runs = activeRuns(cronJob, cluster);
+    const longest = longestRun(facts);
     const { namespace = "" } = cronJob.metadata;
     const active = runs.map(({ entry }) => `Job ${quoted(entry.name)}`);
     return {
       reason: "JobAlreadyActive",
       ...since,
-      thresholds: warningAfter(warningMs),
+      thresholds: warningAfter(graceMs),
+      ...omitUndefined({ pendingUntilMs: doubtUntilMs }),
       message: `${active[0]} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
@@ -74,17 +64,3 @@ export const runBlocked: Check<CronJob> = {
     };
   },
 };
-
-function isBlocked(cronJob: DeepReadonly<CronJob>, runs: readonly ActiveRun[]): boolean {
-  return forbidsOverlap(cronJob) && runs.length > 0;
-}
-
-function startOf({ job }: ActiveRun): number {
-  return (job && startedSince(job)?.sinceMs) ?? Number.NEGATIVE_INFINITY;
-}
-
-/** Returns the longest duration of a successful run, in milliseconds. */
-function longestRun({ metadata }: DeepReadonly<CronJob>, cluster: ClusterView): number | undefined {
-  const durations = cluster.jobsOf(metadata.uid).flatMap((job) => runDuration(job) ?? []);
-  return durations.length > 0 ? Math.max(...durations) : undefined;
-}

@@ -1,8 +1,7 @@
-import { compareText } from "../../base/index.ts";
+import { compareText, formatDuration, omitUndefined } from "../../base/index.ts";
 import type { CronJob, DeepReadonly, Event } from "../../kube/index.ts";
 import type { Check, CheckInfo } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
-import { Schedule } from "../cron-schedule.ts";
 import type { RawFinding } from "../finding.ts";
 import {
   hasOp,
@@ -17,18 +16,10 @@ import {
 } from "../owners/owner.ts";
 import type { OwnerRules, OwnerSchedule } from "../owners/rules.ts";
 import { bySince, lastSeen, rfc3339, type Since, sinceOf } from "../since.ts";
-import {
-  CONTROLLER_GRACE_MS,
-  dueAfter,
-  lastRun,
-  observedMissedFrom,
-  type OverdueRuns,
-  overdueRuns,
-} from "../state/cronjob.ts";
-import { controllerCause, controllerSteps, nameOf, quoted, readEvents, shell } from "../text.ts";
+import { CONTROLLER_GRACE_MS, type CronJobFacts, lastRun, observedFacts } from "../state/cronjob.ts";
+import { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "../state/overdue-run.ts";
+import { controllerCause, controllerSteps, nameOf, quoted, readEvents, runByHand, shell } from "../text.ts";
 import { criticalAfter, warningAfter } from "../thresholds.ts";
-
-const GRACE_MS = 2 * 60_000;
 
 const info: CheckInfo = {
   id: "run-overdue",
@@ -36,17 +27,18 @@ const info: CheckInfo = {
   description: "A scheduled run has not started, or the schedule is invalid.",
   detects: "The next run is due but has not started, or the schedule or time zone is invalid.",
   healthyCase:
-    "The CronJob is suspended or was just resumed, a single run missed its `startingDeadlineSeconds`, or a condition of the owner names what it waits for.",
+    "The CronJob is suspended or was just resumed, a run missed its `startingDeadlineSeconds` because of `Forbid` or the next one follows within an hour, the controller may run in a time zone in which the run is not due yet, or a condition of the owner names what it waits for.",
   explanation:
-    "If the schedule or the time zone is invalid, the controller reports it with a single event and never retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job.",
+    "If the schedule or the time zone is invalid, the controller reports it with a single event and never retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. It never makes up a run that has missed its `startingDeadlineSeconds`.",
   remedy: [
     "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
     "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",
     "To run a missed Job now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
+    "If a run was skipped, increase `startingDeadlineSeconds`.",
   ],
-  thresholds: warningAfter(GRACE_MS),
+  thresholds: warningAfter(OVERDUE_AFTER_MS),
   severity:
-    "warning after 2m. With `startingDeadlineSeconds`, the warning starts 2m after the second run was due. Without it, `RunNotStarted` is critical if the events of the CronJob are known",
+    "warning after 2m. If the next run follows within an hour of `startingDeadlineSeconds`, the warning starts 2m after that one was due. Without a deadline, `RunNotStarted` is critical if the events of the CronJob are known and its time zone is not a guess",
   sources: [
     "https://github.com/mitodl/ol-infrastructure/pull/5457",
     "https://github.com/kubernetes/kube-state-metrics/blob/main/docs/metrics/workload/cronjob-metrics.md",
@@ -56,6 +48,7 @@ const info: CheckInfo = {
     UnknownTimeZone: "its time zone does not exist",
     InvalidSchedule: "its schedule never matches a date",
     RunNotStarted: "a scheduled run has not started",
+    RunSkipped: "a run has missed its starting deadline",
     FailedCreate: "its Job cannot be created",
     ScheduleOverdue: "a scheduled task is overdue",
   },
@@ -65,20 +58,21 @@ const info: CheckInfo = {
 export const runOverdue: Check<CronJob> = {
   ...info,
   startsAt(cronJob, cluster, now) {
-    const due = dueAfter(cronJob, observedMissedFrom(cronJob, cluster, now));
+    const due = firstDue(observedFacts(cronJob, cluster, now), now);
     return due && due + CONTROLLER_GRACE_MS;
   },
   evaluate(cronJob, cluster, now) {
-    const from = observedMissedFrom(cronJob, cluster, now);
+    const facts = observedFacts(cronJob, cluster, now);
+    const { parsed, schedule } = facts;
+    const from = missedFrom(facts, now);
     if (!from) return undefined;
-    const parsed = Schedule.parse(cronJob.spec.schedule ?? "", cronJob.spec.timeZone);
-    if (!("schedule" in parsed)) return invalidSchedule(cronJob, parsed.reason, parsed.why);
-    const isDueLater = (dueAfter(cronJob, from) ?? 0) > now;
-    if (!isDueLater && parsed.schedule.next(now) === undefined) {
+    if ("why" in parsed) return invalidSchedule(cronJob, parsed.reason, parsed.why);
+    const dueMs = schedule?.next(from.sinceMs);
+    if (dueMs === undefined && schedule?.next(now) === undefined) {
       return invalidSchedule(cronJob, "InvalidSchedule", "no date within five years matches");
     }
-    const overdue = overdueRuns(cronJob, from, now - CONTROLLER_GRACE_MS);
-    return overdue && overdueRun(cronJob, overdue, cluster, now);
+    const overdue = now < (dueMs ?? now) + CONTROLLER_GRACE_MS ? undefined : overdueRun(facts, now);
+    return overdue && describeOverdue(facts, overdue, cluster, now);
   },
 };
 
@@ -102,38 +96,55 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
   };
 }
 
-function overdueRun(
-  cronJob: DeepReadonly<CronJob>,
-  overdue: OverdueRuns,
-  cluster: ClusterView,
-  now: number,
-): RawFinding {
-  const { since } = overdue;
-  const graceMs = graceOf(cronJob, overdue);
+function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: ClusterView, now: number): RawFinding {
+  const { cronJob, schedule, isZoneGuessed } = facts;
+  const { since, graceMs, doubtUntilMs, isCertain, skippedMs } = overdue;
   // A run that is a little late is not worth a lookup.
   const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
   const rejection = newestRejection(events ?? [], since.sinceMs);
   // A short starting deadline can skip every run. If the events are not known, a quota may reject the Job.
-  const isControllerAtFault = events !== undefined && !rejection && cronJob.spec.startingDeadlineSeconds === undefined;
+  const isControllerAtFault =
+    isCertain && events !== undefined && !rejection && cronJob.spec.startingDeadlineSeconds === undefined;
   const due = `The run that was due at ${rfc3339(since.sinceMs)}`;
+  const zone = `The time zone of the controller is taken to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
   return {
     ...since,
     thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
+    // A rejection proves that the run was due.
+    ...omitUndefined({ pendingUntilMs: rejection ? undefined : doubtUntilMs, untilMs: skippedMs }),
     ...(rejection
       ? {
           reason: "FailedCreate",
           message: `${due} cannot be created: ${quoted(rejection.message)}`,
           next: [readEvents("CronJob", cronJob)],
         }
-      : {
-          reason: "RunNotStarted",
-          message: `${due} has not started`,
-          next: [readEvents("CronJob", cronJob), ...controllerSteps],
-          cause: controllerCause.cronJob,
-        }),
+      : notStarted(cronJob, due, skippedMs !== undefined && now >= skippedMs)),
     evidence: [
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
       ...(rejection ? [`Event FailedCreate: ${quoted(rejection.message)}`] : []),
+      ...(isZoneGuessed || doubtUntilMs !== undefined ? [zone] : []),
+    ],
+  };
+}
+
+function notStarted(
+  cronJob: DeepReadonly<CronJob>,
+  due: string,
+  isSkipped: boolean,
+): Pick<RawFinding, "reason" | "message" | "next" | "cause"> {
+  if (!isSkipped) {
+    const next = [readEvents("CronJob", cronJob), ...controllerSteps];
+    return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
+  }
+  const { namespace = "", name } = cronJob.metadata;
+  const deadline = formatDuration((cronJob.spec.startingDeadlineSeconds ?? 0) * 1_000);
+  return {
+    reason: "RunSkipped",
+    message: `${due} missed its starting deadline of ${deadline}, and will not be made up`,
+    next: [
+      runByHand(cronJob, "Start the run by hand, and then increase startingDeadlineSeconds."),
+      { text: "Increase startingDeadlineSeconds.", command: shell`kubectl -n ${namespace} edit cronjob ${name}` },
+      ...controllerSteps,
     ],
   };
 }
@@ -146,11 +157,6 @@ function newestRejection(events: readonly DeepReadonly<Event>[], after: number):
 
 function seenMs(event: DeepReadonly<Event>): number {
   return lastSeen(event)?.sinceMs ?? 0;
-}
-
-/** With a starting deadline, the CronJob may skip a run. Only then is the next one evidence of a problem. */
-function graceOf({ spec }: DeepReadonly<CronJob>, { since, secondMs = Number.POSITIVE_INFINITY }: OverdueRuns): number {
-  return spec.startingDeadlineSeconds === undefined ? GRACE_MS : secondMs - since.sinceMs + GRACE_MS;
 }
 
 /** For work that an owner's controller repeats, such as drift checks. */

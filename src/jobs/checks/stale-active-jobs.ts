@@ -1,18 +1,11 @@
 import { compareText } from "../../base/index.ts";
-import type { CronJob, DeepReadonly, Job } from "../../kube/index.ts";
+import type { CronJob, DeepReadonly } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { RawFinding } from "../finding.ts";
 import { bySince, type Since, sinceOf } from "../since.ts";
-import {
-  type ActiveRun,
-  activeRuns,
-  dueAfter,
-  forbidsOverlap,
-  isStaleEntry,
-  lastRun,
-  overdueRuns,
-} from "../state/cronjob.ts";
+import { type ActiveRun, activeRuns, isBlocked, isStaleEntry, lastRun, observedFacts } from "../state/cronjob.ts";
+import { scheduledMs } from "../state/cronjob-run.ts";
 import { finishedSince } from "../state/job.ts";
 import { controllerCause, controllerSteps, firstLines, nameOf, quoted, shell } from "../text.ts";
 import { criticalAfter } from "../thresholds.ts";
@@ -45,7 +38,6 @@ export const staleActiveJobs: Check<CronJob> = {
     JobNotInStatus: "its status does not list a Job that it has started",
   },
   kubectlReasons: ["MissingJob", "UnexpectedJob"],
-  startsAt: (cronJob) => (forbidsOverlap(cronJob) ? dueAfter(cronJob, lastRun(cronJob)) : undefined),
   evaluate(cronJob, cluster, now) {
     const stale = activeRuns(cronJob, cluster)
       .filter(isStaleEntry)
@@ -80,8 +72,24 @@ function staleSince(
   if (finished) return finished;
   const state = [cronJob, `stale entry ${entry.uid}`, "absent", now] as const;
   const sinceMs = cluster.unchangedSince(...state);
-  const blocked = forbidsOverlap(cronJob) ? overdueRuns(cronJob, lastRun(cronJob), now)?.since : undefined;
-  return blocked && blocked.sinceMs <= cluster.seenSince(...state) ? blocked : { sinceMs, sinceSource: "observed" };
+  const blocked = blockedSince(cronJob, cluster, cluster.seenSince(...state), now);
+  return blocked ?? { sinceMs, sinceSource: "observed" };
+}
+
+/** Returns when the blocked run was due, if that was before `seenMs` whatever the zone of the controller is. */
+function blockedSince(
+  cronJob: DeepReadonly<CronJob>,
+  cluster: ClusterView,
+  seenMs: number,
+  now: number,
+): Since | undefined {
+  const last = lastRun(cronJob);
+  if (!last || !isBlocked(cronJob)) return undefined;
+  const { schedule, isZoneGuessed, dueEverywhere } = observedFacts(cronJob, cluster, now);
+  const sinceMs = schedule?.next(last.sinceMs);
+  if (sinceMs === undefined || sinceMs > seenMs || isZoneGuessed) return undefined;
+  const isDue = (dueEverywhere(last.sinceMs) ?? sinceMs) <= seenMs;
+  return isDue ? { sinceMs, sinceSource: `${last.sinceSource} + spec.schedule` } : undefined;
 }
 
 function entryLine({ entry, job }: ActiveRun): string {
@@ -93,7 +101,7 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
   const last = lastRun(cronJob)?.sinceMs ?? 0;
   const listed = new Set(active.map((entry) => entry.uid));
   const missing = cluster.jobsOf(cronJob.metadata.uid).flatMap((job) => {
-    const dueMs = scheduledMs(job, cronJob);
+    const dueMs = scheduledMs(job.metadata.name, cronJob);
     if (!(dueMs > last) || listed.has(job.metadata.uid)) return [];
     const since = sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp");
     return since && dueMs <= since.sinceMs ? { job, ...since } : [];
@@ -112,12 +120,6 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
     next: stepsFor(cronJob),
     cause: controllerCause.cronJob,
   };
-}
-
-/** The CronJob controller names a Job after the minute in which it was due. Returns NaN for any other name. */
-function scheduledMs({ metadata }: DeepReadonly<Job>, { metadata: { name } }: DeepReadonly<CronJob>): number {
-  const minute = metadata.name.startsWith(`${name}-`) ? metadata.name.slice(name.length + 1) : "";
-  return /^\d{1,9}$/.test(minute) ? Number(minute) * 60_000 : Number.NaN;
 }
 
 function stepsFor({ metadata: { namespace = "", name } }: DeepReadonly<CronJob>): RawFinding["next"] {

@@ -10,8 +10,10 @@ import {
   keyOf,
   resources,
 } from "../../kube/index.ts";
-import type { ActiveSince } from "../state/cronjob.ts";
-import { type CronJobRun, type CronJobStatus, cronJobStates, cronJobStatus, runOf } from "./cronjob-status.ts";
+import type { ObservedState } from "../evaluator/observed-states.ts";
+import { cronJobFacts } from "../state/cronjob.ts";
+import { type CronJobRun, runOf } from "../state/cronjob-run.ts";
+import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
 
 /** Runs to remember per CronJob. */
@@ -23,7 +25,8 @@ const MAX_UPDATES = 10;
 interface Entry {
   /** Undefined until it is known: its Jobs may be listed first. */
   cronJob: DeepReadonly<CronJob> | undefined;
-  activeSince: ActiveSince;
+  /** States without an API timestamp, by name. */
+  readonly states: Record<string, ObservedState>;
   /** By UID of the Job. */
   readonly runs: Map<string, CronJobRun>;
   /** As of the last change. */
@@ -42,9 +45,13 @@ export class CronJobHistory {
   readonly #since: number;
   /** By UID of the CronJob. */
   readonly #entries: Map<string, Entry> = new Map();
+  readonly #cronTimeZone: string | undefined;
+  /** Runs whose Job no longer exists. */
+  readonly #deleted: WeakSet<CronJobRun> = new WeakSet();
 
   /** Counts runs that finish after `since`. */
-  constructor(since: number, { meter }: Pick<Env, "meter">) {
+  constructor(since: number, { meter }: Pick<Env, "meter">, cronTimeZone: string | undefined) {
+    this.#cronTimeZone = cronTimeZone;
     this.#since = Math.floor(since / 1_000) * 1_000;
     this.#gauges = {
       success: meter.gauge(lastSuccess),
@@ -59,9 +66,7 @@ export class CronJobHistory {
     const { uid } = cronJob.metadata;
     if (event.type === "delete") return this.#delete(cronJob);
     if (event.type === "update" && event.old.metadata.uid !== uid) this.#delete(event.old);
-    const entry = this.#entryOf(uid, now);
-    const wasResumed = entry.cronJob?.spec.suspend === true && cronJob.spec.suspend !== true;
-    if (wasResumed) entry.activeSince = { sinceMs: now, wasResumed };
+    const entry = this.#entryOf(uid);
     entry.cronJob = cronJob;
     for (const result of results) this.#runs.labels({ ...labelsOf(cronJob), result });
     this.#update(entry, now);
@@ -73,7 +78,7 @@ export class CronJobHistory {
     if (owner?.kind !== resources.cronJobs.kind || owner.apiVersion !== apiVersionOf(resources.cronJobs)) return;
     if (event.type === "delete") return this.#onDeletedJob(job, owner.uid, now);
     const wasFinished = event.type === "update" && isFinishedJob(event.old);
-    this.#setRun(this.#entryOf(owner.uid, now), job.metadata.uid, { run: runOf(job), wasFinished, now });
+    this.#setRun(this.#entryOf(owner.uid), job.metadata.uid, { run: runOf(job), wasFinished, now });
   }
 
   #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string, now: number): void {
@@ -90,6 +95,7 @@ export class CronJobHistory {
     }
     const last = runOf(job);
     const run = last.result === "running" ? { ...last, result: "deleted" as const } : last;
+    this.#deleted.add(run);
     this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null, now });
   }
 
@@ -131,12 +137,12 @@ export class CronJobHistory {
       );
   }
 
-  #entryOf(uid: string, now: number): Entry {
+  #entryOf(uid: string): Entry {
     const known = this.#entries.get(uid);
     if (known) return known;
     const entry: Entry = {
       cronJob: undefined,
-      activeSince: { sinceMs: now, wasResumed: false },
+      states: {},
       runs: new Map(),
       status: undefined,
       changesAt: Number.POSITIVE_INFINITY,
@@ -146,10 +152,19 @@ export class CronJobHistory {
   }
 
   #update(entry: Entry, now: number): void {
-    const { cronJob, activeSince } = entry;
+    const { cronJob, states } = entry;
     if (!cronJob) return;
     const runs = [...entry.runs.values()].toSorted(newestFirst);
-    const { status, changesAt } = cronJobStatus(cronJob, { runs, activeSince }, now);
+    const facts = cronJobFacts(cronJob, {
+      runs: () => runs.filter((run) => !this.#deleted.has(run)),
+      seenSince(what, token) {
+        const before = states[what];
+        states[what] = before && before.token === token ? before : { token, sinceMs: now };
+        return states[what].sinceMs;
+      },
+      cronTimeZone: this.#cronTimeZone,
+    });
+    const { status, changesAt } = cronJobStatus(facts, runs, now);
     entry.status = status;
     entry.changesAt = changesAt;
     const labels = labelsOf(cronJob);

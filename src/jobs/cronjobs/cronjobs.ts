@@ -19,8 +19,8 @@ export interface CronJobList {
 }
 
 /** Lists the CronJobs of a dump or of a cluster that was listed once. `now` is wall time in milliseconds. */
-export function cronJobsIn(snapshot: Snapshot, now: number): CronJobList {
-  const history = new CronJobHistory(now, { meter: noopMeter });
+export function cronJobsIn(snapshot: Snapshot, now: number, cronTimeZone?: string): CronJobList {
+  const history = new CronJobHistory(now, { meter: noopMeter }, cronTimeZone);
   for (const object of snapshot.listDecodable(resources.jobs))
     history.onJob({ type: "add", object, cause: "list" }, now);
   for (const object of snapshot.listDecodable(resources.cronJobs)) {
@@ -32,6 +32,8 @@ export function cronJobsIn(snapshot: Snapshot, now: number): CronJobList {
 export interface CronJobsOptions {
   /** No object may be in two of them. More may appear later. */
   readonly informers: () => Iterable<Informer>;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
   readonly env: Env;
 }
 
@@ -50,7 +52,7 @@ export class CronJobs {
     const { informers, env } = options;
     this.#options = options;
     this.#startedAt = env.clock.now();
-    this.#history = new CronJobHistory(this.#startedAt, env);
+    this.#history = new CronJobHistory(this.#startedAt, env, options.cronTimeZone);
     this.#now = new CachedObjects(informers).seenUntil([resources.cronJobs, resources.jobs], env.clock);
   }
 

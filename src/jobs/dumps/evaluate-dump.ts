@@ -16,13 +16,16 @@ import { lacksPods, type Unread } from "../unread.ts";
 import type { Dump } from "./dump.ts";
 import { podsWithoutJob } from "./pods-without-job.ts";
 
+interface EvaluateDumpOptions extends Omit<AnswerOptions, "now" | "isUnread"> {
+  readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
+}
+
 /** Evaluates each object of a dump once, as of when the dump was made. */
 export function evaluateDump(
   dump: Pick<Dump, "snapshot" | "ownerRules" | "times" | "unread">,
-  {
-    thresholds = [],
-    ...options
-  }: Omit<AnswerOptions, "now" | "isUnread"> & { readonly thresholds?: ThresholdRules } = {},
+  { thresholds = [], cronTimeZone, ...options }: EvaluateDumpOptions = {},
 ): EvaluationAnswer & { readonly unread: readonly Unread[] } {
   const { snapshot, unread } = dump;
   const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>
@@ -32,6 +35,7 @@ export function evaluateDump(
   const evaluation = new OfflineEvaluation(dump.snapshot, {
     types: [...types, podsWithoutJob(dump.snapshot)],
     thresholds,
+    cronTimeZone,
     objects,
     hasUnreadPods,
     once: true,

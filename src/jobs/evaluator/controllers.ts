@@ -51,6 +51,8 @@ export interface EvaluationControllersOptions {
   /** Concurrent reconciles per controller. Defaults to 2. */
   readonly concurrency?: number;
   readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
   /** Custom resources that control Jobs. */
   readonly ownerRules?: readonly OwnerRules[];
   /** Called for each reconciled Job. */
@@ -112,6 +114,7 @@ export class EvaluationControllers {
       objects: this.#objects,
       findings,
       thresholds,
+      cronTimeZone: this.#options.cronTimeZone,
       ...omitUndefined({ onEvaluated }),
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),

@@ -37,6 +37,8 @@ export interface ListClusterOptions {
 
 export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions {
   readonly thresholds: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
   /** Include pending findings. */
   readonly all: boolean;
 }
@@ -115,6 +117,7 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
     // A Job that has failed is reported even then.
     hasUnreadPods: () => !listed.knows(resources.pods),
     thresholds,
+    cronTimeZone: options.cronTimeZone,
     objects: new ObjectsWithLookups(listed, lookups),
     once: true,
   });

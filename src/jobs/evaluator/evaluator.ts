@@ -42,6 +42,8 @@ export interface EvaluatorOptions {
   readonly objects: ObjectReader;
   readonly findings: Findings;
   readonly thresholds: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
   /** Called after each evaluation. Undefined means healthy or deleted. */
   readonly onEvaluated?: (before: Finding | undefined, after: Finding | undefined) => void;
   /** Returns what an earlier process observed about the object with this UID. Called at each evaluation of an object without known states. */
@@ -86,7 +88,8 @@ export class Evaluator {
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
     const events = new RememberedEvents(this.#warnings.get(key));
     const states = once ? undefined : new StateObservation(object, before);
-    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now });
+    const { cronTimeZone } = this.#options;
+    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
     const own = evaluateObject({ resource, object, order }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.#dependencies.set(key, view.dependencies(finding !== undefined));
@@ -220,7 +223,7 @@ function withNotes(finding: Finding, gaps: readonly Gap[]): Finding {
   return notes.size === 0 ? finding : { ...finding, evidence: [...finding.evidence, ...notes] };
 }
 
-interface ViewParts {
+interface ViewParts extends Pick<EvaluatorOptions, "cronTimeZone"> {
   readonly objects: ObjectReader;
   readonly runs: RunMemory;
   readonly events: RememberedEvents;
@@ -232,6 +235,7 @@ interface ViewParts {
 /** The cluster as the checks see it during one evaluation. Records what the finding depends on. */
 class EvaluationView implements ClusterView {
   readonly gaps: Gap[] = [];
+  readonly cronTimeZone: string | undefined;
   readonly #object: DeepReadonly<KubeObject>;
   readonly #objects: ObjectReader;
   readonly #runs: RunMemory;
@@ -244,7 +248,8 @@ class EvaluationView implements ClusterView {
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
 
-  constructor(object: DeepReadonly<KubeObject>, { objects, runs, events, states, now }: ViewParts) {
+  constructor(object: DeepReadonly<KubeObject>, { objects, runs, events, states, now, cronTimeZone }: ViewParts) {
+    this.cronTimeZone = cronTimeZone;
     this.#object = object;
     this.#objects = objects;
     this.#runs = runs;

@@ -18,7 +18,10 @@ import type { Dependency } from "./dependencies.ts";
 import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type EvaluatedType, lookupTypes } from "./types.ts";
 
-export interface OfflineEvaluationOptions extends Pick<EvaluatorOptions, "thresholds" | "onEvaluated" | "once"> {
+export interface OfflineEvaluationOptions extends Pick<
+  EvaluatorOptions,
+  "thresholds" | "cronTimeZone" | "onEvaluated" | "once"
+> {
   readonly types: readonly EvaluatedType[];
   /** What checks read. Defaults to the snapshot. */
   readonly objects?: ObjectReader;

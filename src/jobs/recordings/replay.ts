@@ -18,6 +18,8 @@ export interface ReplayOptions extends Partial<OwnerOptions> {
   /** Wall time in milliseconds at which the replay ends, even after the end of the recording. Defaults to its end. */
   readonly until?: number | undefined;
   readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
 }
 
 /** Output of `stalewatch replay -o json`. */
@@ -100,6 +102,7 @@ class Replay {
     this.#evaluation = new OfflineEvaluation(this.#snapshot, {
       types: evaluatedTypes(options.ownerRules ?? []),
       thresholds: options.thresholds ?? [],
+      cronTimeZone: options.cronTimeZone,
       hasUnreadPods: () => this.#objects.isUnlisted(resources.pods),
       onEvaluated: (before, after) => {
         const transition = transitionOf(before, after, this.#now);

@@ -1,8 +1,10 @@
 import { compareText } from "../../base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job, type ObjectReference } from "../../kube/index.ts";
 import type { ClusterView } from "../cluster-view.ts";
-import { Schedule } from "../cron-schedule.ts";
-import { latestOf, type Since, sinceOf } from "../since.ts";
+import { dependsOnZone, type ParsedSchedule, Schedule } from "../cron-schedule.ts";
+import { type Since, sinceOf } from "../since.ts";
+import { type CronJobRun, runOf, scheduledMs } from "./cronjob-run.ts";
+import { guessZone, type ZoneGuess } from "./cronjob-zone.ts";
 
 /** The CronJob controller starts a run within a second of its scheduled time. A delay or an old status of up to ten seconds is normal. */
 export const CONTROLLER_GRACE_MS = 10_000;
@@ -15,81 +17,108 @@ export function lastRun({ metadata, status }: DeepReadonly<CronJob>): Since | un
   );
 }
 
-/** Returns undefined if the schedule or the time zone is invalid. */
-export function scheduleOf({ spec }: DeepReadonly<CronJob>): Schedule | undefined {
-  const parsed = Schedule.parse(spec.schedule ?? "", spec.timeZone);
-  return "schedule" in parsed ? parsed.schedule : undefined;
-}
-
-/** The time from which this process knows that a CronJob is not suspended. The API has no timestamp for it. */
-export interface ActiveSince {
-  /** Wall time in milliseconds. */
-  readonly sinceMs: number;
-  /** The CronJob was resumed then. Otherwise, it was first observed then, and may have been suspended before. */
-  readonly wasResumed: boolean;
+/** Where the facts about a CronJob come from. */
+export interface CronJobSource {
+  /** Returns the runs whose Jobs exist, in any order. */
+  readonly runs: () => readonly CronJobRun[];
+  /** See `ClusterView.seenSince`. */
+  readonly seenSince: (what: string, token: string) => number;
+  /** See `ClusterView.cronTimeZone`. */
+  readonly cronTimeZone: string | undefined;
 }
 
 /**
- * Returns the time from which runs count as missed: the last run, or else when the CronJob was created or resumed. Undefined while it is
- * suspended.
- *
- * With a starting deadline, the controller skips the runs that were due during a suspension, and waits for the next one. So old runs only
- * count if a run has also been due since the CronJob was first observed.
+ * What is known about a CronJob. Its checks and its status use the same facts, so that they agree. Times are wall time in milliseconds.
+ * The API has no timestamp for a change of the spec, so those times are undefined unless this process has seen the change.
  */
-export function missedFrom(
-  cronJob: DeepReadonly<CronJob>,
-  { sinceMs, wasResumed }: ActiveSince,
-  now: number,
-): Since | undefined {
-  const { suspend, startingDeadlineSeconds } = cronJob.spec;
-  const last = lastRun(cronJob);
-  if (suspend === true || !last) return undefined;
-  const wasDueAfter = (ms: number): boolean => {
-    const due = scheduleOf(cronJob)?.next(Math.max(last.sinceMs, ms));
-    return due !== undefined && due <= now - CONTROLLER_GRACE_MS;
-  };
-  const maySkip = startingDeadlineSeconds !== undefined && !wasDueAfter(now - startingDeadlineSeconds * 1_000);
-  const isResumed = wasResumed || (maySkip && !wasDueAfter(sinceMs));
-  return isResumed ? latestOf(last, { sinceMs, sinceSource: "observed" }) : last;
+export interface CronJobFacts extends Pick<CronJobSource, "runs"> {
+  readonly cronJob: DeepReadonly<CronJob>;
+  readonly parsed: ParsedSchedule;
+  /** In the zone that is set, or that its runs show. Undefined if the schedule or the time zone is invalid. */
+  readonly schedule: Schedule | undefined;
+  /** Its runs show that the controller does not run in UTC, and nothing says in which zone it does. */
+  readonly isZoneGuessed: boolean;
+  /** Returns when the first run after this time is due in every zone that is possible. Undefined if the zone is known. */
+  readonly dueEverywhere: (fromMs: number) => number | undefined;
+  /** When this process first saw the CronJob. */
+  readonly firstSeenMs: number;
+  /** When it was last suspended or resumed or, if it has a starting deadline, got another schedule. */
+  readonly resumedMs: number | undefined;
+  /** If it has a starting deadline: when a run last began or ceased to block the next one. */
+  readonly unblockedMs: number | undefined;
 }
 
-/** Like `missedFrom`, for checks. Each evaluation must call it, also while the CronJob is suspended. */
-export function observedMissedFrom(
-  cronJob: DeepReadonly<CronJob>,
-  cluster: ClusterView,
-  now: number,
-): Since | undefined {
-  const firstMs = cluster.seenSince(cronJob, "first evaluation", "", now);
-  const sinceMs = cluster.seenSince(cronJob, "spec.suspend", String(cronJob.spec.suspend === true), now);
-  return missedFrom(cronJob, { sinceMs, wasResumed: sinceMs > firstMs }, now);
-}
-
-/** Returns when the first run after this time is due. */
-export function dueAfter(cronJob: DeepReadonly<CronJob>, from: Since | undefined): number | undefined {
-  return from && scheduleOf(cronJob)?.next(from.sinceMs);
-}
-
-/** Runs that were due and have not started. */
-export interface OverdueRuns {
-  /** When the first one was due. */
-  readonly since: Since;
-  /** When the second one was or will be due. */
-  readonly secondMs: number | undefined;
-}
-
-/** Returns the runs that are due after this time. Undefined if there are none. */
-export function overdueRuns(
-  cronJob: DeepReadonly<CronJob>,
-  from: Since | undefined,
-  now: number,
-): OverdueRuns | undefined {
-  const schedule = scheduleOf(cronJob);
-  const firstMs = dueAfter(cronJob, from);
-  if (!schedule || !from || firstMs === undefined || firstMs > now) return undefined;
+/** Call it after each change, also while the CronJob is suspended. */
+export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSource): CronJobFacts {
+  const { runs, seenSince, cronTimeZone } = source;
+  const { schedule: text = "", timeZone = cronTimeZone, suspend, startingDeadlineSeconds } = cronJob.spec;
+  const firstSeenMs = seenSince("first evaluation", "");
+  const ifLater = (ms: number): number | undefined => (ms > firstSeenMs ? ms : undefined);
+  // Without a deadline, the controller starts a run immediately after such changes.
+  const skipsSince = (what: string, token: string): number =>
+    startingDeadlineSeconds === undefined ? firstSeenMs : seenSince(what, token);
+  const suspendMs = seenSince("spec.suspend", String(suspend === true));
+  const parsed = Schedule.parse(text, timeZone);
+  const given = "schedule" in parsed ? parsed.schedule : undefined;
+  const inUtc = timeZone === undefined && dependsOnZone(text) ? given : undefined;
+  const times = inUtc ? startTimes(cronJob, runs) : [];
+  const guess = (fromMs: number): ZoneGuess | undefined => inUtc && guessZone(inUtc, times, fromMs);
+  const schedule = times.every((ms) => inUtc?.startsAt(ms)) ? given : guess(times[0] ?? 0)?.schedule;
   return {
-    since: { sinceMs: firstMs, sinceSource: `${from.sinceSource} + spec.schedule` },
-    secondMs: schedule.next(firstMs),
+    cronJob,
+    runs,
+    parsed,
+    schedule,
+    isZoneGuessed: schedule !== given,
+    dueEverywhere: (fromMs) => guess(fromMs)?.dueEverywhereMs,
+    firstSeenMs,
+    resumedMs: ifLater(Math.max(suspendMs, skipsSince("spec.schedule", `${text} ${cronJob.spec.timeZone}`))),
+    unblockedMs: ifLater(skipsSince("status.active", String(isBlocked(cronJob)))),
   };
+}
+
+/** Like `cronJobFacts`, for checks. */
+export function observedFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): CronJobFacts {
+  return cronJobFacts(cronJob, {
+    runs: () => cluster.jobsOf(cronJob.metadata.uid).map(cachedRunOf),
+    seenSince: (what, token) => cluster.seenSince(cronJob, what, token, now),
+    cronTimeZone: cluster.cronTimeZone,
+  });
+}
+
+/** Each check of a CronJob reads the same few Jobs. */
+const recentRuns: Map<DeepReadonly<Job>, CronJobRun> = new Map();
+const MAX_RECENT_RUNS = 200;
+
+function cachedRunOf(job: DeepReadonly<Job>): CronJobRun {
+  if (recentRuns.size > MAX_RECENT_RUNS) recentRuns.clear();
+  const run = recentRuns.get(job) ?? runOf(job);
+  recentRuns.set(job, run);
+  return run;
+}
+
+/** The default history limits keep as many. */
+const MAX_START_TIMES = 4;
+
+/** Returns when the last runs were due, the newest first. */
+function startTimes(cronJob: DeepReadonly<CronJob>, runs: CronJobSource["runs"]): readonly number[] {
+  const lastMs = Date.parse(cronJob.status.lastScheduleTime ?? "");
+  if (Number.isNaN(lastMs)) return [];
+  const createdMs = Date.parse(cronJob.metadata.creationTimestamp ?? "");
+  const earlier = runs()
+    .map(({ job }) => scheduledMs(job, cronJob))
+    .filter((ms) => ms > createdMs && ms < lastMs);
+  return [lastMs, ...earlier.toSorted((a, b) => b - a)].slice(0, MAX_START_TIMES);
+}
+
+/** Its spec has not changed since its creation, so it was never resumed. */
+export function isUnchanged({ metadata }: DeepReadonly<CronJob>): boolean {
+  return metadata.generation === 1;
+}
+
+/** The controller starts no run, because another one is active. */
+export function isBlocked(cronJob: DeepReadonly<CronJob>): boolean {
+  return forbidsOverlap(cronJob) && (cronJob.status.active ?? []).length > 0;
 }
 
 /** An entry of status.active with its Job. */

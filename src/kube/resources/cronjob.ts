@@ -10,10 +10,11 @@ import {
   shape,
   type Shape,
   string,
+  struct,
   time,
 } from "../shape.ts";
 
-/** The fields of a CronJob that caches keep. Lacks the Job template. */
+/** The fields of a CronJob that caches keep. Has only the TTL of the Job template. */
 export interface CronJob {
   metadata: ObjectMeta;
   spec: CronJobSpec;
@@ -28,6 +29,7 @@ export interface CronJobSpec {
   suspend?: boolean;
   successfulJobsHistoryLimit?: number;
   failedJobsHistoryLimit?: number;
+  jobTemplate?: { spec?: { ttlSecondsAfterFinished?: number } };
 }
 
 export interface CronJobStatus {
@@ -69,6 +71,12 @@ export const cronJobShape: Shape<CronJob> = shape<CronJob>({
       suspend: optionalBool(4),
       successfulJobsHistoryLimit: optionalInt(6),
       failedJobsHistoryLimit: optionalInt(7),
+      jobTemplate: struct(
+        5,
+        shape<{ spec?: object }>({
+          spec: struct(2, shape<{ ttlSecondsAfterFinished?: number }>({ ttlSecondsAfterFinished: optionalInt(8) })),
+        }),
+      ),
     }),
   ),
   status: required(

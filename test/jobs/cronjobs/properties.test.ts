@@ -3,9 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { Evaluation } from "../../../src/jobs/index.ts";
 import type { CronJob, Event, Job } from "../../../src/kube/index.ts";
 import { cronJob, eventAbout, finishedRun, iso, evaluationAt, LAST_MS, run } from "./scene.ts";
-import { trials } from "../../trials.ts";
 
-const RUNS = { numRuns: trials({ quick: 25, full: 600 }) };
+const RUNS = { numRuns: 2_000, seed: 1 };
 const HOUR = 3_600_000;
 /** Times after the last run, often at a full hour. */
 const moments = fc.oneof(
