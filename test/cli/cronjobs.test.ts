@@ -161,6 +161,28 @@ describe("stalewatch cronjobs -f", () => {
   });
 });
 
+describe("--cron-time-zone", () => {
+  // The run at 09:00 UTC fits Shanghai, where the next one is tomorrow.
+  const dump = jsonList([
+    wireCronJob("export", { schedule: "0 9-17 * * *" }, { lastScheduleTime: "2026-01-09T09:00:00Z" }),
+  ]);
+
+  it.each([
+    ["jobs", "UTC", "run-overdue"],
+    ["jobs", "Asia/Shanghai", "No stuck Jobs found"],
+    ["cronjobs", "UTC", "missed 1"],
+    ["cronjobs", "Asia/Shanghai", "14h30m"],
+  ])("sets the zone of %s to %s", async (command, zone, expected) => {
+    expect((await run([command, "--cron-time-zone", zone], dump)).out).toContain(expected);
+  });
+
+  it("rejects an unknown zone", async () => {
+    const { code, err } = await run(["jobs", "--cron-time-zone", "+08:00"], dump);
+    expect(code).toBe(2);
+    expect(err).toContain("use a name such as Europe/Berlin or UTC");
+  });
+});
+
 describe("stalewatch jobs -f", () => {
   // With a starting deadline, the controller waits for the next run. Otherwise, it starts one immediately.
   it.each([

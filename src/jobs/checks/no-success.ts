@@ -1,4 +1,3 @@
-import { formatDuration } from "../../base/index.ts";
 import type { CronJob, DeepReadonly } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { NextStep } from "../finding.ts";
@@ -71,8 +70,7 @@ function explain(cronJob: DeepReadonly<CronJob>, deletedBy: UnsuccessfulRuns["de
   }
   const ttl = ttlOf(cronJob);
   return {
-    why:
-      ttl === undefined ? "their Jobs were deleted" : `a TTL of ${formatDuration(ttl * 1_000)} deletes the failed Jobs`,
+    why: ttl === undefined ? "their Jobs were deleted" : `ttlSecondsAfterFinished ${ttl} deletes the failed Jobs`,
     step: runByHand(cronJob, "Start a run, and read its log."),
   };
 }

@@ -103,3 +103,14 @@ export function evaluationOf(states: readonly (readonly [CronJob, number])[], ar
 export function findingAt(object: CronJob, around: Around, ...times: readonly number[]): Finding | undefined {
   return evaluationAt(object, around, ...times).finding;
 }
+
+/** The run of `cronJob()` that was due at this time, named as the controller does. It takes five minutes. */
+export function dueRun(dueMs: number, result: "running" | "Complete" | "Failed", lateMs: number = 0): Job {
+  const name = `export-${dueMs / 60_000}`;
+  const start = dueMs + lateMs;
+  const { metadata, ...job } =
+    result === "running"
+      ? run(name, { status: { startTime: iso(start), active: 1, ready: 1 } })
+      : finishedRun(name, start, start + 300_000, result);
+  return { ...job, metadata: { ...metadata, creationTimestamp: iso(start) } };
+}
