@@ -63,6 +63,7 @@ import type { OwnerObject } from "./owners/owner.ts";
 import { captfOwners, type OwnerRules } from "./owners/rules.ts";
 import { isDeleting, isFinishing, isManagedElsewhere, isRemovedByTtl, isSuspended } from "./state/job.ts";
 import { hasAdmissionGate } from "./state/kueue.ts";
+import { hasUnreadPods } from "./state/manual-selector.ts";
 import { hasUnfinishedPods, isRunningNormally, isTracked } from "./state/pod.ts";
 
 const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
@@ -90,6 +91,7 @@ export const jobOrder: readonly Stage<Job>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
   { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: false },
   result,
+  { stage: "has pods that were not read", applies: hasUnreadPods, checks: [longRunning], final: true },
   {
     stage: "finishing",
     applies: isFinishing,

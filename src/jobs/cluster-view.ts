@@ -126,6 +126,8 @@ export interface ClusterView {
   readonly cronTimeZone?: string | undefined;
   /** Pods whose controller has this UID, including pods that are being deleted. */
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
+  /** False if `podsOf` may lack pods of the evaluated Job, because its manual selector keeps them out of the cache. */
+  knowsPodsOf(uid: string): boolean;
   /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
   lastFailureOf(uid: string): PodFailure | undefined;
   /** What events say or have said about the end of a failed Job. In a cluster this is a lookup. */
@@ -176,6 +178,8 @@ export interface Gap {
  */
 export interface ObjectReader {
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];
+  /** Looks up pods with this label value. Absent if `podsOf` knows all pods, as in a dump or recording. */
+  uncachedPods?(namespace: string, label: string, value: string, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[];
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(

@@ -6,6 +6,10 @@ import type { DeepReadonly, Job, KubeObject } from "../../src/kube/index.ts";
 export class TestCluster extends Snapshot implements ClusterView {
   readonly #states: Map<string, { readonly token: string; readonly sinceMs: number }> = new Map();
 
+  knowsPodsOf(): boolean {
+    return true;
+  }
+
   lastFailureOf(): undefined {
     return undefined;
   }

@@ -1,9 +1,9 @@
 import { oneLine } from "../../base/index.ts";
-import type { Job } from "../../kube/index.ts";
+import type { DeepReadonly, Job } from "../../kube/index.ts";
 import { type Check, describeThresholds } from "../check.ts";
 import type { NextStep, RawFinding } from "../finding.ts";
-import { attemptsFrom, type Rejection, rejectionLine, rejectionOf } from "../state/rejected-pods.ts";
-import { readEvents, shell } from "../text.ts";
+import { attemptsFrom, type Rejection, rejectionFacts, rejectionOf, templateStep } from "../state/rejected-pods.ts";
+import { quoted, readEvents, shell } from "../text.ts";
 import { type AgeThresholds, criticalAfter, warningAfter } from "../thresholds.ts";
 
 const WEBHOOK_FAILED: AgeThresholds = criticalAfter(3 * 60_000);
@@ -44,25 +44,30 @@ export const admissionDenied: Check<Job> = {
   startsAt: attemptsFrom,
   evaluate(job, cluster, now) {
     const rejection = rejectionOf(job, cluster, now);
-    const { namespace = "" } = job.metadata;
-    const denial = rejection && denialOf(rejection, namespace);
+    const denial = rejection && denialOf(rejection, job);
     if (!denial) return undefined;
-    const { step, ...finding } = denial;
+    const { steps, message, ...finding } = denial;
+    const why = quoted(rejection.by === "podSecurity" ? violations(rejection.words) : rejection.words);
     return {
       ...finding,
-      sinceMs: rejection.sinceMs,
-      sinceSource: rejection.sinceSource,
-      evidence: [rejectionLine(rejection)],
-      next: [step, readEvents("Job", job)],
+      ...rejectionFacts(rejection),
+      message: `${message}${why && `: ${why}`}`,
+      next: [...steps, readEvents("Job", job)],
       ...(rejection.by === "webhookFailed" ? {} : { thresholds: DENIED }),
     };
   },
 };
 
-type Denial = Pick<RawFinding, "reason" | "message" | "cause"> & { readonly step: NextStep };
+type Denial = Pick<RawFinding, "reason" | "message" | "cause"> & { readonly steps: readonly NextStep[] };
+
+/** Pod Security explains each violation in parentheses, and most explanations end with what to set. */
+function violations(words: string): string {
+  return words.replaceAll(/ \([^()]*\)/g, "");
+}
 
 /** Returns undefined for rejections that other checks report. */
-function denialOf({ by, name, text }: Rejection, namespace: string): Denial | undefined {
+function denialOf({ by, name, text }: Rejection, job: DeepReadonly<Job>): Denial | undefined {
+  const { namespace = "" } = job.metadata;
   const [printed, where] = [oneLine(name), oneLine(namespace)];
   const cause = `webhook ${printed}`;
   switch (by) {
@@ -71,46 +76,66 @@ function denialOf({ by, name, text }: Rejection, namespace: string): Denial | un
         reason: "WebhookFailed",
         message: `Webhook ${printed} does not answer`,
         cause,
-        step: webhookServiceStep(text),
+        steps: [webhookServiceStep(text)],
       };
     case "webhookDenied":
-      return { reason: "WebhookDenied", message: `Webhook ${printed} rejects the pods`, cause, step: WEBHOOKS };
+      return {
+        reason: "WebhookDenied",
+        message: `Webhook ${printed} rejects the pods`,
+        cause,
+        steps: [templateStep(job, "Change what the webhook objects to"), WEBHOOKS],
+      };
     case "policy":
       return {
         reason: "PolicyDenied",
         message: `Admission policy ${printed} rejects the pods`,
         cause: `policy ${printed}`,
-        step: { text: "Read the policy.", command: shell`kubectl get validatingadmissionpolicy ${name} -o yaml` },
+        steps: [{ text: "Read the policy.", command: shell`kubectl get ${policyKind(text)} ${name} -o yaml` }],
       };
     case "podSecurity":
       return {
         reason: "PodSecurityDenied",
         message: `The pods violate the Pod Security level ${printed} of namespace ${where}`,
         cause: `pod security of namespace ${where}`,
-        step: {
-          text: "Check the Pod Security labels of the namespace.",
-          command: shell`kubectl get namespace ${namespace} --show-labels`,
-        },
+        steps: [
+          templateStep(job, "Set the fields that the event names"),
+          {
+            text: "Check the Pod Security labels of the namespace.",
+            command: shell`kubectl get namespace ${namespace} --show-labels`,
+          },
+        ],
       };
     case "limitRange":
       return {
         reason: "LimitRangeDenied",
         message: `The pods violate a limit per ${printed} in namespace ${where}`,
-        step: { text: "Read the limits.", command: shell`kubectl -n ${namespace} describe limitrange` },
+        steps: [
+          { text: "Read the limits.", command: shell`kubectl -n ${namespace} describe limitrange` },
+          templateStep(job, "Change the requests or limits"),
+        ],
       };
-    case "other":
+    case "forbidden":
       return {
         reason: "AdmissionDenied",
         message: "The API server rejects the pods",
-        step: {
-          text: "Read why.",
-          command: shell`kubectl -n ${namespace} get events --field-selector reason=FailedCreate --sort-by=.lastTimestamp`,
-        },
+        steps: [templateStep(job, "Create what is missing, or correct the field")],
       };
+    case "other":
+      return { reason: "AdmissionDenied", message: "The API server fails to create the pods", steps: [API_SERVER] };
     default:
       return undefined;
   }
 }
+
+/** Only a ValidatingAdmissionPolicy names its kind. */
+function policyKind(text: string): string {
+  return text.includes("ValidatingAdmissionPolicy '") ? "validatingadmissionpolicy" : "mutatingadmissionpolicy";
+}
+
+const API_SERVER: NextStep = {
+  text: "Check the health of the API server.",
+  command: "kubectl get --raw '/readyz?verbose'",
+};
 
 const WEBHOOKS: NextStep = {
   text: "Find the webhook's configuration.",

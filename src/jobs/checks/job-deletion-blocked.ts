@@ -3,6 +3,7 @@ import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../kube
 import type { Check } from "../check.ts";
 import { latestOf, sinceOf } from "../since.ts";
 import { graceEndOf, inGraceUntil, isTerminating, nodeCause } from "../state/lingering-pods.ts";
+import { podSelectorOf } from "../state/manual-selector.ts";
 import { byName } from "../state/pod.ts";
 import { firstLines, nameOf, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
@@ -65,7 +66,7 @@ export const jobDeletionBlocked: Check<Job> = {
         },
         {
           text: "Check which pods remain.",
-          command: shell`kubectl -n ${namespace} get pods -l ${`batch.kubernetes.io/job-name=${name}`}`,
+          command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}`,
         },
       ],
       ...(custom !== undefined ? { cause: `finalizer ${finalizer}` } : unfinished ? nodeCause(unfinished) : {}),

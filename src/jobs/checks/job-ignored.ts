@@ -2,6 +2,7 @@ import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
 import { hasEmptyStatus, isManagedElsewhere, isSuspended } from "../state/job.ts";
+import { lastRejectionOf } from "../state/rejected-pods.ts";
 import { controllerCause, controllerSteps, nameOf, readEvents } from "../text.ts";
 import { criticalAfter } from "../thresholds.ts";
 
@@ -26,12 +27,14 @@ export const jobIgnored: Check<Job> = {
     "https://github.com/hjacobs/kube-job-cleaner/pull/9",
   ],
   reasons: { StatusEmpty: "the Job controller has not started it" },
-  evaluate(job, cluster) {
+  evaluate(job, cluster, now) {
     const pods = cluster.podsOf(job.metadata.uid);
     const since = sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp");
     if (!since || !hasEmptyStatus(job) || pods.length > 0 || isSuspended(job) || isManagedElsewhere(job)) {
       return undefined;
     }
+    // Older Job controllers leave the status empty while the pods are rejected.
+    if (lastRejectionOf(job, cluster, now)) return undefined;
     return {
       reason: "StatusEmpty",
       ...since,

@@ -3,7 +3,7 @@ import type { Condition, DeepReadonly, Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { Workload } from "../cluster-view.ts";
 import type { NextStep, RawFinding } from "../finding.ts";
-import { latestOf, sinceOf } from "../since.ts";
+import { sinceOf } from "../since.ts";
 import { conditionOf } from "../state/job.ts";
 import { isUnadmitted, type KueueWait, kueueWaitOf, needsOwnWorkload, workloadFrom } from "../state/kueue.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
@@ -46,25 +46,27 @@ export const kueueInadmissible: Check<Job> = {
   startsAt: workloadFrom,
   evaluate(job, cluster, now) {
     const wait = kueueWaitOf(job, cluster, now);
-    if (wait?.workload === null && wait.held === "job" && needsOwnWorkload(job)) return missingWorkload(job, wait);
-    if (!wait?.workload || !isUnadmitted(wait)) return undefined;
+    if (!wait) return undefined;
+    if (wait.workload === null && wait.held === "job" && needsOwnWorkload(job)) return missingWorkload(job, wait);
+    if (!wait.workload || !isUnadmitted(wait)) return undefined;
     const { workload, sinceMs, sinceSource } = wait;
     const obstacle = workload.spec.active === false ? deactivation(workload) : quotaObstacle(workload);
     if (!obstacle) return undefined;
     const { condition, step, ...text } = obstacle;
     const { namespace = "", name } = workload.metadata;
     const changed = sinceOf(condition?.lastTransitionTime, `Workload condition ${condition?.type}`);
-    const state = condition && `${condition.type}=${condition.status} ${condition.reason ?? ""}`.trimEnd();
     return {
       ...text,
-      sinceMs,
-      sinceSource,
-      ...latestOf({ sinceMs, sinceSource }, changed),
-      evidence: [`${nameOf("Workload", workload)}: ${quoted(state) || "spec.active false"}`],
+      ...(changed && changed.sinceMs > sinceMs ? changed : { sinceMs, sinceSource }),
+      evidence: [`${nameOf("Workload", workload)}: ${condition ? conditionText(condition) : "spec.active false"}`],
       next: [step, { text: "Check the Workload.", command: shell`kubectl -n ${namespace} describe workload ${name}` }],
     };
   },
 };
+
+function conditionText({ type, status, reason = "" }: DeepReadonly<Condition>): string {
+  return quoted(`${type}=${status} ${reason}`.trimEnd());
+}
 
 function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }: KueueWait): RawFinding {
   return {
@@ -113,21 +115,10 @@ const MISCONFIGURED = /doesn't match ClusterQueue selector|resources validation 
 function quotaObstacle(workload: DeepReadonly<Workload>): Obstacle | undefined {
   const condition = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   if (condition?.status !== "False") return undefined;
-  const { namespace = "" } = workload.metadata;
   const { reason: kueues = "", message: words = "" } = condition;
-  const [, kind, queue = "", missing] = QUEUE_PROBLEM.exec(words) ?? [];
-  const message = `Kueue cannot admit the Job: ${quoted(words) || quoted(kueues)}`;
-  if (kind !== undefined) {
-    const isLocal = kind === "LocalQueue";
-    const isUnnamed = isLocal && queue === "";
-    return {
-      reason: missing ? "QueueNotFound" : "QueueInactive",
-      message: isUnnamed ? "Kueue cannot admit the Job: it names no LocalQueue that exists" : message,
-      cause: oneLine(isLocal ? `localqueue ${namespace}/${queue || "(none)"}` : `clusterqueue ${queue}`),
-      condition,
-      step: queueStep(isLocal ? namespace : undefined, missing ? undefined : queue),
-    };
-  }
+  const message = `Kueue cannot admit the Job: ${quoted(words || kueues)}`;
+  const queue = queueObstacle(words, workload);
+  if (queue) return { message, condition, ...queue };
   const isMisconfigured = kueues === "Misconfigured" || kueues === "Inadmissible" || MISCONFIGURED.test(words);
   const reason = isMisconfigured ? "Misconfigured" : misfitOf(kueues, words);
   if (reason === undefined) return undefined;
@@ -136,6 +127,21 @@ function quotaObstacle(workload: DeepReadonly<Workload>): Obstacle | undefined {
     command: "kubectl describe clusterqueues",
   };
   return { reason, message, condition, step };
+}
+
+function queueObstacle(
+  words: string,
+  { metadata: { namespace = "" } }: DeepReadonly<Workload>,
+): (Pick<Obstacle, "reason" | "cause" | "step"> & Partial<Obstacle>) | undefined {
+  const [, kind, queue = "", missing] = QUEUE_PROBLEM.exec(words) ?? [];
+  if (kind === undefined) return undefined;
+  const isLocal = kind === "LocalQueue";
+  return {
+    reason: missing ? "QueueNotFound" : "QueueInactive",
+    ...(isLocal && queue === "" && { message: "Kueue cannot admit the Job: it names no LocalQueue that exists" }),
+    cause: oneLine(isLocal ? `localqueue ${namespace}/${queue || "(none)"}` : `clusterqueue ${queue}`),
+    step: queueStep(isLocal ? namespace : undefined, missing ? undefined : queue),
+  };
 }
 
 /** A ClusterQueue has no namespace, and a missing queue has no name. */

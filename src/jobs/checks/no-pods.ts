@@ -2,11 +2,18 @@ import { oneLine } from "../../base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
+import type { RawFinding } from "../finding.ts";
 import { afterSince, lastSeen, latestOf, type Since } from "../since.ts";
-import { MAX_BACKOFF_MS, startedSince } from "../state/job.ts";
-import { endOf, unnoticedPods } from "../state/pod.ts";
-import { attemptsFrom, createAttempts } from "../state/rejected-pods.ts";
-import { controllerCause, controllerSteps, nameOf, readEvents } from "../text.ts";
+import { hasEmptyStatus, MAX_BACKOFF_MS, startedSince } from "../state/job.ts";
+import { endOf, mayHaveLostFailure, unnoticedPods } from "../state/pod.ts";
+import {
+  attemptsFrom,
+  createAttempts,
+  lastRejectionOf,
+  type Rejection,
+  rejectionLine,
+} from "../state/rejected-pods.ts";
+import { controllerCause, controllerSteps, nameOf, quoted, readEvents } from "../text.ts";
 import { criticalAfter, warningAfter } from "../thresholds.ts";
 
 const GRACE_MS = 10 * 60_000;
@@ -15,7 +22,7 @@ export const noPods: Check<Job> = {
   id: "no-pods",
   title: "Job has no pods",
   description: "The Job has started, but its controller creates no pods.",
-  detects: "The Job has started and needs pods, but has none, and no event shows an attempt to create one.",
+  detects: "The Job has started and needs pods, but has none, and no recent event shows an attempt to create one.",
   healthyCase:
     "The Job controller waits up to ten minutes after a failed pod. The age counts from the end of this backoff.",
   explanation:
@@ -26,7 +33,8 @@ export const noPods: Check<Job> = {
     "If other Jobs make no progress either, restart kube-controller-manager.",
   ],
   thresholds: criticalAfter(GRACE_MS),
-  severity: "critical after 10m. `PodsNotCreated` is a warning",
+  severity:
+    "critical after 10m. `PodsNotCreated` is a warning: the events are not known, or the last attempt failed over 15m ago with an error such as a timeout",
   sources: ["https://github.com/kubernetes/kubernetes/issues/78796"],
   reasons: { NoCreateAttempt: "the Job controller does not create its pods", PodsNotCreated: "it has no pods" },
   startsAt(job, cluster, now) {
@@ -34,6 +42,8 @@ export const noPods: Check<Job> = {
     return from === undefined || now < from ? from : podDueSince(job, cluster, now)?.sinceMs;
   },
   evaluate(job, cluster, now) {
+    const rejection = lastRejectionOf(job, cluster, now);
+    if (rejection && (needsPods(job) || hasEmptyStatus(job))) return afterRejection(job, rejection);
     const since = podDueSince(job, cluster, now);
     if (!since || since.sinceMs > now) return undefined;
     const attempts = createAttempts(job, cluster, now);
@@ -55,6 +65,18 @@ export const noPods: Check<Job> = {
   },
 };
 
+/** Events are dropped under load, so their absence after a failed attempt does not prove that the Job controller has stopped. */
+function afterRejection(job: DeepReadonly<Job>, rejection: Rejection): RawFinding {
+  return {
+    reason: "PodsNotCreated",
+    ...rejection.last,
+    message: `The Job has no pods, and no event shows an attempt since one failed: ${quoted(rejection.words || rejection.text)}`,
+    evidence: [rejectionLine(rejection)],
+    next: [readEvents("Job", job), ...controllerSteps],
+    thresholds: warningAfter(GRACE_MS),
+  };
+}
+
 /** Returns the time by which the Job controller should have created a pod. During backoff, this time is in the future. */
 function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since | undefined {
   const from = attemptsFrom(job, cluster);
@@ -64,7 +86,14 @@ function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
     startedSince(job),
     ...(createAttempts(job, cluster, now) ?? []).map(lastSeen),
     ...finished.map((pod) => afterSince(endOf(pod), MAX_BACKOFF_MS, "10m of backoff")),
+    mayHaveLostFailure(job, cluster) ? observedBackoffEnd(job, cluster, now) : undefined,
   );
+}
+
+/** The end of a pod changes the status, and so the resourceVersion. */
+function observedBackoffEnd(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since {
+  const changedMs = cluster.unchangedSince(job, "no pods", job.metadata.resourceVersion, now);
+  return { sinceMs: changedMs + MAX_BACKOFF_MS, sinceSource: "observed" };
 }
 
 /** The Job has started, its finished pods are counted, and more pods must succeed. */

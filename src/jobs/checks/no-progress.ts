@@ -1,5 +1,5 @@
 import { oneLine } from "../../base/index.ts";
-import type { DeepReadonly, Job } from "../../kube/index.ts";
+import type { DeepReadonly, Job, Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { RawFinding } from "../finding.ts";
@@ -7,11 +7,12 @@ import { latestOf, type Since, sinceOf } from "../since.ts";
 import { conditionOf, isFinishing, isManagedElsewhere, MAX_BACKOFF_MS, startedSince } from "../state/job.ts";
 import { hasAdmissionGate } from "../state/kueue.ts";
 import { inGraceUntil } from "../state/lingering-pods.ts";
+import { hasUnreadPods, isExplainedByStatus, podSelectorOf } from "../state/manual-selector.ts";
 import { announcedNode, imagePullWork, LOOKUP_AFTER_MS, SLOW_WORK_MS } from "../state/pod-events.ts";
 import { isUntouched, type PodStep, waitingPods } from "../state/pod-step.ts";
 import { endOf, hasUnfinishedPods } from "../state/pod.ts";
 import { describeStep } from "../state/step-text.ts";
-import { controllerCause, controllerSteps, firstLines, nameOf, readEvents } from "../text.ts";
+import { controllerCause, controllerSteps, firstLines, nameOf, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
 const POD_STEP_MS = 15 * 60_000;
@@ -42,7 +43,7 @@ export const noProgress: Check<Job> = {
   ],
   thresholds: warningAfter(POD_STEP_MS),
   severity:
-    "warning after 15m for a step of a pod, or after 45m if its events are not known and it may be pulling an image. After 30m for a step of the Job controller, and after 1h for a scheduling gate or a controller in `spec.managedBy`",
+    "warning after 15m for a step of a pod, or after 45m if the pod or its events are not known and it may be pulling an image. After 30m for a step of the Job controller, and after 1h for a scheduling gate or a controller in `spec.managedBy`",
   sources: [
     "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/",
     "https://kubernetes.io/docs/concepts/scheduling-eviction/pod-scheduling-readiness/",
@@ -56,6 +57,7 @@ export const noProgress: Check<Job> = {
     InitNotDone: "its pod does not get past an init container",
     ContainerNotStarted: "its container does not start",
     PodNotFinished: "its containers have ended, but its pod does not finish",
+    PodsNotKnown: "its pods are not ready, and could not be read",
     JobNotFinished: "its pods have finished, but it does not",
     StatusNotUpdated: "the controller in spec.managedBy reports no progress",
   },
@@ -84,9 +86,10 @@ function waitsForPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   return hasUnfinishedPods(job, cluster) && !isFinishing(job);
 }
 
-function pendingFrom({ status }: DeepReadonly<Job>, stalled: RawFinding | undefined): number {
+function pendingFrom({ spec, status }: DeepReadonly<Job>, stalled: RawFinding | undefined): number {
   if (!stalled) return Number.POSITIVE_INFINITY;
-  return stalled.sinceMs + (stalled.reason === "PodNotCreated" && status.failed ? MAX_BACKOFF_MS : PENDING_AFTER_MS);
+  const mayBackOff = Boolean(status.failed) || spec.podFailurePolicy !== undefined;
+  return stalled.sinceMs + (stalled.reason === "PodNotCreated" && mayBackOff ? MAX_BACKOFF_MS : PENDING_AFTER_MS);
 }
 
 /** Leaves the pods of pending findings to their checks, whose thresholds the user may have raised, and queued pods to those of Kueue. */
@@ -134,18 +137,16 @@ function observedSince(job: DeepReadonly<Job>, state: string, cluster: ClusterVi
 
 function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const pods = cluster.podsOf(job.metadata.uid);
-  const { parallelism, completions = 1 } = job.spec;
-  const { startTime, active = 0, ready, succeeded = 0, failed = 0 } = job.status;
-  const isDone = isFinishing(job) || succeeded >= completions;
-  if ((parallelism === 0 && !isDone) || inGraceUntil(pods, now) !== undefined) return undefined;
-  const counts = `active ${active}, ready ${ready ?? 0}, succeeded ${succeeded} of ${completions}, failed ${failed}`;
+  const isDone = needsNoMorePods(job);
+  if ((job.spec.parallelism === 0 && !isDone) || inGraceUntil(pods, now) !== undefined) return undefined;
+  const counts = countsOf(job);
   const evidence = [`${nameOf("Job", job)}: ${counts}, ${pods.length} pods`];
-  const observed = (): Since => observedSince(job, `${startTime} ${counts}`, cluster, now);
+  const observed = (): Since => observedSince(job, `${job.status.startTime} ${counts}`, cluster, now);
   if (isManagedElsewhere(job))
     return hasRemoteWork(job) ? undefined : { ...stalledManager(job), ...observed(), evidence };
-  // The API has no time for deleted pods, and none for a resume that the Job controller has not seen.
-  const isDated = startTime !== undefined && !conditionOf(job, "Suspended") && pods.length >= succeeded + failed;
-  const since = (isDated && latestOf(sinceOf(startTime, "Job status.startTime"), ...pods.map(endOf))) || observed();
+  if (hasUnreadPods(job, cluster))
+    return isExplainedByStatus(job) ? undefined : { ...unreadPods(job), ...observed(), evidence };
+  const since = lastStepOf(job, pods) ?? observed();
   return {
     reason: isDone ? "JobNotFinished" : "PodNotCreated",
     ...since,
@@ -156,6 +157,34 @@ function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): 
     next: [readEvents("Job", job), ...controllerSteps],
     cause: controllerCause.job,
     thresholds: warningAfter(JOB_STEP_MS),
+  };
+}
+
+function needsNoMorePods(job: DeepReadonly<Job>): boolean {
+  return isFinishing(job) || (job.status.succeeded ?? 0) >= (job.spec.completions ?? 1);
+}
+
+function countsOf({ spec: { completions = 1 }, status }: DeepReadonly<Job>): string {
+  const { active = 0, ready = 0, succeeded = 0, failed = 0 } = status;
+  return `active ${active}, ready ${ready}, succeeded ${succeeded} of ${completions}, failed ${failed}`;
+}
+
+/** The API has no time for deleted pods, and none for a resume that the Job controller has not seen. */
+function lastStepOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Since | undefined {
+  const { startTime, succeeded = 0, failed = 0 } = job.status;
+  // The status does not count failures that a policy ignores.
+  const knowsAllPods = pods.length >= succeeded + failed && (needsNoMorePods(job) || !job.spec.podFailurePolicy);
+  if (startTime === undefined || conditionOf(job, "Suspended") || !knowsAllPods) return undefined;
+  return latestOf(sinceOf(startTime, "Job status.startTime"), ...pods.map(endOf));
+}
+
+function unreadPods(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evidence"> {
+  const { namespace = "" } = job.metadata;
+  return {
+    reason: "PodsNotKnown",
+    message: "Not all pods are ready, and why is not known: they could not be read by the Job's manual selector",
+    next: [{ text: "Check the pods.", command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}` }],
+    thresholds: warningAfter(SLOW_WORK_MS),
   };
 }
 

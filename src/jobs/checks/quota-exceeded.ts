@@ -1,8 +1,8 @@
 import { oneLine } from "../../base/index.ts";
 import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
-import { attemptsFrom, rejectionLine, rejectionOf } from "../state/rejected-pods.ts";
-import { readEvents, shell } from "../text.ts";
+import { attemptsFrom, rejectionFacts, rejectionOf, templateStep } from "../state/rejected-pods.ts";
+import { quoted, readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
 export const quotaExceeded: Check<Job> = {
@@ -31,22 +31,41 @@ export const quotaExceeded: Check<Job> = {
     if (rejection?.by !== "quota") return undefined;
     const { namespace = "" } = job.metadata;
     const quota = rejection.name;
+    const required = requiredResources(rejection.words);
+    const why = quoted(required ? `they must specify ${required}` : shortage(rejection.words));
     return {
       reason: "QuotaDenied",
-      sinceMs: rejection.sinceMs,
-      sinceSource: rejection.sinceSource,
-      message: `ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods`,
-      evidence: [rejectionLine(rejection)],
+      ...rejectionFacts(rejection),
+      message: `ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
       next: [
-        {
-          text: "Compare the quota's limits with its usage.",
-          command: quota
-            ? shell`kubectl -n ${namespace} describe resourcequota ${quota}`
-            : shell`kubectl -n ${namespace} describe resourcequota`,
-        },
+        required
+          ? templateStep(job, `Set ${quoted(required)}`)
+          : {
+              text: "Compare the quota's limits with its usage.",
+              command: quota
+                ? shell`kubectl -n ${namespace} describe resourcequota ${quota}`
+                : shell`kubectl -n ${namespace} describe resourcequota`,
+            },
         readEvents("Job", job),
       ],
       ...(quota ? { cause: `quota ${oneLine(namespace)}/${oneLine(quota)}` } : {}),
     };
   },
 };
+
+/** Reads `must specify limits.cpu for: a,b; requests.cpu for: a`. Older versions name no containers. */
+function requiredResources(words: string): string | undefined {
+  return /^must specify (.+)/
+    .exec(words)?.[1]
+    ?.replaceAll(/ for: [^;]*/g, "")
+    .split(/[;,] ?/)
+    .join(", ");
+}
+
+/** Omits the usage, which changes with every other pod of the namespace. */
+function shortage(words: string): string {
+  const [, used, limited] = /used: (\S+), limited: (\S+)/.exec(words) ?? [];
+  if (used === undefined) return words;
+  const isUnused = used.split(",").every((usage) => usage.endsWith("=0"));
+  return isUnused ? `each needs more than its limit of ${limited}` : `it is full, with a limit of ${limited}`;
+}

@@ -1,7 +1,7 @@
 import { oneLine } from "../../base/index.ts";
 import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
-import { attemptsFrom, rejectionLine, rejectionOf } from "../state/rejected-pods.ts";
+import { attemptsFrom, rejectionFacts, rejectionOf } from "../state/rejected-pods.ts";
 import { readEvents, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -29,10 +29,8 @@ export const serviceAccountMissing: Check<Job> = {
     const account = oneLine(`${namespace}/${rejection.name}`);
     return {
       reason: "ServiceAccountMissing",
-      sinceMs: rejection.sinceMs,
-      sinceSource: rejection.sinceSource,
+      ...rejectionFacts(rejection),
       message: `ServiceAccount ${account} does not exist`,
-      evidence: [rejectionLine(rejection)],
       next: [
         {
           text: "Check which ServiceAccounts exist.",

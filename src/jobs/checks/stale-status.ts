@@ -5,16 +5,21 @@ import type { ClusterView } from "../cluster-view.ts";
 import { latestOf, type Since } from "../since.ts";
 import { isFinishing } from "../state/job.ts";
 import { isTerminating } from "../state/lingering-pods.ts";
+import { podSelectorOf } from "../state/manual-selector.ts";
 import { byName, endOf, hasUnfinishedPods, unnoticedPods } from "../state/pod.ts";
 import { controllerCause, controllerSteps, firstLines, nameOf, shell } from "../text.ts";
 import { criticalAfter } from "../thresholds.ts";
+
+/** Pods that are looked up are known only as of a minute ago. */
+const LOOKED_UP_PODS_MS = 5 * 60_000;
 
 export const staleStatus: Check<Job> = {
   id: "stale-status",
   title: "Job status is out of date",
   description: "The Job's status still counts pods that have finished or been deleted.",
   detects: "The status counts active or terminating pods that have finished or no longer exist.",
-  healthyCase: "The Job controller collects changes of pods for about a second before it updates the status.",
+  healthyCase:
+    "The Job controller collects changes of pods for about a second before it updates the status. It never counts failures that `podFailurePolicy` ignores.",
   explanation:
     "The Job controller does not run, has a stale cache, or has missed a change of the pods. Until it reconciles the Job, the Job neither finishes nor gets a new pod.",
   remedy: [
@@ -23,6 +28,7 @@ export const staleStatus: Check<Job> = {
     "If other Jobs make no progress either, restart kube-controller-manager.",
   ],
   thresholds: criticalAfter(60_000),
+  severity: "critical after 1m, or after 5m with `spec.manualSelector`",
   sources: [
     "https://github.com/ministryofjustice/cloud-platform/issues/8442",
     "https://github.com/kubernetes/kubernetes/issues/80397",
@@ -41,7 +47,7 @@ export const staleStatus: Check<Job> = {
       terminatingMismatch(job, cluster, now);
     if (!mismatch) return undefined;
     const { reason, sinceMs, sinceSource, message, pods = [] } = mismatch;
-    const { namespace = "", name } = job.metadata;
+    const { namespace = "" } = job.metadata;
     const { active = 0, succeeded = 0, failed = 0, terminating = 0 } = job.status;
     return {
       reason,
@@ -55,11 +61,12 @@ export const staleStatus: Check<Job> = {
       next: [
         {
           text: "Compare the pods with the Job's status.",
-          command: shell`kubectl -n ${namespace} get pods -l ${`batch.kubernetes.io/job-name=${name}`}`,
+          command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}`,
         },
         ...controllerSteps,
       ],
       cause: controllerCause.job,
+      ...(job.spec.manualSelector && { pendingUntilMs: sinceMs + LOOKED_UP_PODS_MS }),
     };
   },
 };

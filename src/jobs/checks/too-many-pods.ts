@@ -1,6 +1,7 @@
 import type { DeepReadonly, Job, Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { sinceOf } from "../since.ts";
+import { podSelectorOf } from "../state/manual-selector.ts";
 import { nameOf, shell } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
@@ -52,7 +53,7 @@ export const tooManyPods: Check<Job> = {
         },
         {
           text: "Check what happens to its pods.",
-          command: shell`kubectl -n ${namespace} get pods -l ${`batch.kubernetes.io/job-name=${name}`} --sort-by=.metadata.creationTimestamp`,
+          command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)} --sort-by=.metadata.creationTimestamp`,
         },
       ],
     };

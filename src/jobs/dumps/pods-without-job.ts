@@ -66,6 +66,7 @@ function jobOf(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
 function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
   return {
     podsOf: () => [pod],
+    knowsPodsOf: () => true,
     lastFailureOf: () => undefined,
     lastWordsAbout: () => undefined,
     newestRunOf: () => undefined,

@@ -50,8 +50,11 @@ export function eventsByStem(namespace: string, stem: string): Dependency {
   return `${EVENTS_ABOUT}${namespace}/${stem}`;
 }
 
-export function isEvents(dependency: Dependency): boolean {
-  return dependency.startsWith(EVENTS_ABOUT);
+const PODS = `${typeKey(resources.pods)} `;
+
+/** Events and pods are looked up only for objects that look wrong, and may change before those have a finding. */
+export function isAboutSuspect(dependency: Dependency): boolean {
+  return dependency.startsWith(EVENTS_ABOUT) || dependency.startsWith(PODS);
 }
 
 export function typeOfOwner({ apiVersion, kind }: DeepReadonly<OwnerReference>): Type {

@@ -17,6 +17,7 @@ import type { ObjectReader, ClusterView, Gap } from "../cluster-view.ts";
 import { evaluateObject, type Evaluation } from "../evaluate-object.ts";
 import type { Finding } from "../finding.ts";
 import type { Findings, TypeFindings } from "../findings.ts";
+import { isExplainedByStatus, podLabelOf } from "../state/manual-selector.ts";
 import type { PodFailure } from "../state/pod-failure.ts";
 import { waitingPods } from "../state/pod-step.ts";
 import { type LastWords, stemOf } from "../state/run-events.ts";
@@ -29,7 +30,7 @@ import {
   type Dependency,
   eventsAbout,
   eventsByStem,
-  isEvents,
+  isAboutSuspect,
   typeOfOwner,
 } from "./dependencies.ts";
 import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
@@ -192,10 +193,10 @@ export class Evaluator {
     return this.#dependencies.dependentsOf(dependency);
   }
 
-  /** Whether an object that looks wrong depends on this. Such an object has a finding, or its checks have asked for events. */
+  /** Whether an object that looks wrong depends on this. Such an object has a finding, or its checks have asked for events or pods. */
   hasSuspect(dependency: Dependency): boolean {
     for (const ref of this.dependentsOf(dependency)) {
-      if (isEvents(dependency) || this.#findings.get(keyOf(ref))) return true;
+      if (isAboutSuspect(dependency) || this.#findings.get(keyOf(ref))) return true;
     }
     return false;
   }
@@ -247,6 +248,7 @@ class EvaluationView implements ClusterView {
   #siblings: Dependency | undefined;
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
+  #knowsPods = true;
 
   constructor(object: DeepReadonly<KubeObject>, { objects, runs, events, states, now, cronTimeZone }: ViewParts) {
     this.cronTimeZone = cronTimeZone;
@@ -274,9 +276,28 @@ class EvaluationView implements ClusterView {
     if (uid !== this.#object.metadata.uid) this.#dependencies.add(byOwner(resources.pods, uid));
     // Nearly every check reads the pods of its Job.
     if (this.#pods?.owner !== uid) {
-      this.#pods = { owner: uid, list: this.#objects.podsOf(uid, this.#object.metadata.namespace) };
+      const cached = this.#objects.podsOf(uid, this.#object.metadata.namespace);
+      const isUncached = cached.length === 0 && uid === this.#object.metadata.uid;
+      this.#pods = { owner: uid, list: isUncached ? this.#uncachedPods() : cached };
     }
     return this.#pods.list;
+  }
+
+  knowsPodsOf(uid: string): boolean {
+    return this.podsOf(uid).length > 0 || this.#knowsPods;
+  }
+
+  #uncachedPods(): readonly DeepReadonly<Pod>[] {
+    // Objects of other types lack the field.
+    const isManual = (this.#object as Partial<DeepReadonly<Job>>).spec?.manualSelector;
+    if (!isManual || !this.#objects.uncachedPods) return [];
+    const job = this.#object as DeepReadonly<Job>;
+    const { namespace = "", uid } = job.metadata;
+    const label = isExplainedByStatus(job) ? undefined : podLabelOf(job);
+    if (label) this.#dependencies.add(byLabel(resources.pods, namespace, ...label));
+    const pods = label && this.#objects.uncachedPods(namespace, ...label, this.gaps);
+    this.#knowsPods = pods !== undefined;
+    return pods?.filter((pod) => controllerOf(pod)?.uid === uid) ?? [];
   }
 
   lastFailureOf(uid: string): PodFailure | undefined {

@@ -338,6 +338,10 @@ export class ObjectsWithLookups implements ObjectReader {
     return this.#cached.podsOf(uid, namespace);
   }
 
+  uncachedPods(namespace: string, label: string, value: string, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined {
+    return this.#lookups.read<Pod>({ resource: resources.pods, namespace, by: "label", label, value }, gaps);
+  }
+
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     return this.#cached.jobsOf(uid, namespace);
   }

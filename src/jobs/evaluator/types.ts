@@ -73,7 +73,7 @@ export function recordedTypes({
 /** The part of a type that a cache needs to hold. Without a namespace, that of all namespaces. */
 export function cachedScope(resource: Resource, namespace: string | undefined): Scope {
   const scope = namespace === undefined || !resource.namespaced ? {} : { namespace };
-  // The Job controller labels every pod (Kubernetes 1.27 and later).
+  // The API server adds the label to the pod template (Kubernetes 1.27 and later), unless the Job has a manual selector.
   if (resource === pods) return { ...scope, labelSelector: JOB_NAME_LABEL };
   if (resource === leases && namespace === undefined) return { fieldSelector: `metadata.namespace!=${NODE_LEASES}` };
   return scope;

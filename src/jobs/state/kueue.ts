@@ -53,13 +53,15 @@ export function kueueWaitOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
   const start = waitStart(job, cluster);
   if (!start) return undefined;
   const { since, pod, lookupMs } = start;
-  const own = now < lookupMs ? undefined : workloadOf(pod ?? job, cluster);
+  const object = pod ?? job;
+  const own = now < lookupMs ? undefined : workloadOf(object, cluster);
   const ofParent = own === null && !pod ? workloadOfParent(job, cluster) : undefined;
   const workload = ofParent ?? own;
-  const labeled = [pod ?? job, ...ancestorsOf(job, cluster)].find((object) => queueOf(object) !== undefined);
-  const isParent = Boolean(ofParent) || (!own && labeled !== undefined && labeled !== job);
-  const queue = workload?.spec.queueName ?? (labeled && queueOf(labeled));
-  return { ...since, held: pod ? "pod" : isParent ? "parent" : "job", queue, workload };
+  const label = [object, ...ancestorsOf(job, cluster)].map(queueOf).find((name) => name !== undefined);
+  const queue = workload?.spec.queueName ?? label;
+  if (pod) return { ...since, held: "pod", queue, workload };
+  const isParent = workload ? workload === ofParent : label !== queueOf(job);
+  return { ...since, held: isParent ? "parent" : "job", queue, workload };
 }
 
 /** Returns when to look up the Workload. */

@@ -68,7 +68,7 @@ export function endOf({ metadata, status }: DeepReadonly<Pod>): Since | undefine
 
 /**
  * Returns finished pods that the Job's status does not mention. Pods without the finalizer come from old clusters or from dumps. Such
- * pods are returned only if there are more of them than the status counts.
+ * pods are returned only if there are more of them than the status counts. A podFailurePolicy may ignore any number of failures.
  */
 export function unnoticedPods(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<Pod>[] {
   const { uncountedTerminatedPods: uncounted, succeeded = 0, failed = 0 } = job.status;
@@ -77,7 +77,16 @@ export function unnoticedPods(job: DeepReadonly<Job>, cluster: ClusterView): rea
     .podsOf(job.metadata.uid)
     .filter((pod) => isFinishedPod(pod) && !listed.has(pod.metadata.uid));
   const tracked = finished.filter(isTracked);
-  return tracked.length === 0 && finished.length > succeeded + failed ? finished : tracked;
+  if (tracked.length > 0) return tracked;
+  const mayIgnore = job.spec.podFailurePolicy !== undefined;
+  const countable = mayIgnore ? finished.filter(({ status }) => status.phase === "Succeeded") : finished;
+  return countable.length > succeeded + (mayIgnore ? 0 : failed) ? countable : [];
+}
+
+/** A pod may have failed and been deleted. The Job controller then waits before it creates the next one, and no object says since when. */
+export function mayHaveLostFailure(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  const failed = cluster.podsOf(job.metadata.uid).filter(({ status }) => status.phase === "Failed");
+  return job.spec.podFailurePolicy !== undefined || failed.length < (job.status.failed ?? 0);
 }
 
 /** A pod that the scheduler could not assign to a node. */

@@ -1,7 +1,8 @@
 import type { DeepReadonly, Event, Job } from "../../kube/index.ts";
 import type { ClusterView } from "../cluster-view.ts";
-import { bySince, firstSeen, lastSeen, latestOf, type Since, sinceOf } from "../since.ts";
-import { quoted } from "../text.ts";
+import type { NextStep, RawFinding } from "../finding.ts";
+import { bySince, firstSeen, lastSeen, latestOf, rfc3339, type Since, sinceOf } from "../since.ts";
+import { quoted, shell } from "../text.ts";
 import { startedSince } from "./job.ts";
 import { hasUnfinishedPods } from "./pod.ts";
 
@@ -14,6 +15,8 @@ type RejectedBy =
   | "podSecurity"
   | "limitRange"
   | "serviceAccount"
+  | "forbidden"
+  /** No rule, but a failure such as a timeout. */
   | "other";
 
 /** Why a Job that needs pods gets none. */
@@ -23,7 +26,24 @@ export interface Rejection extends Since {
   readonly name: string;
   /** Message of the latest event. Not safe to print. */
   readonly text: string;
+  /** What the rule or the API server said, without the pod's name and the rule's own. Not safe to print. */
+  readonly words: string;
   readonly times: number;
+  readonly last: Since;
+  /** When the next event is overdue, wall time in milliseconds. Undefined if it already is. */
+  readonly untilMs: number | undefined;
+}
+
+/** The fields that all findings about a rejection share. */
+export function rejectionFacts(rejection: Rejection): Pick<RawFinding, keyof Since | "untilMs" | "evidence"> {
+  const { sinceMs, sinceSource, untilMs } = rejection;
+  const line = rejectionLine(rejection);
+  if (untilMs !== undefined) return { sinceMs, sinceSource, untilMs, evidence: [line] };
+  return {
+    sinceMs,
+    sinceSource,
+    evidence: [line, `No event shows an attempt after ${rfc3339(rejection.last.sinceMs)}`],
+  };
 }
 
 /** A line of evidence. */
@@ -31,11 +51,19 @@ export function rejectionLine({ text, times }: Rejection): string {
   return `Event FailedCreate (${times} times): ${quoted(text)}`;
 }
 
+/** Returns why the Job's pods are rejected. A rule applies until a pod is created, but a failure only while events repeat it. */
+export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
+  const rejection = lastRejectionOf(job, cluster, now);
+  if (!rejection || rejection.untilMs !== undefined) return rejection;
+  const isFailure = rejection.by === "webhookFailed" || rejection.by === "other";
+  return isFailure || job.spec.parallelism === 0 ? undefined : rejection;
+}
+
 /**
- * Returns the latest reason why the Job's pods are rejected. It counts since its first event after the last pod was created. Returns
+ * Returns why the last attempt to create a pod failed, however long ago. It counts since its first event after the last pod was created. Returns
  * undefined if the Job has pods.
  */
-export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
+export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
   const attempts = createAttempts(job, cluster, now) ?? [];
   const created = latestOf(
     startedSince(job),
@@ -45,19 +73,20 @@ export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
       .map(({ metadata }) => sinceOf(metadata.creationTimestamp, "pod metadata.creationTimestamp")),
   );
   const rejections = attempts.flatMap((event) => {
-    const last = lastSeen(event);
+    const last = lastSeen(event) ?? created;
     const first = latestOf(firstSeen(event), created);
     if (event.reason !== "FailedCreate" || !last || !first || last.sinceMs < (created?.sinceMs ?? 0)) return [];
     const text = event.message ?? "";
     return { ...rejectedBy(text), text, first, last, times: event.series?.count ?? event.count ?? 1 };
   });
   const [latest] = rejections.toSorted((a, b) => bySince(b.last, a.last) || (a.text < b.text ? -1 : 1));
-  if (!latest || now - latest.last.sinceMs > MAX_EVENT_GAP_MS) return undefined;
-  const { by, name, text, first } = latest;
+  if (!latest) return undefined;
+  const { by, name, text, words, first, last } = latest;
   const same = rejections.filter((other) => other.by === by && other.name === name);
   const [oldest = first] = same.map((other) => other.first).toSorted(bySince);
+  const overdueMs = last.sinceMs + MAX_EVENT_GAP_MS + 1;
   const times = same.reduce((sum, other) => sum + other.times, 0);
-  return { by, name, text, times, ...oldest };
+  return { by, name, text, words, times, last, untilMs: now < overdueMs ? overdueMs : undefined, ...oldest };
 }
 
 /**
@@ -67,23 +96,41 @@ export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
 const MAX_EVENT_GAP_MS = 15 * 60_000;
 
 /** The text that comes first in the event decides. What follows may be the text of a webhook. */
-const PATTERNS: Readonly<Record<Exclude<RejectedBy, "other">, RegExp>> = {
+const PATTERNS: Readonly<Record<Exclude<RejectedBy, "forbidden" | "other">, RegExp>> = {
   quota: /(?:exceeded|failed|status unknown for) quota: ([^\s,:]+)|insufficient quota/,
   webhookFailed: /failed calling webhook "([^"]+)"/,
   webhookDenied: /admission webhook "([^"]+)" denied the request/,
-  policy: /[Pp]olicy ['"]([^'"]+)['"] (?:with binding '[^']*' )?denied request/,
+  policy: /[Pp]olicy ['"]([^'"]+)['"] (?:with binding ['"][^'"]*['"] )?denied request/,
   podSecurity: /violates PodSecurity "([^"]+)"/,
-  limitRange: /(?:maximum|minimum) \S+ usage per (Pod|Container)/,
+  limitRange: /(?:(?:maximum|minimum) \S+ usage|max limit to request ratio) per (Pod|Container)/,
   serviceAccount: /error looking up service account [^\s/]+\/([^\s:]+):/,
 };
 
-function rejectedBy(text: string): Pick<Rejection, "by" | "name"> {
+/** What the event recorder, the Job controller and the API server put before every reason. */
+const PREFIX =
+  /^(?:\(combined from similar events\): )?(?:Error creating: )?(?:[Pp]ods? (?:"[^"]*" )?is (?:forbidden|invalid): )?/;
+
+function rejectedBy(text: string): Pick<Rejection, "by" | "name" | "words"> {
   const matches = Object.entries(PATTERNS).flatMap(([by, pattern]) => {
     const match = pattern.exec(text);
-    return match ? { by: by as RejectedBy, name: match[1] ?? "", at: match.index } : [];
+    return match ? { by: by as RejectedBy, match } : [];
   });
-  const [first] = matches.toSorted((a, b) => a.at - b.at);
-  return first ? { by: first.by, name: first.name } : { by: "other", name: "" };
+  const [first] = matches.toSorted((a, b) => a.match.index - b.match.index);
+  const whole = text.replace(PREFIX, "");
+  if (!first) return { by: / is (?:forbidden|invalid): /.test(text) ? "forbidden" : "other", name: "", words: whole };
+  const { by, match } = first;
+  const [intro, name = ""] = match;
+  // These patterns match a part of the reason.
+  const isReason = by === "limitRange" || name === "";
+  return { by, name, words: isReason ? whole : text.slice(match.index + intro.length).replace(/^[:,\s]+/, "") };
+}
+
+/** A step for pods that break a rule. The template of an existing Job cannot change. */
+export function templateStep({ metadata: { namespace = "", name } }: DeepReadonly<Job>, change: string): NextStep {
+  return {
+    text: `${change} in the pod template where the Job comes from, and create the Job again.`,
+    command: shell`kubectl -n ${namespace} get job ${name} -o yaml`,
+  };
 }
 
 /** A healthy Job has pods within a second or two, so its events are not worth a lookup before. */

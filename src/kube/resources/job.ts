@@ -1,7 +1,9 @@
 import type { Condition, ObjectMeta, Time } from "../objects.ts";
 import {
+  bool,
   conditionShape,
   int,
+  map,
   message,
   messages,
   objectMetaShape,
@@ -13,6 +15,7 @@ import {
   type Shape,
   string,
   strings,
+  struct,
   time,
 } from "../shape.ts";
 
@@ -40,6 +43,20 @@ export interface JobSpec {
   managedBy?: string;
   /** Present if the Job has a policy. Lacks its rules. */
   podFailurePolicy?: Record<never, never>;
+  manualSelector?: boolean;
+  /** Lacks the labels with the UID of a Job, so it is absent unless `manualSelector` is set. */
+  selector?: LabelSelector;
+}
+
+export interface LabelSelector {
+  matchLabels?: Record<string, string>;
+  matchExpressions?: LabelRequirement[];
+}
+
+interface LabelRequirement {
+  key: string;
+  operator: string;
+  values?: string[];
 }
 
 export interface JobStatus {
@@ -61,6 +78,11 @@ interface UncountedTerminatedPods {
   failed?: string[];
 }
 
+const selectorShape: Shape<LabelSelector> = shape<LabelSelector>({
+  matchLabels: map(1, ["batch.kubernetes.io/controller-uid", "controller-uid"]),
+  matchExpressions: messages(2, shape<LabelRequirement>({ key: string(1), operator: string(2), values: strings(3) })),
+});
+
 /** Field numbers: k8s.io/api batch/v1 generated.proto. */
 export const jobShape: Shape<Job> = shape<Job>({
   metadata: message(1, objectMetaShape),
@@ -79,6 +101,8 @@ export const jobShape: Shape<Job> = shape<Job>({
       podReplacementPolicy: optionalString(14),
       managedBy: optionalString(15),
       podFailurePolicy: message(11, shape<Record<never, never>>({})),
+      manualSelector: bool(5),
+      selector: struct(4, selectorShape),
     }),
   ),
   status: required(

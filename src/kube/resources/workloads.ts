@@ -1,13 +1,8 @@
 // Types whose caches keep all fields. The interfaces name the common fields.
 import type { Condition, ObjectMeta, Open } from "../objects.ts";
 import type { CronJob } from "./cronjob.ts";
-import type { Job } from "./job.ts";
+import type { Job, LabelSelector } from "./job.ts";
 import type { Pod } from "./pod.ts";
-
-interface LabelSelector {
-  matchLabels?: Record<string, string>;
-  matchExpressions?: { key: string; operator: string; values?: string[] }[];
-}
 
 interface Container extends Open {
   name: string;

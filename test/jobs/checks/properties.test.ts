@@ -96,6 +96,7 @@ test("a healthy Job needs no lookup", () => {
   const healthy = job({ status: { startTime: CREATED, active: 1, ready: 1 } });
   const cluster = clusterOf({ job: healthy, pods: [podOf()] });
   const recording: ClusterView = {
+    knowsPodsOf: () => true,
     podsOf: (uid) => cluster.podsOf(uid),
     lastFailureOf: () => undefined,
     newestRunOf: () => undefined,

@@ -68,6 +68,8 @@ const job: fc.Arbitrary<Job> = fc
       podReplacementPolicy: fc.constantFrom("Failed", "TerminatingOrFailed"),
       managedBy: fc.constantFrom("kubernetes.io/job-controller", "kueue.x-k8s.io/multikueue", "nobody\u001b[2J"),
       podFailurePolicy: fc.constant({}),
+      manualSelector: fc.boolean(),
+      selector: fc.constant({ matchLabels: { app: "export" } }),
     }),
     status: some<Required<Job["status"]>>({
       conditions: conditions("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet", "Suspended"),

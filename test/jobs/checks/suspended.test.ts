@@ -110,9 +110,11 @@ describe("kueue-inadmissible", () => {
   });
 
   it("trusts the reason of a Workload that Kueue did not evaluate itself", () => {
-    const checkOf = (reason: string): string | undefined =>
-      findingAt({ job: inQueue, workloads: [pending("Bypassed scheduling evaluation", reason)] }, DAY)?.check;
-    expect([checkOf("ExceedsMaxQuota"), checkOf("WaitingForQuota")]).toEqual(["kueue-inadmissible", "queued"]);
+    const checks = ["ExceedsMaxQuota", "WaitingForQuota"].map(
+      (reason) =>
+        findingAt({ job: inQueue, workloads: [pending("Bypassed scheduling evaluation", reason)] }, DAY)?.check,
+    );
+    expect(checks).toEqual(["kueue-inadmissible", "queued"]);
   });
 
   it("reports a deactivated Workload with the cause", () => {
@@ -163,13 +165,12 @@ describe("the child of a JobSet", () => {
   });
 });
 
+function gated(name: string): Pod {
+  return { ...podOf(), spec: { schedulingGates: [{ name }] }, status: { phase: "Pending" } };
+}
+
 describe("a pod behind Kueue's admission gate", () => {
   const started = job({ status: { startTime: time(0), active: 1, ready: 0 } });
-  const gated = (name: string): Pod => ({
-    ...podOf(),
-    spec: { schedulingGates: [{ name }] },
-    status: { phase: "Pending" },
-  });
   const pods = [gated("kueue.x-k8s.io/admission")];
   const uid = "uid-of-export-1-x";
 

@@ -159,10 +159,76 @@ describe("a Job whose pods are rejected", () => {
     });
   });
 
-  it("has the finding no-pods 15 minutes after the last event", () => {
-    const event = rejectedWith('pods "a" is forbidden: exceeded quota: compute, requested', { last: 600 });
-    expect(seen([event], 600 + 900)?.check).toBe("quota-exceeded");
+  it("has the finding no-pods 15 minutes after the last failure", () => {
+    const event = rejectedWith("Timeout: request did not complete");
+    expect(seen([event], 600 + 900)?.check).toBe("admission-denied");
+    expect(evaluationAt({ job: started, events: [event] }, 700).dueAt).toBe(Date.parse(time(1_500)) + 1);
     expect(seen([event], 600 + 901)).toMatchObject({ check: "no-pods", since: time(600) });
+  });
+
+  it("keeps the finding of a rule if its events age", () => {
+    const found = seen([rejectedWith('pods "a" is forbidden: exceeded quota: compute, requested')], DAY);
+    expect(found).toMatchObject({ check: "quota-exceeded", since: time(1), severity: "warning" });
+    expect(found?.evidence[1]).toBe(`No event shows an attempt after ${time(600)}`);
+  });
+
+  it.each([started, job(untouched)])("does not blame the Job controller if its events age", (subject) => {
+    const found = seen([rejectedWith("Timeout: request did not complete")], DAY, { job: subject });
+    expect([found?.reason, found?.severity, found?.cause, found?.message]).toEqual([
+      "PodsNotCreated",
+      "warning",
+      undefined,
+      "The Job has no pods, and no event shows an attempt since one failed: Timeout: request did not complete",
+    ]);
+  });
+
+  it.each([
+    [
+      "exceeded quota: q, requested: cpu=2, used: cpu=7, limited: cpu=8",
+      "it is full, with a limit of cpu=8",
+      "describe resourcequota q",
+    ],
+    [
+      "exceeded quota: q, requested: cpu=9, used: cpu=0, limited: cpu=8",
+      "each needs more than its limit of cpu=8",
+      "describe resourcequota q",
+    ],
+    [
+      "failed quota: q: must specify limits.cpu for: a,b; requests.cpu for: a",
+      "they must specify limits.cpu, requests.cpu",
+      "get job export-1",
+    ],
+    [
+      'violates PodSecurity "restricted:latest": runAsNonRoot != true (pod must set it), seccompProfile (pod must set it)',
+      "runAsNonRoot != true, seccompProfile",
+      "get job export-1",
+    ],
+    ['admission webhook "a.example.com" denied the request: no tag', "no tag", "get job export-1"],
+    [
+      'failed calling webhook "a.example.com": context deadline exceeded',
+      "context deadline exceeded",
+      "webhookconfigurations",
+    ],
+    [
+      "ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no tag",
+      "no tag",
+      "get validatingadmissionpolicy p",
+    ],
+    ["policy 'p' with binding 'b' denied request: no such key", "no such key", "get mutatingadmissionpolicy p"],
+    [
+      "maximum cpu usage per Pod is 1, but limit is 2",
+      "maximum cpu usage per Pod is 1, but limit is 2",
+      "describe limitrange",
+    ],
+    ["no PriorityClass with name high was found", "no PriorityClass with name high was found", "get job export-1"],
+  ])("gives the reason in %s", (text, why, command) => {
+    const found = seen([rejectedWith(`pods "a-b" is forbidden: ${text}`)], 610);
+    expect(found?.message.split(": ").slice(1)).toEqual([why]);
+    expect(found?.next[0]?.command).toContain(command);
+  });
+
+  it("does not call a timeout a rejection", () => {
+    expect(seen([rejectedWith("Timeout")], 610)?.message).toBe("The API server fails to create the pods: Timeout");
   });
 
   it("needs no events in its first seconds, or if it has a pod", () => {
@@ -217,6 +283,23 @@ describe("indexes-blocked", () => {
   ])("counts from %s, also in the first evaluation", (_, startTime, since, sinceSource) => {
     const expected = { check: "indexes-blocked", state: "stuck", since: time(since), sinceSource };
     expect(findingAt({ job: blocked(startTime), pods }, since + 3_600)).toMatchObject(expected);
+  });
+});
+
+describe("failures that a podFailurePolicy ignores", () => {
+  const ignoring = job({ spec: { podFailurePolicy: {} }, status: { startTime: CREATED, ready: 0 } });
+
+  it("are not a stale status", () => {
+    const pods = [endedPod(60, { phase: "Failed" })];
+    expect(findingAt({ job: ignoring, pods, events: [] }, 60, 300)).toBeUndefined();
+    expect(findingAt({ job: started, pods, events: [] }, 60, 300)?.check).toBe("stale-status");
+  });
+
+  it("cause a backoff even if the pod is deleted", () => {
+    const scene = { job: ignoring, events: [] };
+    expect(findingAt(scene, DAY, DAY + 599)).toBeUndefined();
+    expect(findingAt(scene, DAY, DAY + 1_200)).toMatchObject({ reason: "NoCreateAttempt", state: "stuck" });
+    expect(findingAt({ job: started, events: [] }, DAY)).toMatchObject({ reason: "NoCreateAttempt", state: "stuck" });
   });
 });
 

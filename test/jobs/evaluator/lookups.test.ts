@@ -131,7 +131,12 @@ describe("lookups", () => {
     rejectPod("a", uid);
     await cluster.settle({ advance: 600_000 });
     expect(live.states()).toEqual(["a quota-exceeded stuck warning"]);
-    cluster.objects.delete(resources.events, "a.rejected");
+    const lastTimestamp = new Date(cluster.clock.now()).toISOString();
+    cluster.objects.patch(resources.events, "a.rejected", {
+      type: "Normal",
+      reason: "SuccessfulCreate",
+      lastTimestamp,
+    });
     await cluster.settle({ advance: 60_000 });
     expect(live.list()[0]).toMatchObject({
       check: "indexes-blocked",

@@ -56,6 +56,38 @@ describe("the evaluator", () => {
     });
   });
 
+  describe("a Job with a manual selector", () => {
+    const labels = { app: "a" };
+    const requirement = { key: "app", operator: "Exists" };
+
+    function addManualJob(selector: object): void {
+      const startTime = new Date(cluster.clock.now()).toISOString();
+      const spec = { manualSelector: true, selector };
+      const { uid } = addJob(cluster, "a", { spec, status: { startTime, active: 1, ready: 1 } });
+      addPod(cluster, "a", uid, { metadata: { labels } });
+    }
+
+    it("costs no lookup while it is ready, and has the finding of its pod otherwise", async () => {
+      addManualJob({ matchLabels: labels });
+      await cluster.settle({ advance: 3_600_000 });
+      expect([live.states(), live.lookupPaths]).toEqual([[], []]);
+      cluster.objects.patch(resources.jobs, "a", { status: { ready: 0 } });
+      await cluster.settle({ advance: 600_000 });
+      expect(live.states()).toEqual([]);
+      const containerStatuses = [{ name: "main", state: { waiting: { reason: "ImagePullBackOff" } } }];
+      cluster.objects.patch(resources.pods, "a-x", { status: { phase: "Pending", containerStatuses } });
+      await cluster.settle({ advance: 120_000 });
+      expect(live.states()).toEqual(["a image-pull stuck warning"]);
+    });
+
+    it("says so if its pods are not ready and cannot be found", async () => {
+      addManualJob({ matchExpressions: [requirement] });
+      cluster.objects.patch(resources.jobs, "a", { status: { ready: 0 } });
+      await cluster.settle({ advance: 3_600_000 });
+      expect(live.list()).toMatchObject([{ reason: "PodsNotKnown", state: "stuck", severity: "warning" }]);
+    });
+  });
+
   it("reports a CronJob that never starts a run", async () => {
     const spec = { schedule: "*/5 * * * *", jobTemplate: { spec: {} } };
     cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec });

@@ -35,7 +35,7 @@ export const faults: readonly Fault[] = [
   {
     name: "full quota",
     notifies: "team-data StalewatchJobsBlocked",
-    text: /ResourceQuota compute in namespace data rejects the pods\nAffected \(8\): CronJob data\/backup, Job data\/load-1, .*CronJob data\/report\./,
+    text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected \(8\): CronJob data\/backup, Job data\/load-1, .*CronJob data\/report\./,
     shows: /CronJobs with missed runs: 2\n.*ResourceQuota compute/s,
     async inject(monitored) {
       const { cluster } = monitored;
