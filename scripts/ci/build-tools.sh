@@ -80,7 +80,7 @@ stamps="-X $component.gitVersion=$kubernetes -X $component.gitMajor=$(cut -d. -f
 stamps+=" -X $component.gitCommit=unknown -X $component.buildDate=2026-01-01T00:00:00Z -X k8s.io/client-go/pkg/version.gitVersion=$kubernetes"
 
 build etcd real-components go.etcd.io/etcd/server/v3
-for name in kube-apiserver kube-controller-manager kubectl; do
+for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
   build "$name" real-components "k8s.io/kubernetes/cmd/$name" "$stamps"
 done
 for name in elector resync-peer; do build "$name" real-components "./cmd/$name"; done

@@ -8,6 +8,8 @@ import {
   countJobs,
   createStuckJob,
   createTerraformRuns,
+  createUnscheduledJob,
+  deleteJob,
   EXTERNAL,
   openStage,
   pushImage,
@@ -45,6 +47,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     await demo.findStuckJob();
     await demo.tolerateStaleCache();
     await demo.findStaleCache();
+    await demo.findSilentJob();
     await demo.recover();
     await demo.tuneSyncPeriod();
     demo.printAddresses();
@@ -56,6 +59,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
 }
 
 const STUCK_JOB = "nightly-export";
+const SILENT_JOB = "train-ranker";
 const EVENT_DELAY_MS = 3_000;
 const POLL_MS = 100;
 const TIMEOUT_MS = 20_000;
@@ -111,6 +115,7 @@ class Demo {
     await this.#until("the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
     this.#say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
     external.pause();
+    createUnscheduledJob(this.#stage, SILENT_JOB); // for the next scene, which would have to wait
     updateJob(this.#stage, STUCK_JOB);
     const changedAt = Date.now();
     const cache = await this.#until("the lag", async () => {
@@ -123,9 +128,22 @@ class Demo {
     external.resume();
   }
 
+  async findSilentJob(): Promise<void> {
+    this.#title("A Job without any error");
+    this.#say(`The scheduler of Job ${SILENT_JOB} does not run. Kubernetes reports no event and no condition.`);
+    const answer = await this.#until("the Job without a scheduler", async () => {
+      const jobs = await this.#jobs();
+      return jobs.findings.some(({ object }) => object.name === SILENT_JOB) && jobs;
+    });
+    this.#command("jobs", this.#options.renderJobs(answer));
+    deleteJob(this.#stage, SILENT_JOB);
+  }
+
   async recover(): Promise<void> {
     this.#title("Recovery");
-    this.#say(`The image of Job ${STUCK_JOB} exists now, and the controller ${EXTERNAL} receives events again.`);
+    this.#say(
+      `The image of Job ${STUCK_JOB} exists now, Job ${SILENT_JOB} is deleted, and the controller ${EXTERNAL} receives events again.`,
+    );
     await this.#until("the cache of the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
     const answer = await this.#until("the Job", async () => {
       const jobs = await this.#jobs();

@@ -93,7 +93,7 @@ export const REPORTED_AFTER_MS = 2_000;
 
 /** With the defaults, the demo would take more than 10 minutes. */
 const SHORT_TIMES = {
-  thresholds: [{ check: "image-pull", ages: { warningMs: REPORTED_AFTER_MS } }],
+  thresholds: ["image-pull", "no-progress"].map((check) => ({ check, ages: { warningMs: REPORTED_AFTER_MS } })),
   probeIntervalMs: 2_000,
   lagBudgetMs: 5_000,
   targetIntervalMs: 500,
@@ -143,6 +143,19 @@ export function createStuckJob({ cluster }: Stage, name: string): void {
     metadata: { name, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: "image-pull-fails" } },
     spec: { template: { spec: { restartPolicy: "Never", containers: [container] } } },
   });
+}
+
+/** Creates a Job for a scheduler that does not run. */
+export function createUnscheduledJob({ cluster }: Stage, name: string): void {
+  const containers = [{ name: "main", image: "registry.example.com/train:v2" }];
+  cluster.objects.create(resources.jobs, {
+    metadata: { name, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: "not-scheduled" } },
+    spec: { template: { spec: { restartPolicy: "Never", schedulerName: "volcano", containers } } },
+  });
+}
+
+export function deleteJob({ cluster }: Stage, name: string): void {
+  cluster.objects.delete(resources.jobs, { namespace: NAMESPACE, name });
 }
 
 /** Makes the image available. The simulated kubelet pulls it within 10 seconds. */

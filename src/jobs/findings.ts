@@ -131,7 +131,8 @@ function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof 
     owner_name: owner.name,
     resource,
     name: object.name,
-    cause: causeLabel(cause),
+    // An image is a mistake of the workload. Without the label, each owner keeps its own alert.
+    cause: check === "image-pull" ? "" : causeLabel(cause),
     caused_by: finding.causedBy?.check ?? "",
   };
 }

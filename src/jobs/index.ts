@@ -34,3 +34,4 @@ export { leaseClassOf } from "./state/lease.ts";
 export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
 export type { AgeThresholds, Severity, ThresholdRule, ThresholdRules } from "./thresholds.ts";
 export { type Unread, unreadIn, unreadOfCronJobs, UnreadParts } from "./unread.ts";
+export { DEFAULT_SCHEDULER, schedulerCause } from "./text.ts";

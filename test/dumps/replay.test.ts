@@ -25,7 +25,8 @@ const escalating = { thresholds: [{ check: "image-pull", ages: { criticalMs: 30 
 
 describe("a replay", () => {
   it("raises and escalates a finding with time, and clears it with an event", async () => {
-    const replayed = await replay([listed(0, [job, pulling]), event(41, "MODIFIED", starting), end(60)], escalating);
+    const running = { ...starting, status: { phase: "Running" } };
+    const replayed = await replay([listed(0, [job, pulling]), event(41, "MODIFIED", running), end(60)], escalating);
     expect(changesIn(replayed)).toEqual([
       "raised image-pull warning 10",
       "escalated image-pull critical 30",

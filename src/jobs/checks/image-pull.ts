@@ -111,7 +111,7 @@ const PROBLEMS: readonly PullProblem[] = [
     remedy: "Build the image for the node's platform, or select other nodes.",
   },
   {
-    pattern: /manifest unknown|name unknown|: not found$|404 Not Found/i,
+    pattern: /manifest unknown|name unknown|[:"] not found$|404 Not Found/i,
     why: "it is not found in the registry",
     remedy: "Push the image, or change its name or tag where the Job comes from.",
   },

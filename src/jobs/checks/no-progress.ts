@@ -24,7 +24,8 @@ const JOB_STEP_MS = 30 * 60_000;
 const DELEGATED_STEP_MS = 60 * 60_000;
 
 /** Every Job takes each step, so a younger one is not even pending. */
-const PENDING_AFTER_MS = 30_000;
+const POD_PENDING_MS = 10_000;
+const JOB_PENDING_MS = 30_000;
 
 export const noProgress: Check<Job> = {
   id: "no-progress",
@@ -71,7 +72,7 @@ export const noProgress: Check<Job> = {
   startsAt(job, cluster, now) {
     const pods = cluster.podsOf(job.metadata.uid);
     const starts = waitsForPods(job, cluster)
-      ? waitingPods(pods).map((step) => sinceOfStep(job, step, cluster, now).sinceMs + PENDING_AFTER_MS)
+      ? waitingPods(pods).map((step) => sinceOfStep(job, step, cluster, now).sinceMs + POD_PENDING_MS)
       : [pendingFrom(job, stalledJob(job, cluster, now)), inGraceUntil(pods, now) ?? now];
     return starts.filter((at) => at > now).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
   },
@@ -89,7 +90,7 @@ function waitsForPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
 function pendingFrom({ spec, status }: DeepReadonly<Job>, stalled: RawFinding | undefined): number {
   if (!stalled) return Number.POSITIVE_INFINITY;
   const mayBackOff = Boolean(status.failed) || spec.podFailurePolicy !== undefined;
-  return stalled.sinceMs + (stalled.reason === "PodNotCreated" && mayBackOff ? MAX_BACKOFF_MS : PENDING_AFTER_MS);
+  return stalled.sinceMs + (stalled.reason === "PodNotCreated" && mayBackOff ? MAX_BACKOFF_MS : JOB_PENDING_MS);
 }
 
 /** Leaves the pods of pending findings to their checks, whose thresholds the user may have raised, and queued pods to those of Kueue. */
@@ -106,7 +107,7 @@ function stalledPod(
   // A gate has a longer threshold, so it must not hide a younger pod.
   const first = waiting.find(({ step }) => step !== "ungated") ?? waiting[0];
   const since = first && sinceOfStep(job, first, cluster, now);
-  if (!since || now < since.sinceMs + PENDING_AFTER_MS) return undefined;
+  if (!since || now < since.sinceMs + POD_PENDING_MS) return undefined;
   const lookupMs = since.sinceMs + LOOKUP_AFTER_MS;
   const events = now < lookupMs || first.step === "ungated" ? undefined : cluster.eventsAbout(first.pod);
   const { evidence, ...text } = describeStep(first, events);

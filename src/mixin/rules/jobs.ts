@@ -1,3 +1,4 @@
+import { DEFAULT_SCHEDULER, schedulerCause } from "../../jobs/index.ts";
 import { type AlertRule, listOf, lookUp, type RuleGroup } from "../alert-rule.ts";
 
 /** Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
@@ -33,6 +34,13 @@ function ownersWith(matchers: string): string {
 }
 
 const AFFECTED = "cluster=%q, cause=%q";
+const SCHEDULER = schedulerCause(DEFAULT_SCHEDULER);
+
+/** Owners whose cause raises one alert for the whole cluster. */
+function ofCluster(matchers: string): string {
+  return `${ownersWith(`${matchers}, severity="critical"`)} or ${ownersWith(`${matchers}, cause="${SCHEDULER}"`)}`;
+}
+
 const EFFECTS =
   'stalewatch_stuck_since_timestamp_seconds{cluster=%q, object_namespace=%q, owner_name=%q, caused_by!=""}';
 const WITHOUT_LEADER =
@@ -97,14 +105,14 @@ owner:stalewatch_old_finding:group`,
     },
     {
       name: "StalewatchJobsBlocked",
-      // A warning goes to the team of each namespace, a critical alert once to the person on call.
-      expr: `count by (cluster, cause, severity, namespace) (${ownersWith('cause!="", severity="warning"')})
+      // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler, is sent once for the cluster.
+      expr: `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!="${SCHEDULER}", severity="warning"`)})
 or
-count by (cluster, cause, severity) (${ownersWith('cause!="", severity="critical"')})`,
+count by (cluster, cause, severity) (${ofCluster('cause!=""')})`,
       for: "2m",
-      when: "a quota, a webhook, a node or a stopped controller blocks Jobs",
+      when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
       summary: `Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}${messageOf("cause=%q, object_namespace=%q", "see the description")}{{ else }}${messageOf("cause=%q", "see the description")}{{ end }}`,
-      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(ownersWith(`${AFFECTED}, severity="critical"`), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
+      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(ofCluster(AFFECTED), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
       next: LIST_JOBS,
       dashboard: "jobs",
       page: "finding=cause/{{ $labels.cause | urlquery }}",

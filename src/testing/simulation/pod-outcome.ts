@@ -10,16 +10,18 @@ export type PodOutcome =
   | { readonly end: "image-pull-fails" }
   /** No node has enough resources. */
   | { readonly end: "unschedulable" }
+  /** No scheduler looks at the pod. */
+  | { readonly end: "not-scheduled" }
   /** The quota rejects the pod. */
   | { readonly end: "over-quota" };
 
-/** Annotation of a Job: `succeeds 2s`, `fails 500ms`, `runs-on`, `image-pull-fails`, `unschedulable` or `over-quota`. */
+/** Annotation of a Job: `succeeds 2s`, `fails 500ms`, `runs-on`, `image-pull-fails`, `unschedulable`, `not-scheduled` or `over-quota`. */
 export const OUTCOME_ANNOTATION = "simulation.stalewatch.dev/outcome";
 
 /** The deprecated name of `OUTCOME_ANNOTATION`. */
 export const FATE_ANNOTATION = "simulation.stalewatch/fate";
 
-const WORDS = new Set(["runs-on", "image-pull-fails", "unschedulable", "over-quota"]);
+const WORDS = new Set(["runs-on", "image-pull-fails", "unschedulable", "not-scheduled", "over-quota"]);
 
 /** Returns the outcome from the Job's annotation. Throws `BAD_POD_OUTCOME` if it is invalid. */
 export function annotatedOutcome(job: Job): PodOutcome | undefined {

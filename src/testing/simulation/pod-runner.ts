@@ -40,6 +40,7 @@ export class PodRunner {
   }
 
   #schedule(pod: Pod): void {
+    if (this.#outcomeOf(pod).end === "not-scheduled") return;
     if (this.#outcomeOf(pod).end === "unschedulable") {
       const message = "0/1 nodes are available: 1 Insufficient cpu.";
       this.#setStatus(pod, { conditions: this.#conditions([["PodScheduled", "False", "Unschedulable", message]]) });
@@ -82,7 +83,8 @@ export class PodRunner {
   /** The kubelet alternates between a pull and backoff. */
   #failToPull(pod: Pod, reason: "ErrImagePull" | "ImagePullBackOff"): void {
     const image = pod.spec.containers?.[0]?.image ?? "";
-    const message = reason === "ErrImagePull" ? `image "${image}" not found` : `Back-off pulling image "${image}"`;
+    const error = `image "${image}" not found`;
+    const message = reason === "ErrImagePull" ? error : `Back-off pulling image "${image}": ErrImagePull: ${error}`;
     this.#setStatus(pod, { containerStatuses: this.#containers(pod, { waiting: { reason, message } }, false) });
     if (reason === "ErrImagePull") this.#event("kubelet", pod, "Warning", "Failed", `Failed to pull image "${image}"`);
     else this.#event("kubelet", pod, "Normal", "BackOff", message);

@@ -6,6 +6,7 @@ const OWNER = { namespace: "shop", owner_kind: "CronJob", owner_name: "report", 
 const JOB = { ...OWNER, resource: "jobs", name: "report-1", check: "image-pull" };
 const LEASE = { check: "stale-lock", reason: "LeaseNotRenewed", resource: "leases", cause: "leader of Lease a/b" };
 const MANAGER = { namespace: "kube-system", owner_name: "kube-controller-manager", severity: "critical" };
+const UNSCHEDULED = { check: "no-progress", cause: "scheduler default-scheduler" };
 const IGNORED = { check: "job-ignored", cause: "Job controller", severity: "critical" };
 
 export function stuck(labels: Labels, since: number = START * 60): Series {
@@ -40,6 +41,10 @@ export const jobCases: readonly RuleCase[] = [
       "a critical cause affects two namespaces": {
         finding: stuck(IGNORED),
         other: stuck({ ...IGNORED, namespace: "data" }),
+      },
+      "kube-scheduler affects two namespaces": {
+        finding: stuck(UNSCHEDULED),
+        other: stuck({ ...UNSCHEDULED, namespace: "data" }),
       },
       "a stale cache cannot explain the cause": { cache: cacheState({}) },
       "the cache is fresh": ignoredWith({ state: "fresh" }),

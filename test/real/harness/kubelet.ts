@@ -20,7 +20,7 @@ interface Waiting {
 
 export interface KubeletOptions {
   namespace: string;
-  /** Returns the steps of a pod. Without any, the pod stays pending and unscheduled. */
+  /** Returns the steps of a pod. Without any, the pod stays as it is, and gets a plan again when it changes. */
   plan: (pod: Json) => readonly PodStep[];
 }
 
@@ -78,8 +78,9 @@ export class Kubelet implements AsyncDisposable {
     const deleting = pod.metadata.deletionTimestamp !== undefined;
     const seen = `${pod.metadata.uid} ${deleting ? "deleting" : "plan"}`;
     if (this.#seen.has(seen)) return;
-    this.#seen.add(seen);
-    for (const call of deleting ? [this.#removal(pod)] : this.#calls(pod)) {
+    const calls = deleting ? [this.#removal(pod)] : this.#calls(pod);
+    if (calls.length > 0) this.#seen.add(seen);
+    for (const call of calls) {
       if (!(await this.#patiently(call))) return;
     }
   }

@@ -8,6 +8,7 @@ export type Tool =
   | "etcd"
   | "kube-apiserver"
   | "kube-controller-manager"
+  | "kube-scheduler"
   | "kubectl"
   | "helm"
   | "elector"
