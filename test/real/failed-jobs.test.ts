@@ -76,9 +76,19 @@ describeReal("failed Jobs on a real cluster", clusterTools, () => {
     const credentials = await cluster.user("without-logs", deployedPermissions());
     const direct = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig({ credentials })}`, "--logs");
     expect(direct).toMatch(line);
-    expect(direct).toContain("you need permission to get pods/log");
+    expect(direct).not.toContain("pods/log");
     await namespace.finish(pod);
     await expectOutput(namespace, /^No stuck Jobs/);
+  });
+
+  test("--logs needs the permission to read the log of a container that exited with an error", async () => {
+    const namespace = await TestNamespace.create(cluster, "logs");
+    await namespace.createJob({ backoffLimit: 0 });
+    await namespace.report(await startPod(namespace), podStatus("Failed", { main: { state: ended(3) } }));
+    await expectOutput(namespace, /job-failed +Container main exited with code 3/);
+    const credentials = await cluster.user("denied-logs", deployedPermissions());
+    const direct = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig({ credentials })}`, "--logs");
+    expect(direct).toContain("you need permission to get pods/log");
   });
 
   test("an exit code and message are reported after the Job controller has deleted the pod", async () => {
