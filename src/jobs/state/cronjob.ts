@@ -80,21 +80,19 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
 /** Like `cronJobFacts`, for checks. */
 export function observedFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): CronJobFacts {
   return cronJobFacts(cronJob, {
-    runs: () => cluster.jobsOf(cronJob.metadata.uid).map(cachedRunOf),
+    runs: () => runsOf(cluster.jobsOf(cronJob.metadata.uid)),
     seenSince: (what, token) => cluster.seenSince(cronJob, what, token, now),
     cronTimeZone: cluster.cronTimeZone,
   });
 }
 
-/** Each check of a CronJob reads the same few Jobs. */
-const recentRuns: Map<DeepReadonly<Job>, CronJobRun> = new Map();
-const MAX_RECENT_RUNS = 200;
+/** Each check of a CronJob needs its runs, and a `ClusterView` that does not change returns the same list of Jobs for each. */
+const knownRuns: WeakMap<readonly DeepReadonly<Job>[], readonly CronJobRun[]> = new WeakMap();
 
-function cachedRunOf(job: DeepReadonly<Job>): CronJobRun {
-  if (recentRuns.size > MAX_RECENT_RUNS) recentRuns.clear();
-  const run = recentRuns.get(job) ?? runOf(job);
-  recentRuns.set(job, run);
-  return run;
+function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
+  const runs = knownRuns.get(jobs) ?? jobs.map(runOf);
+  knownRuns.set(jobs, runs);
+  return runs;
 }
 
 /** The default history limits keep as many. */

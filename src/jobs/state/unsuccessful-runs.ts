@@ -27,7 +27,9 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   const hasSucceeded = Number.isFinite(successMs);
   const deletedBy = deletingSetting(cronJob);
   const oldest = oldestActive(cronJob, runs, lastMs);
-  const knownMs = Math.max(successMs, latestMs([metadata.creationTimestamp, ...finishTimes(runs, "failed")]));
+  // A failed Job that is about to be deleted must not interrupt the finding.
+  const failures = spec.failedJobsHistoryLimit === 0 ? [] : finishTimes(runs, "failed");
+  const knownMs = Math.max(successMs, latestMs([metadata.creationTimestamp, ...failures]));
   // Without a success or such a setting, nothing shows that earlier runs have existed.
   const seenMs = hasSucceeded || deletedBy ? knownMs : facts.firstSeenMs;
   const fromMs = Math.max(knownMs, seenMs, oldest ? startedSince(facts, oldest) : knownMs);

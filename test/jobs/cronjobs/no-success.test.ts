@@ -68,6 +68,12 @@ describe("no-success", () => {
     expect(findingAt(unchanged, { jobs: [current] }, NOW)?.check).toBe("no-success");
   });
 
+  it("stays during the moment in which a failed Job exists although the history limit is 0", () => {
+    const around = { jobs: [dueRun(LAST_MS, "Failed")] };
+    expect(findingAt(after(3, { failedJobsHistoryLimit: 0 }), around, NOW)?.since).toBe(iso(LAST_MS - 2 * HOUR));
+    expect(findingAt(after(3, { failedJobsHistoryLimit: 1 }), around, NOW)).toBeUndefined();
+  });
+
   it.each([
     ["it is suspended", { suspend: true }, []],
     ["the failed Job exists", {}, [dueRun(LAST_MS, "Failed")]],
