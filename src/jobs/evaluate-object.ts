@@ -76,7 +76,9 @@ export function evaluateObject<T extends KubeObject>(
       const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
       times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs);
       times.push(raw.infoFromMs, raw.pendingUntilMs);
-      if (finding.state !== "pending") return { finding, dueAt: earliest(times, now), isWhole: false };
+      if (finding.state !== "pending") {
+        return { finding, dueAt: earliest(times, now), isWhole: isWhole && check === order.at(-1)?.checks.at(-1) };
+      }
       pending ??= finding;
       young.push(raw);
       isWhole &&= check === checks.at(-1);

@@ -80,19 +80,25 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   const from = missedFrom(facts, now);
   const dueMs = from && schedule?.next(from.sinceMs);
   if (!from || dueMs === undefined || dueMs > now) return undefined;
-  const { startingDeadlineSeconds } = cronJob.spec;
-  const deadlineAt = startingDeadlineSeconds === undefined ? undefined : dueMs + startingDeadlineSeconds * 1_000;
-  const secondMs = deadlineAt && schedule?.next(dueMs);
-  const waitsForSecond = deadlineAt !== undefined && secondMs !== undefined && secondMs <= deadlineAt + SOON_MS;
-  const lateMs = OVERDUE_AFTER_MS + (waitsForSecond ? secondMs - dueMs : 0);
+  const { graceMs, skippedMs } = graceOf(facts, dueMs);
   const doubtMs = (facts.dueEverywhere(from.sinceMs) ?? dueMs) - dueMs;
   return {
     since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
-    graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : Math.min(lateMs, MAX_GRACE_MS),
+    graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
     doubtUntilMs: doubtMs > 0 ? dueMs + Math.min(doubtMs + OVERDUE_AFTER_MS, MAX_GRACE_MS) : undefined,
     isCertain: !facts.isZoneGuessed && doubtMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
-    skippedMs: waitsForSecond ? undefined : deadlineAt,
+    skippedMs,
   };
+}
+
+/** If the next run follows soon after the starting deadline, only that one is evidence of a problem. */
+function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<OverdueRun, "graceMs" | "skippedMs"> {
+  const { startingDeadlineSeconds } = cronJob.spec;
+  if (startingDeadlineSeconds === undefined) return { graceMs: OVERDUE_AFTER_MS, skippedMs: undefined };
+  const skippedMs = dueMs + startingDeadlineSeconds * 1_000;
+  const secondMs = schedule?.next(dueMs) ?? Number.POSITIVE_INFINITY;
+  if (secondMs > skippedMs + SOON_MS) return { graceMs: OVERDUE_AFTER_MS, skippedMs };
+  return { graceMs: Math.min(secondMs - dueMs + OVERDUE_AFTER_MS, MAX_GRACE_MS), skippedMs: undefined };
 }
 
 /** The active run may take as long as the longest earlier one. */

@@ -33,19 +33,25 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   // Without a success or such a setting, nothing shows that earlier runs have existed.
   const seenMs = hasSucceeded || deletedBy ? knownMs : facts.firstSeenMs;
   const fromMs = Math.max(knownMs, seenMs, oldest ? startedSince(facts, oldest) : knownMs);
-  const untilMs = oldest ? oldest.dueMs - 1 : lastMs;
-  if (fromMs >= untilMs) return undefined;
-  const firstMs = schedule.next(fromMs);
-  // A TTL of zero may delete a successful Job before the CronJob controller has seen it.
-  const isOneEnough = deletedBy === "historyLimit" || (deletedBy === "ttl" && ttlOf(cronJob) !== 0);
-  const neededMs = isOneEnough || firstMs === undefined ? firstMs : schedule.next(firstMs);
-  if (firstMs === undefined || neededMs === undefined || neededMs > untilMs) return undefined;
+  const firstMs = firstOfEnough(facts, fromMs, oldest ? oldest.dueMs - 1 : lastMs);
+  if (firstMs === undefined) return undefined;
   const source = fromMs > knownMs ? "observed" : "end of the last known run";
   return {
     since: { sinceMs: firstMs, sinceSource: `${source} + spec.schedule` },
     successMs: hasSucceeded ? successMs : undefined,
     deletedBy,
   };
+}
+
+/** Returns the first start time in this interval, if it has enough of them for a finding. */
+function firstOfEnough({ cronJob, schedule }: CronJobFacts, fromMs: number, untilMs: number): number | undefined {
+  const firstMs = fromMs < untilMs ? schedule?.next(fromMs) : undefined;
+  if (firstMs === undefined) return undefined;
+  const deletedBy = deletingSetting(cronJob);
+  // A TTL of zero may delete a successful Job before the CronJob controller has seen it.
+  const isOneEnough = deletedBy === "historyLimit" || (deletedBy === "ttl" && ttlOf(cronJob) !== 0);
+  const neededMs = isOneEnough ? firstMs : schedule?.next(firstMs);
+  return neededMs !== undefined && neededMs <= untilMs ? firstMs : undefined;
 }
 
 export function ttlOf({ spec }: DeepReadonly<CronJob>): number | undefined {

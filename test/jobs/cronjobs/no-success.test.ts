@@ -37,11 +37,15 @@ describe("no-success", () => {
   });
 
   it("reports the second run that Replace deletes", () => {
-    const at = (runs: number) =>
-      findingAt(after(runs, { concurrencyPolicy: "Replace" }, isActive), { jobs: [current] }, NOW);
+    const around = { jobs: [current] };
+    const at = (runs: number) => findingAt(after(runs, { concurrencyPolicy: "Replace" }, isActive), around, NOW);
     expect(at(2)).toBeUndefined();
     expect(at(3)).toMatchObject({ reason: "RunsReplaced", state: "stuck", since: iso(LAST_MS - 2 * HOUR) });
     expect(at(3)?.next[0]?.command).toContain("Forbid");
+  });
+
+  it("ends the states that other checks no longer observe, because all of them have run", () => {
+    expect(evaluationOf([[after(2, {}), NOW]])).toMatchObject({ finding: { check: "no-success" }, isWhole: true });
   });
 
   it("reports a CronJob that has never succeeded, if a setting explains why no Job is left", () => {
