@@ -2,13 +2,14 @@ import { array, assert, asyncProperty, constantFrom, integer, record as recordOf
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { resolveEnv } from "../../../src/base/index.ts";
-import { record, type ReplayAnswer, replayRecording } from "../../../src/jobs/index.ts";
+import { type Finding, record, type ReplayAnswer, replayRecording } from "../../../src/jobs/index.ts";
 import { KubeClient, keyOf, resources } from "../../../src/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { folderOf } from "../../dumps/files.ts";
 import { trials } from "../../trials.ts";
+import { JobLives, type Move, moves, TICK_MS } from "./job-lives.ts";
 import { type Alert, LiveEvaluation } from "./rig.ts";
 
 /** A live evaluator repeats lookups every minute, with pauses between them. A replay has each Event from its creation. */
@@ -54,10 +55,25 @@ function take(cluster: EmbeddedCluster, { job: name, action }: Step, owner: obje
   }
 }
 
-/** Runs a live evaluator and a recorder on the same cluster. */
-async function recordLive(path: string, story: readonly Step[]): Promise<readonly Alert[]> {
-  await using cluster = await EmbeddedCluster.start();
+async function simulate(cluster: EmbeddedCluster, story: readonly Step[]): Promise<void> {
   const stopJobs = simulateJobs(cluster);
+  const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
+  const { metadata } = cluster.objects.create(resources.cronJobs, { metadata: { name: "nightly" }, spec });
+  const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "nightly", uid: metadata.uid, controller: true };
+  for (const step of story) {
+    await cluster.settle({ advance: step.afterSeconds * 1_000 });
+    take(cluster, step, owner);
+  }
+  await cluster.settle({ advance: 3_600_000 });
+  stopJobs();
+}
+
+/** Runs a live evaluator and a recorder on the same cluster. */
+async function recordLive(
+  path: string,
+  play: (cluster: EmbeddedCluster, live: LiveEvaluation) => Promise<void>,
+): Promise<readonly Alert[]> {
+  await using cluster = await EmbeddedCluster.start();
   const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
   const stop = new AbortController();
   const recording = record(
@@ -76,15 +92,7 @@ async function recordLive(path: string, story: readonly Step[]): Promise<readonl
   );
   await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
   await using live = await LiveEvaluation.start(cluster);
-  const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
-  const { metadata } = cluster.objects.create(resources.cronJobs, { metadata: { name: "nightly" }, spec });
-  const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "nightly", uid: metadata.uid, controller: true };
-  for (const step of story) {
-    await cluster.settle({ advance: step.afterSeconds * 1_000 });
-    take(cluster, step, owner);
-  }
-  await cluster.settle({ advance: 3_600_000 });
-  stopJobs();
+  await play(cluster, live);
   stop.abort();
   await cluster.settle();
   await recording;
@@ -113,19 +121,24 @@ function missingIn(others: readonly Alert[], some: readonly Alert[]): readonly A
       ({ at, object, finding }) =>
         object === alert.object && finding === alert.finding && Math.abs(at - alert.at) <= TOLERANCE_MS,
     );
-    return !isShort && !isKnown;
+    // `others` may never have had the short alert that this one ends.
+    const latest = others.findLast(({ at, object }) => object === alert.object && at <= alert.at);
+    return !isShort && !isKnown && latest?.finding !== alert.finding;
   });
 }
 
-test("a replay raises the same alerts as the live evaluator", { timeout: 600_000 }, async () => {
-  // The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
+// The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
+beforeEach(() => {
   const highWaterMark = getDefaultHighWaterMark(false);
   setDefaultHighWaterMark(false, 2 ** 30);
-  onTestFinished(() => setDefaultHighWaterMark(false, highWaterMark));
+  return () => setDefaultHighWaterMark(false, highWaterMark);
+});
+
+test("a replay raises the same alerts as the live evaluator", { timeout: 600_000 }, async () => {
   await assert(
     asyncProperty(steps, async (story) => {
       const path = join(folderOf({}), "recording.ndjson");
-      const live = await recordLive(path, story);
+      const live = await recordLive(path, (cluster) => simulate(cluster, story));
       const replayed = alertsOf((await replayRecording(path, { stepMs: 10_000 })).answer);
       expect({ missing: missingIn(replayed, live), additional: missingIn(live, replayed) }).toEqual({
         missing: [],
@@ -135,3 +148,83 @@ test("a replay raises the same alerts as the live evaluator", { timeout: 600_000
     { numRuns: trials({ quick: 1, full: 40 }), endOnFailure: true },
   );
 });
+
+/** What a user reads of the findings that are not pending. */
+function linesOf(findings: readonly Finding[]): readonly string[] {
+  return findings
+    .filter(({ state }) => state !== "pending")
+    .map(({ object, check, reason, state, severity, since, message }) =>
+      [object.kind, object.name, check, reason, state, severity, since, message].join(" "),
+    )
+    .toSorted();
+}
+
+/** Looks at the findings before each tick: lookups have caught up by then, and no threshold is near. */
+const LOOK_MS = 10_000;
+
+async function expectSameAsReplay(story: readonly Move[]): Promise<ReadonlySet<string>> {
+  const path = join(folderOf({}), "recording.ndjson");
+  const seen = new Map<number, readonly Finding[]>();
+  const tooOld: Finding[] = [];
+  const alerts = await recordLive(path, async (cluster, live) => {
+    const lives = new JobLives(cluster);
+    const wait = async (ticks: number): Promise<void> => {
+      await cluster.settle({ advance: ticks * TICK_MS - LOOK_MS });
+      const findings = live.list();
+      seen.set(cluster.clock.now(), findings);
+      tooOld.push(...findings.filter((finding) => isTooOld(finding, lives)));
+      await cluster.settle({ advance: LOOK_MS });
+    };
+    for (const move of story) {
+      await wait(move.afterTicks);
+      lives.take(move);
+    }
+    // The last events expire.
+    await wait(40);
+  });
+  expect(linesOf(tooOld)).toEqual([]);
+  for (const [until, findings] of seen) {
+    const { final } = (await replayRecording(path, { stepMs: 1_000, until })).answer;
+    expect({ until, findings: linesOf(findings) }).toEqual({ until, findings: linesOf(final) });
+  }
+  const replayed = alertsOf((await replayRecording(path, { stepMs: 1_000 })).answer);
+  expect({ missing: missingIn(replayed, alerts), additional: missingIn(alerts, replayed) }).toEqual({
+    missing: [],
+    additional: [],
+  });
+  return new Set([...seen.values()].flat().map(({ check, reason }) => `${check} ${reason}`));
+}
+
+/** Whether a finding began before the last step of its Job. */
+function isTooOld({ object, since }: Finding, { progress }: JobLives): boolean {
+  return Date.parse(since ?? "") < (progress.get(object.uid) ?? 0);
+}
+
+test("a Job that waits at each step has the same findings live and in a replay", async () => {
+  const step = (action: Move["action"], afterTicks: number): Move => ({ job: "a", action, afterTicks, choice: 0 });
+  const story = Array.from({ length: 10 }, () => [step("event", 1), step("next", 10)]).flat();
+  expect([...(await expectSameAsReplay(story))]).toEqual([
+    "quota-exceeded QuotaDenied",
+    "no-progress SchedulingGated",
+    "unschedulable Unschedulable",
+    "no-progress PodNotReported",
+    "volume-mount FailedAttachVolume",
+    "no-progress SandboxNotReady",
+    "init-container InitContainerRunning",
+    "no-progress ContainerNotStarted",
+    "no-progress PodNotFinished",
+    "stale-status PodsFinished",
+    "job-failed Error",
+  ]);
+});
+
+test(
+  "at any instant, a sidecar reports what a replay reports, and no finding is older than the last step",
+  { timeout: 600_000 },
+  async () => {
+    await assert(
+      asyncProperty(moves, async (story) => void (await expectSameAsReplay(story))),
+      { numRuns: trials({ quick: 1, full: 20 }), endOnFailure: true },
+    );
+  },
+);
