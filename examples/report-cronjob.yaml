@@ -32,8 +32,7 @@ spec:
                   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", maxBuffer: 2 ** 26 });
                   if (status !== 0) {
                     // What could not be read comes first, because a long table is cut off.
-                    const report =
-                      status === 10 ? stderr.slice(0, 1000) + stdout : "Stalewatch cannot check the cluster:\n" + stdout.slice(-500) + stderr;
+                    const report = status === 10 ? stderr.slice(0, 1000) + stdout : "Stalewatch cannot check the cluster:\n" + stderr;
                     // Text from the cluster must not become a mention or a link.
                     const text = "```\n" + report.slice(0, 3000).replace(/[<>`]/g, "'") + "\n```";
                     const headers = { "content-type": "application/json" };

@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/http/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import { KubeClient, resources } from "../../src/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
 import { addJob, addPod } from "../jobs/evaluator/rig.ts";
@@ -106,20 +106,20 @@ const pod = { ...wirePod("a-x", job, ""), status: { phase: "Running" } };
 const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "l", uid: "l" } };
 const cronJob = { apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "c", namespace: "shop", uid: "c" } };
 
-describe("an undecodable object in a cluster", () => {
-  async function clusterWith(items: Readonly<Record<string, readonly object[]>>): Promise<readonly string[]> {
-    const server = await serve((path) => {
-      const resource = /(\w+)(?:\?|$)/.exec(path)?.[1] ?? "";
-      return { kind: "List", metadata: { resourceVersion: "1" }, items: items[resource] ?? [] };
-    });
-    const config = {
-      "current-context": "a",
-      contexts: [{ name: "a", context: { cluster: "a" } }],
-      clusters: [{ name: "a", cluster: { server } }],
-    };
-    return ["--kubeconfig", fileOf(JSON.stringify(config))];
-  }
+async function clusterWith(items: Readonly<Record<string, readonly object[]>>): Promise<readonly string[]> {
+  const server = await serve((path) => {
+    const resource = /(\w+)(?:\?|$)/.exec(path)?.[1] ?? "";
+    return { kind: "List", metadata: { resourceVersion: "1" }, items: items[resource] ?? [] };
+  });
+  const config = {
+    "current-context": "a",
+    contexts: [{ name: "a", context: { cluster: "a" } }],
+    clusters: [{ name: "a", cluster: { server } }],
+  };
+  return ["--kubeconfig", fileOf(JSON.stringify(config))];
+}
 
+describe("an undecodable object in a cluster", () => {
   it.each([
     ["pods", pod, 1, `${UNKNOWN}: 1 of 2 Jobs healthy, 1 unknown. Not read: pods.`, /^warning: Pod shop\/a-x cannot/],
     ["jobs", job, 1, `${UNKNOWN}: 1 of 1 Job unknown. Not read: jobs.batch.`, /^warning: Job shop\/a cannot/],
@@ -175,6 +175,38 @@ describe("what a sidecar has not read", () => {
     expect(err).toMatch(/^warning: the cache of jobs\.v1\.batch is not up to date: the lag may be up to 2m/);
   });
 
+  it.each([
+    [resources.pods, "a-x", "1 of 2 Jobs healthy, 1 unknown. Not read: pods."],
+    [resources.jobs, "a", "1 of 2 Jobs healthy, 1 unknown. Not read: jobs.batch."],
+    [resources.cronJobs, "c", "2 of 2 Jobs healthy. Not read: cronjobs.batch."],
+  ])("an undecodable $0.kind, until it is repaired", async (type, name, summary) => {
+    const { watch } = KubeClient.prototype;
+    using spy = vi.spyOn(KubeClient.prototype, "watch");
+    spy.mockImplementation(async function* (this: KubeClient, resource, options) {
+      for await (const events of watch.call(this, resource, options)) {
+        yield events.map((event) => {
+          if (event.type !== "MODIFIED" || event.object.metadata.labels?.["broken"] !== "yes") return event;
+          return { type: "UNDECODABLE", change: "MODIFIED", object: { metadata: event.object.metadata }, why: "bad" };
+        }) as never;
+      }
+    });
+    await using cluster = await EmbeddedCluster.start();
+    addRunningJobs(cluster);
+    const spec = { schedule: "0 0 1 6 *", jobTemplate: { spec: {} } };
+    cluster.objects.create(resources.cronJobs, { metadata: { name: "c" }, spec });
+    await using sidecar = await startSidecar(cluster);
+    const ask = async (broken: string): Promise<Result> => {
+      cluster.objects.patch(type, name, { metadata: { labels: { broken } } });
+      await cluster.settle({ advance: 180_000 });
+      return await jobs("--sidecar", `${sidecar.urls.status}`);
+    };
+    const err = `warning: ${type.kind} default/${name} cannot be decoded: bad\n`;
+    expect(await ask("yes")).toEqual({ code: 1, out: `${UNKNOWN}: ${summary}\n`, err });
+    expect((await sidecar.get("status", "/")).body).toContain("The state of the cluster is unknown");
+    expect(await ask("no")).toEqual({ code: 0, out: `${HEALTHY}\n`, err: "" });
+    expect(sidecar.lines.filter(({ level }) => level === "error")).toEqual([]);
+  });
+
   it("a namespace that it does not watch", async () => {
     await using cluster = await EmbeddedCluster.start();
     addRunningJobs(cluster);
@@ -205,7 +237,7 @@ describe("what was not read in a dump", () => {
     ["nothing", {}, 0, HEALTHY],
     ["a truncated file", { "pods.json": podsFile.slice(0, 100) }, 1, `${ONE_UNKNOWN} Not read: files, pods.`],
     ["a table", { "pods.json": "NAME   READY\na-x    1/1\n" }, 1, `${ONE_UNKNOWN} Not read: files, pods.`],
-    ["a pod", { "pods.json": jsonList([{ ...pod, spec: 7 } as never]) }, 1, `${ONE_UNKNOWN} Not read: pods.`],
+    ["a pod", { "pods.json": jsonList([{ ...pod, spec: 7 }]) }, 1, `${ONE_UNKNOWN} Not read: pods.`],
     ["an object without a kind", { "x.yaml": "metadata: {}" }, 1, `${UNKNOWN}: 2 of 2 Jobs healthy. Not read: files.`],
     ["a file without objects", { "x.yaml": "members: {}" }, 0, HEALTHY],
     [
@@ -224,17 +256,17 @@ describe("what was not read in a dump", () => {
   });
 
   it("an object in another namespace does not count", async () => {
-    const argv = ["-f", fileOf(jsonList([job, pod, { ...cronJob, spec: 7 } as never])), "-n"];
+    const argv = ["-f", fileOf(jsonList([job, pod, { ...cronJob, spec: 7 }])), "-n"];
     expect([(await jobs(...argv, "shop")).code, (await jobs(...argv, "other")).code]).toEqual([1, 0]);
   });
 });
 
-describe("what was not read in a recording", () => {
-  const list = (kind: string, apiVersion: string, items: readonly object[]): object => ({
-    type: "LISTED",
-    object: { apiVersion, kind: `${kind}List`, metadata: { resourceVersion: "1" }, items },
-  });
+const list = (kind: string, apiVersion: string, items: readonly object[]): object => ({
+  type: "LISTED",
+  object: { apiVersion, kind: `${kind}List`, metadata: { resourceVersion: "1" }, items },
+});
 
+describe("what was not read in a recording", () => {
   it.each([
     [list("Pod", "v1", [pod]), "No findings.\n"],
     [

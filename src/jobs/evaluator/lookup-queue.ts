@@ -56,7 +56,10 @@ export class LookupQueue {
   take(): Batch | undefined {
     const [next] = this.#families;
     const [first] = next?.[1] ?? [];
-    if (!next || !first) return void this.#needed.clear();
+    if (!next || !first) {
+      this.#needed.clear();
+      return undefined;
+    }
     const [family, lookups] = next;
     const ofCluster = this.#takeCluster(first);
     if (ofCluster) return ofCluster;

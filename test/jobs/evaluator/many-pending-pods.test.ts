@@ -85,6 +85,38 @@ describe("lookups for 5,000 pending pods", () => {
   });
 });
 
+/** Evaluates the cluster an hour later, within `--request-timeout`. */
+async function evaluateOnce(cluster: EmbeddedCluster): Promise<object> {
+  await cluster.settle({ advance: 60 * MINUTE });
+  const inner = cluster.transport();
+  let requests = 0;
+  const transport: Transport = {
+    exchange: (request) => {
+      if (request.path.includes("/events")) requests += 1;
+      return inner.exchange(request);
+    },
+    close: () => inner.close(),
+  };
+  const { clock } = cluster;
+  const startedAt = clock.now();
+  const options = { userAgent: "test", namespaces: [], ownerRules: [], discoverOwners: false, thresholds: [] };
+  const evaluation = evaluateCluster({
+    ...options,
+    cluster: { server: "embedded", transport },
+    all: false,
+    timeoutMs: 30_000,
+    env: { clock },
+  }).then(({ findings, unread }) => ({
+    ms: clock.now() - startedAt,
+    requests,
+    findings: findings.length,
+    checks: [...new Set(findings.map(({ check }) => check))],
+    unread: [...new Set(unread.map(({ what, required }) => `${what} ${required}`))],
+  }));
+  await cluster.settle({ advance: 30_000 });
+  return await evaluation;
+}
+
 describe("pods that cannot mount a volume, each in its own namespace", () => {
   const JOBS = 120;
   const startTime = "2026-01-01T00:00:00Z";
@@ -105,38 +137,6 @@ describe("pods that cannot mount a volume, each in its own namespace", () => {
       });
     }
     return cluster;
-  }
-
-  /** Evaluates the cluster an hour later, within `--request-timeout`. */
-  async function evaluateOnce(cluster: EmbeddedCluster): Promise<object> {
-    await cluster.settle({ advance: 60 * MINUTE });
-    const inner = cluster.transport();
-    let requests = 0;
-    const transport: Transport = {
-      exchange: (request) => {
-        if (request.path.includes("/events")) requests += 1;
-        return inner.exchange(request);
-      },
-      close: () => inner.close(),
-    };
-    const { clock } = cluster;
-    const startedAt = clock.now();
-    const options = { userAgent: "test", namespaces: [], ownerRules: [], discoverOwners: false, thresholds: [] };
-    const evaluation = evaluateCluster({
-      ...options,
-      cluster: { server: "embedded", transport },
-      all: false,
-      timeoutMs: 30_000,
-      env: { clock },
-    }).then(({ findings, unread }) => ({
-      ms: clock.now() - startedAt,
-      requests,
-      findings: findings.length,
-      checks: [...new Set(findings.map(({ check }) => check))],
-      unread: [...new Set(unread.map(({ what, required }) => `${what} ${required}`))],
-    }));
-    await cluster.settle({ advance: 30_000 });
-    return await evaluation;
   }
 
   it("are all reported at the threshold by a sidecar", async () => {

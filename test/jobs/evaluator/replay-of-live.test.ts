@@ -201,8 +201,10 @@ function isTooOld({ object, since }: Finding, { progress }: JobLives): boolean {
 }
 
 test("a Job that waits at each step has the same findings live and in a replay", async () => {
-  const step = (action: Move["action"], afterTicks: number): Move => ({ job: "a", action, afterTicks, choice: 0 });
-  const story = Array.from({ length: 10 }, () => [step("event", 1), step("next", 10)]).flat();
+  const story = Array.from({ length: 10 }, (): readonly Move[] => [
+    { job: "a", action: "event", afterTicks: 1, choice: 0 },
+    { job: "a", action: "next", afterTicks: 10, choice: 0 },
+  ]).flat();
   expect([...(await expectSameAsReplay(story))]).toEqual([
     "quota-exceeded QuotaDenied",
     "no-progress SchedulingGated",
