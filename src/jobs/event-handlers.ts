@@ -1,6 +1,7 @@
 import { type Clock, sleep } from "../base/index.ts";
-import type { HandlerRegistration, Informer } from "../cache/index.ts";
+import type { HandlerRegistration, Informer, InformerEvent } from "../cache/index.ts";
 import { type KubeObject, type Resource, resourceName } from "../kube/index.ts";
+import { isUndecodable } from "./unread.ts";
 
 /** Interval at which new caches are found. */
 const POLL_MS = 5_000;
@@ -24,6 +25,16 @@ export async function handleEvents({ informers, register, clock, signal }: Event
     await sleep(clock, POLL_MS, signal).catch(() => {}); // aborted: the loop ends
   }
   for (const registration of registrations.values()) registration?.remove();
+}
+
+/** Keeps the undecodable states of Jobs, CronJobs or pods from a handler, except in deletions. */
+export function skipUndecodable<T extends KubeObject>(
+  handler: (event: InformerEvent<T>) => void,
+): (event: InformerEvent<T>) => void {
+  return (event) => {
+    if (event.type !== "delete" && isUndecodable(event.object)) return;
+    handler(event.type === "update" && isUndecodable(event.old) ? { ...event, old: event.object } : event);
+  };
 }
 
 /** Returns the cache with the type of its objects, or undefined if it holds another type or only metadata. */

@@ -5,6 +5,7 @@ import {
   isFinishedJob,
   type Job,
   keyOf,
+  type KubeObject,
   type Resource,
   resources,
   type UndecodableObject,
@@ -39,7 +40,7 @@ export class UnreadParts {
   readonly #required: ReadonlySet<string>;
   /** One per type and namespace, however many objects are damaged. */
   readonly #parts: Map<string, { readonly first: Unread; readonly messages: Set<string> }> = new Map();
-  /** Namespaces whose Jobs or pods are unknown. Undefined stands for all. */
+  /** Namespaces whose Jobs or pods are unknown. Undefined means all. */
   readonly #namespaces: Set<string | undefined> = new Set();
   /** UIDs of Jobs that are undecodable, or have such a pod. */
   readonly #jobs: Set<string> = new Set();
@@ -127,10 +128,14 @@ export function describeUndecodable({ kind }: Pick<Resource, "kind">, { object, 
   return oneLine(`${kind} ${object ? keyOf(object.metadata) : "without a name"} cannot be decoded: ${why}`);
 }
 
+/** An undecodable Job, CronJob or pod has only metadata. Every other one has a status, even if it is empty. */
+export function isUndecodable(object: DeepReadonly<KubeObject>): boolean {
+  return !("status" in object);
+}
+
 /** Whether the status of a Job counts more pods than were read. */
 export function lacksPods(job: DeepReadonly<Job>, podsRead: number): boolean {
-  // An undecodable Job has only metadata.
-  return (job.status?.active ?? 0) > podsRead && !isFinishedJob(job);
+  return !isUndecodable(job) && (job.status.active ?? 0) > podsRead && !isFinishedJob(job);
 }
 
 /** The parts that concern these namespaces. Empty means all. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/http/index.ts";
-import { KubeClient, resources } from "../../src/kube/index.ts";
+import { KubeClient, type Resource, resources } from "../../src/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
 import { addJob, addPod } from "../jobs/evaluator/rig.ts";
@@ -175,11 +175,11 @@ describe("what a sidecar has not read", () => {
     expect(err).toMatch(/^warning: the cache of jobs\.v1\.batch is not up to date: the lag may be up to 2m/);
   });
 
-  it.each([
+  it.each<[Resource, string, string]>([
     [resources.pods, "a-x", "1 of 2 Jobs healthy, 1 unknown. Not read: pods."],
     [resources.jobs, "a", "1 of 2 Jobs healthy, 1 unknown. Not read: jobs.batch."],
     [resources.cronJobs, "c", "2 of 2 Jobs healthy. Not read: cronjobs.batch."],
-  ])("an undecodable $0.kind, until it is repaired", async (type, name, summary) => {
+  ])("undecodable $1, until it is repaired", async (type, name, summary) => {
     const { watch } = KubeClient.prototype;
     using spy = vi.spyOn(KubeClient.prototype, "watch");
     spy.mockImplementation(async function* (this: KubeClient, resource, options) {

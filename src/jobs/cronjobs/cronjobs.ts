@@ -4,7 +4,7 @@ import type { HandlerRegistration, Informer } from "../../cache/index.ts";
 import { resources } from "../../kube/index.ts";
 import { CachedObjects } from "../evaluator/cached-objects.ts";
 import { affectsOthers } from "../evaluator/dependencies.ts";
-import { asCacheOf, handleEvents } from "../event-handlers.ts";
+import { asCacheOf, handleEvents, skipUndecodable } from "../event-handlers.ts";
 import { rfc3339 } from "../since.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { CronJobHistory } from "./cronjob-history.ts";
@@ -81,12 +81,14 @@ export class CronJobs {
   #register(informer: Informer): HandlerRegistration | undefined {
     const jobs = asCacheOf(informer, resources.jobs);
     if (jobs) {
-      return jobs.addHandler((event) => {
-        if (event.type === "update" && !affectsOthers(resources.jobs, event.object, event.old)) return;
-        this.#history.onJob(event, this.#now());
-      });
+      return jobs.addHandler(
+        skipUndecodable((event) => {
+          if (event.type === "update" && !affectsOthers(resources.jobs, event.object, event.old)) return;
+          this.#history.onJob(event, this.#now());
+        }),
+      );
     }
     const cronJobs = asCacheOf(informer, resources.cronJobs);
-    return cronJobs?.addHandler((event) => this.#history.onCronJob(event, this.#now()));
+    return cronJobs?.addHandler(skipUndecodable((event) => this.#history.onCronJob(event, this.#now())));
   }
 }

@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../kube/index.ts";
 import type { HeadSet } from "../../lag/index.ts";
-import { asCacheOf, handleEvents } from "../event-handlers.ts";
+import { asCacheOf, handleEvents, skipUndecodable } from "../event-handlers.ts";
 import { DelayAccount, type DelayPercentiles } from "./delay-account.ts";
 import { GenerationDelays, type ObservedObject } from "./generation-delays.ts";
 import { type JobDelay, JobDelays } from "./job-delays.ts";
@@ -91,11 +91,11 @@ export class Delays {
 
   #register(informer: Informer): HandlerRegistration | undefined {
     const jobs = asCacheOf(informer, resources.jobs);
-    if (jobs) return jobs.addHandler((event) => this.#jobDelays.onJob(event));
+    if (jobs) return jobs.addHandler(skipUndecodable((event) => this.#jobDelays.onJob(event)));
     const pods = asCacheOf(informer, resources.pods);
     if (pods) {
       this.#podCaches.push(pods);
-      return pods.addHandler((event) => this.#jobDelays.onPod(event));
+      return pods.addHandler(skipUndecodable((event) => this.#jobDelays.onPod(event)));
     }
     return keepsObservedGeneration(informer.resource) ? this.#registerGenerations(informer) : undefined;
   }

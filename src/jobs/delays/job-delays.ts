@@ -3,6 +3,7 @@ import { controllerOf, type DeepReadonly, isFinishedPod, type Job, type Pod, typ
 import { annotationNames } from "../annotations.ts";
 import { latestOf } from "../since.ts";
 import { endOf } from "../state/pod.ts";
+import { isUndecodable } from "../unread.ts";
 import type { DelayBounds } from "./delay-account.ts";
 
 export type JobDelay = "job_start" | "job_completion" | "cronjob_schedule";
@@ -95,6 +96,7 @@ function scheduleDelay(job: DeepReadonly<Job>): TimestampDelay | undefined {
 
 /** From the end of the Job's last pod to its completion. Undefined while the cache lacks the end of a pod. */
 function completionDelay(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): TimestampDelay | undefined {
+  if (pods.some(isUndecodable)) return undefined;
   const succeeded = pods.filter(({ status: { phase } }) => phase === "Succeeded").length;
   if (succeeded < (job.status.succeeded ?? 0) || !pods.every(isFinishedPod)) return undefined;
   const end = latestOf(...pods.map(endOf));

@@ -18,6 +18,7 @@ import { typeKey } from "../owners/owner-type.ts";
 import { isRunningNormally } from "../state/pod.ts";
 import { stemOfEvent } from "../state/run-events.ts";
 import { seriesOf } from "../state/series.ts";
+import { isUndecodable } from "../unread.ts";
 
 /**
  * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
@@ -70,6 +71,7 @@ export function affectsOthers(
   object: DeepReadonly<KubeObject>,
   old: DeepReadonly<KubeObject>,
 ): boolean {
+  if (isUndecodable(object) || isUndecodable(old)) return true;
   const keepsRunning =
     resource === resources.jobs
       ? jobKeepsRunning(object as DeepReadonly<Job>, old as DeepReadonly<Job>)
@@ -103,7 +105,7 @@ const JOB = typeKey(resources.jobs);
 
 /** Unfinished Jobs never change the findings of other Jobs of their series. */
 function finishedSeriesOf(job: DeepReadonly<Job>): string | undefined {
-  return isFinishedJob(job) ? seriesOf(job) : undefined;
+  return !isUndecodable(job) && isFinishedJob(job) ? seriesOf(job) : undefined;
 }
 
 /** Index from dependencies to the evaluated objects whose findings have them. */

@@ -22,6 +22,7 @@ import type { PodFailure } from "../state/pod-failure.ts";
 import { waitingPods } from "../state/pod-step.ts";
 import { type LastWords, stemOf } from "../state/run-events.ts";
 import type { ThresholdRules } from "../thresholds.ts";
+import { isUndecodable } from "../unread.ts";
 import {
   byLabel,
   byName,
@@ -148,7 +149,7 @@ export class Evaluator {
    * evaluate besides those of `affectedBy`.
    */
   observe(resource: Resource, object: DeepReadonly<KubeObject>): ObjectRef | undefined {
-    if (this.type.resource !== resources.jobs) return undefined;
+    if (this.type.resource !== resources.jobs || isUndecodable(object)) return undefined;
     if (resource === resources.pods) this.runs.observePod(object as DeepReadonly<Pod>);
     const forgotten = resource === resources.jobs ? this.runs.observeJob(object as DeepReadonly<Job>) : undefined;
     return forgotten === undefined ? undefined : refOf(forgotten);

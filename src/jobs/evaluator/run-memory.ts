@@ -76,8 +76,7 @@ export class RunMemory {
 
   /** Takes the states of a Job in any order. Returns the key of another Job whose failure it has forgotten to make room. */
   observeJob(job: DeepReadonly<Job>): string | undefined {
-    // An undecodable Job has only metadata.
-    if (job.status === undefined || !isFinishedJob(job)) return undefined;
+    if (!isFinishedJob(job)) return undefined;
     this.#noteRun(job);
     const key = keyOf(job.metadata);
     const kept = this.#kept.get(key);

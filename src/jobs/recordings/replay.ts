@@ -173,9 +173,12 @@ function transitionOf(before: Finding | undefined, after: Finding | undefined, n
   const at = new Date(now).toISOString();
   if (!is) return was && { at, change: "cleared", finding: was };
   if (!was) return { at, change: "raised", finding: is };
-  if (was.check !== is.check || was.reason !== is.reason || was.state !== is.state) {
-    return { at, change: "changed", finding: is };
-  }
+  if (!isSameProblem(was, is)) return { at, change: "changed", finding: is };
   if (was.severity === is.severity) return undefined;
   return { at, change: RANK[is.severity] > RANK[was.severity] ? "escalated" : "changed", finding: is };
+}
+
+/** A Job may take the name of one whose failure is still reported. */
+function isSameProblem(a: Finding, b: Finding): boolean {
+  return a.object.uid === b.object.uid && a.check === b.check && a.reason === b.reason && a.state === b.state;
 }

@@ -135,7 +135,8 @@ export class LiveEvaluation implements AsyncDisposable {
   #noteAlert(before: Finding | undefined, after: Finding | undefined): void {
     const [was, is] = [before, after].map((finding) => (finding && needsAttention(finding) ? finding : undefined));
     const object = (is ?? was)?.object;
-    if (!object || (was?.check === is?.check && was?.reason === is?.reason && was?.severity === is?.severity)) return;
+    const [old, current] = [was, is].map((one) => one && [one.object.uid, one.check, one.reason, one.severity].join());
+    if (!object || old === current) return;
     const finding = is && [is.check, is.reason, is.severity, is.since].join(" ");
     this.alerts.push({ at: this.cluster.clock.now(), object: `${object.kind} ${keyOf(object)}`, finding });
   }
