@@ -31,8 +31,8 @@ export const kueueSuspended: Check<Job> = {
   startsAt: workloadFrom,
   evaluate(job, cluster, now) {
     const { held, workload } = kueueWaitOf(job, cluster, now) ?? {};
-    // An admitted parent may start its Jobs one after the other.
-    if (!workload || held === "parent" || conditionOf(workload, "Finished")) return undefined;
+    // An admitted owner may start its Jobs one after the other.
+    if (!workload || held === "owner" || conditionOf(workload, "Finished")) return undefined;
     const since = sinceOf(conditionOf(workload, "Admitted")?.lastTransitionTime, "Workload condition Admitted");
     if (!since) return undefined;
     const { namespace = "" } = job.metadata;

@@ -13,7 +13,7 @@ const info: CheckInfo = {
   title: "Job is queued",
   description: "The Job or its owner waits for quota, a lease or a dependency.",
   detects:
-    "A suspended Job or its parent, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
+    "A suspended Job or its owner, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
   healthyCase: "This is a healthy case: the object waits by design. It is listed as queued and never counted as stuck.",
   explanation:
     "The object continues without help when its turn comes. If that takes too long, check what it waits for.",
@@ -39,7 +39,7 @@ export const queued: Check<Job> = {
     return {
       reason: "Queued",
       ...since,
-      message: `The Job waits ${held === "parent" ? "with its parent " : ""}in ${where} for ${workload ? missingAdmission(workload) : "quota"}`,
+      message: `The Job waits ${held === "owner" ? "with its owner " : ""}in ${where} for ${workload ? missingAdmission(workload) : "quota"}`,
       evidence: [
         workload ? workloadLine(workload) : `${nameOf("Job", job)}: ${state}, queue ${oneLine(queue ?? "not set")}`,
       ],
@@ -65,7 +65,7 @@ export const queued: Check<Job> = {
 };
 
 function isQueued(job: DeepReadonly<Job>, wait: KueueWait, cluster: ClusterView): boolean {
-  if (wait.held === "parent") return isUnadmitted(wait);
+  if (wait.held === "owner") return isUnadmitted(wait);
   if (wait.held === "job") return Boolean(wait.workload) || wait.queue !== undefined;
   return cluster.podsOf(job.metadata.uid).every((pod) => isFinishedPod(pod) || hasAdmissionGate(pod));
 }

@@ -7,7 +7,7 @@ export const suspended: Check<Job> = {
   id: "suspended",
   title: "Job is still suspended",
   description: "The Job has been suspended for a day or longer.",
-  detects: "`spec.suspend` has been true for a day, and neither the Job nor its parent waits in Kueue.",
+  detects: "`spec.suspend` has been true for a day, and neither the Job nor its owner waits in Kueue.",
   healthyCase: "The Job waits in Kueue. It is then listed as queued.",
   explanation:
     "A user or a program suspended the Job, or created it suspended, and has not resumed it. That may be intended, so the severity is never higher than `info`.",

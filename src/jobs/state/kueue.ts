@@ -11,10 +11,10 @@ import { bySince, type Since, sinceOf } from "../since.ts";
 import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
 import { byName } from "./pod.ts";
 
-/** Label of a Job, its parent or a pod with its Kueue LocalQueue. */
+/** Label of a Job, its owner or a pod with its Kueue LocalQueue. */
 const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
 
-/** Label of a Workload with the UID of the object that it stands for, whatever its kind. */
+/** Label of a Workload with the UID of the object that it represents, whatever its kind. */
 const JOB_UID_LABEL = "kueue.x-k8s.io/job-uid";
 
 /** Label of pods that share a Workload, with its name. */
@@ -40,8 +40,8 @@ const MAX_ANCESTORS = 3;
 
 /** A Job that Kueue may hold back. */
 export interface KueueWait extends Since {
-  /** What Kueue holds: the suspended Job, a parent such as a JobSet, or a gated pod. */
-  readonly held: "job" | "parent" | "pod";
+  /** What Kueue holds: the suspended Job, an owner such as a JobSet, or a gated pod. */
+  readonly held: "job" | "owner" | "pod";
   /** The LocalQueue. Not safe to print. */
   readonly queue: string | undefined;
   /** Null if there is none, undefined if that is not known. */
@@ -55,13 +55,13 @@ export function kueueWaitOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
   const { since, pod, lookupMs } = start;
   const object = pod ?? job;
   const own = now < lookupMs ? undefined : workloadOf(object, cluster);
-  const ofParent = own === null && !pod ? workloadOfParent(job, cluster) : undefined;
-  const workload = ofParent ?? own;
+  const ofOwner = own === null && !pod ? workloadOfOwner(job, cluster) : undefined;
+  const workload = ofOwner ?? own;
   const label = [object, ...ancestorsOf(job, cluster)].map(queueOf).find((name) => name !== undefined);
   const queue = workload?.spec.queueName ?? label;
   if (pod) return { ...since, held: "pod", queue, workload };
-  const isParent = workload ? workload === ofParent : label !== queueOf(job);
-  return { ...since, held: isParent ? "parent" : "job", queue, workload };
+  const isOwnerHeld = workload ? workload === ofOwner : label !== queueOf(job);
+  return { ...since, held: isOwnerHeld ? "owner" : "job", queue, workload };
 }
 
 /** Returns when to look up the Workload. */
@@ -69,9 +69,9 @@ export function workloadFrom(job: DeepReadonly<Job>, cluster: ClusterView): numb
   return waitStart(job, cluster)?.lookupMs;
 }
 
-/** Kueue creates a Workload for this Job itself, not for a parent. */
+/** Kueue creates a Workload for this Job itself, not for an owner. */
 export function needsOwnWorkload(job: DeepReadonly<Job>): boolean {
-  return queueOf(job) !== undefined && !hasParent(job) && job.metadata.labels?.[PREBUILT_LABEL] === undefined;
+  return queueOf(job) !== undefined && !mayWaitWithOwner(job) && job.metadata.labels?.[PREBUILT_LABEL] === undefined;
 }
 
 export function hasAdmissionGate(pod: DeepReadonly<Pod>): boolean {
@@ -94,7 +94,7 @@ interface WaitStart {
 function waitStart(job: DeepReadonly<Job>, cluster: ClusterView): WaitStart | undefined {
   if (isSuspended(job)) {
     const since = suspendedSince(job);
-    const mayBeQueued = queueOf(job) !== undefined || job.spec.managedBy === MULTIKUEUE || hasParent(job);
+    const mayBeQueued = queueOf(job) !== undefined || job.spec.managedBy === MULTIKUEUE || mayWaitWithOwner(job);
     return since && { since, lookupMs: since.sinceMs + (mayBeQueued ? LOOKUP_AFTER_MS : LOOKUP_UNLABELED_AFTER_MS) };
   }
   const starts = cluster
@@ -112,14 +112,14 @@ function queueOf({ metadata }: DeepReadonly<KubeObject>): string | undefined {
 }
 
 /** Kueue queues each run of a CronJob, never the CronJob. */
-function hasParent(job: DeepReadonly<Job>): boolean {
+function mayWaitWithOwner(job: DeepReadonly<Job>): boolean {
   return controllerOf(job) !== undefined && !isRunOfCronJob(job);
 }
 
 /** The owners that are cached, the nearest first. */
 function ancestorsOf(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<KubeObject>[] {
   const ancestors: DeepReadonly<KubeObject>[] = [];
-  let owner = hasParent(job) ? cluster.ownerOf(job) : undefined;
+  let owner = mayWaitWithOwner(job) ? cluster.ownerOf(job) : undefined;
   for (; owner && ancestors.length < MAX_ANCESTORS; owner = cluster.ownerOf(owner)) ancestors.push(owner);
   return ancestors;
 }
@@ -134,8 +134,8 @@ function workloadOf(
 }
 
 /** A child has no Workload of its own. */
-function workloadOfParent(job: DeepReadonly<Job>, cluster: ClusterView): DeepReadonly<Workload> | undefined {
-  for (const child of hasParent(job) ? [job, ...ancestorsOf(job, cluster)] : []) {
+function workloadOfOwner(job: DeepReadonly<Job>, cluster: ClusterView): DeepReadonly<Workload> | undefined {
+  for (const child of mayWaitWithOwner(job) ? [job, ...ancestorsOf(job, cluster)] : []) {
     const owner = controllerOf(child);
     const workload = owner && workloadFor(owner.uid, job.metadata.namespace ?? "", cluster);
     if (workload) return workload;

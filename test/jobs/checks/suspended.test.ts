@@ -141,25 +141,25 @@ describe("kueue-inadmissible", () => {
 });
 
 describe("the child of a JobSet", () => {
-  const parent = { apiVersion: "jobset.x-k8s.io/v1alpha2", kind: "JobSet", name: "set", uid: "set", controller: true };
-  const child = job({ ...suspended, metadata: { ownerReferences: [parent] } });
+  const owner = { apiVersion: "jobset.x-k8s.io/v1alpha2", kind: "JobSet", name: "set", uid: "set", controller: true };
+  const child = job({ ...suspended, metadata: { ownerReferences: [owner] } });
 
-  it("is queued while its parent is", () => {
+  it("is queued while its owner is", () => {
     expect(findingAt({ job: child, workloads: [pending(inUse("a"), "Pending", "set")] }, 300)).toMatchObject({
       state: "queued",
-      message: `The Job waits with its parent in LocalQueue nightly for quota: ${inUse("a")}`,
+      message: `The Job waits with its owner in LocalQueue nightly for quota: ${inUse("a")}`,
     });
     expect(findingAt({ job: child, workloads: [pending(inUse("a"), "Pending", "other")] }, 300)?.check).toBe(
       "suspended",
     );
   });
 
-  it("is stuck if its parent can never be admitted", () => {
+  it("is stuck if its owner can never be admitted", () => {
     const workloads = [pending(tooLarge("a"), "Pending", "set")];
     expect(findingAt({ job: child, workloads }, DAY)).toMatchObject({ reason: "ExceedsMaxQuota", state: "stuck" });
   });
 
-  it("may stay suspended after the admission of its parent", () => {
+  it("may stay suspended after the admission of its owner", () => {
     const workloads = [{ ...pending("", "", "set"), status: { conditions: [condition("Admitted", 1)] } }];
     expect(findingAt({ job: child, workloads }, DAY)).toMatchObject({ check: "suspended", severity: "info" });
   });

@@ -71,7 +71,7 @@ export const faults: readonly Fault[] = [
   {
     name: "webhook down",
     notifies: "on-call StalewatchJobsBlocked",
-    text: /Webhook policy.example.com does not answer\nAffected \(5\): Job shop\/mail-1, Job shop-eu\/mail-2/,
+    text: /Webhook policy.example.com does not answer: [^\n]+\nAffected \(5\): Job shop\/mail-1, Job shop-eu\/mail-2/,
     shows: /Critical: 5\n.*Webhook policy.example.com does not answer/s,
     async inject(monitored) {
       const { cluster } = monitored;
