@@ -71,7 +71,7 @@ export interface OverdueRun {
   readonly doubtUntilMs: number | undefined;
   /** It is overdue whatever the zone of the controller is, at the latest when the doubt ends. */
   readonly isCertain: boolean;
-  /** When its starting deadline passes. Undefined if it has none, or if the next run follows soon. */
+  /** When its starting deadline expires. Undefined if it has none, or if the next run follows soon. */
   readonly skippedMs: number | undefined;
 }
 
