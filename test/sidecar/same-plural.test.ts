@@ -30,5 +30,5 @@ it("counts jobs.batch.volcano.sh separately from jobs.batch", async () => {
     "batch/v1 Job train-1",
   ]);
   expect(objects).toMatchObject({ jobs: 1, "jobs.batch.volcano.sh": 1 });
-  expect(counts).toEqual({ running: 0, succeeded: 0, failed: 1, stuck: 0, queued: 0 });
+  expect(counts).toEqual({ running: 0, succeeded: 0, failed: 1, stuck: 0, queued: 0, unknown: 0 });
 });
