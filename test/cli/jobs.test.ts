@@ -22,6 +22,12 @@ async function run(argv: readonly string[], stdin = "", interactive = false) {
   return { code, out: terminal.stdout(), err: terminal.stderr() };
 }
 
+/** A dump of the Job, and of a pod in its namespace that cannot pull its image. */
+function withPod(owner: WireObject): string {
+  const { metadata, ...rest } = wirePod("p", owner, "ImagePullBackOff");
+  return jsonList([owner, { ...rest, metadata: { ...metadata, namespace: owner.metadata["namespace"] } }]);
+}
+
 describe("stalewatch jobs -f", () => {
   it("prints a table like kubectl, and the next step", async () => {
     const { code, err, out } = await jobs(DUMP, "--at", AT);
@@ -49,13 +55,13 @@ describe("stalewatch jobs -f", () => {
   it("never wraps columns", async () => {
     const name = `a-${"very-".repeat(9)}long-name`;
     const named = wireJob(name, { metadata: { ...job.metadata, name, namespace: "n".repeat(63) } });
-    const { out } = await jobs(jsonList([named, wirePod("p", named, "ImagePullBackOff")]), "--at", AT);
+    const { out } = await jobs(withPod(named), "--at", AT);
     expect(out).toMatch(new RegExp(`^${"n".repeat(63)} {3}Job/${name} {3}warning `, "m"));
   });
 
   it("escapes control characters in names", async () => {
     const evil = wireJob("evil", { metadata: { ...job.metadata, name: "\u001b[31mx", namespace: "sh\nop" } });
-    const { out } = await jobs(jsonList([evil, wirePod("p", evil, "ImagePullBackOff")]), "--at", AT);
+    const { out } = await jobs(withPod(evil), "--at", AT);
     expect(out).toContain("\\x1b[31mx");
     expect(out).not.toContain("\u001b");
   });

@@ -178,7 +178,8 @@ describe("a replay", () => {
         lastTimestamp: after(4),
         count: 5,
       };
-      const lines = [listed(0, [blocked]), none, event(5, "ADDED", refusal), event(8, "DELETED", refusal), end(60)];
+      const created = { ...refusal, type: "Normal", reason: "SuccessfulCreate", lastTimestamp: after(8) };
+      const lines = [listed(0, [blocked]), none, event(5, "ADDED", refusal), event(8, "MODIFIED", created), end(60)];
       const { answer } = await replay(lines);
       expect(answer.transitions.map(({ finding: { check: kind } }) => kind)).toEqual([
         "quota-exceeded",
