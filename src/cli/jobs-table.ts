@@ -48,7 +48,7 @@ function renderLog({ object, log }: Finding): string {
 
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
 export function renderFindings(findings: readonly Finding[], terminal: Pick<Terminal, "color">): string {
-  const byCause = Map.groupBy(findings, (finding) => (isOpen(finding) ? finding.cause : undefined) ?? finding);
+  const byCause = Map.groupBy(findings, (finding) => (isOpen(finding) ? rowKeyOf(finding) : finding));
   const table = renderTable(HEADER, [...byCause.values()].map(rowOf), (cell, column) => {
     const style = column === "STATUS" ? COLORS[cell] : undefined;
     return style === undefined ? cell : styled(terminal, style, cell);
@@ -56,6 +56,12 @@ export function renderFindings(findings: readonly Finding[], terminal: Pick<Term
   const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
   if (!next) return table;
   return `${table}\nNext: ${oneLine(next.text)}\n${next.command === undefined ? "" : `  ${oneLine(next.command)}\n`}`;
+}
+
+/** The runs of one owner share a row if nothing but their names and ages differs. */
+function rowKeyOf(finding: Finding): string {
+  const { cause, object, owner, check } = finding;
+  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), whyOf(finding)]);
 }
 
 function isOpen({ state, silencedUntil }: Finding): boolean {
@@ -67,9 +73,12 @@ function rowOf(findings: readonly Finding[]): readonly string[] {
   const namespaces = new Set(findings.map(({ object }) => object.namespace || "<none>"));
   const kinds = new Set(findings.map(({ object }) => object.kind));
   const { kind, name } = first.object;
+  const owner = first.cause === undefined ? ` of ${first.owner.kind}/${first.owner.name}` : "";
   return [
     namespaces.size === 1 ? [...namespaces].join("") : "<multiple>",
-    findings.length === 1 ? `${kind}/${name}` : `${findings.length} ${kinds.size === 1 ? `${kind}s` : "objects"}`,
+    findings.length === 1
+      ? `${kind}/${name}`
+      : `${findings.length} ${kinds.size === 1 ? `${kind}s` : "objects"}${owner}`,
     statusOf(first),
     first.ageSeconds === null ? "unknown" : formatDuration(first.ageSeconds * 1_000),
     first.check,

@@ -120,6 +120,9 @@ export function causeLabel(cause: string): string {
   return labelText(cause).slice(0, MAX_CAUSE_LENGTH);
 }
 
+/** Their cause only groups rows. Each owner may need a fix of its own, so the label stays empty and each has its alert. */
+const ALERTS_PER_OWNER: ReadonlySet<string> = new Set(["image-pull", "unschedulable"]);
+
 function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
   const { check, reason, severity, owner, object, cause = "" } = finding;
   return {
@@ -131,8 +134,7 @@ function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof 
     owner_name: owner.name,
     resource,
     name: object.name,
-    // An image is a mistake of the workload. Without the label, each owner keeps its own alert.
-    cause: check === "image-pull" ? "" : causeLabel(cause),
+    cause: ALERTS_PER_OWNER.has(check) ? "" : causeLabel(cause),
     caused_by: finding.causedBy?.check ?? "",
   };
 }

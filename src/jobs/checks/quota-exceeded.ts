@@ -1,8 +1,15 @@
 import { oneLine } from "../../base/index.ts";
 import type { Job } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
-import { attemptsFrom, rejectionFacts, rejectionOf, templateStep } from "../state/rejected-pods.ts";
-import { quoted, readEvents, shell } from "../text.ts";
+import {
+  attemptsFrom,
+  quotaCause,
+  readQuota,
+  rejectionFacts,
+  rejectionOf,
+  templateStep,
+} from "../state/rejected-pods.ts";
+import { quoted, readEvents } from "../text.ts";
 import { warningAfter } from "../thresholds.ts";
 
 export const quotaExceeded: Check<Job> = {
@@ -38,17 +45,10 @@ export const quotaExceeded: Check<Job> = {
       ...rejectionFacts(rejection),
       message: `ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
       next: [
-        required
-          ? templateStep(job, `Set ${quoted(required)}`)
-          : {
-              text: "Compare the quota's limits with its usage.",
-              command: quota
-                ? shell`kubectl -n ${namespace} describe resourcequota ${quota}`
-                : shell`kubectl -n ${namespace} describe resourcequota`,
-            },
+        required ? templateStep(job, `Set ${quoted(required)}`) : readQuota(namespace, quota),
         readEvents("Job", job),
       ],
-      ...(quota ? { cause: `quota ${oneLine(namespace)}/${oneLine(quota)}` } : {}),
+      ...quotaCause(namespace, quota),
     };
   },
 };

@@ -18,6 +18,7 @@ import type { OwnerRules, OwnerSchedule } from "../owners/rules.ts";
 import { bySince, lastSeen, rfc3339, type Since, sinceOf } from "../since.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, lastRun, observedFacts } from "../state/cronjob.ts";
 import { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "../state/overdue-run.ts";
+import { quotaCause, readQuota, rejectedBy } from "../state/rejected-pods.ts";
 import { controllerCause, controllerSteps, nameOf, quoted, readEvents, runByHand, shell } from "../text.ts";
 import { criticalAfter, warningAfter } from "../thresholds.ts";
 
@@ -113,11 +114,7 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
     // A rejection proves that the run was due.
     ...omitUndefined({ pendingUntilMs: rejection ? undefined : doubtUntilMs, untilMs: skippedMs }),
     ...(rejection
-      ? {
-          reason: "FailedCreate",
-          message: `${due} cannot be created: ${quoted(rejection.message)}`,
-          next: [readEvents("CronJob", cronJob)],
-        }
+      ? notCreated(cronJob, due, rejection)
       : notStarted(cronJob, due, skippedMs !== undefined && now >= skippedMs)),
     evidence: [
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
@@ -127,11 +124,20 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
   };
 }
 
-function notStarted(
-  cronJob: DeepReadonly<CronJob>,
-  due: string,
-  isSkipped: boolean,
-): Pick<RawFinding, "reason" | "message" | "next" | "cause"> {
+type Explanation = Pick<RawFinding, "reason" | "message" | "next" | "cause">;
+
+function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" }: DeepReadonly<Event>): Explanation {
+  const { namespace = "" } = cronJob.metadata;
+  const { by, name } = rejectedBy(message);
+  return {
+    reason: "FailedCreate",
+    message: `${due} cannot be created: ${quoted(message)}`,
+    next: [...(by === "quota" ? [readQuota(namespace, name)] : []), readEvents("CronJob", cronJob)],
+    ...(by === "quota" && quotaCause(namespace, name)),
+  };
+}
+
+function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: boolean): Explanation {
   if (!isSkipped) {
     const next = [readEvents("CronJob", cronJob), ...controllerSteps];
     return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };

@@ -8,6 +8,10 @@ import { warningAfter } from "../thresholds.ts";
 /** The scheduler adds why preemption does not help, which would displace the reasons before it. */
 const NO_VICTIMS = / (no new claims to deallocate, )?preemption: .*/s;
 
+/** Pods with the same message have the same cause only if it does not depend on their selectors or affinities. */
+const ONE_OBSTACLE =
+  /^0\/\d+ nodes are available: \d+ (?:node\(s\) had )?(untolerated taint \{[^}]*\}|Insufficient [^\s,]+|Too many pods)\.$/;
+
 export const unschedulable: Check<Job> = {
   id: "unschedulable",
   title: "Pod cannot be scheduled",
@@ -34,13 +38,16 @@ export const unschedulable: Check<Job> = {
     const [first] = pods;
     if (!first) return undefined;
     const { sinceMs, sinceSource } = first;
+    const why = quoted(first.condition.message?.replace(NO_VICTIMS, ""));
+    const obstacle = ONE_OBSTACLE.exec(why)?.[1];
     return {
       reason: "Unschedulable",
       sinceMs,
       sinceSource,
       ...announcedNode(cluster.eventsAbout(first.pod) ?? [], now),
       pods: pods.map(({ pod }) => pod),
-      message: `No node fits the pod: ${quoted(first.condition.message?.replace(NO_VICTIMS, ""))}`,
+      message: `No node fits the pod: ${why}`,
+      ...(obstacle && { cause: `all nodes: ${obstacle}` }),
       evidence: firstLines(
         pods.map(({ pod, condition }) => `${nameOf("Pod", pod)}: PodScheduled=False, ${quoted(condition.message)}`),
       ),

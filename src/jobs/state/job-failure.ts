@@ -47,7 +47,7 @@ function afterDeadline({ job, words }: JobFailure): Explanation {
   const reason = "DeadlineExceeded";
   const { activeDeadlineSeconds: seconds } = job.spec;
   const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
-  if (!words) return { reason, message: exceeded, next: [readJob(job)] };
+  if (!words) return { reason, message: exceeded, next: [{ ...readJob(job), text: RAISE_DEADLINE }] };
   const fate = {
     evicted: "after its pod was evicted",
     notStarted: "while its pod could not start",
@@ -95,6 +95,8 @@ function withoutPod({ job, condition, words }: JobFailure): Explanation {
   const message = `The Job reached its backoff limit with ${pods}; no pod shows the exit code`;
   return { reason, message, next: [readJob(job)] };
 }
+
+const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
 
 const RUN_WITH_NEVER = "Run the Job again with restartPolicy Never, which keeps the failed pod and its log.";
 

@@ -110,7 +110,7 @@ const PATTERNS: Readonly<Record<Exclude<RejectedBy, "forbidden" | "other">, RegE
 const PREFIX =
   /^(?:\(combined from similar events\): )?(?:Error creating: )?(?:[Pp]ods? (?:"[^"]*" )?is (?:forbidden|invalid): )?/;
 
-function rejectedBy(text: string): Pick<Rejection, "by" | "name" | "words"> {
+export function rejectedBy(text: string): Pick<Rejection, "by" | "name" | "words"> {
   const matches = Object.entries(PATTERNS).flatMap(([by, pattern]) => {
     const match = pattern.exec(text);
     return match ? { by: by as RejectedBy, match } : [];
@@ -123,6 +123,16 @@ function rejectedBy(text: string): Pick<Rejection, "by" | "name" | "words"> {
   // These patterns match a part of the reason.
   const isReason = by === "limitRange" || name === "";
   return { by, name, words: isReason ? whole : text.slice(match.index + intro.length).replace(/^[:,\s]+/, "") };
+}
+
+/** `quota` is empty if the event does not name it. */
+export function readQuota(namespace: string, quota: string): NextStep {
+  const all = shell`kubectl -n ${namespace} describe resourcequota`;
+  return { text: "Compare the quota's limits with its usage.", command: quota ? all + shell` ${quota}` : all };
+}
+
+export function quotaCause(namespace: string, quota: string): Pick<RawFinding, "cause"> {
+  return quota ? { cause: `quota ${quoted(namespace)}/${quoted(quota)}` } : {};
 }
 
 /** A step for pods that break a rule. The template of an existing Job cannot change. */

@@ -60,6 +60,7 @@ export const casesStarting: readonly CheckCase[] = [
     scene: withPod(unscheduled("Unschedulable", tooLittle)),
     reason: "Unschedulable",
     since: 5,
+    cause: "all nodes: Insufficient cpu",
     healthy: { because: "it is gated", scene: withPod(unscheduled("SchedulingGated", tooLittle)), seconds: 3_600 },
   },
   {

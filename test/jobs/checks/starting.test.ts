@@ -149,6 +149,21 @@ describe("unschedulable", () => {
     },
   );
 
+  it.each([
+    ["3 node(s) had untolerated taint {new: true}. preemption: 0/3 nodes", "all nodes: untolerated taint {new: true}"],
+    ["3 node(s) didn't match Pod's node affinity/selector.", undefined],
+    ["1 Insufficient cpu, 2 Insufficient memory.", undefined],
+  ])("has a cause only if all nodes have one obstacle that other pods share: %s", (reasons, cause) => {
+    const conditions = [
+      condition("PodScheduled", 0, {
+        status: "False",
+        reason: "Unschedulable",
+        message: `0/3 nodes are available: ${reasons}`,
+      }),
+    ];
+    expect(seen([{ ...unschedulable, status: { phase: "Pending", conditions } }], 900)?.cause).toBe(cause);
+  });
+
   it("needs no events", () => {
     expect(seen([unschedulable], 900)).toMatchObject({ check: "unschedulable", state: "stuck" });
   });

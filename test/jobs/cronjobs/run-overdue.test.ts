@@ -98,7 +98,8 @@ describe("run-overdue for a run that has not started", () => {
     const found = findingAt(cronJob(), { events: [event] }, due + 2 * MINUTE);
     expect(found).toMatchObject({ reason: "FailedCreate", severity: "warning" });
     expect(found?.message).toContain("exceeded quota: jobs");
-    expect(found?.cause).toBeUndefined();
+    expect(found?.cause).toBe("quota shop/jobs");
+    expect(found?.next[0]?.command).toBe("kubectl -n shop describe resourcequota jobs");
     const old = { ...event, lastTimestamp: iso(due - 1_000) };
     expect(findingAt(cronJob(), { events: [old] }, due + 2 * MINUTE)?.reason).toBe("RunNotStarted");
   });
