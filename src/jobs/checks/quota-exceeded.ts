@@ -39,19 +39,25 @@ export const quotaExceeded: Check<Job> = {
     const { namespace = "" } = job.metadata;
     const quota = rejection.name;
     const required = requiredResources(rejection.words);
+    const lacksScope = rejection.words.includes("to match these scopes");
     const why = quoted(required ? `they must specify ${required}` : shortage(rejection.words));
     return {
       reason: "QuotaDenied",
       ...rejectionFacts(rejection),
       message: `ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
       next: [
-        required ? templateStep(job, `Set ${quoted(required)}`) : readQuota(namespace, quota),
+        required
+          ? templateStep(job, `Set ${quoted(required)}`)
+          : { ...readQuota(namespace, quota), ...(lacksScope && { text: ADD_SCOPE }) },
         readEvents("Job", job),
       ],
       ...quotaCause(namespace, quota),
     };
   },
 };
+
+const ADD_SCOPE =
+  "Add a ResourceQuota with this scope, or remove from the pod template what needs it, such as priorityClassName.";
 
 /** Reads `must specify limits.cpu for: a,b; requests.cpu for: a`. Older versions name no containers. */
 function requiredResources(words: string): string | undefined {

@@ -62,6 +62,7 @@ function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): 
   const { stopped, container } = failure;
   const why = whyPodFailed(failure);
   const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
+  if (why.reason === "DeadlineExceeded") return { ...why, next: [{ ...read, text: RAISE_DEADLINE }] };
   if (stopped || !container) {
     const remedy = stopped && why.reason === "Evicted" ? [{ text: remedyForEviction(stopped) }] : [];
     return { ...why, next: [read, ...remedy] };

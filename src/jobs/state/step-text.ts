@@ -22,7 +22,8 @@ export function describeStep(
   const pull = events && runningPull(events);
   const [last] = [...warnings, ...(pull ? [pull] : [])].sort(latestFirst);
   const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
-  const text = TEXTS[step](pod, quoted(container?.name));
+  const text =
+    step === "sandbox" && SANDBOX_OOM.test(words) ? sandboxOutOfMemory(pod) : TEXTS[step](pod, quoted(container?.name));
   return {
     ...text,
     message: `${text.message}${words && `: ${words}`}`,
@@ -30,6 +31,18 @@ export function describeStep(
       `${nameOf("Pod", pod)}: phase ${quoted(pod.status.phase) || "not set"}, node ${quoted(pod.spec.nodeName) || "not set"}`,
       ...firstLines(warnings.map(eventLine)),
     ],
+  };
+}
+
+/** The sandbox counts toward the pod's memory limit, so this is not the node's fault. */
+const SANDBOX_OOM = /OOM-killed|memory limit too low/;
+
+function sandboxOutOfMemory(pod: DeepReadonly<Pod>): StepText {
+  const text = "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.";
+  return {
+    reason: "SandboxNotReady",
+    message: "The pod's sandbox does not start",
+    next: [{ ...readEvents("Pod", pod), text }],
   };
 }
 
