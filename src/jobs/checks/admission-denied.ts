@@ -11,6 +11,9 @@ const WEBHOOK_FAILED: AgeThresholds = criticalAfter(3 * 60_000);
 /** A rule that rejects one Job is less urgent than a webhook that blocks all of them. */
 const DENIED: AgeThresholds = warningAfter(5 * 60_000);
 
+/** OpenShift lists every security context constraint, but only those that the pod may use say what is wrong with it. */
+const UNUSABLE_CONSTRAINT = /provider "[^"]*": Forbidden: not usable by user or serviceaccount(, )?/g;
+
 export const admissionDenied: Check<Job> = {
   id: "admission-denied",
   title: "Admission rejects the Job's pods",
@@ -47,7 +50,11 @@ export const admissionDenied: Check<Job> = {
     const denial = rejection && denialOf(rejection, job);
     if (!denial) return undefined;
     const { steps, message, ...finding } = denial;
-    const why = quoted(rejection.by === "podSecurity" ? violations(rejection.words) : rejection.words);
+    const why = quoted(
+      rejection.by === "podSecurity"
+        ? violations(rejection.words)
+        : rejection.words.replaceAll(UNUSABLE_CONSTRAINT, ""),
+    );
     return {
       ...finding,
       ...rejectionFacts(rejection),

@@ -1,9 +1,10 @@
 import { compareText, oneLine } from "../../base/index.ts";
 import { type ContainerStatus, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
+import type { ClusterView } from "../cluster-view.ts";
 import type { RawFinding } from "../finding.ts";
 import { bySince, sinceOf } from "../since.ts";
-import { describeExit, stepsAfterExit } from "../state/container-exit.ts";
+import { describeExit, stepsAfterExit, wordsAboutExit } from "../state/container-exit.ts";
 import { isDeleting, startedSince } from "../state/job.ts";
 import { podStart } from "../state/pod.ts";
 import { firstLines, nameOf, readEvents, readLog } from "../text.ts";
@@ -40,11 +41,15 @@ export const crashLoop: Check<Job> = {
   reasons: { CrashLoop: "its container keeps crashing", PodsFailing: "its pods keep failing" },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
-    return crashingContainer(cluster.podsOf(job.metadata.uid), now) ?? failingPods(job);
+    return crashingContainer(cluster.podsOf(job.metadata.uid), cluster, now) ?? failingPods(job);
   },
 };
 
-function crashingContainer(pods: readonly DeepReadonly<Pod>[], now: number): RawFinding | undefined {
+function crashingContainer(
+  pods: readonly DeepReadonly<Pod>[],
+  cluster: ClusterView,
+  now: number,
+): RawFinding | undefined {
   const crashing = pods
     .filter((pod) => !isDeleting(pod) && !isFinishedPod(pod))
     .flatMap((pod) => {
@@ -56,12 +61,13 @@ function crashingContainer(pods: readonly DeepReadonly<Pod>[], now: number): Raw
   const [first] = crashing;
   if (!first) return undefined;
   const exit = first.status.lastState?.terminated ?? {};
+  const words = wordsAboutExit(first.pod, exit, cluster);
   return {
     reason: "CrashLoop",
     sinceMs: first.sinceMs,
     sinceSource: first.sinceSource,
     untilMs: Math.min(...crashing.map(({ status }) => recoveredAt(status))),
-    message: `Container ${oneLine(first.status.name)} has crashed more than ${MAX_FAILURES} times${exit.exitCode ? `: it ${describeExit(exit)}` : ""}`,
+    message: `Container ${oneLine(first.status.name)} has crashed more than ${MAX_FAILURES} times${exit.exitCode ? `: it ${describeExit(exit, words)}` : ""}`,
     pods: crashing.map(({ pod }) => pod),
     evidence: firstLines(
       crashing.map(({ pod, status: { name: container, restartCount, lastState } }) => {
@@ -69,7 +75,7 @@ function crashingContainer(pods: readonly DeepReadonly<Pod>[], now: number): Raw
         return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restartCount} restarts, last exit code ${exitCode} ${oneLine(reason)}`;
       }),
     ),
-    next: stepsAfterExit(first.pod, first.status.name, exit, true),
+    next: stepsAfterExit(first.pod, first.status.name, exit, true, words),
   };
 }
 

@@ -2,7 +2,7 @@ import { compareText, oneLine } from "../../base/index.ts";
 import { type ContainerStatus, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../kube/index.ts";
 import type { Check } from "../check.ts";
 import { bySince, latestOf, type Since, sinceOf } from "../since.ts";
-import { describeExit, stepsAfterExit } from "../state/container-exit.ts";
+import { describeExit, stepsAfterExit, wordsAboutExit } from "../state/container-exit.ts";
 import { isDeleting } from "../state/job.ts";
 import { currentInitContainer } from "../state/pod-step.ts";
 import { isNativeSidecar, podStart } from "../state/pod.ts";
@@ -45,16 +45,17 @@ export const initContainer: Check<Job> = {
       first.reason === "InitContainerRunning" || (state?.running && first.reason === "SidecarNotStarted")
         ? undefined
         : (state?.terminated ?? lastState?.terminated);
+    const words = exit && wordsAboutExit(first.pod, exit, cluster);
     const command = shell`kubectl -n ${namespace} logs ${name} -c ${container}`;
     return {
       reason: first.reason,
       sinceMs: first.sinceMs,
       sinceSource: first.sinceSource,
-      message: `${PROBLEMS[first.reason](oneLine(container))}${exit ? `: it ${describeExit(exit)}` : ""}`,
+      message: `${PROBLEMS[first.reason](oneLine(container))}${exit ? `: it ${describeExit(exit, words)}` : ""}`,
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),
       next: exit
-        ? stepsAfterExit(first.pod, container, exit, state?.running !== undefined)
+        ? stepsAfterExit(first.pod, container, exit, state?.running !== undefined, words)
         : [{ text: "Read the log of the init container.", command }, readEvents("Pod", first.pod)],
     };
   },

@@ -1,6 +1,8 @@
-import type { DeepReadonly, Pod } from "../../kube/index.ts";
+import type { DeepReadonly, Event, Pod } from "../../kube/index.ts";
+import type { ClusterView } from "../cluster-view.ts";
 import type { NextStep } from "../finding.ts";
-import { readEvents, shell } from "../text.ts";
+import { quoted, readEvents, shell } from "../text.ts";
+import { latestFirst } from "./pod-events.ts";
 
 /** How a run of a container ended. */
 export interface ContainerExit {
@@ -32,10 +34,39 @@ const NO_PROCESS: ReadonlyMap<string, string> = new Map([
   ["ContainerStatusUnknown", "the kubelet has lost it"],
 ]);
 
-/** Completes "Container main …", for a run that has failed. */
-export function describeExit({ exitCode = 0, reason = "" }: ContainerExit): string {
+/** Completes "Container main …", for a run that has failed. `words` is the message of an event that `explainsExit`. */
+export function describeExit({ exitCode = 0, reason = "" }: ContainerExit, words = ""): string {
+  const [, file] = MISSING_FILE.exec(words) ?? [];
+  if (file && hasNeverRun({ reason })) return `could not start: its image has no ${quoted(file)}`;
+  const probe = failedProbe({ exitCode, reason }, words);
+  if (probe) return `was killed because it failed its ${probe}`;
   if (reason === "OOMKilled") return `ran out of memory (exit code ${exitCode})`;
   return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
+}
+
+const MISSING_FILE = /exec: "([^"]+)": .*(?:no such file|not found)/;
+const FAILED_PROBE = /^(?:Init c|C)ontainer \S+ failed ((?:liveness|startup) probe)/;
+
+/** Whether only an event can say why the container ended: it never ran, or a signal stopped it. */
+export function needsWords(exit: ContainerExit): boolean {
+  return hasNeverRun(exit) || isSignaled(exit);
+}
+
+export function explainsExit({ message = "" }: DeepReadonly<Event>): boolean {
+  return MISSING_FILE.test(message) || FAILED_PROBE.test(message);
+}
+
+/** Returns the `words` for a container of a pod that still exists. May need a lookup. */
+export function wordsAboutExit(pod: DeepReadonly<Pod>, exit: ContainerExit, cluster: ClusterView): string | undefined {
+  return needsWords(exit) ? cluster.eventsAbout(pod)?.filter(explainsExit).sort(latestFirst)[0]?.message : undefined;
+}
+
+function isSignaled({ exitCode, reason }: ContainerExit): boolean {
+  return reason !== "OOMKilled" && (exitCode === 137 || exitCode === 143);
+}
+
+function failedProbe(exit: ContainerExit, words: string): string | undefined {
+  return isSignaled(exit) ? FAILED_PROBE.exec(words)?.[1] : undefined;
 }
 
 export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
@@ -53,8 +84,11 @@ export function stepsAfterExit(
   container: string,
   exit: ContainerExit,
   previous: boolean,
+  words = "",
 ): readonly NextStep[] {
   const { namespace = "", name } = pod.metadata;
+  const probe = failedProbe(exit, words);
+  if (probe) return [{ ...readEvents("Pod", pod), text: `Correct or remove the ${probe} where the Job comes from.` }];
   if (hasTellingLog(exit)) {
     const command = shell`kubectl -n ${namespace} logs ${name} -c ${container} --tail=50`;
     const text = "Read the log of the failed container.";

@@ -2,7 +2,7 @@ import { formatDuration, pluralize } from "../../base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../kube/index.ts";
 import type { NextStep, RawFinding } from "../finding.ts";
 import { nameOf, quoted, readEvents, shell } from "../text.ts";
-import { describeExit, hasNeverRun, hasTellingLog, stepsAfterExit } from "./container-exit.ts";
+import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "./container-exit.ts";
 import { isDeleting } from "./job.ts";
 import type { ContainerFailure, PodFailure } from "./pod-failure.ts";
 import type { LastWords } from "./run-events.ts";
@@ -23,7 +23,7 @@ type Explanation = Why & Pick<RawFinding, "next" | "log">;
 /** Whether the status of the pods leaves the reason open. */
 export function needsEvents({ condition, failure }: Pick<JobFailure, "condition" | "failure">): boolean {
   if (!failure || condition.reason === "DeadlineExceeded") return true;
-  return !failure.stopped && hasNeverRun(failure.container ?? {});
+  return !failure.stopped && needsWords(failure.container ?? {});
 }
 
 /** Says why a Job has failed, and what to do about it. */
@@ -47,7 +47,8 @@ function afterDeadline({ job, words }: JobFailure): Explanation {
   const reason = "DeadlineExceeded";
   const { activeDeadlineSeconds: seconds } = job.spec;
   const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
-  if (!words) return { reason, message: exceeded, next: [{ ...readJob(job), text: RAISE_DEADLINE }] };
+  if (!words || words.fate === "killed")
+    return { reason, message: exceeded, next: [{ ...readJob(job), text: RAISE_DEADLINE }] };
   const fate = {
     evicted: "after its pod was evicted",
     notStarted: "while its pod could not start",
@@ -67,11 +68,10 @@ function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): 
     const remedy = stopped && why.reason === "Evicted" ? [{ text: remedyForEviction(stopped) }] : [];
     return { ...why, next: [read, ...remedy] };
   }
-  const [, file] = /exec: "([^"]+)": .*(?:no such file|not found)/.exec(words?.message ?? "") ?? [];
-  const message = file ? `Container ${container.name} could not start: its image has no ${file}` : why.message;
+  const message = `Container ${container.name} ${describeExit(container, words?.message)}`;
   if (!pod) return { ...why, message, next: [{ ...readJob(job), text: remedyWithoutLog(job, container) }] };
   const log = { pod: pod.metadata.name, container: container.name, previous: container.previous };
-  const next = stepsAfterExit(pod, container.name, container, container.previous);
+  const next = stepsAfterExit(pod, container.name, container, container.previous, words?.message);
   return { ...why, message, next, ...(hasTellingLog(container) && { log }) };
 }
 
@@ -87,6 +87,10 @@ function withoutPod({ job, condition, words }: JobFailure): Explanation {
   if (words?.fate === "notStarted") {
     const message = `The Job reached its backoff limit, and its last pod could not start: ${words.message}`;
     return { reason, message, next: [readEventsAbout(job, words.about)] };
+  }
+  if (words?.fate === "killed") {
+    const message = `The Job reached its backoff limit, because the kubelet killed its container: ${words.message}`;
+    return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: "Correct or remove the probe." }] };
   }
   if (hasRestartedInPlace(job)) {
     const message = "A container kept crashing, and the Job controller deleted its pod: restartPolicy is OnFailure";

@@ -46,6 +46,7 @@ function observedAt(sinceMs: number | undefined): Since | undefined {
 /** Runs that were skipped before the CronJob was first seen may have been suspended. If the next run is due soon, it decides. */
 function resumedUnseen(facts: CronJobFacts, from: Since, deadlineMs: number, now: number): Since | undefined {
   const { cronJob, schedule, firstSeenMs } = facts;
+  if (deadlineMs === 0) return undefined; // no run can start
   const seenMs = firstSeenMs - CONTROLLER_GRACE_MS;
   const skippedMs = schedule?.next(from.sinceMs);
   if (skippedMs === undefined || skippedMs > seenMs - deadlineMs) return undefined;
@@ -97,7 +98,7 @@ function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<Overd
   if (startingDeadlineSeconds === undefined) return { graceMs: OVERDUE_AFTER_MS, skippedMs: undefined };
   const skippedMs = dueMs + startingDeadlineSeconds * 1_000;
   const secondMs = schedule?.next(dueMs) ?? Number.POSITIVE_INFINITY;
-  if (secondMs > skippedMs + SOON_MS) return { graceMs: OVERDUE_AFTER_MS, skippedMs };
+  if (secondMs > skippedMs + SOON_MS || startingDeadlineSeconds === 0) return { graceMs: OVERDUE_AFTER_MS, skippedMs };
   return { graceMs: Math.min(secondMs - dueMs + OVERDUE_AFTER_MS, MAX_GRACE_MS), skippedMs: undefined };
 }
 

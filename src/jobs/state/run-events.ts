@@ -1,6 +1,7 @@
 import type { DeepReadonly, Event, Job } from "../../kube/index.ts";
 import { firstSeen } from "../since.ts";
 import { quoted } from "../text.ts";
+import { explainsExit } from "./container-exit.ts";
 import { createdMs, finishedSince } from "./job.ts";
 import { gistOf, lastMs, latestFirst } from "./pod-events.ts";
 
@@ -8,8 +9,8 @@ type Events = readonly DeepReadonly<Event>[];
 
 /** What an event says about the end of a Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
 export interface LastWords {
-  /** `notCreated`: the Job got no pod. */
-  readonly fate: "evicted" | "notStarted" | "notCreated";
+  /** `notCreated`: the Job got no pod. `killed`: a container failed a probe. */
+  readonly fate: "evicted" | "notStarted" | "notCreated" | "killed";
   /** The pod, or the Job for `notCreated`. */
   readonly about: string;
   readonly reason: string;
@@ -92,7 +93,14 @@ export function lastWordsIn(job: DeepReadonly<Job>, events: Events): LastWords |
     return wordsOf("notCreated", rejections.toSorted(latestFirst)[0]);
   }
   const ofPod = ofPods.filter((event) => podOf(event) === podOf(latest));
-  return wordsOf("evicted", ofPod.find(isEviction)) ?? wordsOf("notStarted", startProblemIn(ofPod));
+  return (
+    wordsOf("evicted", ofPod.find(isEviction)) ??
+    wordsOf("notStarted", startProblemIn(ofPod)) ??
+    wordsOf(
+      "killed",
+      ofPod.find((event) => event.reason === "Killing" && explainsExit(event)),
+    )
+  );
 }
 
 /** Such as `FailedScheduling`, `FailedMount`, and `Failed` for an image. */
