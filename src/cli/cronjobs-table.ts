@@ -16,7 +16,7 @@ export function renderCronJobs(
   terminal: Pick<Terminal, "color">,
 ): string {
   if (cronJobs.length === 0) {
-    if (mayHideFindings(unread)) return `Cannot tell whether there are CronJobs.${notRead(unread)}\n`;
+    if (mayHideFindings(unread)) return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
     const where = namespaces.length === 0 ? "" : ` in namespace${namespaces.length === 1 ? "" : "s"} `;
     return `No CronJobs found${where}${oneLine(namespaces.join(", "))}.\n`;
   }

@@ -22,7 +22,7 @@ export function renderJobs(
   if (mayHideFindings(unread) || counts.unknown > 0) {
     // The counts of a sidecar cover all its namespaces, and are not about one that it does not watch.
     const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
-    return `Cannot tell whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
+    return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
   }
   if (namespaces.length > 0 && jobs === 0 && pods === 0) {
     // The namespace may be misspelled.

@@ -28,7 +28,7 @@ function jobs(...argv: string[]): Promise<Result> {
   return run("jobs", "--exit-code", ...argv);
 }
 
-const UNKNOWN = "Cannot tell whether Jobs are stuck";
+const UNKNOWN = "Cannot determine whether Jobs are stuck";
 const HEALTHY = "No stuck Jobs found: 2 of 2 Jobs healthy.";
 const STARTED = "2026-01-01T00:00:00Z";
 const RUNS = { group: "example.com", version: "v1", kind: "Run", resource: "runs" };
@@ -131,7 +131,7 @@ describe("an undecodable object in a cluster", () => {
 
   it("is no reason to say that there are no CronJobs", async () => {
     const { out } = await run("cronjobs", ...(await clusterWith({ cronjobs: [{ ...cronJob, spec: 7 }] })));
-    expect(out).toBe("Cannot tell whether there are CronJobs. Not read: cronjobs.batch.\n");
+    expect(out).toBe("Cannot determine whether there are CronJobs. Not read: cronjobs.batch.\n");
   });
 });
 
@@ -271,7 +271,7 @@ describe("what was not read in a recording", () => {
     [list("Pod", "v1", [pod]), "No findings.\n"],
     [
       { type: "WATCH_ENDED", apiVersion: "v1", kind: "Pod", reason: "Forbidden" },
-      "Cannot tell whether Jobs were stuck. Not read: pods.\n",
+      "Cannot determine whether Jobs were stuck. Not read: pods.\n",
     ],
   ])("pods: %#", async (pods, out) => {
     const lines = [list("Job", "batch/v1", [job]), pods].map((line) => ({ at: "2026-01-03T00:00:00.000Z", ...line }));

@@ -117,11 +117,11 @@ describeReal(
     });
 
     async function allResolved(): Promise<void> {
-      const isQuiet = async (): Promise<boolean> =>
-        (await monitoring.prometheus.query('ALERTS{alertstate="firing"}')).length === 0;
       await eventually(
         "the end of the alerts",
-        async () => monitoring.notifications.at(-1)?.status === "resolved" && (await isQuiet()),
+        async () =>
+          monitoring.notifications.at(-1)?.status === "resolved" &&
+          (await monitoring.prometheus.query('ALERTS{alertstate="firing"}')).length === 0,
         WAIT,
       );
     }

@@ -42,7 +42,7 @@ export const command: Command<ReplaySettings> = {
 type Result = Omit<ReplayAnswer, "caches"> & { readonly caches: readonly CacheView[] };
 
 function render({ transitions, final, caches, unread }: Result, terminal: Terminal): string {
-  const none = mayHideFindings(unread) ? "Cannot tell whether Jobs were stuck." : "No findings.";
+  const none = mayHideFindings(unread) ? "Cannot determine whether Jobs were stuck." : "No findings.";
   const parts = [
     transitions.length > 0 ? renderChanges(transitions) : `${none}${notRead(unread)}\n`,
     ...(transitions.length > 0 && unread.length > 0 ? [`${notRead(unread).trim()}\n`] : []),

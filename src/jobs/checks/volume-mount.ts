@@ -73,11 +73,8 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   const starting = startingPods(job, cluster);
   const [oldest] = starting;
   if (!oldest || now < (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS) return undefined;
-  const all = cluster.eventsAbout(oldest.pod) ?? [];
-  const events = all.filter((event) => REASONS.has(event.reason) && !all.some((other) => resolves(other, event)));
-  // The kubelet's timeout names no cause.
-  const latest =
-    events.sort(latestFirst).find(({ message }) => !message?.startsWith("Unable to attach or mount")) ?? events[0];
+  const events = volumeFailures(cluster.eventsAbout(oldest.pod) ?? []);
+  const [latest] = events;
   const [first] = events.flatMap((event) => firstSeen(event) ?? []).toSorted(bySince);
   const isPlausible = first && first.sinceMs <= now;
   const since = latestOf(isPlausible ? first : undefined, podStart(oldest.pod));
@@ -94,6 +91,17 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
     next: stepsFor(oldest.pod),
     ...(disk === undefined ? {} : { cause: `volume ${quoted(disk)}` }),
   };
+}
+
+/** Returns those that still hold, the most telling first. The kubelet's timeout names no cause. */
+function volumeFailures(all: readonly DeepReadonly<Event>[]): readonly DeepReadonly<Event>[] {
+  return all
+    .filter((event) => REASONS.has(event.reason) && !all.some((other) => resolves(other, event)))
+    .sort((a, b) => Number(isTimeout(a)) - Number(isTimeout(b)) || latestFirst(a, b));
+}
+
+function isTimeout({ message = "" }: DeepReadonly<Event>): boolean {
+  return message.startsWith("Unable to attach or mount");
 }
 
 function resolves(event: DeepReadonly<Event>, failure: DeepReadonly<Event>): boolean {

@@ -32,7 +32,10 @@ export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly PodSte
  */
 function stepOf(pod: DeepReadonly<Pod>): PodStep | undefined {
   if (isFinishedPod(pod) || isDeleting(pod)) return undefined;
-  if (!isScheduled(pod)) return unscheduledStep(pod);
+  return isScheduled(pod) ? stepOnNode(pod) : unscheduledStep(pod);
+}
+
+function stepOnNode(pod: DeepReadonly<Pod>): PodStep | undefined {
   const { phase, startTime, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   if (hasLostNode(pod) || isMarkedNotReady(pod)) {
     return { pod, step: "reported", since: changeOf(pod, "Ready") ?? podStart(pod) };
@@ -81,7 +84,7 @@ export function currentInitContainer(pod: DeepReadonly<Pod>): DeepReadonly<Conta
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
   return initContainerStatuses.find(({ name, state, started }) => {
     if (!isNativeSidecar(pod, name)) return !state?.terminated || Boolean(state.terminated.exitCode);
-    // Later, a sidecar may restart without holding up anything.
+    // Later, a sidecar may restart without blocking anything.
     return (!state?.running || started === false) && containerStatuses.every(isUntouched);
   });
 }

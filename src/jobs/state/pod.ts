@@ -39,7 +39,7 @@ export function isMarkedNotReady({ status: { conditions, containerStatuses } }: 
   return Boolean(containerStatuses?.length && containerStatuses.every((container) => container.ready));
 }
 
-/** An init container that runs beside the main containers. */
+/** An init container that runs next to the main containers. */
 export function isNativeSidecar({ spec }: DeepReadonly<Pod>, name: string): boolean {
   return spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
 }

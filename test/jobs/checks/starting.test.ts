@@ -16,6 +16,11 @@ const withInits = (...initContainerStatuses: ContainerStatus[]): Pod =>
     status: { phase: "Pending", startTime: CREATED, initContainerStatuses },
   });
 
+const waiting = (reason: string, message: string): Pod =>
+  waitingPod(reason, {
+    status: { containerStatuses: [{ name: "main", state: { waiting: { reason, message } } }] },
+  });
+
 describe("image-pull", () => {
   it("keeps its reason and age while the kubelet alternates between two reasons", () => {
     for (let minutes = 10; minutes < 2 * 24 * 60; minutes += 5) {
@@ -46,10 +51,6 @@ describe("image-pull", () => {
     ["no match for platform in manifest: not found", "it is not built for the platform of the node"],
     [`${"failed to pull: ".repeat(40)}certificate has expired`, "certificate has expired"],
   ])("gives the same reason during a pull and in backoff: %s", (error, why) => {
-    const waiting = (reason: string, message: string): Pod =>
-      waitingPod(reason, {
-        status: { containerStatuses: [{ name: "main", state: { waiting: { reason, message } } }] },
-      });
     const backOff = `Back-off pulling image "${IMAGE}"`;
     const events = [about("Failed", `Failed to pull image "${IMAGE}": ${error}`, 200)];
     const messages = [
