@@ -49,10 +49,11 @@ ${orderOf("Kueue Workload", workloadOrder)}
 ${checks.map(renderCheckInfo).join("\n")}`;
 }
 
-function orderOf(subject: string, stages: readonly Pick<Stage<never>, "stage" | "checks" | "final">[]): string {
+function orderOf(subject: string, stages: readonly Pick<Stage<never>, "stage" | "checks" | "final" | "general">[]): string {
   const rows: { stage: string; cells: string[] }[] = [];
-  for (const { stage, checks: inStage, final } of stages) {
-    const cells = [...inStage.map(({ id }) => `\`${id}\``), ...(final ? ["stop"] : [])];
+  for (const { stage: state, checks: inStage, final, general } of stages) {
+    const stage = general ? `${state}, even after a stop` : state;
+    const cells = [...inStage.map(({ id }) => `\`${id}\``), ...(final && !general ? ["stop"] : [])];
     const last = rows.at(-1);
     if (last?.stage === stage) last.cells.push(...cells);
     else rows.push({ stage, cells });

@@ -22,9 +22,11 @@ describe("evaluateObject", () => {
     expect(pulling).toMatchObject({ finding: { check: "image-pull", state: "stuck" }, dueAt: at(820) });
   });
 
-  it("has each check in only one stage", () => {
+  it("has each check in only one stage, except in stages that exclude each other", () => {
     const ids = jobOrder.flatMap((stage) => stage.checks.map(({ id }) => id));
-    expect(new Set(ids).size).toBe(ids.length);
+    const repeated = ids.filter((id, index) => ids.indexOf(id) !== index);
+    // Pods are read or not, and a Job is suspended or has gated pods.
+    expect(repeated).toEqual(["long-running", "kueue-suspended", "kueue-inadmissible", "queued"]);
   });
 
   it("uses thresholds of the user", () => {

@@ -33,8 +33,8 @@ describe("stalewatch demo, in real time", () => {
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
     });
-    const [, first = "", second = "", third = "", fourth = ""] = output.split(
-      /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|Recovery)$/m,
+    const [, first = "", second = "", third = "", silent = "", fourth = ""] = output.split(
+      /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|A Job without any error|Recovery)$/m,
     );
     expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
     expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop describe pod nightly-export-\w+$/m);
@@ -47,6 +47,8 @@ describe("stalewatch demo, in real time", () => {
     // The demo rounds the true lag.
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
+
+    expect(silent).toMatch(/^shop +Job\/train-ranker +warning +\d+s +no-progress +Scheduler volcano has not placed the pod$/m);
 
     expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
     expect(fourth).toMatch(

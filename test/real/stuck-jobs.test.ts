@@ -115,8 +115,11 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
       const pending = findings.filter(({ state }) => state === "pending");
       const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "unknown").map(({ check }) => check));
       expect([...names].toSorted()).toEqual(young.toSorted());
-      expect(new Set(findings.map(({ object }) => object.namespace))).toEqual(
-        new Set(scenarios.map(({ name }) => name)),
+      // A first pull must end too.
+      const overdue = ms > 45 * 60_000 ? ["healthy-first-pull"] : [];
+      const reported = findings.filter(({ object, state }) => state !== "pending" || object.namespace !== "healthy-first-pull");
+      expect(new Set(reported.map(({ object }) => object.namespace))).toEqual(
+        new Set([...scenarios.map(({ name }) => name), ...overdue]),
       );
     },
   );

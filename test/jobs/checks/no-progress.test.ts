@@ -95,7 +95,7 @@ describe("a healthy life of a Job", () => {
 
 describe("a Job that makes no progress", () => {
   /** These Jobs have finished, or their containers run. */
-  const OTHERS = new Set(["job-failed", "ttl-ignored", "long-running"]);
+  const OTHERS = new Set(["job-failed", "ttl-ignored", "long-running", "eviction-loop"]);
   const cases = [...casesWithoutPods, ...casesStarting, ...casesRunning, ...casesEnding].filter(
     ({ id }) => !OTHERS.has(id),
   );
