@@ -49,7 +49,10 @@ ${orderOf("Kueue Workload", workloadOrder)}
 ${checks.map(renderCheckInfo).join("\n")}`;
 }
 
-function orderOf(subject: string, stages: readonly Pick<Stage<never>, "stage" | "checks" | "final" | "general">[]): string {
+function orderOf(
+  subject: string,
+  stages: readonly Pick<Stage<never>, "stage" | "checks" | "final" | "general">[],
+): string {
   const rows: { stage: string; cells: string[] }[] = [];
   for (const { stage: state, checks: inStage, final, general } of stages) {
     const stage = general ? `${state}, even after a stop` : state;

@@ -48,7 +48,9 @@ describe("stalewatch demo, in real time", () => {
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
 
-    expect(silent).toMatch(/^shop +Job\/train-ranker +warning +\d+s +no-progress +Scheduler volcano has not placed the pod$/m);
+    expect(silent).toMatch(
+      /^shop +Job\/train-ranker +warning +\d+s +no-progress +Scheduler volcano has not placed the pod$/m,
+    );
 
     expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
     expect(fourth).toMatch(

@@ -117,7 +117,9 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
       expect([...names].toSorted()).toEqual(young.toSorted());
       // A first pull must end too.
       const overdue = ms > 45 * 60_000 ? ["healthy-first-pull"] : [];
-      const reported = findings.filter(({ object, state }) => state !== "pending" || object.namespace !== "healthy-first-pull");
+      const reported = findings.filter(
+        ({ object, state }) => state !== "pending" || object.namespace !== "healthy-first-pull",
+      );
       expect(new Set(reported.map(({ object }) => object.namespace))).toEqual(
         new Set([...scenarios.map(({ name }) => name), ...overdue]),
       );
