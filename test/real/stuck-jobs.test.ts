@@ -6,6 +6,7 @@ import { clusterTools, describeReal, eventually, Sidecar } from "./harness/index
 import { type Answer, dumpOf, type Finding, deployedPermissions, jobsInFile, linesOf } from "./stuck-jobs/findings.ts";
 import { scenarios, ScenarioCluster } from "./stuck-jobs/stage.ts";
 
+const PULLING = "healthy-first-pull";
 const CHECKS = [...new Set(scenarios.map(({ check }) => check))];
 
 /** Short, but longer than temporary states last. */
@@ -62,7 +63,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   async function settled(): Promise<Answer> {
     let answer: Answer | undefined;
     const evaluate = async (): Promise<boolean> => {
-      answer = await sidecar.api<Answer>("jobs?all");
+      answer = withoutPull(await sidecar.api<Answer>("jobs?all"));
       const stuck = answer.findings.filter(({ state }) => state === "stuck");
       return stuck.length === scenarios.length && stuck.length === answer.findings.length;
     };
@@ -97,30 +98,27 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   test("a dump with nodes leads to the same findings", async () => {
     const file = written("nodes.yaml", await dumpOf(stage.cluster, "nodes"));
     const found = await jobsInFile(file, `--thresholds=${thresholds}`, `--at=${live.at}`);
-    expect(linesOf(found)).toEqual(linesOf(live));
+    expect(linesOf(withoutPull(found))).toEqual(linesOf(live));
   });
 
   test("a dump without nodes leads to the same findings, except those about nodes", async () => {
     const found = await jobsInFile(dump, `--thresholds=${thresholds}`, `--at=${live.at}`);
     const ofNodes = /, and node \S+ (?:is ready|has Ready=\S+)/;
     const unknowing = linesOf(live).map((line) => line.replace("NodeLost", "GracePeriodExceeded").replace(ofNodes, ""));
-    expect(linesOf(found)).toEqual(unknowing);
+    expect(linesOf(withoutPull(found))).toEqual(unknowing);
   });
 
   test.each(LATER)(
     "$after later, with default thresholds, everything is stuck except $young and observed states",
     async ({ ms, young }) => {
       const at = new Date(Date.parse(live.at) + ms).toISOString();
-      const { findings } = await jobsInFile(dump, `--at=${at}`);
+      const { findings } = withoutPull(await jobsInFile(dump, `--at=${at}`));
       const pending = findings.filter(({ state }) => state === "pending");
       const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "unknown").map(({ check }) => check));
       expect([...names].toSorted()).toEqual(young.toSorted());
       // A first pull must end too.
-      const overdue = ms > 45 * 60_000 ? ["healthy-first-pull"] : [];
-      const reported = findings.filter(
-        ({ object, state }) => state !== "pending" || object.namespace !== "healthy-first-pull",
-      );
-      expect(new Set(reported.map(({ object }) => object.namespace))).toEqual(
+      const overdue = ms > 45 * 60_000 ? [PULLING] : [];
+      expect(new Set(findings.map(({ object }) => object.namespace))).toEqual(
         new Set([...scenarios.map(({ name }) => name), ...overdue]),
       );
     },
@@ -135,6 +133,12 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
     expect(seriesOf(await sidecar.metrics())).toEqual(before);
   });
 });
+
+/** A pod that pulls its image is pending, because the pull must end in time. */
+function withoutPull(answer: Answer): Answer {
+  const findings = answer.findings.filter(({ object, state }) => state !== "pending" || object.namespace !== PULLING);
+  return { ...answer, findings };
+}
 
 /** Returns the series that alerts use. */
 function seriesOf(page: string): string[] {

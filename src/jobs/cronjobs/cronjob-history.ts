@@ -78,7 +78,11 @@ export class CronJobHistory {
     if (owner?.kind !== resources.cronJobs.kind || owner.apiVersion !== apiVersionOf(resources.cronJobs)) return;
     if (event.type === "delete") return this.#onDeletedJob(job, owner.uid, now);
     const wasFinished = event.type === "update" && isFinishedJob(event.old);
-    this.#setRun(this.#entryOf(owner.uid), job.metadata.uid, { run: runOf(job), wasFinished, now });
+    const [entry, run] = [this.#entryOf(owner.uid), runOf(job)];
+    const before = entry.runs.get(job.metadata.uid);
+    // Most updates only count pods.
+    if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
+    this.#setRun(entry, job.metadata.uid, { run, wasFinished, now });
   }
 
   #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string, now: number): void {
@@ -190,8 +194,8 @@ function labelsOf({ metadata }: DeepReadonly<CronJob>): LabelValues<CronJobLabel
 
 function forgetOldest(runs: Map<string, CronJobRun>): void {
   if (runs.size <= MAX_RUNS) return;
-  const [oldest] = [...runs].toSorted(([, a], [, b]) => newestFirst(b, a));
-  if (oldest) runs.delete(oldest[0]);
+  const [oldest] = runs.entries().reduce((a, b) => (newestFirst(a[1], b[1]) < 0 ? b : a));
+  runs.delete(oldest);
 }
 
 function newestFirst(a: CronJobRun, b: CronJobRun): number {

@@ -12,6 +12,7 @@ import {
 } from "../../kube/index.ts";
 import type { ObjectReader, Gap } from "../cluster-view.ts";
 import { typeKey } from "../owners/owner-type.ts";
+import { isUndecodable } from "../unread.ts";
 import { typeOfOwner } from "./dependencies.ts";
 
 /** Objects in the caches of a live cluster. Unknown is what no cache holds. */
@@ -128,7 +129,7 @@ function hasUndecodable(
   lister: Pick<Informer["lister"], "undecodable">,
   objects: readonly DeepReadonly<KubeObject>[],
 ): boolean {
-  return objects.some(({ metadata }) => lister.undecodable(metadata) !== undefined);
+  return objects.some((object) => isUndecodable(object) && lister.undecodable(object.metadata) !== undefined);
 }
 
 /** Whether an object in this namespace (with this label) exists only if it is cached. */

@@ -48,6 +48,14 @@ export class LoadNamespace {
     await this.patchJob(job, { suspend: false });
   }
 
+  /** Lets the later runs of a CronJob finish in time. One whose runs are all replaced is not healthy. */
+  async shortenAfterFirstRun(name: string): Promise<void> {
+    const path = `/apis/batch/v1/namespaces/${this.namespace}/cronjobs/${name}`;
+    const hasRun = async (): Promise<boolean> => (await this.#access.raw.get(path))["status"].active !== undefined;
+    await eventually(`the first run of ${name}`, hasRun, { timeoutMs: 120_000, everyMs: 2_000 });
+    await this.#access.raw.patch(path, { spec: { jobTemplate: { spec: jobSpec({}, { takes: "10" }) } } });
+  }
+
   /** On a busy machine, the Job controller may not have acted yet. */
   #whenPods(job: string, holds: (count: number) => boolean): Promise<Json[]> {
     const path = `/api/v1/namespaces/${this.namespace}/pods?labelSelector=batch.kubernetes.io/job-name=${job}`;
@@ -67,7 +75,7 @@ export class LoadNamespace {
   }
 }
 
-/** Three CronJobs that run every minute, one with each concurrencyPolicy. */
+/** Three CronJobs that run every minute, one with each concurrencyPolicy. Only the first run of the last one is replaced. */
 const CRON_JOBS = [
   { concurrencyPolicy: "Allow", seconds: 80 },
   { concurrencyPolicy: "Forbid", seconds: 30 },
@@ -87,7 +95,7 @@ export async function load(access: ClusterAccess, place: LoadNamespace, seconds:
     await place.create("cronjobs", { apiVersion: "batch/v1", kind: "CronJob", metadata: { name }, spec });
   }
   const started = performance.now();
-  const done: Promise<unknown>[] = [];
+  const done: Promise<unknown>[] = [place.shortenAfterFirstRun("replace")];
   for (const { at, act } of actions(seconds)) {
     await pause(Math.max(0, started + at * 1_000 - performance.now()));
     done.push(act(place));

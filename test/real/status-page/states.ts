@@ -38,11 +38,14 @@ export class PageCluster implements AsyncDisposable {
         plan: (pod) => PLANS[pod.metadata.name.split("-")[0] ?? ""] ?? stuck,
       }),
     );
-    const spec = { containers: [{ name: "main", image: text ?? "registry.example.com/export:v9.4.1" }] };
+    // Jobs with the same image would be one problem.
+    const specOf = (job: string): object => ({
+      containers: [{ name: "main", image: text ?? `registry.example.com/${job}:v9.4.1` }],
+    });
     await forEach(jobs, (job) =>
       namespace.createJob(
         { backoffLimit: 0 },
-        { name: job, template: { spec }, metadata: { annotations: { note: text ?? "" } } },
+        { name: job, template: { spec: specOf(job) }, metadata: { annotations: { note: text ?? "" } } },
       ),
     );
     return namespace;
