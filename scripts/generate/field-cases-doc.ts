@@ -78,6 +78,9 @@ The first line of a recording contains the address of the report and the expecte
 start. It also replays each recording from the middle, as after a restart. The healthy recording must not cause a warning, except \`job-failed\`
 where the healthy behavior is that a Job fails (A15 and A38).
 
+Each folder in \`test/field/reports\` has a dump that is constructed after another report, and the exact output of \`stalewatch jobs\` for it. These answers are
+model-labelled.
+
 If a case needs \`--owners\` or \`--thresholds\`, the first line contains these settings:
 
 \`\`\`sh

@@ -20,7 +20,7 @@ function addFinding(cluster: EmbeddedCluster, index: number): void {
   const { uid } = addJob(cluster, name, { status: { startTime: new Date().toISOString(), active: 1 } });
   const waiting = { reason: "ImagePullBackOff", message: Array.from({ length: 6 }, () => crypto.randomUUID()).join() };
   addPod(cluster, name, uid, {
-    spec: { nodeName: "worker" },
+    spec: { nodeName: "worker", containers: [{ name: "main", image: name }] }, // with one image, all would be one problem
     status: { phase: "Pending", containerStatuses: [{ name: "main", state: { waiting } }] },
   });
 }
