@@ -40,7 +40,7 @@ export class PageCluster implements AsyncDisposable {
     );
     // Jobs with the same image would be one problem.
     const specOf = (job: string): object => ({
-      containers: [{ name: "main", image: text ?? `registry.example.com/${job}:v9.4.1` }],
+      containers: [{ name: "main", image: `${text ?? "registry.example.com"}/${job}:v9.4.1` }],
     });
     await forEach(jobs, (job) =>
       namespace.createJob(
