@@ -76,8 +76,8 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   const events = volumeFailures(cluster.eventsAbout(oldest.pod) ?? []);
   const [latest] = events;
   const [first] = events.flatMap((event) => firstSeen(event) ?? []).toSorted(bySince);
-  const isPlausible = first && first.sinceMs <= now;
-  const since = latestOf(isPlausible ? first : undefined, podStart(oldest.pod));
+  // An event from the future does not delay the finding.
+  const since = latestOf(...[first].filter((time) => time && time.sinceMs <= now), podStart(oldest.pod));
   if (!latest || !since) return undefined;
   const { reason = "", message = "" } = latest;
   const disk = /(?:Multi-Attach error|Attach failed|Waiting for detach) for volume "([^"]+)"/.exec(message)?.[1];
