@@ -35,12 +35,8 @@ function ownersWith(matchers: string): string {
 
 const AFFECTED = "cluster=%q, cause=%q";
 const SCHEDULER = schedulerCause(DEFAULT_SCHEDULER);
-
-/** Owners whose cause raises one alert for the whole cluster. */
-function ofCluster(matchers: string): string {
-  return `${ownersWith(`${matchers}, severity="critical"`)} or ${ownersWith(`${matchers}, cause="${SCHEDULER}"`)}`;
-}
-
+/** Causes that raise one alert for the whole cluster. */
+const CLUSTER_WIDE = ['cause!="", severity="critical"', `cause="${SCHEDULER}"`];
 const EFFECTS =
   'stalewatch_stuck_since_timestamp_seconds{cluster=%q, object_namespace=%q, owner_name=%q, caused_by!=""}';
 const WITHOUT_LEADER =
@@ -108,11 +104,11 @@ owner:stalewatch_old_finding:group`,
       // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler, is sent once for the cluster.
       expr: `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!="${SCHEDULER}", severity="warning"`)})
 or
-count by (cluster, cause, severity) (${ofCluster('cause!=""')})`,
+count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")})`,
       for: "2m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
       summary: `Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}${messageOf("cause=%q, object_namespace=%q", "see the description")}{{ else }}${messageOf("cause=%q", "see the description")}{{ end }}`,
-      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(ofCluster(AFFECTED), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
+      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(CLUSTER_WIDE.map((matchers) => ownersWith(`${AFFECTED}, ${matchers}`)).join(" or "), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
       next: LIST_JOBS,
       dashboard: "jobs",
       page: "finding=cause/{{ $labels.cause | urlquery }}",
