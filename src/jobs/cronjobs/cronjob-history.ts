@@ -16,6 +16,9 @@ import { type CronJobRun, runOf } from "../state/cronjob-run.ts";
 import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
 
+/** `changesAt` of a CronJob whose status lacks the runs of a list. */
+const AFTER_LIST = Number.NEGATIVE_INFINITY;
+
 /** Runs to remember per CronJob. */
 const MAX_RUNS = 10;
 
@@ -82,7 +85,10 @@ export class CronJobHistory {
     const before = entry.runs.get(job.metadata.uid);
     // Most updates only count pods.
     if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
-    this.#setRun(entry, job.metadata.uid, { run, wasFinished, now });
+    this.#setRun(entry, job.metadata.uid, { run, wasFinished });
+    // A list has many runs of each CronJob, so one update follows them all.
+    if (event.cause === "list") entry.changesAt = AFTER_LIST;
+    else this.#update(entry, now);
   }
 
   #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string, now: number): void {
@@ -100,13 +106,14 @@ export class CronJobHistory {
     const last = runOf(job);
     const run = last.result === "running" ? { ...last, result: "deleted" as const } : last;
     this.#deleted.add(run);
-    this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null, now });
+    this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null });
+    this.#update(entry, now);
   }
 
   #setRun(
     entry: Entry,
     uid: string,
-    { run, wasFinished, now }: { readonly run: CronJobRun; readonly wasFinished: boolean; readonly now: number },
+    { run, wasFinished }: { readonly run: CronJobRun; readonly wasFinished: boolean },
   ): void {
     entry.runs.set(uid, run);
     forgetOldest(entry.runs);
@@ -114,7 +121,6 @@ export class CronJobHistory {
     if (entry.cronJob && !wasFinished && finishedAt !== null && Date.parse(finishedAt) >= this.#since) {
       this.#runs.labels({ ...labelsOf(entry.cronJob), result }).inc();
     }
-    this.#update(entry, now);
   }
 
   /**
@@ -124,7 +130,7 @@ export class CronJobHistory {
   advance(now: number): boolean {
     let updates = 0;
     for (const entry of this.#entries.values()) {
-      if (now < entry.changesAt) continue;
+      if (now < entry.changesAt || !entry.cronJob) continue;
       if (updates === MAX_UPDATES) return false;
       updates += 1;
       this.#update(entry, now);
@@ -133,7 +139,8 @@ export class CronJobHistory {
   }
 
   /** Lists the most urgent state first, then by namespace and name. */
-  list(): readonly CronJobStatus[] {
+  list(now: number): readonly CronJobStatus[] {
+    for (const entry of this.#entries.values()) if (entry.changesAt === AFTER_LIST) this.#update(entry, now);
     return [...this.#entries.values()]
       .flatMap(({ status }) => status ?? [])
       .toSorted(

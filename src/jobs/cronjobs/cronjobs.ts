@@ -26,7 +26,7 @@ export function cronJobsIn(snapshot: Snapshot, now: number, cronTimeZone?: strin
   for (const object of snapshot.listDecodable(resources.cronJobs)) {
     history.onCronJob({ type: "add", object, cause: "list" }, now);
   }
-  return { observedSince: rfc3339(now), cronJobs: history.list() };
+  return { observedSince: rfc3339(now), cronJobs: history.list(now) };
 }
 
 export interface CronJobsOptions {
@@ -68,7 +68,7 @@ export class CronJobs {
 
   list(): CronJobList {
     this.#history.advance(this.#now());
-    return { observedSince: rfc3339(this.#startedAt), cronJobs: this.#history.list() };
+    return { observedSince: rfc3339(this.#startedAt), cronJobs: this.#history.list(this.#now()) };
   }
 
   async #advance(signal: AbortSignal): Promise<void> {
