@@ -27,10 +27,10 @@ const BREAKS: readonly Break[] = [
   {
     what: "a removed export",
     files: `${PACKAGE}/dist/patterns.js`,
-    from: /\bStuckJobAge\b,?/g,
+    from: /\bnextAction\b,?/g,
     to: "",
     part: "exports",
-    reported: "value stalewatch/patterns StuckJobAge",
+    reported: "value stalewatch/patterns nextAction",
   },
   {
     what: "a removed type",
