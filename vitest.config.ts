@@ -6,7 +6,7 @@ import { trials } from "./test/trials.ts";
 export const sourceConditions: string[] = ["stalewatch-source", "node"];
 
 /** They measure the heap or handle signals of the process, so each needs its own. The others share workers, which halves the total time. */
-const ISOLATED = ["test/lag/head-table.test.ts", "test/controller/stop-on-signals.test.ts"];
+const ISOLATED = ["test/monitor/lag/head-table.test.ts", "test/runtime/controller/stop-on-signals.test.ts"];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   resolve: { conditions: sourceConditions },

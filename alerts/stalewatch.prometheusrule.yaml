@@ -1,4 +1,4 @@
-# Generated from src/mixin: npm run generate. Changes made here are lost.
+# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

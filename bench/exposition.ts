@@ -1,6 +1,6 @@
 import { Gauge, Registry } from "prom-client";
-import { stuckSince } from "../src/jobs/index.ts";
-import { PrometheusMeter } from "../src/telemetry/index.ts";
+import { stuckSince } from "../src/monitor/evaluation/index.ts";
+import { PrometheusMeter } from "../src/runtime/telemetry/index.ts";
 import { type Benchmark, compare, median } from "./benchmark.ts";
 
 const SERIES = 50_000;

@@ -1,7 +1,7 @@
-import type { Env } from "../src/base/index.ts";
-import { Controller, ControllerGroup } from "../src/controller/index.ts";
-import { KubeClient, resources } from "../src/kube/index.ts";
-import { catalog, createLog, PrometheusMeter, startOpenTelemetry } from "../src/telemetry/index.ts";
+import type { Env } from "../src/runtime/base/index.ts";
+import { Controller, ControllerGroup } from "../src/runtime/controller/index.ts";
+import { KubeClient, resources } from "../src/runtime/kube/index.ts";
+import { catalog, createLog, PrometheusMeter, startOpenTelemetry } from "../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster } from "../src/testing/index.ts";
 import { type Benchmark, compare, median } from "./benchmark.ts";
 

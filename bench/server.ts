@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { resources } from "../src/kube/index.ts";
+import { resources } from "../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../src/testing/index.ts";
 import { typicalJob } from "./load/objects.ts";
 

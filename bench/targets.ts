@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { resolveEnv, systemClock, type Transport } from "../src/base/index.ts";
-import { KubeClient, metadataOf } from "../src/kube/index.ts";
-import { HeadSet, MetricsEndpoint, Targets } from "../src/lag/index.ts";
+import { resolveEnv, systemClock, type Transport } from "../src/runtime/base/index.ts";
+import { KubeClient, metadataOf } from "../src/runtime/kube/index.ts";
+import { HeadSet } from "../src/monitor/lag/index.ts";
+import { MetricsEndpoint, Targets } from "../src/monitor/targets/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../src/testing/index.ts";
 import { type Benchmark, compare, type Comparison } from "./benchmark.ts";
 

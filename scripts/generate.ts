@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { renderFlagsPage } from "../src/cli/index.ts";
-import { dashboardFiles, operatorRules, ruleFile } from "../src/mixin/index.ts";
+import { dashboardFiles, operatorRules, ruleFile } from "../src/monitor/mixin/index.ts";
 import { recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
@@ -20,7 +20,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.rules.yaml": () => yaml(ruleFile()),
   "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
-  "src/http/page/assets.json": pageAssets,
+  "src/runtime/status/page/assets.json": pageAssets,
   "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
   "docs/field-cases.md": fieldCasesDoc,
   "docs/metrics.md": metricsDoc,
@@ -50,7 +50,7 @@ for (const path of drifted)
 if (check && drifted.length > 0) process.exitCode = 1;
 
 function yaml(value: object): string {
-  return `# Generated from src/mixin: npm run generate. Changes made here are lost.\n${stringify(value, { lineWidth: 0 })}`;
+  return `# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n${stringify(value, { lineWidth: 0 })}`;
 }
 
 function read(path: string): string | undefined {

@@ -1,11 +1,11 @@
-// Breaks each number, comparison and matcher in the expression of every rule, and fails unless a case of test/mixin/cases/ detects it:
+// Breaks each number, comparison and matcher in the expression of every rule, and fails unless a case of test/monitor/mixin/cases/ detects it:
 // npm run rules:mutate [-- RULE]. Requires promtool. If a mutant survives, add a variant or simplify the rule.
 import { parser } from "@prometheus-io/lezer-promql";
 import { isDeepStrictEqual } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
-import { type PrometheusRule, ruleFile } from "../src/mixin/index.ts";
-import type { RuleCase } from "../test/mixin/rule-case.ts";
-import { alertsIn, cases, variantsOf } from "../test/mixin/scenarios.ts";
+import { type PrometheusRule, ruleFile } from "../src/monitor/mixin/index.ts";
+import type { RuleCase } from "../test/monitor/mixin/rule-case.ts";
+import { alertsIn, cases, variantsOf } from "../test/monitor/mixin/scenarios.ts";
 
 const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
   Gtr: [">=", "<"],
@@ -76,7 +76,8 @@ function survives(rule: PrometheusRule, expr: string): boolean {
 const selected = rules.filter((rule) => nameOf(rule).includes(process.argv[2] ?? ""));
 if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
 const failing = cases.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
-if (failing) throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/mixin`);
+if (failing)
+  throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/monitor/mixin`);
 
 const results = selected.map((rule) => {
   const mutants = mutantsOf(rule.expr);

@@ -11,7 +11,7 @@ export {
   StalewatchError,
   type Tracer,
   type Transport,
-} from "./base/index.ts";
+} from "./runtime/base/index.ts";
 export {
   defineIndex,
   type HandlerRegistration,
@@ -23,7 +23,7 @@ export {
   type InformerSetOptions,
   type InformerStatus,
   type Lister,
-} from "./cache/index.ts";
+} from "./runtime/cache/index.ts";
 export {
   addFinalizer,
   annotationsChanged,
@@ -67,9 +67,9 @@ export {
   TerminalError,
   type Trigger,
   type Watch,
-} from "./controller/index.ts";
-export type { MetricsSecurity } from "./http/index.ts";
-export { Manager, type ManagerCheck, type ManagerOptions, type ManagerStatus } from "./manager/index.ts";
+} from "./runtime/controller/index.ts";
+export type { MetricsSecurity } from "./runtime/server/index.ts";
+export { Manager, type ManagerCheck, type ManagerOptions, type ManagerStatus } from "./runtime/manager/index.ts";
 export {
   ApiError,
   type CallOptions,
@@ -135,6 +135,6 @@ export {
   type WatchEvent,
   type WriteOptions,
   type Writer,
-} from "./kube/index.ts";
-export type { AttachedRegistry } from "./telemetry/index.ts";
-export * from "./deprecated/index.ts";
+} from "./runtime/kube/index.ts";
+export type { AttachedRegistry } from "./runtime/telemetry/index.ts";
+export * from "./runtime/deprecated/index.ts";

@@ -7,8 +7,8 @@ export {
   RetryBase,
   RetryMax,
   StateRequeue,
-} from "./controller/index.ts";
-export { isFinishedJob, isFinishedPod } from "./kube/index.ts";
+} from "./runtime/controller/index.ts";
+export { isFinishedJob, isFinishedPod } from "./runtime/kube/index.ts";
 export {
   confirmRunLease,
   ConvergingMembershipRefresh,
@@ -38,4 +38,4 @@ export {
   standardIntervals,
   standardSchedules,
   StuckJobAge,
-} from "./patterns/index.ts";
+} from "./runtime/patterns/index.ts";

@@ -28,7 +28,7 @@ test.each(["stalewatch", "stalewatch/patterns"])(
   async (specifier) => {
     const loaded = await graphOf(specifier);
     expect(loaded.filter((url) => heavy.test(url))).toEqual([]);
-    expect(loaded).toContain(new URL("src/controller/controller-group.ts", root).href);
+    expect(loaded).toContain(new URL("src/runtime/controller/controller-group.ts", root).href);
   },
 );
 

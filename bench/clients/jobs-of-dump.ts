@@ -1,6 +1,6 @@
 // Runs `stalewatch jobs -f FILE` as on a terminal. Prints the findings and the resources used. Argument: the file.
 import { main, type Terminal } from "../../src/cli/index.ts";
-import type { Finding } from "../../src/jobs/index.ts";
+import type { Finding } from "../../src/monitor/findings/index.ts";
 
 export interface DumpResult {
   readonly objects: Readonly<Record<string, number>>;

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { JobsAnswer, QueuesAnswer } from "../../src/http/index.ts";
+import type { JobsAnswer, QueuesAnswer } from "../../src/runtime/status/index.ts";
 import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";

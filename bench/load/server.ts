@@ -2,8 +2,8 @@
 // kubeconfig, and a ClusterSize as JSON. Each command gets one line: "rate N" makes N events per second from now on, and "expire" makes a healthy Job stuck.
 import { writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { type Clock, systemClock } from "../../src/base/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import { type Clock, systemClock } from "../../src/runtime/base/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type ClusterSize, namespaceOf, PODS_PER_JOB, RUNS, runsAt } from "./runs.ts";
 

@@ -1,5 +1,5 @@
-import { formatDuration } from "../../src/base/index.ts";
-import { type AlertRule, alerts } from "../../src/mixin/index.ts";
+import { formatDuration } from "../../src/runtime/base/index.ts";
+import { type AlertRule, alerts } from "../../src/monitor/mixin/index.ts";
 
 const HEADER = "| alert | fires if | for | threshold | severity |\n|---|---|---|---|---|\n";
 

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { parse, stringify } from "yaml";
-import { version } from "../../src/base/index.ts";
-import { type FlagTable, nameOf } from "../../src/cli/flags/flag.ts";
+import { version } from "../../src/runtime/base/index.ts";
+import { type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
-import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
+import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
 
 const CHART = "charts/stalewatch";
 const HEADER = "# Generated: npm run generate. Changes made here are lost.\n";

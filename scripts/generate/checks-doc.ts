@@ -1,5 +1,6 @@
+import { captfOwners } from "../../src/monitor/objects/index.ts";
 import {
-  captfOwners,
+  checks,
   cronJobOrder,
   jobOrder,
   leaseOrder,
@@ -7,9 +8,8 @@ import {
   podOrder,
   renderCheckInfo,
   type Stage,
-  checks,
   workloadOrder,
-} from "../../src/jobs/index.ts";
+} from "../../src/monitor/checks/index.ts";
 
 /** Generates docs/checks.md from the checks. */
 export function checksDoc(): string {

@@ -1,5 +1,5 @@
-import type { MetricDefinition } from "../../src/base/index.ts";
-import { catalog } from "../../src/telemetry/index.ts";
+import type { MetricDefinition } from "../../src/runtime/base/index.ts";
+import { catalog } from "../../src/runtime/telemetry/index.ts";
 
 const INTRODUCTION = `# Metrics
 

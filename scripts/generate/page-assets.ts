@@ -9,7 +9,7 @@ export async function pageAssets(): Promise<string> {
     build: {
       write: false,
       modulePreload: false,
-      rolldownOptions: { input: ["src/http/page/browser/main.ts", "src/http/page/page.css"] },
+      rolldownOptions: { input: ["src/runtime/status/page/browser/main.ts", "src/runtime/status/page/page.css"] },
     },
   })) as Rolldown.RolldownOutput;
   const license = `/* Contains morphdom. ${readFileSync("node_modules/morphdom/LICENSE", "utf8")} */\n`;

@@ -1,7 +1,7 @@
-import { messageOf, oneLine, systemClock, type Transport, withTimeout } from "../base/index.ts";
-import type { JobsAnswer } from "../http/index.ts";
-import type { Finding } from "../jobs/index.ts";
-import { readBody } from "../kube/index.ts";
+import { messageOf, oneLine, systemClock, type Transport, withTimeout } from "../runtime/base/index.ts";
+import type { JobsAnswer } from "../runtime/status/index.ts";
+import type { Finding } from "../monitor/findings/index.ts";
+import { readBody } from "../runtime/kube/index.ts";
 
 const MAX_LOGS = 10;
 const TAIL_LINES = 20;

@@ -1,10 +1,10 @@
 import { Command as Parser, CommanderError, type Option } from "commander";
-import { oneLine } from "../base/index.ts";
-import type { Command, CommandEntry } from "./command.ts";
+import { oneLine } from "../runtime/base/index.ts";
+import type { Command, CommandEntry } from "./commands/definition.ts";
 import { deprecatedKeysOf } from "./deprecated.ts";
 import { errorText, EXIT, exitCodeOf, unknownName, UsageError } from "./errors.ts";
 import { type Alias, aliasesOf } from "./flags/aliases.ts";
-import { declareFlags, nameOf } from "./flags/flag.ts";
+import { declareFlags, nameOf } from "./flags/definition.ts";
 import { readSettings } from "./flags/settings.ts";
 import { note, systemTerminal, type Terminal, warn } from "./terminal.ts";
 

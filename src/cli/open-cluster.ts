@@ -1,5 +1,5 @@
-import { noopLog, oneLine } from "../base/index.ts";
-import { type Cluster, loadClusterWithoutSecrets } from "../kube/index.ts";
+import { noopLog, oneLine } from "../runtime/base/index.ts";
+import { type Cluster, loadClusterWithoutSecrets } from "../runtime/kube/index.ts";
 import type { ClusterSettings, SidecarSettings } from "./flags/common.ts";
 import { type Terminal, warn } from "./terminal.ts";
 

@@ -1,5 +1,5 @@
-import { oneLine, terminalJson } from "../base/index.ts";
-import { flag, type Flags, oneOf } from "./flags/flag.ts";
+import { oneLine, terminalJson } from "../runtime/base/index.ts";
+import { flag, type Flags, oneOf } from "./flags/definition.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface OutputSettings {

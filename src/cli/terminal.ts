@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { oneLine } from "../base/index.ts";
+import { oneLine } from "../runtime/base/index.ts";
 
 /** The input and output of a command. Tests pass their own. */
 export interface Terminal {

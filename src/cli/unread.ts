@@ -1,7 +1,7 @@
-import { oneLine } from "../base/index.ts";
-import type { JobsAnswer } from "../http/index.ts";
-import { type Unread, unreadIn, UnreadParts } from "../jobs/index.ts";
-import { resources } from "../kube/index.ts";
+import { oneLine } from "../runtime/base/index.ts";
+import type { JobsAnswer } from "../runtime/status/index.ts";
+import { type Unread, unreadIn, UnreadParts } from "../monitor/evaluation/index.ts";
+import { resources } from "../runtime/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 
 interface Remarks {

@@ -1,9 +1,9 @@
 import { styleText } from "node:util";
-import { isAbort, pluralize, sleep, StalewatchError, systemClock, whenAborted } from "../base/index.ts";
-import type { CachesAnswer, CacheView, JobsAnswer, SyncPeriodAnswer } from "../http/index.ts";
-import { resources } from "../kube/index.ts";
-import type { Manager } from "../manager/index.ts";
-import { exactText, type Recommendation } from "../tuning/index.ts";
+import { isAbort, pluralize, sleep, StalewatchError, systemClock, whenAborted } from "../runtime/base/index.ts";
+import type { CachesAnswer, CacheView, JobsAnswer, SyncPeriodAnswer } from "../runtime/status/index.ts";
+import { resources } from "../runtime/kube/index.ts";
+import type { Manager } from "../runtime/manager/index.ts";
+import { exactText, type Recommendation } from "../runtime/tuning/index.ts";
 import {
   countJobs,
   createStuckJob,

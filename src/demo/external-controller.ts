@@ -1,9 +1,9 @@
-import { type Env, type ExchangeRequest, resolveEnv, type Transport } from "../base/index.ts";
-import { InformerSet } from "../cache/index.ts";
-import { Listener, metricsApp } from "../http/index.ts";
-import { KubeClient, resources } from "../kube/index.ts";
-import { MetricsEndpoint, type Target } from "../lag/index.ts";
-import { PrometheusMeter } from "../telemetry/index.ts";
+import { type Env, type ExchangeRequest, resolveEnv, type Transport } from "../runtime/base/index.ts";
+import { InformerSet } from "../runtime/cache/index.ts";
+import { Listener, metricsApp } from "../runtime/server/index.ts";
+import { KubeClient, resources } from "../runtime/kube/index.ts";
+import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
+import { PrometheusMeter } from "../runtime/telemetry/index.ts";
 
 /** A controller in another process, as far as the sidecar can tell: it caches Jobs and exports the version of its cache. */
 export class ExternalController {

@@ -2,12 +2,12 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { jobRunner } from "../../examples/job-runner/job-runner.ts";
-import { type Log, sleep, systemClock } from "../base/index.ts";
-import { Controller } from "../controller/index.ts";
-import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../kube/index.ts";
-import { MetricsEndpoint, type Target } from "../lag/index.ts";
-import { Manager, type ManagerOptions } from "../manager/index.ts";
-import { Sidecar } from "../sidecar/index.ts";
+import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
+import { Controller } from "../runtime/controller/index.ts";
+import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../runtime/kube/index.ts";
+import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
+import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
+import { Sidecar } from "../monitor/sidecar/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/index.ts";
 import { ExternalController } from "./external-controller.ts";
 

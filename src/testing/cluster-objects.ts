@@ -1,4 +1,4 @@
-import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "../kube/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
 import type { ServedResource, ResourceRef, ResourceRegistry } from "./storage/served-resource.ts";

@@ -1,5 +1,12 @@
-import { type Clock, type Random, seededRandom, systemClock, type Transport, VirtualClock } from "../base/index.ts";
-import type { Cluster } from "../kube/index.ts";
+import {
+  type Clock,
+  type Random,
+  seededRandom,
+  systemClock,
+  type Transport,
+  VirtualClock,
+} from "../runtime/base/index.ts";
+import type { Cluster } from "../runtime/kube/index.ts";
 import { Activity, settleInRealTime } from "./activity.ts";
 import { AccessRules, type Denial } from "./api/access.ts";
 import { handleRequest } from "./api/request-handler.ts";

@@ -14,5 +14,5 @@ export { simulateJobs, type SimulationOptions } from "./simulation/simulate-jobs
 export { type DeleteOptions } from "./storage/object-deleter.ts";
 export { type ResourceRef, type ResourceDefinition } from "./storage/served-resource.ts";
 export { type Replica } from "./watching/replica.ts";
-export { VirtualClock, type VirtualClockOptions } from "../base/index.ts";
+export { VirtualClock, type VirtualClockOptions } from "../runtime/base/index.ts";
 export * from "./deprecated.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { kubeconfigText, TemporaryFiles } from "../kube/temporary-files.ts";
+import { kubeconfigText, TemporaryFiles } from "../runtime/kube/temporary-files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 let files: TemporaryFiles;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { checks } from "../../src/jobs/index.ts";
-import { alerts } from "../../src/mixin/index.ts";
+import { checks } from "../../src/monitor/checks/index.ts";
+import { alerts } from "../../src/monitor/mixin/index.ts";
 import { read } from "../docs/markdown.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -4,10 +4,10 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import type { CachesAnswer, JobsAnswer } from "../../src/http/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import type { CachesAnswer, JobsAnswer } from "../../src/runtime/status/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../dumps/files.ts";
+import { folderOf } from "../monitor/files/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 /** Clears the screen, reverses the rest of the line, and hides two letters. */

@@ -4,10 +4,10 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/http/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import type { JobsAnswer } from "../../src/runtime/status/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../dumps/files.ts";
+import { folderOf } from "../monitor/files/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 async function jobs(...argv: string[]) {

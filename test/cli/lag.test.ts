@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import type { CachesAnswer, CacheView, DelayView } from "../../src/http/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/status/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../dumps/files.ts";
-import { MetricsServer } from "../lag/metrics-server.ts";
+import { folderOf } from "../monitor/files/files.ts";
+import { MetricsServer } from "../monitor/targets/metrics-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 const AT = "2026-01-02T03:04:05.000Z";

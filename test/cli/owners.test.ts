@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ownersFlag } from "../../src/cli/flags/owners.ts";
-import { captfOwners, genericOwner, type OwnerOptions } from "../../src/jobs/index.ts";
+import { captfOwners, genericOwner, type OwnerOptions } from "../../src/monitor/objects/index.ts";
 
 let directory = "";
 beforeAll(() => {

@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse, stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../dumps/files.ts";
-import { OtlpReceiver } from "../telemetry/otlp-receiver.ts";
+import { folderOf } from "../monitor/files/files.ts";
+import { OtlpReceiver } from "../runtime/telemetry/otlp-receiver.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 /** Every secret starts with this word, followed by the place where it was planted. Text that users should see starts with "shown-". */

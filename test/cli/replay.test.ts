@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
-import { after, end, event } from "../dumps/recordings.ts";
-import { CREATED } from "../jobs/objects.ts";
+import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
+import { after, end, event } from "../monitor/files/recordings.ts";
+import { CREATED } from "../monitor/builders.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 const job = wireJob("export-1");

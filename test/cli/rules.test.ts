@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { dashboardFiles, type RuleFile, ruleFile } from "../../src/mixin/index.ts";
-import { promtoolMissing, promtoolOn } from "../mixin/promtool.ts";
+import { dashboardFiles, type RuleFile, ruleFile } from "../../src/monitor/mixin/index.ts";
+import { promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 const CONFIG = `

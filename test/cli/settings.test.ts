@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { declareFlags, type FlagTable, nameOf } from "../../src/cli/flags/flag.ts";
+import { declareFlags, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { renderFlagsPage } from "../../src/cli/index.ts";

@@ -4,12 +4,12 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/http/index.ts";
-import { KubeClient, type Resource, resources } from "../../src/kube/index.ts";
+import type { JobsAnswer } from "../../src/runtime/status/index.ts";
+import { KubeClient, type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
-import { addJob, addPod } from "../jobs/evaluator/rig.ts";
-import { startSidecar } from "../sidecar/rig.ts";
+import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
+import { addJob, addPod } from "../monitor/evaluation/rig.ts";
+import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 interface Result {

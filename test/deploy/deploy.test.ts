@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { attributeOf, type FlagTable, nameOf } from "../../src/cli/flags/flag.ts";
+import { attributeOf, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 

@@ -1,15 +1,15 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { thresholdsFlag } from "../../src/cli/flags/thresholds.ts";
-import type { JobsAnswer } from "../../src/http/index.ts";
-import { type CheckInfo, checks } from "../../src/jobs/index.ts";
-import { folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
-import { casesEnding } from "../jobs/checks/cases-ending.ts";
-import { casesRunning } from "../jobs/checks/cases-running.ts";
-import { casesStarting } from "../jobs/checks/cases-starting.ts";
-import { casesSuspended } from "../jobs/checks/cases-suspended.ts";
-import { casesWithoutPods } from "../jobs/checks/cases-without-pods.ts";
-import { findingAt } from "../jobs/checks/scene.ts";
+import type { JobsAnswer } from "../../src/runtime/status/index.ts";
+import { type CheckInfo, checks } from "../../src/monitor/checks/index.ts";
+import { folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
+import { casesEnding } from "../monitor/checks/cases-ending.ts";
+import { casesRunning } from "../monitor/checks/cases-running.ts";
+import { casesStarting } from "../monitor/checks/cases-starting.ts";
+import { casesSuspended } from "../monitor/checks/cases-suspended.ts";
+import { casesWithoutPods } from "../monitor/checks/cases-without-pods.ts";
+import { findingAt } from "../monitor/checks/scene.ts";
 import { OLD_CHECKS, oldFile, type Outcome, stalewatch } from "./commands.ts";
 
 const LIMITS = oldFile("limits.yaml");

@@ -2,12 +2,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { CachesAnswer } from "../../src/http/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import type { CachesAnswer } from "../../src/runtime/status/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type MemoryTerminal, memoryTerminal } from "../cli/memory-terminal.ts";
-import { folderOf, jsonList, wireJob, wirePod } from "../dumps/files.ts";
-import { CREATED } from "../jobs/objects.ts";
+import { folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
+import { CREATED } from "../monitor/builders.ts";
 import { oldFile, stalewatch } from "./commands.ts";
 
 const [CONFIG, LIMITS, PARENTS] = ["config.yaml", "limits.yaml", "parents.yaml"].map(oldFile) as [

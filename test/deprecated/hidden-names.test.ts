@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderFlagsPage } from "../../src/cli/index.ts";
 import { commands } from "../../src/cli/main.ts";
-import { folderOf } from "../dumps/files.ts";
+import { folderOf } from "../monitor/files/files.ts";
 import { OLD_CHECKS, stalewatch } from "./commands.ts";
 
 const ROOT = join(import.meta.dirname, "../..");

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
-import { defineInterval } from "../../src/controller/index.ts";
-import { type ControllerSources, Listener, statusApp } from "../../src/http/index.ts";
-import { testEnv } from "../http/env.ts";
+import { defineInterval } from "../../src/runtime/controller/index.ts";
+import { type ControllerSources, statusApp } from "../../src/runtime/status/index.ts";
+import { Listener } from "../../src/runtime/server/index.ts";
+import { testEnv } from "../runtime/server/env.ts";
 
 it("answers /api/v1/intervals with its own field names", async () => {
   const env = testEnv();

@@ -40,7 +40,9 @@ describe("paths", () => {
   it.each(documents())("in %s exist", (document) => expect(missingPaths(read(document))).toEqual([]));
 
   it("that do not exist are reported", () => {
-    expect(missingPaths("`src/index.ts`, `src/indices.ts`, `src/cache/`, `/metrics`")).toEqual(["src/indices.ts"]);
+    expect(missingPaths("`src/index.ts`, `src/indices.ts`, `src/runtime/cache/`, `/metrics`")).toEqual([
+      "src/indices.ts",
+    ]);
   });
 });
 

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { groupsOf, replayRecording } from "../../src/jobs/index.ts";
+import { groupsOf } from "../../src/monitor/findings/index.ts";
+import { replayRecording } from "../../src/monitor/files/index.ts";
 import { fieldCases } from "./field-cases.ts";
 import { outcomeOf } from "./outcome.ts";
 import { msAt } from "./time.ts";

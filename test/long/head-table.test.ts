@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { followBusyType } from "../lag/busy-type.ts";
+import { followBusyType } from "../monitor/lag/busy-type.ts";
 
 test("a head table uses less than 2 MB after a day with 2,000 events per second, and still gives precise answers", () => {
   const { events, bytes, wrong, states } = followBusyType(24);

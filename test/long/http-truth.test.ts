@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type Clock, seededRandom, systemClock } from "../../src/base/index.ts";
-import { type Cluster, loadCluster } from "../../src/kube/index.ts";
+import { type Clock, seededRandom, systemClock } from "../../src/runtime/base/index.ts";
+import { type Cluster, loadCluster } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { TemporaryFiles } from "../kube/temporary-files.ts";
-import { clusterTrial, type Outcome, sumOf } from "../lag/cluster-trial.ts";
+import { TemporaryFiles } from "../runtime/kube/temporary-files.ts";
+import { clusterTrial, type Outcome, sumOf } from "../monitor/lag/cluster-trial.ts";
 
 const TRIALS = 200;
 /** Number of concurrent trials. They mostly wait. */
@@ -18,7 +18,7 @@ const preciseClock: Clock = {
   setTimer: (run, delayMs, options) => systemClock.setTimer(run, delayMs, options),
 };
 
-/** Runs the trial of test/lag/cluster-truth.test.ts over HTTP and in real time. */
+/** Runs the trial of test/monitor/lag/cluster-truth.test.ts over HTTP and in real time. */
 async function trial(seed: number, files: TemporaryFiles): Promise<Outcome> {
   await using cluster = await EmbeddedCluster.start({ clock: preciseClock, http: true, replicas: 2 });
   const open: Cluster[] = [];

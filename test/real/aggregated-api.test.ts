@@ -3,7 +3,7 @@ import { createServer as createPlainServer } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { Diagnosis } from "../../src/sidecar/index.ts";
+import type { Diagnosis } from "../../src/monitor/doctor/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

@@ -1,9 +1,9 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { Informer, type InformerStatus } from "../../src/cache/index.ts";
-import { defineResource, KubeClient, loadCluster, type Resource, resources } from "../../src/kube/index.ts";
-import { catalog, PrometheusMeter } from "../../src/telemetry/index.ts";
+import { Informer, type InformerStatus } from "../../src/runtime/cache/index.ts";
+import { defineResource, KubeClient, loadCluster, type Resource, resources } from "../../src/runtime/kube/index.ts";
+import { catalog, PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
 import {
   Authority,
   type ClusterAccess,

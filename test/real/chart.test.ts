@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { dashboardFiles, ruleFile } from "../../src/mixin/index.ts";
+import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
 import {
   clusterTools,

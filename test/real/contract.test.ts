@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { defineResource, KubeClient } from "../../src/kube/index.ts";
+import { defineResource, KubeClient } from "../../src/runtime/kube/index.ts";
 import { contract } from "../contract/contract.ts";
 import { HttpsTransport } from "../contract/https-transport.ts";
 import type { ContractTarget } from "../contract/target.ts";
-import { recordingEnv } from "../kube/recording-env.ts";
+import { recordingEnv } from "../runtime/kube/recording-env.ts";
 import { clusterTools, describeReal, eventually, pause, RealCluster, requireTool } from "./harness/index.ts";
 
 const TICK_MS = 50;

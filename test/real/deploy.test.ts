@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import type { Diagnosis } from "../../src/sidecar/index.ts";
+import type { Diagnosis } from "../../src/monitor/doctor/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

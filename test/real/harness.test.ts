@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { Controller } from "../../src/controller/index.ts";
+import { Controller } from "../../src/runtime/controller/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

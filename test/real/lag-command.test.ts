@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CachesAnswer } from "../../src/http/index.ts";
+import type { CachesAnswer } from "../../src/runtime/status/index.ts";
 import {
   clusterTools,
   ControllerManager,

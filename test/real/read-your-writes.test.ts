@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Controller, ControllerGroup } from "../../src/controller/index.ts";
-import { type Cluster, KubeClient, loadCluster, resources } from "../../src/kube/index.ts";
-import { catalog, PrometheusMeter } from "../../src/telemetry/index.ts";
+import { Controller, ControllerGroup } from "../../src/runtime/controller/index.ts";
+import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
+import { catalog, PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CachesAnswer, CacheView } from "../../src/http/index.ts";
+import type { CachesAnswer, CacheView } from "../../src/runtime/status/index.ts";
 import { clusterTools, describeReal, eventually, pause, RealCluster, sampleOf, Sidecar } from "./harness/index.ts";
 import { createJob, forEach, jobNames, serverVersions } from "./jobs.ts";
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Finding } from "../../src/jobs/index.ts";
+import type { Finding } from "../../src/monitor/findings/index.ts";
 import { headOf, type Monitoring, scrapeJobs, startMonitoring, textOf } from "./alerts/monitoring.ts";
 import {
   clusterTools,

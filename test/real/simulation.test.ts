@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { resources } from "../../src/kube/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../src/testing/index.ts";
 import {
   type ClusterAccess,

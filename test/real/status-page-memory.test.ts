@@ -1,11 +1,11 @@
 import { type ClientRequest, get } from "node:http";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { JobsAnswer } from "../../src/http/index.ts";
-import { resources } from "../../src/kube/index.ts";
+import type { JobsAnswer } from "../../src/runtime/status/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../dumps/files.ts";
-import { addJob, addPod } from "../jobs/evaluator/rig.ts";
+import { folderOf } from "../monitor/files/files.ts";
+import { addJob, addPod } from "../monitor/evaluation/rig.ts";
 import { pause } from "./harness/index.ts";
 import { ObservedSidecar } from "./reliability/observed-sidecar.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { renderTable } from "../../src/cli/output.ts";
-import type { Recommendation } from "../../src/tuning/index.ts";
+import type { Recommendation } from "../../src/runtime/tuning/index.ts";
 import { Daemon, freePort } from "./harness/daemon.ts";
 import {
   clusterTools,

@@ -1,4 +1,4 @@
-import type { ExchangeRequest, Transport } from "../../src/base/index.ts";
+import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
 
 export interface Answer {
   readonly status: number;

@@ -1,8 +1,8 @@
-import { checks } from "../../jobs/index.ts";
-import { alerts } from "../../mixin/index.ts";
-import type { Command, CommandEntry } from "../command.ts";
+import { checks } from "../../monitor/checks/index.ts";
+import { alerts } from "../../monitor/mixin/index.ts";
+import type { Command, CommandEntry } from "./definition.ts";
 import { EXIT, unknownName } from "../errors.ts";
-import { type FlagTable, nameOf } from "../flags/flag.ts";
+import { type FlagTable, nameOf } from "../flags/definition.ts";
 
 /** The words that can follow a command. */
 interface Words {

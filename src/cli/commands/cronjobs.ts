@@ -1,9 +1,10 @@
-import { omitUndefined, systemClock, version } from "../../base/index.ts";
-import type { CronJobsAnswer } from "../../http/index.ts";
-import { cronJobsIn, listCluster, unreadOfCronJobs, UnreadParts } from "../../jobs/index.ts";
-import { resources } from "../../kube/index.ts";
-import type { Command, Context } from "../command.ts";
-import { renderCronJobs } from "../cronjobs-table.ts";
+import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
+import type { CronJobsAnswer } from "../../runtime/status/index.ts";
+import { cronJobsIn } from "../../monitor/cronjobs/index.ts";
+import { listCluster, unreadOfCronJobs, UnreadParts } from "../../monitor/evaluation/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
+import type { Command, Context } from "./definition.ts";
+import { renderCronJobs } from "../tables/cronjobs.ts";
 import { UsageError } from "../errors.ts";
 import {
   clusterFlags,
@@ -17,7 +18,7 @@ import {
 } from "../flags/common.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { querySidecar } from "../sidecar-client.ts";
+import { querySidecar } from "../clients/sidecar.ts";
 import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 import { fileFlags, type FileSettings, namespacesOf, readFiles } from "./jobs.ts";
 

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { dashboardFiles, type MixinSettings } from "../../mixin/index.ts";
-import type { Command } from "../command.ts";
+import { dashboardFiles, type MixinSettings } from "../../monitor/mixin/index.ts";
+import type { Command } from "./definition.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { mixinFlags, ruleFlags } from "../flags/mixin.ts";
 

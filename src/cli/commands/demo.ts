@@ -1,13 +1,13 @@
-import { version } from "../../base/index.ts";
-import { stopOnSignals } from "../../controller/index.ts";
+import { version } from "../../runtime/base/index.ts";
+import { stopOnSignals } from "../../runtime/controller/index.ts";
 import { runDemo } from "../../demo/index.ts";
-import type { Command } from "../command.ts";
+import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
-import { duration, flag } from "../flags/flag.ts";
+import { duration, flag } from "../flags/definition.ts";
 import { logFlags, type LogSettings, openLog } from "../flags/run.ts";
-import { renderJobs } from "../jobs-table.ts";
-import { renderLag } from "../lag-table.ts";
-import { renderAdvice } from "../tune-text.ts";
+import { renderJobs } from "../tables/jobs.ts";
+import { renderLag } from "../tables/lag.ts";
+import { renderAdvice } from "../tables/tune.ts";
 
 type DemoSettings = LogSettings & { readonly forMs?: number };
 

@@ -1,8 +1,8 @@
-import { oneLine, systemClock } from "../../base/index.ts";
-import { isSecured } from "../../http/index.ts";
-import type { Cluster } from "../../kube/index.ts";
-import { type Diagnosis, examine } from "../../sidecar/index.ts";
-import type { Command } from "../command.ts";
+import { oneLine, systemClock } from "../../runtime/base/index.ts";
+import { isSecured } from "../../runtime/server/index.ts";
+import type { Cluster } from "../../runtime/kube/index.ts";
+import { type Diagnosis, examine } from "../../monitor/doctor/index.ts";
+import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../flags/run.ts";

@@ -1,8 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { type CheckInfo, checks, renamedCheck, renderCheckInfo } from "../../jobs/index.ts";
-import { alerts as alertRules, ruleFile } from "../../mixin/index.ts";
-import type { Command } from "../command.ts";
+import { type CheckInfo, checks, renderCheckInfo } from "../../monitor/checks/index.ts";
+import { renamedCheck } from "../../monitor/evaluation/index.ts";
+import { alerts as alertRules, ruleFile } from "../../monitor/mixin/index.ts";
+import type { Command } from "./definition.ts";
 import { renamedAlert } from "../deprecated.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";

@@ -1,21 +1,19 @@
-import { omitUndefined, StalewatchError, systemClock, version } from "../../base/index.ts";
-import type { JobsAnswer } from "../../http/index.ts";
+import { omitUndefined, StalewatchError, systemClock, version } from "../../runtime/base/index.ts";
+import type { JobsAnswer } from "../../runtime/status/index.ts";
 import {
   CREATE_DUMP,
   type Dump,
   dumpName,
   type DumpProgress,
-  evaluateCluster,
   evaluateDump,
-  groupsOf,
-  needsAttention,
   type Note,
-  type OwnerOptions,
   readDump,
-  withoutTerminationMessage,
-} from "../../jobs/index.ts";
-import { type Resource, resources } from "../../kube/index.ts";
-import type { Command, Context } from "../command.ts";
+} from "../../monitor/files/index.ts";
+import { evaluateCluster } from "../../monitor/evaluation/index.ts";
+import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
+import type { OwnerOptions } from "../../monitor/objects/index.ts";
+import { type Resource, resources } from "../../runtime/kube/index.ts";
+import type { Command, Context } from "./definition.ts";
 import { withLogs } from "../container-logs.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import {
@@ -29,11 +27,11 @@ import {
   type SidecarSettings,
   terminationMessagesFlag,
 } from "../flags/common.ts";
-import { flag, type Flags, list, text, time, toggle } from "../flags/flag.ts";
-import { renderJobs } from "../jobs-table.ts";
+import { flag, type Flags, list, text, time, toggle } from "../flags/definition.ts";
+import { renderJobs } from "../tables/jobs.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { querySidecar } from "../sidecar-client.ts";
+import { querySidecar } from "../clients/sidecar.ts";
 import { showProgress, warn } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 

@@ -1,20 +1,20 @@
-import { formatDuration, isAbort, resolveEnv, sleep, systemClock, version } from "../../base/index.ts";
-import { stopOnSignals } from "../../controller/index.ts";
-import type { CachesAnswer, CacheView } from "../../http/index.ts";
-import { KubeClient } from "../../kube/index.ts";
-import { WHO_EXPORTS_VERSIONS } from "../../lag/index.ts";
-import { ClusterMonitor } from "../../sidecar/index.ts";
-import type { Command, Context } from "../command.ts";
+import { formatDuration, isAbort, resolveEnv, sleep, systemClock, version } from "../../runtime/base/index.ts";
+import { stopOnSignals } from "../../runtime/controller/index.ts";
+import type { CachesAnswer, CacheView } from "../../runtime/status/index.ts";
+import { KubeClient } from "../../runtime/kube/index.ts";
+import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
+import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
+import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
-import { duration, flag, type Flags, type FlagTable, nameOf, toggle } from "../flags/flag.ts";
+import { duration, flag, type Flags, type FlagTable, nameOf, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
-import { renderLag } from "../lag-table.ts";
+import { renderLag } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { querySidecar } from "../sidecar-client.ts";
+import { querySidecar } from "../clients/sidecar.ts";
 import { showProgress, type Terminal, warn } from "../terminal.ts";
 
 /** Flags that would have no effect with `--sidecar`. */

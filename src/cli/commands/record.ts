@@ -1,11 +1,11 @@
-import { systemClock, systemRandom, version } from "../../base/index.ts";
-import { stopOnSignals } from "../../controller/index.ts";
-import { record } from "../../jobs/index.ts";
-import { KubeClient } from "../../kube/index.ts";
-import type { Command } from "../command.ts";
+import { systemClock, systemRandom, version } from "../../runtime/base/index.ts";
+import { stopOnSignals } from "../../runtime/controller/index.ts";
+import { record } from "../../monitor/files/index.ts";
+import { KubeClient } from "../../runtime/kube/index.ts";
+import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { clusterFlags, type ClusterSettings, scopeFlags, type ScopeSettings } from "../flags/common.ts";
-import { duration, flag, text } from "../flags/flag.ts";
+import { duration, flag, text } from "../flags/definition.ts";
 import { ownersFlag } from "../flags/owners.ts";
 import type { RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";

@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
-import { operatorRules, ruleFile, type RuleSettings } from "../../mixin/index.ts";
-import type { Command } from "../command.ts";
+import { operatorRules, ruleFile, type RuleSettings } from "../../monitor/mixin/index.ts";
+import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
-import { toggle } from "../flags/flag.ts";
+import { toggle } from "../flags/definition.ts";
 import { ruleFlags } from "../flags/mixin.ts";
 
 export const command: Command<RuleSettings & { readonly operator: boolean }> = {

@@ -1,8 +1,8 @@
-import { version } from "../../base/index.ts";
-import { stopOnSignals } from "../../controller/index.ts";
-import { loadClusterWithoutSecrets } from "../../kube/index.ts";
-import { Sidecar } from "../../sidecar/index.ts";
-import type { Command } from "../command.ts";
+import { version } from "../../runtime/base/index.ts";
+import { stopOnSignals } from "../../runtime/controller/index.ts";
+import { loadClusterWithoutSecrets } from "../../runtime/kube/index.ts";
+import { Sidecar } from "../../monitor/sidecar/index.ts";
+import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { metricsAddress, openLog, runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets } from "../flags/targets.ts";

@@ -1,28 +1,26 @@
-import { formatDuration, omitUndefined, oneLine, pluralize } from "../../base/index.ts";
-import type { SyncPeriodAnswer } from "../../http/index.ts";
-import type { Series } from "../../lag/index.ts";
+import { formatDuration, omitUndefined, oneLine, pluralize } from "../../runtime/base/index.ts";
+import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
+import type { Series } from "../../monitor/targets/index.ts";
+import { controllerNames, measureWithPrometheus, type Query } from "../../monitor/workload/index.ts";
 import {
-  controllerNames,
   type Inputs,
   inputsFrom,
   type Measurement,
-  measureWithPrometheus,
   predictOrSimulate,
-  type Query,
   recommend,
   type Values,
   WEEK_SECONDS,
-} from "../../tuning/index.ts";
-import type { Command, Context } from "../command.ts";
+} from "../../runtime/tuning/index.ts";
+import type { Command, Context } from "./definition.ts";
 import { EXIT, unknownName, UsageError } from "../errors.ts";
 import { sidecarFlags, type SidecarSettings } from "../flags/common.ts";
-import { type Flags, toggle } from "../flags/flag.ts";
+import { type Flags, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { connectPrometheus } from "../prometheus-client.ts";
-import { querySidecar } from "../sidecar-client.ts";
-import { renderRecommendation } from "../tune-text.ts";
+import { connectPrometheus } from "../clients/prometheus.ts";
+import { querySidecar } from "../clients/sidecar.ts";
+import { renderRecommendation } from "../tables/tune.ts";
 
 interface TuneSettings extends Partial<Values>, PrometheusSettings, SidecarSettings, OutputSettings {
   readonly explain: boolean;

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { version } from "../../base/index.ts";
-import type { Command } from "../command.ts";
+import { version } from "../../runtime/base/index.ts";
+import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 

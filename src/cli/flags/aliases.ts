@@ -1,5 +1,5 @@
 import { deprecatedFlagsOf } from "../deprecated.ts";
-import { type Flag, type FlagTable, list, nameOf, text } from "./flag.ts";
+import { type Flag, type FlagTable, list, nameOf, text } from "./definition.ts";
 
 /** A deprecated flag. It sets a current flag, or has no effect. */
 export type Alias = { readonly flag: Flag<unknown> } & (

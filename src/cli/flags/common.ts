@@ -1,5 +1,6 @@
-import { isTimeZone, type OwnerOptions, type ThresholdRules } from "../../jobs/index.ts";
-import { duration, flag, type Flag, type Flags, list, text, toggle } from "./flag.ts";
+import { isTimeZone, type OwnerOptions } from "../../monitor/objects/index.ts";
+import type { ThresholdRules } from "../../monitor/findings/index.ts";
+import { duration, flag, type Flag, type Flags, list, text, toggle } from "./definition.ts";
 import { ownersFlag } from "./owners.ts";
 import { thresholdsFlag } from "./thresholds.ts";
 

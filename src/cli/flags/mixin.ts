@@ -1,7 +1,13 @@
-import { parseDuration } from "../../base/index.ts";
-import { type AlertRule, alerts, isSelector, type MixinSettings, type RuleSettings } from "../../mixin/index.ts";
+import { parseDuration } from "../../runtime/base/index.ts";
+import {
+  type AlertRule,
+  alerts,
+  isSelector,
+  type MixinSettings,
+  type RuleSettings,
+} from "../../monitor/mixin/index.ts";
 import { unknownName } from "../errors.ts";
-import { duration, flag, type Flags, list, number, oneOf, text, type ValueType } from "./flag.ts";
+import { duration, flag, type Flags, list, number, oneOf, text, type ValueType } from "./definition.ts";
 
 const selector: ValueType<string> = {
   parse(value) {

@@ -1,7 +1,13 @@
-import { omitUndefined } from "../../base/index.ts";
-import { captfOwners, genericOwner, type OwnerOptions, type OwnerRules, type OwnerSchedule } from "../../jobs/index.ts";
-import { isRecord, isSecret, NEVER_READS_SECRETS } from "../../kube/index.ts";
-import type { Flag, ParseContext } from "./flag.ts";
+import { omitUndefined } from "../../runtime/base/index.ts";
+import {
+  captfOwners,
+  genericOwner,
+  type OwnerOptions,
+  type OwnerRules,
+  type OwnerSchedule,
+} from "../../monitor/objects/index.ts";
+import { isRecord, isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
+import type { Flag, ParseContext } from "./definition.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const ownersFlag: Flag<OwnerOptions> = {

@@ -1,4 +1,4 @@
-import { flag, type Flags, text } from "./flag.ts";
+import { flag, type Flags, text } from "./definition.ts";
 
 export interface PrometheusSettings {
   readonly prometheus?: string;

@@ -1,8 +1,8 @@
-import type { Log } from "../../base/index.ts";
-import { defaultMetricsAddress } from "../../http/index.ts";
-import { type Cluster, isSecret, NEVER_READS_SECRETS } from "../../kube/index.ts";
-import { defaults, type SidecarOptions, type WatchedResource } from "../../sidecar/index.ts";
-import { createLog } from "../../telemetry/index.ts";
+import type { Log } from "../../runtime/base/index.ts";
+import { defaultMetricsAddress } from "../../runtime/server/index.ts";
+import { type Cluster, isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
+import { defaults, type SidecarOptions, type WatchedResource } from "../../monitor/sidecar/index.ts";
+import { createLog } from "../../runtime/telemetry/index.ts";
 import type { Terminal } from "../terminal.ts";
 import {
   checkFlags,
@@ -25,7 +25,7 @@ import {
   oneOf,
   text,
   toggle,
-} from "./flag.ts";
+} from "./definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "./prometheus.ts";
 import { variableOf } from "./settings.ts";
 import { targetFlags, type TargetSettings } from "./targets.ts";

@@ -1,5 +1,5 @@
 import type { Alias } from "./aliases.ts";
-import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag } from "./flag.ts";
+import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag } from "./definition.ts";
 
 export interface Sources {
   /** Values that commander has read from the command line. */

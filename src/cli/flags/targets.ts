@@ -1,8 +1,7 @@
-import { omitUndefined, oneLine, withoutCredentials } from "../../base/index.ts";
-import { type Cluster, KubeClient } from "../../kube/index.ts";
+import { omitUndefined, oneLine, withoutCredentials } from "../../runtime/base/index.ts";
+import { type Cluster, KubeClient } from "../../runtime/kube/index.ts";
 import {
   ApiServerMetrics,
-  type CacheScope,
   isMetricsPath,
   MetricsEndpoint,
   type MetricsEndpointOptions,
@@ -11,11 +10,12 @@ import {
   prometheusTargets,
   type Target,
   type TargetGroup,
-} from "../../lag/index.ts";
-import { defaults } from "../../sidecar/index.ts";
+} from "../../monitor/targets/index.ts";
+import type { CacheScope } from "../../monitor/lag/index.ts";
+import { defaults } from "../../monitor/sidecar/index.ts";
 import { UsageError } from "../errors.ts";
-import { connectPrometheus, prometheusUrl } from "../prometheus-client.ts";
-import { duration, type Flag, flag, type Flags, list, oneOf, text, toggle } from "./flag.ts";
+import { connectPrometheus, prometheusUrl } from "../clients/prometheus.ts";
+import { duration, type Flag, flag, type Flags, list, oneOf, text, toggle } from "./definition.ts";
 import type { PrometheusSettings } from "./prometheus.ts";
 import { Entry } from "./yaml.ts";
 

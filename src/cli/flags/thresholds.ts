@@ -1,9 +1,11 @@
-import { oneLine, parseDuration } from "../../base/index.ts";
-import { checks, renamedCheck, type ThresholdRule, type ThresholdRules } from "../../jobs/index.ts";
-import { parseLabelSelector } from "../../kube/index.ts";
+import { oneLine, parseDuration } from "../../runtime/base/index.ts";
+import { checks } from "../../monitor/checks/index.ts";
+import { renamedCheck } from "../../monitor/evaluation/index.ts";
+import type { ThresholdRule, ThresholdRules } from "../../monitor/findings/index.ts";
+import { parseLabelSelector } from "../../runtime/kube/index.ts";
 import { DEPRECATED_CHECK_KEY } from "../deprecated.ts";
 import { unknownName, UsageError } from "../errors.ts";
-import type { Flag, ParseContext } from "./flag.ts";
+import type { Flag, ParseContext } from "./definition.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const thresholdsFlag: Flag<ThresholdRules> = {

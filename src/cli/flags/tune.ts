@@ -1,4 +1,4 @@
-import { durationText, type Values } from "../../tuning/index.ts";
+import { durationText, type Values } from "../../runtime/tuning/index.ts";
 import {
   duration,
   durationOrZero,
@@ -10,7 +10,7 @@ import {
   oneOf,
   toggle,
   type ValueType,
-} from "./flag.ts";
+} from "./definition.ts";
 
 /** Also accepts days, as Prometheus does. */
 function inSeconds(milliseconds: ValueType<number>): ValueType<number> {

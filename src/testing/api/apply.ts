@@ -1,4 +1,4 @@
-import { pluralize } from "../../base/index.ts";
+import { pluralize } from "../../runtime/base/index.ts";
 import { badRequest, invalidOptions, StatusError, unsupportedMediaType } from "../errors.ts";
 import { fromParts, partsOf, pathOfPart, TYPES_WITH_SCHEMA } from "../storage/field-schema.ts";
 import {

@@ -1,6 +1,6 @@
 import { type Fields, isMap } from "../storage/values.ts";
-import { messageOf } from "../../base/index.ts";
-import type { Shape } from "../../kube/index.ts";
+import { messageOf } from "../../runtime/base/index.ts";
+import type { Shape } from "../../runtime/kube/index.ts";
 import { badRequest, unsupportedMediaType } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import { readProtobuf, UnknownFieldError } from "../wire/protobuf-reader.ts";

@@ -1,4 +1,4 @@
-import { type Field, type KubeObject, message, objectMetaShape, shape, type Shape } from "../../kube/index.ts";
+import { type Field, type KubeObject, message, objectMetaShape, shape, type Shape } from "../../runtime/kube/index.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
 import { SUBRESOURCES } from "./subresources.ts";
 

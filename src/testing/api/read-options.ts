@@ -1,5 +1,5 @@
-import { StalewatchError } from "../../base/index.ts";
-import { type FieldRequirement, parseFieldSelector, parseLabelSelector } from "../../kube/index.ts";
+import { StalewatchError } from "../../runtime/base/index.ts";
+import { type FieldRequirement, parseFieldSelector, parseLabelSelector } from "../../runtime/kube/index.ts";
 import { badRequest, invalidOptions, StatusError } from "../errors.ts";
 import type { FieldCause, ServedResource } from "../storage/served-resource.ts";
 import type { StoredObject } from "../storage/store.ts";

@@ -1,4 +1,4 @@
-import { keyOf } from "../../kube/index.ts";
+import { keyOf } from "../../runtime/kube/index.ts";
 import { badRequest, expired, notFound, StatusError, tooLargeVersion } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Store, StoredObject } from "../storage/store.ts";

@@ -1,4 +1,4 @@
-import type { Clock, Random } from "../../base/index.ts";
+import type { Clock, Random } from "../../runtime/base/index.ts";
 import { methodNotAllowed, noSuchResource } from "../errors.ts";
 import type { RequestFaults } from "../faults/request-faults.ts";
 import type { ObjectDeleter } from "../storage/object-deleter.ts";

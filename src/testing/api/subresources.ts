@@ -1,4 +1,4 @@
-import { keyOf } from "../../kube/index.ts";
+import { keyOf } from "../../runtime/kube/index.ts";
 import { invalid, methodNotAllowed, notFound } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";
 import { type ServedResource, servedResource } from "../storage/served-resource.ts";

@@ -1,4 +1,4 @@
-import { keyOf, type ObjectRef } from "../../kube/index.ts";
+import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { badRequest, conflict, invalid, invalidOptions, notFound, StatusError } from "../errors.ts";
 import { changedFields } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";

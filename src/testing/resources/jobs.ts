@@ -1,6 +1,6 @@
 import type { Fields } from "../storage/values.ts";
 import { isDeepStrictEqual } from "node:util";
-import { formatDuration } from "../../base/index.ts";
+import { formatDuration } from "../../runtime/base/index.ts";
 import type { FieldCause, ResourceRules } from "../storage/served-resource.ts";
 import type { StoredObject } from "../storage/store.ts";
 import { defaults, fieldsOf, immutable, itemsOf, mapAt, numberOf, required, textOf } from "./fields.ts";

@@ -8,7 +8,7 @@ import {
   keyOf,
   type Pod,
   resources,
-} from "../../kube/index.ts";
+} from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";

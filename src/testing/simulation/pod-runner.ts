@@ -1,5 +1,5 @@
-import type { Timer } from "../../base/index.ts";
-import { type Condition, keyOf, type Pod, type PodStatus, resources } from "../../kube/index.ts";
+import type { Timer } from "../../runtime/base/index.ts";
+import { type Condition, keyOf, type Pod, type PodStatus, resources } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";

@@ -1,4 +1,4 @@
-import { type KubeObject, resources } from "../../kube/index.ts";
+import { type KubeObject, resources } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 

@@ -1,5 +1,5 @@
-import type { Clock } from "../../base/index.ts";
-import { keyOf, type OwnerReference } from "../../kube/index.ts";
+import type { Clock } from "../../runtime/base/index.ts";
+import { keyOf, type OwnerReference } from "../../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
 import type { ServedResource, ResourceRegistry } from "./served-resource.ts";

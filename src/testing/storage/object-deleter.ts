@@ -1,5 +1,5 @@
-import type { Clock } from "../../base/index.ts";
-import { keyOf, type ObjectRef } from "../../kube/index.ts";
+import type { Clock } from "../../runtime/base/index.ts";
+import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { notFound, preconditionFailed } from "../errors.ts";
 import type { ServedResource } from "./served-resource.ts";
 import type { Store, StoredMeta, StoredObject } from "./store.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Clock, Random } from "../../base/index.ts";
-import { keyOf, type ObjectRef } from "../../kube/index.ts";
+import type { Clock, Random } from "../../runtime/base/index.ts";
+import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { alreadyExists, badRequest, conflict, invalid, notFound, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
 import type { FieldCause, ServedResource } from "./served-resource.ts";

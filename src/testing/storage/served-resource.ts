@@ -1,5 +1,5 @@
-import { StalewatchError } from "../../base/index.ts";
-import type { Shape } from "../../kube/index.ts";
+import { StalewatchError } from "../../runtime/base/index.ts";
+import type { Shape } from "../../runtime/kube/index.ts";
 import type { StoredObject } from "./store.ts";
 
 /** One reason for a validation error, as in `Status.details.causes`. */

@@ -1,5 +1,5 @@
-import type { Clock } from "../../base/index.ts";
-import type { ObjectMeta } from "../../kube/index.ts";
+import type { Clock } from "../../runtime/base/index.ts";
+import type { ObjectMeta } from "../../runtime/kube/index.ts";
 import type { ServedResource } from "./served-resource.ts";
 
 export interface StoreOptions {

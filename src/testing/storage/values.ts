@@ -1,4 +1,4 @@
-import type { Random } from "../../base/index.ts";
+import type { Random } from "../../runtime/base/index.ts";
 import type { FieldCause } from "./served-resource.ts";
 import type { StoredMeta } from "./store.ts";
 

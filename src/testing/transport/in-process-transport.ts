@@ -1,4 +1,4 @@
-import type { Clock, ExchangeRequest, ExchangeResponse, Timer, Transport } from "../../base/index.ts";
+import type { Clock, ExchangeRequest, ExchangeResponse, Timer, Transport } from "../../runtime/base/index.ts";
 import type { Activity } from "../activity.ts";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
 import { connectionReset, idleTimeout } from "../errors.ts";

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../base/index.ts";
+import type { Clock, Timer } from "../../runtime/base/index.ts";
 import type { Selection } from "../api/read-options.ts";
 import { type ApiStatus, connectionReset } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";

@@ -1,4 +1,4 @@
-import { type Clock, formatDuration } from "../../base/index.ts";
+import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { Column, ServedResource } from "../storage/served-resource.ts";
 import type { ChangeType, StoredObject } from "../storage/store.ts";

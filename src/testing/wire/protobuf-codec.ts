@@ -1,5 +1,5 @@
 import { type Fields } from "../storage/values.ts";
-import type { Field, Shape } from "../../kube/index.ts";
+import type { Field, Shape } from "../../runtime/kube/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { ChangeType, StoredObject } from "../storage/store.ts";

@@ -1,5 +1,5 @@
 import { type Fields } from "../storage/values.ts";
-import type { Field, Shape } from "../../kube/index.ts";
+import type { Field, Shape } from "../../runtime/kube/index.ts";
 
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;

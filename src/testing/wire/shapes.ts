@@ -14,7 +14,7 @@ import {
   type Shape,
   string,
   strings,
-} from "../../kube/index.ts";
+} from "../../runtime/kube/index.ts";
 
 /** PartialObjectMetadata. */
 export const metadataOnlyShape: Shape<unknown> = untyped({ metadata: message(1, objectMetaShape) });

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { noopLog } from "../../../src/base/index.ts";
+import { noopLog } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval, loadCluster, Manager, resources } from "../../../src/index.ts";
-import { checks } from "../../../src/jobs/index.ts";
+import { checks } from "../../../src/monitor/checks/index.ts";
 import {
   ControllerManager,
   DelayingProxy,

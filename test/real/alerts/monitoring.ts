@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { parse } from "yaml";
-import { ruleFile } from "../../../src/mixin/index.ts";
+import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { Alertmanager, Prometheus, type PrometheusOptions } from "../harness/index.ts";
 
 /** All durations of the rules, the sidecar and Alertmanager are divided by this. */

@@ -1,4 +1,4 @@
-import { dashboardFiles } from "../../../src/mixin/index.ts";
+import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
 import type { Prometheus } from "../harness/index.ts";
 
 interface Panel {

@@ -1,4 +1,4 @@
-import { MetricsServer } from "../../lag/metrics-server.ts";
+import { MetricsServer } from "../../monitor/targets/metrics-server.ts";
 import { type ControllerManager, samplesOf } from "../harness/index.ts";
 
 export interface RelayedScrape {

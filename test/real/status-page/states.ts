@@ -1,6 +1,6 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { noopLog } from "../../../src/base/index.ts";
+import { noopLog } from "../../../src/runtime/base/index.ts";
 import { ExternalController } from "../../../src/demo/external-controller.ts";
 import { loadCluster } from "../../../src/index.ts";
 import { Kubelet, type PodStep, RealCluster, Sidecar } from "../harness/index.ts";

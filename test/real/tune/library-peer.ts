@@ -1,7 +1,7 @@
 // Does what tools/real-components/cmd/resync-peer does, with this library and the same flags.
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { parseDuration } from "../../../src/base/index.ts";
+import { parseDuration } from "../../../src/runtime/base/index.ts";
 import { Controller, Manager, resources, stopOnSignals } from "../../../src/index.ts";
 
 const { values } = parseArgs({ strict: false });

@@ -1,0 +1,31 @@
+import type { Log } from "../../runtime/base/index.ts";
+import type { Flags, FlagTable } from "../flags/definition.ts";
+import type { Terminal } from "../terminal.ts";
+
+/** A command of `stalewatch`. Each file in commands/ exports one, and is loaded only to run that command or to print its help. */
+export interface Command<S> {
+  readonly flags: Flags<S>;
+  /** Flags that the file in `--config` may set. Defaults to `flags`. */
+  readonly fileFlags?: FlagTable;
+  /** A positional argument: "<FILE>" if it is required, otherwise "[FILE]". */
+  readonly argument?: readonly [usage: string, help: string];
+  readonly examples: readonly string[];
+  /** Set if standard error is a log. Remarks about the settings then go there. */
+  openLog?(settings: S, terminal: Terminal): Log;
+  /** Returns the exit code. Main prints the message of an error. */
+  run(settings: S, context: Context): Promise<number>;
+}
+
+export interface CommandEntry {
+  readonly name: string;
+  readonly summary: string;
+  readonly load: () => Promise<{ readonly command: object }>;
+}
+
+export interface Context {
+  readonly commands: readonly CommandEntry[];
+  readonly terminal: Terminal;
+  readonly argument: string | undefined;
+  /** Stops a command that runs until it is interrupted. Defaults to SIGINT and SIGTERM. */
+  readonly signal?: AbortSignal;
+}

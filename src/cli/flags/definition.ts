@@ -1,0 +1,191 @@
+import type { Command } from "commander";
+import { formatDuration, messageOf, oneLine, parseDuration, StalewatchError } from "../../runtime/base/index.ts";
+import { UsageError } from "../errors.ts";
+
+/**
+ * One setting. Users set it with the flag, with a STALEWATCH_ variable or in the configuration file. Flags are written as in the help:
+ * "-n, --namespace NAMESPACE", or "--all" for a switch.
+ */
+export interface Flag<T> {
+  readonly usage: string;
+  /** A fragment without a full stop. */
+  readonly help: string;
+  readonly default?: T;
+  /** Describes what happens without the flag, if `default` does not. */
+  readonly defaultHelp?: string;
+  /** Users can set it several times, as a comma-separated list, or as a list in the file. */
+  readonly repeatable?: boolean;
+  /** Where users can set it, if not everywhere. */
+  readonly only?: "flag" | "file";
+  /** Names of flags that users cannot combine with this one. */
+  readonly conflicts?: readonly string[];
+  /** Help and suggestions omit it. */
+  readonly hidden?: boolean;
+  /** Users can set it only with its variable or in the file. */
+  readonly withoutFlag?: boolean;
+  /** Throws an error that says what to use instead. */
+  parse(texts: readonly string[], context: ParseContext): T;
+  format(value: T): string;
+}
+
+export interface ParseContext {
+  /** The flag under the name that the user chose, such as `--owners`. */
+  readonly flag: string;
+  /** Tells the user about a deprecated name in the value. */
+  readonly note: (message: string) => void;
+}
+
+/** The flags that set the properties of S. A property without a default must be optional in S. */
+export type Flags<S> = { readonly [K in keyof S]-?: Flag<Exclude<S[K], undefined>> };
+
+/** Flags by the name of their property. */
+export type FlagTable = Readonly<Record<string, Flag<unknown>>>;
+
+/** Converts between a value and its text. */
+export interface ValueType<T> {
+  readonly parse: (text: string) => T;
+  readonly format?: (value: T) => string;
+}
+
+type FlagOptions<T> = Pick<Flag<T>, "default" | "defaultHelp" | "only" | "conflicts">;
+
+export function flag<T>(usage: string, help: string, type: ValueType<T>, options: FlagOptions<T> = {}): Flag<T> {
+  return {
+    usage,
+    help,
+    ...options,
+    parse: (texts) => type.parse(texts.at(-1) ?? ""),
+    format: (value) => type.format?.(value) ?? String(value),
+  };
+}
+
+export function list<T>(
+  usage: string,
+  help: string,
+  type: ValueType<T>,
+  options: FlagOptions<readonly T[]> = {},
+): Flag<readonly T[]> {
+  return {
+    default: [],
+    usage,
+    help,
+    ...options,
+    repeatable: true,
+    parse: (texts) => texts.map((text) => type.parse(text)),
+    format: (values) => values.map((value) => type.format?.(value) ?? String(value)).join(","),
+  };
+}
+
+/** A flag without a value. `--name=false` overrides a variable or the file. Defaults to false, unless `defaultHelp` is set. */
+export function toggle(usage: string, help: string, options: FlagOptions<boolean> = {}): Flag<boolean> {
+  const boolean = oneOf("true", "false");
+  return flag(
+    usage,
+    help,
+    { parse: (value) => boolean.parse(value) === "true" },
+    {
+      ...(options.defaultHelp === undefined ? { default: false } : {}),
+      ...options,
+    },
+  );
+}
+
+export const text: ValueType<string> = {
+  parse: (value) => (value === "" ? fail("use a value that is not empty") : value),
+};
+
+/** Milliseconds. */
+export const duration: ValueType<number> = {
+  parse: (value) => positive(parseDuration(value)),
+  format: formatDuration,
+};
+
+/** Milliseconds, or 0. */
+export const durationOrZero: ValueType<number> = {
+  parse: (value) => (/^0[a-z]*$/.test(value) ? 0 : duration.parse(value)),
+  format: (ms) => (ms === 0 ? "0" : formatDuration(ms)),
+};
+
+function positive(ms: number): number {
+  return ms > 0 ? ms : fail("use a duration above 0");
+}
+
+export function number(min: number, max: number): ValueType<number> {
+  return range(min, max, "a number", Number.isFinite);
+}
+
+export function integer(min: number, max: number): ValueType<number> {
+  return range(min, max, "an integer", Number.isInteger);
+}
+
+function range(min: number, max: number, what: string, isValid: (value: number) => boolean): ValueType<number> {
+  return {
+    parse(value) {
+      const parsed = value.trim() === "" ? Number.NaN : Number(value);
+      return isValid(parsed) && parsed >= min && parsed <= max ? parsed : fail(`use ${what} from ${min} to ${max}`);
+    },
+  };
+}
+
+export function oneOf<const V extends readonly string[]>(...values: V): ValueType<V[number]> {
+  return {
+    parse: (value) =>
+      values.find((other) => other === value) ?? fail(`use ${values.slice(0, -1).join(", ")} or ${values.at(-1)}`),
+  };
+}
+
+const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}:\d{2})$/;
+
+/** RFC 3339, as wall time in milliseconds. */
+export const time: ValueType<number> = {
+  parse(value) {
+    const ms = TIME.test(value) ? Date.parse(value) : Number.NaN;
+    return Number.isNaN(ms) ? fail("use a time with a time zone, such as 2026-01-02T03:04:05Z") : ms;
+  },
+  format: (ms) => new Date(ms).toISOString(),
+};
+
+function fail(message: string): never {
+  throw new Error(message);
+}
+
+export function nameOf({ usage }: Pick<Flag<unknown>, "usage">): string {
+  return /--([a-z-]+)/.exec(usage)?.[1] ?? "";
+}
+
+/** Parses the texts of a setting. `where` is how the user set it, such as `--sync-period` or `STALEWATCH_SYNC_PERIOD`. */
+export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: string, note: ParseContext["note"]): T {
+  try {
+    return flag.parse(texts, { flag: `--${nameOf(flag)}`, note });
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const remedy = error instanceof StalewatchError && error.remedy !== "" ? error.remedy : messageOf(error);
+    throw new UsageError(`invalid ${where} "${oneLine(texts.join(","))}"`, remedy);
+  }
+}
+
+export function declareFlags(command: Command, flags: FlagTable): void {
+  for (const flag of Object.values(flags)) {
+    if (flag.only === "file" || flag.withoutFlag) continue;
+    // Commander marks the value of a flag with brackets.
+    const usage = / [A-Z]/.test(flag.usage) ? flag.usage.replace(/ ([A-Z].*)$/, " <$1>") : `${flag.usage} [true|false]`;
+    const option = command.createOption(usage, helpOf(flag)).conflicts((flag.conflicts ?? []).map(attributeOf));
+    if (flag.repeatable) option.argParser((text: string, before: string[] | undefined) => [...(before ?? []), text]);
+    command.addOption(option.hideHelp(flag.hidden ?? false));
+  }
+}
+
+/** Name under which commander returns the value of a flag. */
+export function attributeOf(name: string): string {
+  return name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+function helpOf(flag: Flag<unknown>): string {
+  const value = defaultOf(flag);
+  return value === "" ? flag.help : `${flag.help} (defaults to ${value})`;
+}
+
+export function defaultOf(flag: Flag<unknown>): string {
+  const { default: value, defaultHelp } = flag;
+  return defaultHelp ?? (value === undefined || value === false ? "" : flag.format(value));
+}

@@ -1,0 +1,97 @@
+import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
+import type { JobsAnswer } from "../../runtime/status/index.ts";
+import type { Finding } from "../../monitor/findings/index.ts";
+import { renderTable } from "../output.ts";
+import { type Style, styled, type Terminal } from "../terminal.ts";
+import { mayHideFindings, notRead } from "../unread.ts";
+
+const HEADER = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
+const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow" };
+
+/** Renders findings, the next step for the first one, and how many objects are healthy. `namespaces` are those that the user selected. */
+export function renderJobs(
+  answer: JobsAnswer,
+  namespaces: readonly string[],
+  terminal: Pick<Terminal, "color">,
+): string {
+  const { findings, counts, objects, unread } = answer;
+  const { jobs = 0, pods = 0 } = objects;
+  const summary = `${renderCounts(answer)}.${notRead(unread)}\n`;
+  if (findings.length > 0)
+    return `${renderFindings(findings, terminal)}${findings.map(renderLog).join("")}\n${summary}`;
+  if (mayHideFindings(unread) || counts.unknown > 0) {
+    // The counts of a sidecar cover all its namespaces, and are not about one that it does not watch.
+    const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
+    return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
+  }
+  if (namespaces.length > 0 && jobs === 0 && pods === 0) {
+    // The namespace may be misspelled.
+    return `No Jobs found in ${namespaces.length === 1 ? "namespace" : "namespaces"} ${oneLine(namespaces.join(", "))}.${notRead(unread)}\n`;
+  }
+  return `No stuck Jobs found: ${summary}`;
+}
+
+function renderCounts({ findings, healthy, counts: { failed, unknown }, objects, unread }: JobsAnswer): string {
+  const ofAll = `of ${pluralize(objects["jobs"] ?? 0, "Job")}`;
+  const known = `${healthy} ${ofAll} healthy${unknown > 0 ? `, ${unknown} unknown` : ""}`;
+  // A failed Job that could not be evaluated has no finding either.
+  const isEarlier = !findings.some(({ state }) => state === "failed") && !mayHideFindings(unread);
+  const failures = failed > 0 ? `, ${failed} failed${isEarlier ? " earlier" : ""}` : "";
+  return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
+}
+
+function renderLog({ object, log }: Finding): string {
+  if (!log?.lines) return "";
+  const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
+  return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}`)}:\n${lines.join("")}`;
+}
+
+/** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
+export function renderFindings(findings: readonly Finding[], terminal: Pick<Terminal, "color">): string {
+  const byCause = Map.groupBy(findings, (finding) => (isOpen(finding) ? rowKeyOf(finding) : finding));
+  const table = renderTable(HEADER, [...byCause.values()].map(rowOf), (cell, column) => {
+    const style = column === "STATUS" ? COLORS[cell] : undefined;
+    return style === undefined ? cell : styled(terminal, style, cell);
+  });
+  const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
+  if (!next) return table;
+  return `${table}\nNext: ${oneLine(next.text)}\n${next.command === undefined ? "" : `  ${oneLine(next.command)}\n`}`;
+}
+
+/** The runs of one owner share a row if nothing but their names and ages differs. */
+function rowKeyOf(finding: Finding): string {
+  const { cause, object, owner, check } = finding;
+  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), whyOf(finding)]);
+}
+
+function isOpen({ state, silencedUntil }: Finding): boolean {
+  return state !== "pending" && silencedUntil === undefined;
+}
+
+function rowOf(findings: readonly Finding[]): readonly string[] {
+  const [first] = findings as readonly [Finding];
+  const namespaces = new Set(findings.map(({ object }) => object.namespace || "<none>"));
+  const kinds = new Set(findings.map(({ object }) => object.kind));
+  const { kind, name } = first.object;
+  const owner = first.cause === undefined ? ` of ${first.owner.kind}/${first.owner.name}` : "";
+  return [
+    namespaces.size === 1 ? [...namespaces].join("") : "<multiple>",
+    findings.length === 1
+      ? `${kind}/${name}`
+      : `${findings.length} ${kinds.size === 1 ? `${kind}s` : "objects"}${owner}`,
+    statusOf(first),
+    first.ageSeconds === null ? "unknown" : formatDuration(first.ageSeconds * 1_000),
+    first.check,
+    whyOf(first),
+  ];
+}
+
+function whyOf({ message, terminationMessage, causedBy }: Finding): string {
+  if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
+  return terminationMessage === undefined ? message : `${message}: ${terminationMessage}`;
+}
+
+function statusOf({ state, severity, silencedUntil }: Finding): string {
+  if (silencedUntil !== undefined) return "silenced";
+  return state === "stuck" || state === "failed" ? severity : state;
+}

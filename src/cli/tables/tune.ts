@@ -1,0 +1,85 @@
+import { oneLine, pluralize } from "../../runtime/base/index.ts";
+import { durationText, exactText, type Inputs, type Recommendation, usualPeriod } from "../../runtime/tuning/index.ts";
+import { type FlagTable, nameOf } from "../flags/definition.ts";
+import { inputFlags } from "../flags/tune.ts";
+import { renderTable } from "../output.ts";
+
+const WIDTH = 80;
+
+/** Renders the answer first, then its reasons, the setting to paste and the inputs, for a terminal of 80 columns. */
+export function renderRecommendation(answer: Recommendation): string {
+  if (answer.decision === "not-enough-data") return `No recommendation. This is missing:\n${bullets(answer.missing)}`;
+  return `${renderAdvice(answer)}${renderCapacity(answer)}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
+}
+
+export function renderAdvice(answer: Recommendation): string {
+  const apply = answer.apply
+    ?.split("\n")
+    .map((line) => `  ${oneLine(line)}\n`)
+    .join("");
+  return `${headline(answer)}\n${bullets(answer.reasons)}${apply ? `\nSet:\n${apply}` : ""}`;
+}
+
+function headline(answer: Recommendation): string {
+  const {
+    decision,
+    syncPeriodSeconds: today,
+    recommendedSeconds,
+    rangeSeconds,
+    shortestSafeSeconds,
+    workers,
+    inputs,
+  } = answer;
+  if (recommendedSeconds === null || rangeSeconds === null) {
+    const before = inputs.workers?.value;
+    return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (no sync period alone helps)`;
+  }
+  const [shortest, longest] = rangeSeconds;
+  const roundedUp = (seconds: number): string =>
+    durationText(usualPeriod(seconds, seconds <= recommendedSeconds ? Math.min(recommendedSeconds, longest) : longest));
+  const range = [...new Set([roundedUp(shortest), durationText(longest)])].join(" to ");
+  const before = today === null ? "unknown" : today === 0 ? "off" : exactText(today);
+  const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactText(recommendedSeconds)}`;
+  return `--sync-period: ${advice}    (recommended: ${range}; minimum: ${roundedUp(shortestSafeSeconds ?? 0)})`;
+}
+
+function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {
+  if (recommendedSeconds === null || mostObjects === null) return "";
+  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactText(recommendedSeconds)}.`;
+  const workers = workersNeeded === null ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
+  return `\n${wrapped(objects + workers)}`;
+}
+
+/** What could change the answer, and is not known. */
+function renderGaps({ inputs, recommendedSeconds, syncPeriodSeconds }: Recommendation): string {
+  const isLonger = (recommendedSeconds ?? 0) > (syncPeriodSeconds ?? 0);
+  const gaps = [
+    isLonger &&
+      !inputs.repairWithinSeconds &&
+      inputs.externalDrift?.source === "assumed" &&
+      "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
+    inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
+      "The configured period. Requeues can look like resyncs: set --sync-period.",
+    !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
+    !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
+  ].filter((gap) => gap !== false);
+  return gaps.length === 0 ? "" : `\nNot known:\n${bullets(gaps)}`;
+}
+
+/** Names each input by the flag that replaces it. */
+function renderInputs(inputs: Inputs): string {
+  const rows = Object.entries(inputFlags as FlagTable).flatMap(([name, flag]) => {
+    const input = inputs[name as keyof Inputs];
+    return input ? [[`--${nameOf(flag)}`, flag.format(input.value), input.source]] : [];
+  });
+  return renderTable(["INPUT", "VALUE", "SOURCE"], rows);
+}
+
+function bullets(texts: readonly string[]): string {
+  return texts.map((text) => wrapped(text, "  - ")).join("");
+}
+
+function wrapped(text: string, start = ""): string {
+  const lines = oneLine(text).match(new RegExp(`\\S.{0,${WIDTH - start.length - 1}}(?= |$)|\\S+`, "g")) ?? [];
+  return `${start}${lines.join(`\n${" ".repeat(start.length)}`)}\n`;
+}

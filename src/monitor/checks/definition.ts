@@ -1,0 +1,96 @@
+import { formatDuration } from "../../runtime/base/index.ts";
+import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
+import type { ClusterView } from "../objects/index.ts";
+import type { AgeThresholds, RawFinding } from "../findings/index.ts";
+
+/** Describes a check for users: in docs/checks.md, and in `stalewatch explain`. */
+export interface CheckInfo {
+  /** Stable id that says what is wrong, such as `image-pull`. */
+  readonly id: string;
+  /** A few words for alerts and tables. */
+  readonly title: string;
+  /** The problem in one sentence. */
+  readonly description: string;
+  /** The API fields that show the problem. */
+  readonly detects: string;
+  /** A similar state that is healthy, and that the check does not report. */
+  readonly healthyCase: string;
+  /** Why it happens, and why it does not end without help. */
+  readonly explanation: string;
+  /** What to do, in order. */
+  readonly remedy: readonly string[];
+  /** Ages from which a finding matters. Our proposals, unless one of the sources gives them. */
+  readonly thresholds: AgeThresholds;
+  /** Says when a finding has which severity. Needed if `thresholds` do not apply to every finding. */
+  readonly severity?: string;
+  /** What each reason says about the object. Completes the headline "Job export-1 is stuck: …". */
+  readonly reasons: Readonly<Record<string, string>>;
+  /** Other reasons that `kubectl` prints for the same problem. */
+  readonly kubectlReasons?: readonly string[];
+  /** Public reports of the problem. */
+  readonly sources: readonly string[];
+}
+
+/** Finds one problem in objects of type T. */
+export interface Check<T extends KubeObject> extends CheckInfo {
+  /**
+   * Returns undefined if the check finds nothing, or if it needs an object that is not known yet. Pure: the same objects and the same
+   * `now` (wall time in milliseconds) give the same result. `pending` is what earlier checks have found.
+   */
+  evaluate(
+    object: DeepReadonly<T>,
+    cluster: ClusterView,
+    now: number,
+    pending?: readonly RawFinding[],
+  ): RawFinding | undefined;
+  /** Time at which `evaluate` may find something although no object has changed. Undefined if only a change can make a difference. */
+  startsAt?(object: DeepReadonly<T>, cluster: ClusterView, now: number): number | undefined;
+}
+
+/** Checks that apply to objects in the same state. */
+export interface Stage<T extends KubeObject> {
+  /** The state, as docs/checks.md names it. */
+  readonly stage: string;
+  applies(object: DeepReadonly<T>, cluster: ClusterView): boolean;
+  readonly checks: readonly Check<T>[];
+  /** Skips the later stages, because they cannot explain an object in this state. */
+  readonly final: boolean;
+  /** Runs after a final stage too, because it needs no explanation to report an object. */
+  readonly general?: true;
+}
+
+/** Describes a check in Markdown, for docs/checks.md and `stalewatch explain`. */
+export function renderCheckInfo(info: CheckInfo): string {
+  const { id, description, explanation, detects, healthyCase, thresholds, reasons, remedy, sources } = info;
+  const { severity = describeThresholds(thresholds), kubectlReasons = [] } = info;
+  return `## ${id}
+
+${description}
+
+${explanation}
+
+- Detects: ${detects}
+- Healthy case: ${healthyCase}
+- Severity: ${severity}.
+- Reasons:
+${Object.entries(reasons)
+  .map(([reason, phrase]) => `  - \`${reason}\`: ${phrase}`)
+  .join("\n")}
+${kubectlReasons.length > 0 ? `- \`kubectl\` also shows: ${kubectlReasons.map((reason) => `\`${reason}\``).join(", ")}\n` : ""}- What to do:
+${remedy.map((step, index) => `  ${index + 1}. ${step}`).join("\n")}
+- Sources: ${sources.map((url) => `<${url}>`).join(", ")}
+`;
+}
+
+/** Returns a text such as "critical after 3m" or "info after 1h, warning after 1d". */
+export function describeThresholds({
+  infoMs = Number.POSITIVE_INFINITY,
+  warningMs,
+  criticalMs,
+}: AgeThresholds): string {
+  const warning = warningMs < criticalMs ? warningMs : Number.POSITIVE_INFINITY;
+  return Object.entries({ info: infoMs, warning, critical: criticalMs })
+    .filter(([, ms]) => Number.isFinite(ms))
+    .map(([severity, ms]) => (ms === 0 ? `${severity} immediately` : `${severity} after ${formatDuration(ms)}`))
+    .join(", ");
+}

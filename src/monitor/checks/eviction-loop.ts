@@ -1,0 +1,69 @@
+import { type DeepReadonly, isFinishedPod, type Job } from "../../runtime/kube/index.ts";
+import type { Check } from "./definition.ts";
+import { type ClusterView, eventLine, evictionsOf, gistOf, lastMs, startedSince } from "../objects/index.ts";
+import { firstLines, quoted, shell } from "../findings/index.ts";
+
+/** The API server keeps events for this long by default. */
+const WINDOW_MS = 60 * 60_000;
+
+const MIN_EVICTIONS = 3;
+
+/** The Job controller has created the first pods by then. */
+const FIRST_PODS_MS = 2 * 60_000;
+
+export const evictionLoop: Check<Job> = {
+  id: "eviction-loop",
+  title: "Pods are evicted again and again",
+  description: "The pods of a Job are evicted repeatedly, and its `podFailurePolicy` lets it start over each time.",
+  detects:
+    "The Job has a `podFailurePolicy`, and events show three evictions within an hour: of one index, or for each of its parallel pods.",
+  healthyCase: "A pod was evicted once or twice, and its replacement runs.",
+  explanation:
+    "An ignored eviction does not count toward `backoffLimit`, so the Job neither fails nor shows it in its status. Work without checkpoints never finishes if it takes longer than the time between two evictions.",
+  remedy: [
+    "Read the events to see who evicts the pods.",
+    'Protect the pods with the annotation `karpenter.sh/do-not-disrupt: "true"` or `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`, or with a higher priority.',
+    "Save checkpoints, so that a new pod continues the work.",
+  ],
+  thresholds: { infoMs: 0, warningMs: Number.POSITIVE_INFINITY, criticalMs: Number.POSITIVE_INFINITY },
+  sources: ["https://kubernetes.io/docs/tasks/job/pod-failure-policy/"],
+  reasons: { EvictedRepeatedly: "its pods are evicted again and again" },
+  evaluate(job, cluster, now) {
+    if (now >= replacedMs(job, cluster) + WINDOW_MS) return undefined;
+    const recent = cluster.eventsOfRun(job)?.filter((event) => now < lastMs(event) + WINDOW_MS) ?? [];
+    const [[index, evictions] = ["", []]] = [...evictionsOf(job, recent)].toSorted((a, b) => b[1].length - a[1].length);
+    const [latest, oldest] = [evictions[0], evictions.at(-1)];
+    const needed = MIN_EVICTIONS * (index ? 1 : (job.spec.parallelism ?? 1));
+    if (!latest || !oldest || evictions.length < needed) return undefined;
+    const { namespace = "" } = job.metadata;
+    return {
+      reason: "EvictedRepeatedly",
+      sinceMs: lastMs(oldest),
+      sinceSource: `event ${quoted(oldest.reason)}`,
+      untilMs: lastMs(oldest) + WINDOW_MS,
+      message: `${index ? `The pod of index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
+      evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
+      next: [
+        {
+          text: "Read who evicts the pods.",
+          command: shell`kubectl -n ${namespace} get events --field-selector ${`reason=${latest.reason}`}`,
+        },
+        { text: "Protect the pods, for example with karpenter.sh/do-not-disrupt, or save checkpoints." },
+      ],
+    };
+  },
+};
+
+/** Returns when a pod was last stopped or replaced, or -Infinity. Other Jobs are not worth a lookup. */
+function replacedMs(job: DeepReadonly<Job>, cluster: ClusterView): number {
+  const { podFailurePolicy, parallelism = 1, completions = parallelism } = job.spec;
+  if (!podFailurePolicy) return Number.NEGATIVE_INFINITY;
+  const failure = cluster.lastFailureOf(job.metadata.uid);
+  const lateMs = (startedSince(job)?.sinceMs ?? 0) + FIRST_PODS_MS;
+  // With more completions than parallel pods, late pods are normal.
+  const late = (completions > parallelism ? [] : cluster.podsOf(job.metadata.uid))
+    .filter((pod) => !isFinishedPod(pod))
+    .map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? ""))
+    .filter((ms) => ms > lateMs);
+  return late.reduce((a, b) => Math.max(a, b), failure?.stopped ? failure.atMs : Number.NEGATIVE_INFINITY);
+}

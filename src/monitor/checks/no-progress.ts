@@ -1,0 +1,229 @@
+import { oneLine } from "../../runtime/base/index.ts";
+import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
+import type { Check } from "./definition.ts";
+import {
+  announcedNode,
+  type ClusterView,
+  conditionOf,
+  describeStep,
+  endOf,
+  hasAdmissionGate,
+  hasUnfinishedPods,
+  hasUnreadPods,
+  imagePullWork,
+  inGraceUntil,
+  isExplainedByStatus,
+  isFinishing,
+  isManagedElsewhere,
+  isUntouched,
+  LOOKUP_AFTER_MS,
+  MAX_BACKOFF_MS,
+  podSelectorOf,
+  type PodStep,
+  SLOW_WORK_MS,
+  startedSince,
+  waitingPods,
+} from "../objects/index.ts";
+import {
+  controllerCause,
+  controllerSteps,
+  firstLines,
+  latestOf,
+  nameOf,
+  type RawFinding,
+  readEvents,
+  shell,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../findings/index.ts";
+
+const POD_STEP_MS = 15 * 60_000;
+
+/** Longer than the Job controller's backoff and the thresholds of the checks that blame it. */
+const JOB_STEP_MS = 30 * 60_000;
+
+/** A gate or `spec.managedBy` leaves the step to a controller whose pace is not known. */
+const DELEGATED_STEP_MS = 60 * 60_000;
+
+/** Every Job takes each step, so a younger one is not even pending. */
+const POD_PENDING_MS = 10_000;
+const JOB_PENDING_MS = 30_000;
+
+export const noProgress: Check<Job> = {
+  id: "no-progress",
+  title: "Job makes no progress",
+  description: "The Job stays at one step of its life, and no other check explains why.",
+  detects:
+    "The Job is not finished or suspended, and it or one of its pods has waited too long for the next step: pod created, scheduled, sandbox and volumes ready, init containers done, started, finished, counted.",
+  healthyCase:
+    "The main containers run, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
+  explanation:
+    "Kubernetes has no time limit for these steps, and a pod that never starts does not count toward `backoffLimit`. The finding names the step, who must take it, and the last thing that Kubernetes said about it.",
+  remedy: [
+    "Read the events of the pod or the Job.",
+    "Check that the scheduler, the kubelet or the controller that the finding names runs, and read its log.",
+    "If the step is slow by design, raise the threshold of this check for the namespace or for the Job's labels.",
+  ],
+  thresholds: warningAfter(POD_STEP_MS),
+  severity:
+    "warning after 15m for a step of a pod, or after 45m if the pod or its events are not known and it may be pulling an image. After 30m for a step of the Job controller, and after 1h for a scheduling gate or a controller in `spec.managedBy`",
+  sources: [
+    "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/",
+    "https://kubernetes.io/docs/concepts/scheduling-eviction/pod-scheduling-readiness/",
+  ],
+  reasons: {
+    PodNotCreated: "it gets no pod",
+    SchedulingGated: "a scheduling gate holds its pod",
+    PodNotScheduled: "its scheduler does not place its pod",
+    PodNotReported: "the kubelet does not report on its pod",
+    SandboxNotReady: "the sandbox and volumes of its pod do not become ready",
+    InitNotDone: "its pod does not get past an init container",
+    ContainerNotStarted: "its container does not start",
+    PodNotFinished: "its containers have ended, but its pod does not finish",
+    PodsNotKnown: "its pods are not ready, and could not be read",
+    JobNotFinished: "its pods have finished, but it does not",
+    StatusNotUpdated: "the controller in spec.managedBy reports no progress",
+  },
+  kubectlReasons: [
+    "Pending",
+    "ContainerCreating",
+    "FailedCreatePodSandBox",
+    "FailedPrepareDynamicResources",
+    "NetworkNotReady",
+  ],
+  startsAt(job, cluster, now) {
+    const pods = cluster.podsOf(job.metadata.uid);
+    const starts = waitsForPods(job, cluster)
+      ? waitingPods(pods).map((step) => sinceOfStep(job, step, cluster, now).sinceMs + POD_PENDING_MS)
+      : [pendingFrom(job, stalledJob(job, cluster, now)), inGraceUntil(pods, now) ?? now];
+    return starts.filter((at) => at > now).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
+  },
+  evaluate(job, cluster, now, pending = []) {
+    if (waitsForPods(job, cluster)) return stalledPod(job, cluster, now, pending);
+    const stalled = pending.length > 0 ? undefined : stalledJob(job, cluster, now);
+    return now < pendingFrom(job, stalled) ? undefined : stalled;
+  },
+};
+
+function waitsForPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  return hasUnfinishedPods(job, cluster) && !isFinishing(job);
+}
+
+function pendingFrom({ spec, status }: DeepReadonly<Job>, stalled: RawFinding | undefined): number {
+  if (!stalled) return Number.POSITIVE_INFINITY;
+  const mayBackOff = Boolean(status.failed) || spec.podFailurePolicy !== undefined;
+  return stalled.sinceMs + (stalled.reason === "PodNotCreated" && mayBackOff ? MAX_BACKOFF_MS : JOB_PENDING_MS);
+}
+
+/** Leaves the pods of pending findings to their checks, whose thresholds the user may have raised, and queued pods to those of Kueue. */
+function stalledPod(
+  job: DeepReadonly<Job>,
+  cluster: ClusterView,
+  now: number,
+  pending: readonly RawFinding[],
+): RawFinding | undefined {
+  const explained = new Set(pending.flatMap(({ pods = [] }) => pods));
+  const waiting = waitingPods(cluster.podsOf(job.metadata.uid)).filter(
+    ({ pod }) => !explained.has(pod) && !hasAdmissionGate(pod),
+  );
+  // A gate has a longer threshold, so it must not hide a younger pod.
+  const first = waiting.find(({ step }) => step !== "ungated") ?? waiting[0];
+  const since = first && sinceOfStep(job, first, cluster, now);
+  if (!since || now < since.sinceMs + POD_PENDING_MS) return undefined;
+  const lookupMs = since.sinceMs + LOOKUP_AFTER_MS;
+  const events = now < lookupMs || first.step === "ungated" ? undefined : cluster.eventsAbout(first.pod);
+  const { evidence, ...text } = describeStep(first, events);
+  const others = waiting.filter((other) => other !== first && other.step === first.step);
+  return {
+    ...text,
+    ...since,
+    evidence: [...evidence, ...firstLines(others.map(({ pod }) => `${nameOf("Pod", pod)} waits for the same step`))],
+    ...(first.step === "ungated" && { thresholds: warningAfter(DELEGATED_STEP_MS) }),
+    ...(first.step === "scheduled" && events && announcedNode(events, now)),
+    ...(mayPull(first) && (events ? imagePullWork(events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
+    ...(now < lookupMs && { untilMs: lookupMs }),
+  };
+}
+
+/** The status of a pod that pulls an image does not differ from that of one without a sandbox. */
+function mayPull({ step, container }: PodStep): boolean {
+  return step === "sandbox" || (container !== undefined && isUntouched(container));
+}
+
+function sinceOfStep(job: DeepReadonly<Job>, { since, step }: PodStep, cluster: ClusterView, now: number): Since {
+  return since ?? startedSince(job) ?? observedSince(job, step, cluster, now);
+}
+
+function observedSince(job: DeepReadonly<Job>, state: string, cluster: ClusterView, now: number): Since {
+  return { sinceMs: cluster.unchangedSince(job, "no progress", state, now), sinceSource: "observed" };
+}
+
+function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const pods = cluster.podsOf(job.metadata.uid);
+  const isDone = needsNoMorePods(job);
+  if ((job.spec.parallelism === 0 && !isDone) || inGraceUntil(pods, now) !== undefined) return undefined;
+  const counts = countsOf(job);
+  const evidence = [`${nameOf("Job", job)}: ${counts}, ${pods.length} pods`];
+  const observed = (): Since => observedSince(job, `${job.status.startTime} ${counts}`, cluster, now);
+  if (isManagedElsewhere(job))
+    return hasRemoteWork(job) ? undefined : { ...stalledManager(job), ...observed(), evidence };
+  if (hasUnreadPods(job, cluster))
+    return isExplainedByStatus(job) ? undefined : { ...unreadPods(job), ...observed(), evidence };
+  const since = lastStepOf(job, pods) ?? observed();
+  return {
+    reason: isDone ? "JobNotFinished" : "PodNotCreated",
+    ...since,
+    message: isDone
+      ? "The Job needs no more pods, but the Job controller has not marked it as finished"
+      : "The Job needs a pod, but the Job controller has not created one",
+    evidence,
+    next: [readEvents("Job", job), ...controllerSteps],
+    cause: controllerCause.job,
+    thresholds: warningAfter(JOB_STEP_MS),
+  };
+}
+
+function needsNoMorePods(job: DeepReadonly<Job>): boolean {
+  return isFinishing(job) || (job.status.succeeded ?? 0) >= (job.spec.completions ?? 1);
+}
+
+function countsOf({ spec: { completions = 1 }, status }: DeepReadonly<Job>): string {
+  const { active = 0, ready = 0, succeeded = 0, failed = 0 } = status;
+  return `active ${active}, ready ${ready}, succeeded ${succeeded} of ${completions}, failed ${failed}`;
+}
+
+/** The API has no time for deleted pods, and none for a resume that the Job controller has not seen. */
+function lastStepOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Since | undefined {
+  const { startTime, succeeded = 0, failed = 0 } = job.status;
+  // The status does not count failures that a policy ignores.
+  const knowsAllPods = pods.length >= succeeded + failed && (needsNoMorePods(job) || !job.spec.podFailurePolicy);
+  if (startTime === undefined || conditionOf(job, "Suspended") || !knowsAllPods) return undefined;
+  return latestOf(sinceOf(startTime, "Job status.startTime"), ...pods.map(endOf));
+}
+
+function unreadPods(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evidence"> {
+  const { namespace = "" } = job.metadata;
+  return {
+    reason: "PodsNotKnown",
+    message: "Not all pods are ready, and why is not known: they could not be read by the Job's manual selector",
+    next: [{ text: "Check the pods.", command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}` }],
+    thresholds: warningAfter(SLOW_WORK_MS),
+  };
+}
+
+/** The pods may run in another cluster. Not every controller counts ready pods. */
+function hasRemoteWork({ status: { active = 0, ready } }: DeepReadonly<Job>): boolean {
+  return (ready ?? active) > 0;
+}
+
+function stalledManager(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evidence"> {
+  const manager = oneLine(job.spec.managedBy ?? "");
+  return {
+    reason: "StatusNotUpdated",
+    message: `Controller ${manager} reports no ready pod, and has not finished the Job`,
+    next: [readEvents("Job", job), { text: "Check that the controller runs.", command: "kubectl get deployments -A" }],
+    cause: `manager ${manager}`,
+    thresholds: warningAfter(DELEGATED_STEP_MS),
+  };
+}

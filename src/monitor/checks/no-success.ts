@@ -1,0 +1,81 @@
+import type { CronJob, DeepReadonly } from "../../runtime/kube/index.ts";
+import type { Check } from "./definition.ts";
+import {
+  nameOf,
+  type NextStep,
+  quoted,
+  readEvents,
+  rfc3339,
+  runByHand,
+  shell,
+  warningAfter,
+} from "../findings/index.ts";
+import { observedFacts, ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "../objects/index.ts";
+
+export const noSuccess: Check<CronJob> = {
+  id: "no-success",
+  title: "Runs of a CronJob do not succeed",
+  description: "A CronJob starts runs that do not succeed, and their Jobs no longer exist.",
+  detects:
+    "Runs have started and ended since the last success, and no Job shows how. One run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise it takes two.",
+  healthyCase:
+    "The last run has succeeded, the CronJob is suspended, its first run after a suspension is active, or a user or `Replace` has deleted a single run.",
+  explanation:
+    "The history limit or a TTL deletes failed Jobs, and `concurrencyPolicy: Replace` deletes a run that is still active when the next one is due. No failed Job remains, but `status.lastSuccessfulTime` falls behind `status.lastScheduleTime`. The finding ends when a run succeeds.",
+  remedy: [
+    "If `Replace` deletes the runs, set `concurrencyPolicy: Forbid` or a longer interval.",
+    "Otherwise keep the next failed Job: set `failedJobsHistoryLimit` to 1 or more, and remove or increase `ttlSecondsAfterFinished`.",
+    "To see the failure now, use `kubectl create job NAME --from=cronjob/CRONJOB` and read the log of that Job.",
+  ],
+  thresholds: warningAfter(0),
+  sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
+  reasons: {
+    RunsReplaced: "each run is replaced before it finishes",
+    RunsDeleted: "its runs do not succeed, and their Jobs are deleted",
+  },
+  evaluate(cronJob, cluster, now) {
+    const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
+    if (!runs) return undefined;
+    const { since, successMs, deletedBy } = runs;
+    const { why, step } = explain(cronJob, deletedBy);
+    const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;
+    return {
+      reason: deletedBy === "replace" ? "RunsReplaced" : "RunsDeleted",
+      ...since,
+      message: `Runs start, but none has succeeded${successMs === undefined ? "" : ` since ${rfc3339(successMs)}`}: ${why}`,
+      evidence: [
+        `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(lastScheduleTime)}, lastSuccessfulTime ${quoted(lastSuccessfulTime) || "not set"}`,
+      ],
+      next: [step, readEvents("CronJob", cronJob)],
+    };
+  },
+};
+
+interface Explanation {
+  readonly why: string;
+  readonly step: NextStep;
+}
+
+function explain(cronJob: DeepReadonly<CronJob>, deletedBy: UnsuccessfulRuns["deletedBy"]): Explanation {
+  const { namespace = "", name } = cronJob.metadata;
+  const patch = (text: string, spec: object): NextStep => {
+    return { text, command: shell`kubectl -n ${namespace} patch cronjob ${name} -p ${JSON.stringify({ spec })}` };
+  };
+  if (deletedBy === "replace") {
+    return {
+      why: "concurrencyPolicy Replace deletes each one that is still active when the next is due",
+      step: patch("Let a run finish: use Forbid, or a longer interval.", { concurrencyPolicy: "Forbid" }),
+    };
+  }
+  if (deletedBy === "historyLimit") {
+    return {
+      why: "failedJobsHistoryLimit 0 deletes the failed Jobs",
+      step: patch("Keep the next failed Job, so that it shows why.", { failedJobsHistoryLimit: 1 }),
+    };
+  }
+  const ttl = ttlOf(cronJob);
+  return {
+    why: ttl === undefined ? "their Jobs were deleted" : `ttlSecondsAfterFinished ${ttl} deletes the failed Jobs`,
+    step: runByHand(cronJob, "Start a run, and read its log."),
+  };
+}

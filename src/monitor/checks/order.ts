@@ -1,0 +1,248 @@
+import { compareText } from "../../runtime/base/index.ts";
+import {
+  controllerOf,
+  type CronJob,
+  type DeepReadonly,
+  isFinishedJob,
+  type Job,
+  type Lease,
+  type Pod,
+  resources,
+} from "../../runtime/kube/index.ts";
+import type { CheckInfo, Stage } from "./definition.ts";
+import { admissionDenied } from "./admission-denied.ts";
+import { containerConfig } from "./container-config.ts";
+import { crashLoop } from "./crash-loop.ts";
+import { deadlineIgnored } from "./deadline-ignored.ts";
+import { evictionLoop } from "./eviction-loop.ts";
+import { failureNotRecorded } from "./failure-not-recorded.ts";
+import { imagePull } from "./image-pull.ts";
+import { indexesBlocked } from "./indexes-blocked.ts";
+import { initContainer } from "./init-container.ts";
+import { jobDeletionBlocked } from "./job-deletion-blocked.ts";
+import { jobFailed } from "./job-failed.ts";
+import { jobIgnored } from "./job-ignored.ts";
+import { kueueInadmissible } from "./kueue-inadmissible.ts";
+import { kueueQuotaLeak } from "./kueue-quota-leak.ts";
+import { kueueSuspended } from "./kueue-suspended.ts";
+import { longRunning } from "./long-running.ts";
+import { managerInactive } from "./manager-inactive.ts";
+import { missedRuns } from "./missed-runs.ts";
+import { missingJob } from "./missing-job.ts";
+import { multikueueSync } from "./multikueue-sync.ts";
+import { nameConflict } from "./name-conflict.ts";
+import { noPods } from "./no-pods.ts";
+import { noProgress } from "./no-progress.ts";
+import { noSuccess } from "./no-success.ts";
+import { orphanFinalizer } from "./orphan-finalizer.ts";
+import { ownerDeletionBlocked } from "./owner-deletion-blocked.ts";
+import { ownerStatus } from "./owner-status.ts";
+import { podNotTerminatingOrphanPod, podNotTerminating } from "./pod-not-terminating.ts";
+import { podReplacement } from "./pod-replacement.ts";
+import { queuedOwner, queued } from "./queued.ts";
+import { quotaExceeded } from "./quota-exceeded.ts";
+import { runBlocked } from "./run-blocked.ts";
+import { runOverdue, runOverdueOwner } from "./run-overdue.ts";
+import { serviceAccountMissing } from "./service-account-missing.ts";
+import { sidecarNotExiting } from "./sidecar-not-exiting.ts";
+import { staleActiveJobs } from "./stale-active-jobs.ts";
+import { staleLock, staleLockOwner } from "./stale-lock.ts";
+import { staleStatus } from "./stale-status.ts";
+import { successNotRecorded } from "./success-not-recorded.ts";
+import { suspended } from "./suspended.ts";
+import { tooManyJobs } from "./too-many-jobs.ts";
+import { tooManyPods } from "./too-many-pods.ts";
+import { trackingFinalizerOrphanPod, trackingFinalizer } from "./tracking-finalizer.ts";
+import { ttlIgnored } from "./ttl-ignored.ts";
+import { uncountedPods } from "./uncounted-pods.ts";
+import { unkillableProcessOrphanPod, unkillableProcess } from "./unkillable-process.ts";
+import { unschedulable } from "./unschedulable.ts";
+import { volumeMount } from "./volume-mount.ts";
+import {
+  captfOwners,
+  type ClusterView,
+  hasAdmissionGate,
+  hasUnfinishedPods,
+  hasUnreadPods,
+  isDeleting,
+  isFinishing,
+  isManagedElsewhere,
+  isRemovedByTtl,
+  isRunningNormally,
+  isSuspended,
+  isTracked,
+  type OwnerObject,
+  type OwnerRules,
+  type Workload,
+} from "../objects/index.ts";
+
+const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
+  stage: "has pods that do not run normally",
+  applies: (job, cluster) => !cluster.podsOf(job.metadata.uid).every(isRunningNormally),
+};
+
+/** A TTL does not undo a failure, so this stage also follows "being deleted". */
+const result: Stage<Job> = {
+  stage: "finished",
+  applies: (job) => isFinishedJob(job) && (!isDeleting(job) || isRemovedByTtl(job)),
+  checks: [jobFailed],
+  final: true,
+  general: true,
+};
+
+/** The checks for a Job that its TTL has removed. */
+export const removedJobOrder: readonly Stage<Job>[] = [result];
+
+/**
+ * The checks for a Job, from the most certain explanation to the least certain one. `evaluateObject` reports the first finding that is
+ * old enough.
+ */
+export const jobOrder: readonly Stage<Job>[] = [
+  { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
+  { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: false },
+  result,
+  { stage: "has pods that were not read", applies: hasUnreadPods, checks: [longRunning], final: true },
+  {
+    stage: "finishing",
+    applies: isFinishing,
+    checks: [failureNotRecorded, successNotRecorded],
+    final: true,
+  },
+  { stage: "has uncounted pods", applies: hasUncountedPods, checks: [uncountedPods], final: false },
+  { stage: "has terminating pods", applies: hasTerminatingPods, checks: [podReplacement], final: false },
+  {
+    stage: "suspended",
+    applies: isSuspended,
+    checks: [multikueueSync, kueueSuspended, kueueInadmissible, queued, suspended],
+    final: true,
+  },
+  {
+    stage: "managed by another controller",
+    applies: isManagedElsewhere,
+    checks: [managerInactive],
+    final: true,
+  },
+  { stage: "has pods", applies: hasPods, checks: [tooManyPods], final: false },
+  {
+    stage: "has no unfinished pods",
+    applies: (job, cluster) => !hasUnfinishedPods(job, cluster),
+    checks: [quotaExceeded, serviceAccountMissing, admissionDenied, indexesBlocked, jobIgnored, noPods],
+    final: false,
+  },
+  { ...abnormalPods, checks: [unkillableProcess, podNotTerminating], final: false },
+  { ...abnormalPods, checks: [imagePull, containerConfig], final: false },
+  { ...abnormalPods, checks: [volumeMount, unschedulable], final: false },
+  { ...abnormalPods, checks: [initContainer], final: false },
+  { ...abnormalPods, checks: [sidecarNotExiting], final: false },
+  { stage: "any", applies: () => true, checks: [staleStatus], final: false },
+  { stage: "any", applies: () => true, checks: [deadlineIgnored], final: false },
+  { stage: "any", applies: () => true, checks: [crashLoop], final: false },
+  { stage: "any", applies: () => true, checks: [longRunning], final: false },
+  { stage: "waits for its next step", applies: isWaiting, checks: [noProgress], final: true, general: true },
+  {
+    stage: "has pods behind Kueue's admission gate",
+    applies: hasQueuedPods,
+    checks: [kueueSuspended, kueueInadmissible, queued],
+    final: true,
+    general: true,
+  },
+  // Last, because its finding is `info` and must hide no other.
+  {
+    stage: "has a pod failure policy",
+    applies: mayIgnoreEvictions,
+    checks: [evictionLoop],
+    final: true,
+    general: true,
+  },
+];
+
+function mayIgnoreEvictions(job: DeepReadonly<Job>): boolean {
+  return job.spec.podFailurePolicy !== undefined && !isFinishedJob(job) && !isDeleting(job) && !isSuspended(job);
+}
+
+function hasQueuedPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  return cluster.podsOf(job.metadata.uid).some(hasAdmissionGate) && isWaiting(job, cluster) && !isFinishing(job);
+}
+
+function isWaiting(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  if (isFinishedJob(job) || isDeleting(job) || isSuspended(job)) return false;
+  return isFinishing(job) || !hasPods(job, cluster) || abnormalPods.applies(job, cluster);
+}
+
+function hasPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  return cluster.podsOf(job.metadata.uid).length > 0;
+}
+
+function hasTerminatingPods(job: DeepReadonly<Job>): boolean {
+  return (job.status.terminating ?? 0) > 0;
+}
+
+function hasUncountedPods(job: DeepReadonly<Job>): boolean {
+  return job.status.uncountedTerminatedPods !== undefined;
+}
+
+/** The checks for pods whose Job no longer exists. Problems of all other pods are reported for their Job. */
+export const podOrder: readonly Stage<Pod>[] = [
+  {
+    stage: "being deleted, and its Job no longer exists",
+    applies: (pod, cluster) => isDeleting(pod) && isOrphan(pod, cluster),
+    checks: [trackingFinalizerOrphanPod, unkillableProcessOrphanPod, podNotTerminatingOrphanPod],
+    final: true,
+  },
+];
+
+function isOrphan(pod: DeepReadonly<Pod>, cluster: ClusterView): boolean {
+  const owner = controllerOf(pod);
+  if (!owner) return isTracked(pod);
+  const { namespace = "" } = pod.metadata;
+  if (owner.kind !== "Job") return false;
+  const job = cluster.find(resources.jobs, { namespace, name: owner.name });
+  return job === null || (job !== undefined && job.metadata.uid !== owner.uid);
+}
+
+/** A stale status or an active run explains why no run starts, so these checks come before `run-overdue`. */
+export const cronJobOrder: readonly Stage<CronJob>[] = [
+  { stage: "being deleted", applies: isDeleting, checks: [], final: true },
+  { stage: "any", applies: () => true, checks: [staleActiveJobs], final: false },
+  { stage: "any", applies: () => true, checks: [tooManyJobs], final: false },
+  { stage: "any", applies: () => true, checks: [runBlocked, missedRuns, runOverdue], final: false },
+  { stage: "any", applies: () => true, checks: [noSuccess], final: false },
+];
+
+export const leaseOrder: readonly Stage<Lease>[] = [
+  { stage: "being deleted", applies: isDeleting, checks: [], final: true },
+  { stage: "any", applies: () => true, checks: [staleLock], final: false },
+];
+
+/** The checks for owners of the type that the rules describe. */
+export function ownerOrder(rules: OwnerRules): readonly Stage<OwnerObject>[] {
+  return [
+    { stage: "any", applies: () => true, checks: [staleLockOwner(rules)], final: false },
+    { stage: "being deleted", applies: isDeleting, checks: [ownerDeletionBlocked(rules)], final: true },
+    { stage: "any", applies: () => true, checks: [missingJob(rules)], final: false },
+    { stage: "any", applies: () => true, checks: [nameConflict(rules)], final: false },
+    { stage: "any", applies: () => true, checks: [ownerStatus(rules)], final: false },
+    { stage: "any", applies: () => true, checks: [runOverdueOwner(rules)], final: false },
+    { stage: "any", applies: () => true, checks: [queuedOwner(rules)], final: false },
+  ];
+}
+
+/** The checks for Workloads of Kueue. */
+export const workloadOrder: readonly Stage<Workload>[] = [
+  { stage: "any", applies: () => true, checks: [kueueQuotaLeak], final: true },
+];
+
+const all: readonly CheckInfo[] = [
+  ...jobOrder,
+  ...podOrder,
+  ...workloadOrder,
+  ...cronJobOrder,
+  ...leaseOrder,
+  // The rules do not change the description of a check.
+  ...captfOwners.slice(0, 1).flatMap(ownerOrder),
+].flatMap<CheckInfo>((stage) => stage.checks);
+
+/** Describes every check once, although some apply to several resource types. Sorted by id. */
+export const checks: readonly CheckInfo[] = [...new Map(all.map((check) => [check.id, check])).values()].toSorted(
+  (a, b) => compareText(a.id, b.id),
+);

@@ -1,0 +1,52 @@
+import type { Histogram, SpanContext } from "../../runtime/base/index.ts";
+
+/** Bounds of a duration in milliseconds, at least 0. */
+export interface DelayBounds {
+  readonly lowerBoundMs: number;
+  readonly upperBoundMs: number;
+}
+
+/** Since each delay is between its bounds, each percentile is between the percentiles of the bounds. */
+export interface DelayPercentiles {
+  /** Number of measured delays since the start. */
+  readonly count: number;
+  readonly p50: DelayBounds;
+  readonly p90: DelayBounds;
+  readonly p99: DelayBounds;
+}
+
+/** Number of recent delays from which percentiles are computed. */
+const WINDOW = 1_000;
+
+/** Records one delay in a histogram, and computes percentiles of its recent values. */
+export class DelayAccount {
+  readonly #histogram: Histogram;
+  readonly #recent: DelayBounds[] = [];
+  #count = 0;
+
+  constructor(histogram: Histogram) {
+    this.#histogram = histogram;
+  }
+
+  add(bounds: DelayBounds, exemplar: SpanContext | undefined): void {
+    this.#histogram.observe(bounds.upperBoundMs / 1_000, exemplar);
+    this.#recent[this.#count % WINDOW] = bounds;
+    this.#count += 1;
+  }
+
+  /** Returns undefined before the first value. */
+  percentiles(): DelayPercentiles | undefined {
+    if (this.#count === 0) return undefined;
+    const lower = this.#recent.map(({ lowerBoundMs }) => lowerBoundMs).toSorted((a, b) => a - b);
+    const upper = this.#recent.map(({ upperBoundMs }) => upperBoundMs).toSorted((a, b) => a - b);
+    const boundsAt = (part: number): DelayBounds => ({
+      lowerBoundMs: percentile(lower, part),
+      upperBoundMs: percentile(upper, part),
+    });
+    return { count: this.#count, p50: boundsAt(0.5), p90: boundsAt(0.9), p99: boundsAt(0.99) };
+  }
+}
+
+function percentile(sorted: readonly number[], part: number): number {
+  return sorted[Math.ceil(part * sorted.length) - 1] ?? 0;
+}

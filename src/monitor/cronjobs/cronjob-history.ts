@@ -1,0 +1,216 @@
+import {
+  compareText,
+  type Counter,
+  type Env,
+  type Family,
+  type Gauge,
+  type LabelValues,
+} from "../../runtime/base/index.ts";
+import type { InformerEvent } from "../../runtime/cache/index.ts";
+import {
+  apiVersionOf,
+  controllerOf,
+  type CronJob,
+  type DeepReadonly,
+  isFinishedJob,
+  type Job,
+  keyOf,
+  resources,
+} from "../../runtime/kube/index.ts";
+import type { ObservedState } from "../evaluation/index.ts";
+import { cronJobFacts, type CronJobRun, runOf } from "../objects/index.ts";
+import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
+import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
+
+/** `changesAt` of a CronJob whose status lacks the runs of a list. */
+const AFTER_LIST = Number.NEGATIVE_INFINITY;
+
+/** Runs to remember per CronJob. */
+const MAX_RUNS = 10;
+
+/** Takes up to 20 ms if each of them has missed many runs. */
+const MAX_UPDATES = 10;
+
+interface Entry {
+  /** Undefined until it is known: its Jobs may be listed first. */
+  cronJob: DeepReadonly<CronJob> | undefined;
+  /** States without an API timestamp, by name. */
+  readonly states: Record<string, ObservedState>;
+  /** By UID of the Job. */
+  readonly runs: Map<string, CronJobRun>;
+  /** As of the last change. */
+  status: CronJobStatus | undefined;
+  /** When time alone changes the status. */
+  changesAt: number;
+}
+
+/**
+ * Remembers the last runs of each CronJob, also after their Jobs were deleted, and publishes the metrics about CronJobs. Pass it all changes
+ * of CronJobs and Jobs. All times are wall time in milliseconds.
+ */
+export class CronJobHistory {
+  readonly #gauges: Readonly<Record<"success" | "duration" | "missed", Family<CronJobLabels, Gauge>>>;
+  readonly #runs: Family<CronJobLabels | "result", Counter>;
+  readonly #since: number;
+  /** By UID of the CronJob. */
+  readonly #entries: Map<string, Entry> = new Map();
+  readonly #cronTimeZone: string | undefined;
+  /** Runs whose Job no longer exists. */
+  readonly #deleted: WeakSet<CronJobRun> = new WeakSet();
+
+  /** Counts runs that finish after `since`. */
+  constructor(since: number, { meter }: Pick<Env, "meter">, cronTimeZone: string | undefined) {
+    this.#cronTimeZone = cronTimeZone;
+    this.#since = Math.floor(since / 1_000) * 1_000;
+    this.#gauges = {
+      success: meter.gauge(lastSuccess),
+      duration: meter.gauge(lastDuration),
+      missed: meter.gauge(missedRuns),
+    };
+    this.#runs = meter.counter(runsTotal);
+  }
+
+  onCronJob(event: InformerEvent<CronJob>, now: number): void {
+    const { object: cronJob } = event;
+    const { uid } = cronJob.metadata;
+    if (event.type === "delete") return this.#delete(cronJob);
+    if (event.type === "update" && event.old.metadata.uid !== uid) this.#delete(event.old);
+    const entry = this.#entryOf(uid);
+    entry.cronJob = cronJob;
+    for (const result of results) this.#runs.labels({ ...labelsOf(cronJob), result });
+    this.#update(entry, now);
+  }
+
+  onJob(event: InformerEvent<Job>, now: number): void {
+    const { object: job } = event;
+    const owner = controllerOf(job);
+    if (owner?.kind !== resources.cronJobs.kind || owner.apiVersion !== apiVersionOf(resources.cronJobs)) return;
+    if (event.type === "delete") return this.#onDeletedJob(job, owner.uid, now);
+    const wasFinished = event.type === "update" && isFinishedJob(event.old);
+    const [entry, run] = [this.#entryOf(owner.uid), runOf(job)];
+    const before = entry.runs.get(job.metadata.uid);
+    // Most updates only count pods.
+    if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
+    this.#setRun(entry, job.metadata.uid, { run, wasFinished });
+    // A list has many runs of each CronJob, so one update follows them all.
+    if (event.cause === "list") entry.changesAt = AFTER_LIST;
+    else this.#update(entry, now);
+  }
+
+  #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string, now: number): void {
+    const { uid } = job.metadata;
+    const entry = this.#entries.get(ownerUid);
+    const before = entry?.runs.get(uid);
+    // A run that is too old to be remembered.
+    if (!entry || !before) return;
+    if (!entry.cronJob) {
+      // The CronJob was deleted before its Jobs.
+      entry.runs.delete(uid);
+      if (entry.runs.size === 0) this.#entries.delete(ownerUid);
+      return;
+    }
+    const last = runOf(job);
+    const run = last.result === "running" ? { ...last, result: "deleted" as const } : last;
+    this.#deleted.add(run);
+    this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null });
+    this.#update(entry, now);
+  }
+
+  #setRun(
+    entry: Entry,
+    uid: string,
+    { run, wasFinished }: { readonly run: CronJobRun; readonly wasFinished: boolean },
+  ): void {
+    entry.runs.set(uid, run);
+    forgetOldest(entry.runs);
+    const { result, finishedAt } = run;
+    if (entry.cronJob && !wasFinished && finishedAt !== null && Date.parse(finishedAt) >= this.#since) {
+      this.#runs.labels({ ...labelsOf(entry.cronJob), result }).inc();
+    }
+  }
+
+  /**
+   * Updates CronJobs whose status changes with time. Returns false if others are still due, because updating thousands at once would block
+   * the event loop.
+   */
+  advance(now: number): boolean {
+    let updates = 0;
+    for (const entry of this.#entries.values()) {
+      if (now < entry.changesAt || !entry.cronJob) continue;
+      if (updates === MAX_UPDATES) return false;
+      updates += 1;
+      this.#update(entry, now);
+    }
+    return true;
+  }
+
+  /** Lists the most urgent state first, then by namespace and name. */
+  list(now: number): readonly CronJobStatus[] {
+    for (const entry of this.#entries.values()) if (entry.changesAt === AFTER_LIST) this.#update(entry, now);
+    return [...this.#entries.values()]
+      .flatMap(({ status }) => status ?? [])
+      .toSorted(
+        (a, b) => cronJobStates.indexOf(a.state) - cronJobStates.indexOf(b.state) || compareText(keyOf(a), keyOf(b)),
+      );
+  }
+
+  #entryOf(uid: string): Entry {
+    const known = this.#entries.get(uid);
+    if (known) return known;
+    const entry: Entry = {
+      cronJob: undefined,
+      states: {},
+      runs: new Map(),
+      status: undefined,
+      changesAt: Number.POSITIVE_INFINITY,
+    };
+    this.#entries.set(uid, entry);
+    return entry;
+  }
+
+  #update(entry: Entry, now: number): void {
+    const { cronJob, states } = entry;
+    if (!cronJob) return;
+    const runs = [...entry.runs.values()].toSorted(newestFirst);
+    const facts = cronJobFacts(cronJob, {
+      runs: () => runs.filter((run) => !this.#deleted.has(run)),
+      seenSince(what, token) {
+        const before = states[what];
+        states[what] = before && before.token === token ? before : { token, sinceMs: now };
+        return states[what].sinceMs;
+      },
+      cronTimeZone: this.#cronTimeZone,
+    });
+    const { status, changesAt } = cronJobStatus(facts, runs, now);
+    entry.status = status;
+    entry.changesAt = changesAt;
+    const labels = labelsOf(cronJob);
+    const { success, duration, missed } = this.#gauges;
+    missed.labels(labels).set(status.missedRuns);
+    const last = runs.find(({ result }) => result === "succeeded")?.durationSeconds ?? null;
+    if (last !== null) duration.labels(labels).set(last);
+    if (status.lastSuccessAt === null || status.state === "suspended") success.remove(labels);
+    else success.labels(labels).set(Date.parse(status.lastSuccessAt) / 1_000);
+  }
+
+  #delete(cronJob: DeepReadonly<CronJob>): void {
+    this.#entries.delete(cronJob.metadata.uid);
+    const labels = labelsOf(cronJob);
+    for (const family of Object.values(this.#gauges)) family.remove(labels);
+    for (const result of results) this.#runs.remove({ ...labels, result });
+  }
+}
+
+function labelsOf({ metadata }: DeepReadonly<CronJob>): LabelValues<CronJobLabels> {
+  return { namespace: metadata.namespace ?? "", name: metadata.name };
+}
+
+function forgetOldest(runs: Map<string, CronJobRun>): void {
+  if (runs.size <= MAX_RUNS) return;
+  const [oldest] = runs.entries().reduce((a, b) => (newestFirst(a[1], b[1]) < 0 ? b : a));
+  runs.delete(oldest);
+}
+
+function newestFirst(a: CronJobRun, b: CronJobRun): number {
+  return compareText(b.createdAt ?? "", a.createdAt ?? "") || compareText(b.job, a.job);
+}

@@ -1,0 +1,120 @@
+import { rfc3339 } from "../findings/index.ts";
+import {
+  CONTROLLER_GRACE_MS,
+  type CronJobFacts,
+  type CronJobRun,
+  finishTimes,
+  latestMs,
+  missedFrom,
+  overdueRun,
+  timeOf,
+  unsuccessfulRuns,
+} from "../objects/index.ts";
+
+/** The most urgent state first. */
+export const cronJobStates = ["invalid", "missed", "failed", "running", "waiting", "succeeded", "suspended"] as const;
+
+/** The schedule of a CronJob, and what became of it. An entry of `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
+export interface CronJobStatus {
+  readonly namespace: string;
+  readonly name: string;
+  readonly schedule: string;
+  readonly timeZone: string | null;
+  /**
+   * invalid: the schedule or time zone is invalid. missed: a run is overdue. failed: no run has succeeded since the last
+   * one that failed, or that was deleted because of the CronJob's settings. waiting: no run has finished yet. The others describe the last run.
+   */
+  readonly state: (typeof cronJobStates)[number];
+  /** Why the state is `invalid`. Null for other states. */
+  readonly message: string | null;
+  /** Scheduled time of the last run. */
+  readonly lastScheduleAt: string | null;
+  readonly lastSuccessAt: string | null;
+  /** Null if the CronJob is suspended or its schedule matches no date. */
+  readonly nextRunAt: string | null;
+  /** Number of runs that were due since the last one and have not started, at most 100. Runs during a suspension do not count. */
+  readonly missedRuns: number;
+  /** Median duration of the successful runs in `runs`. */
+  readonly usualDurationSeconds: number | null;
+  /** The newest first, at most 10. */
+  readonly runs: readonly CronJobRun[];
+}
+
+/**
+ * Returns the status and when time alone changes it. Times are wall time in milliseconds. `runs` includes those whose Job was deleted, and
+ * must be sorted, the newest first.
+ */
+export function cronJobStatus(
+  facts: CronJobFacts,
+  runs: readonly CronJobRun[],
+  now: number,
+): { readonly status: CronJobStatus; readonly changesAt: number } {
+  const { cronJob, parsed } = facts;
+  const { metadata, spec } = cronJob;
+  const { schedule: text = "", timeZone = null, suspend = false } = spec;
+  const { missedRuns, isOverdue, nextMs, changesAt } = dueRuns(facts, now);
+  const message =
+    "why" in parsed ? parsed.why : nextMs === undefined ? "no date within five years matches the schedule" : null;
+
+  const succeeded = runs.filter(({ result }) => result === "succeeded");
+  const successMs = latestMs([cronJob.status.lastSuccessfulTime, ...finishTimes(runs, "succeeded")]);
+  const lastSuccessAt = Number.isFinite(successMs) ? rfc3339(successMs) : null;
+  const state = (): CronJobStatus["state"] => {
+    if (suspend) return "suspended";
+    if (message !== null) return "invalid";
+    if (isOverdue) return "missed";
+    if (hasLastRunFailed(runs, lastSuccessAt) || unsuccessfulRuns(facts)) return "failed";
+    if (runs.some(({ result }) => result === "running")) return "running";
+    return lastSuccessAt === null ? "waiting" : "succeeded";
+  };
+  const described: CronJobStatus = {
+    namespace: metadata.namespace ?? "",
+    name: metadata.name,
+    schedule: text,
+    timeZone,
+    state: state(),
+    message: suspend ? null : message,
+    lastScheduleAt: timeOf(cronJob.status.lastScheduleTime),
+    lastSuccessAt,
+    nextRunAt: suspend || nextMs === undefined ? null : rfc3339(nextMs),
+    missedRuns,
+    usualDurationSeconds: median(succeeded.flatMap(({ durationSeconds }) => durationSeconds ?? [])),
+    runs,
+  };
+  return { status: described, changesAt };
+}
+
+/** As in the check `job-failed`, the success of an earlier run does not make up for a failure, even if it finished later. */
+function hasLastRunFailed(runs: readonly CronJobRun[], lastSuccessAt: string | null): boolean {
+  const last = runs.find(({ result }) => result === "failed" || result === "succeeded");
+  if (last?.result !== "failed") return false;
+  const isLater = latestMs([lastSuccessAt]) > latestMs([last.finishedAt]);
+  return !isLater || finishTimes(runs, "succeeded").includes(lastSuccessAt);
+}
+
+interface DueRuns {
+  readonly missedRuns: number;
+  /** With the default thresholds, `run-overdue` or `run-blocked` reports the first of them. */
+  readonly isOverdue: boolean;
+  readonly nextMs: number | undefined;
+  readonly changesAt: number;
+}
+
+/** A run that was due a moment ago may be starting, so it does not count as missed yet. Neither does one that another zone explains. */
+function dueRuns(facts: CronJobFacts, now: number): DueRuns {
+  const { schedule } = facts;
+  const from = missedFrom(facts, now);
+  const { times, more } = schedule && from ? schedule.missed(from.sinceMs, now) : { times: [], more: false };
+  // "@every" counts from the last run.
+  const nextMs = schedule?.next(from && !more ? (times.at(-1) ?? from.sinceMs) : now);
+  const overdue = overdueRun(facts, now);
+  const dueMs = overdue?.doubtUntilMs ?? now;
+  const reportedMs = overdue ? Math.max(overdue.since.sinceMs + overdue.graceMs, dueMs) : Number.POSITIVE_INFINITY;
+  const missedRuns = now < dueMs ? 0 : times.filter((ms) => ms <= now - CONTROLLER_GRACE_MS).length;
+  const ahead = [...times.map((ms) => ms + CONTROLLER_GRACE_MS), nextMs ?? now, dueMs, reportedMs];
+  return { missedRuns, isOverdue: now >= reportedMs, nextMs, changesAt: Math.min(...ahead.filter((ms) => ms > now)) };
+}
+
+function median(values: readonly number[]): number | null {
+  return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? null;
+}

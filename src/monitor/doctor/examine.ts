@@ -1,0 +1,296 @@
+import { type Clock, messageOf, pluralize, StalewatchError } from "../../runtime/base/index.ts";
+import { reviewTypes } from "../../runtime/server/index.ts";
+import { lookupTypes, optionalTypes, requiredTypes } from "../evaluation/index.ts";
+import {
+  apiVersionOf,
+  deniedVerbs,
+  describeNotServed,
+  type DiscoveredResource,
+  findServed,
+  isUnauthorized,
+  isWatchable,
+  KubeClient,
+  type Permission,
+  type Resource,
+  ruleToAdd,
+} from "../../runtime/kube/index.ts";
+import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
+import { currentTargets, parseTargetMetrics, scrapeTarget, type Target } from "../targets/index.ts";
+import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
+import { examineVersion } from "./kubernetes-version.ts";
+import { examineServiceMonitors, type MonitorOptions } from "../sidecar/index.ts";
+
+/** Result of one check of `stalewatch doctor`. */
+export interface Diagnosis {
+  readonly check:
+    | "tracing"
+    | "metrics"
+    | "cluster"
+    | "credentials"
+    | "version"
+    | "clock"
+    | "access"
+    | "resource"
+    | "api"
+    | "scrape"
+    | "target";
+  readonly ok: boolean;
+  readonly message: string;
+  /** Present if the check failed. */
+  readonly remedy?: string;
+}
+
+export interface DoctorOptions extends Pick<
+  MonitorOptions,
+  "cluster" | "namespaces" | "watchResources" | "ownerRules" | "targets"
+> {
+  /** The metrics or the API need tokens. Defaults to false. */
+  readonly reviewsTokens?: boolean;
+  readonly variables: EnvironmentVariables;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Checks everything that `run` needs with the same options. Skips what depends on a failed check. Closes the targets. Problems are
+ * results, never exceptions.
+ */
+export async function* examine(options: DoctorOptions): AsyncGenerator<Diagnosis> {
+  yield* examineOpenTelemetry(options.variables);
+  try {
+    yield* examineCluster(options);
+  } catch (error) {
+    const remedy = remedyOf(error) ?? `check that ${options.cluster.server} is the right address`;
+    yield { check: isUnauthorized(error) ? "credentials" : "cluster", ok: false, ...failure(error, remedy) };
+  }
+  for (const configured of options.targets ?? []) {
+    const targets = await currentTargets(configured, options.clock, options.signal);
+    for (const target of targets) yield await examineTarget(target, options);
+  }
+}
+
+/** Reports the export of metrics only if it is set, because /metrics is enough for most users. */
+function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Diagnosis> {
+  const signals = [
+    { signal: "traces", check: "tracing" },
+    { signal: "metrics", check: "metrics" },
+  ] as const;
+  for (const { signal, check } of signals) {
+    const invalid: InvalidSetting[] = [];
+    const settings = otlpSettings(signal, variables, (setting) => invalid.push(setting));
+    for (const { problem, remedy } of invalid) yield { check, ok: false, message: problem, remedy };
+    if (settings) yield { check, ok: true, message: `enabled, to ${settings.endpoint}` };
+    else if (signal === "traces" && invalid.length === 0) {
+      yield { check, ok: true, message: "disabled: the OTEL_* variables do not turn it on" };
+    }
+  }
+}
+
+async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis> {
+  const { cluster, signal, namespaces = [], watchResources = [], ownerRules } = options;
+  const client = new KubeClient({ transport: cluster.transport });
+  const { gitVersion } = await client.serverVersion(signal);
+  yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
+  yield { check: "version", ...examineVersion(gitVersion) };
+  yield examineClock(await clockSkew(options));
+
+  const served = await client.discover(signal);
+  const access = (needed: NeededPermission): Promise<Diagnosis> => examineAccess(client, needed, signal);
+  for (const type of requiredTypes) {
+    if (findServed(served, type)) for (const needed of cachePermissions(type, namespaces)) yield await access(needed);
+    else {
+      const remedy = `enable ${apiVersionOf(type)} with --runtime-config of kube-apiserver, or use another cluster`;
+      yield { check: "resource", ok: false, message: describeNotServed(type, served).message, remedy };
+    }
+  }
+  for (const type of optionalTypes(ownerRules)) {
+    const found = findServed(served, type);
+    if (found) for (const needed of cachePermissions(found, namespaces)) yield await access(needed);
+  }
+  const lookups = [
+    ...lookupTypes.flatMap((type) => lookupPermissions(type, namespaces, "to explain stuck Jobs")),
+    ...lookupPermissions(apiServices, namespaces, "to explain caches that never sync"),
+  ];
+  for (const needed of lookups) yield await access(needed);
+  for (const { group, resource } of options.reviewsTokens ? reviewTypes : []) {
+    const permission = { verbs: ["create"], group, resource, namespace: undefined };
+    yield await access({ permission, namespaced: false, purpose: "to check the tokens of scrapes" });
+  }
+  for (const type of watchResources) {
+    const found = findServed(served, type);
+    if (found) for (const needed of cachePermissions(found, namespaces)) yield await access(needed);
+    else {
+      const { message, remedy } = describeNotServed(type, served);
+      yield { check: "resource", ok: false, message, remedy };
+    }
+  }
+  yield* examineScrapes(client, signal);
+  yield* examineAggregatedApis(client, served, options);
+}
+
+/** The Date header has whole seconds, so small differences mean nothing. */
+const MAX_SKEW_MS = 5_000;
+
+function examineClock(aheadMs: number | undefined): Diagnosis {
+  const check = "clock";
+  if (aheadMs === undefined) return { check, ok: true, message: "skipped: the API server sends no time" };
+  const skewMs = Math.abs(aheadMs);
+  if (skewMs < MAX_SKEW_MS) {
+    return { check, ok: true, message: `within ${Math.ceil((skewMs + 500) / 1_000)}s of the API server` };
+  }
+  const message = `${Math.round(skewMs / 1_000)}s ${aheadMs > 0 ? "behind" : "ahead of"} the API server`;
+  return { check, ok: false, message, remedy: "synchronize this machine's clock: the ages of Jobs are wrong" };
+}
+
+/** Returns how far the API server's clock is ahead, give or take half a second. */
+async function clockSkew({ cluster, clock, signal }: DoctorOptions): Promise<number | undefined> {
+  const sentAt = clock.now();
+  const headers = { accept: "application/json" };
+  const response = await cluster.transport.exchange({
+    method: "GET",
+    path: "/version",
+    headers,
+    pool: "requests",
+    signal,
+  });
+  const middle = (sentAt + clock.now()) / 2;
+  for await (const _ of response.body); // frees the connection
+  const date = Date.parse(response.headers["date"] ?? "");
+  return Number.isNaN(date) ? undefined : date + 500 - middle;
+}
+
+interface NeededPermission {
+  readonly permission: Permission;
+  /** For all namespaces, or for a cluster-scoped type. */
+  readonly namespaced: boolean;
+  readonly purpose?: string;
+}
+
+type NamespacedType = Pick<Resource, "group" | "resource" | "namespaced">;
+
+function cachePermissions(type: NamespacedType, namespaces: readonly string[]): readonly NeededPermission[] {
+  const { group, resource, namespaced } = type;
+  const scopes = namespaced && namespaces.length > 0 ? namespaces : [undefined];
+  const verbs = ["list", "watch"];
+  return scopes.map((namespace) => ({ permission: { verbs, group, resource, namespace }, namespaced }));
+}
+
+/** Cluster-scoped types are only looked up if all namespaces are watched. */
+function lookupPermissions(
+  type: NamespacedType,
+  namespaces: readonly string[],
+  purpose: string,
+): readonly NeededPermission[] {
+  const { group, resource, namespaced } = type;
+  if (!namespaced && namespaces.length > 0) return [];
+  const scopes = namespaces.length > 0 ? namespaces : [undefined];
+  return scopes.map((namespace) => ({
+    permission: { verbs: ["list"], group, resource, namespace },
+    namespaced,
+    purpose,
+  }));
+}
+
+async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<Diagnosis> {
+  const { permission, namespaced, purpose } = needed;
+  const { verbs, group, resource, namespace } = permission;
+  const denied = await deniedVerbs(client, permission, signal);
+  const everywhere = namespaced ? "all namespaces" : "the cluster";
+  const scope = namespace === undefined ? everywhere : `namespace ${namespace}`;
+  const objects = `${group === "" ? resource : `${resource}.${group}`} in ${scope}${purpose ? ` ${purpose}` : ""}`;
+  return denied.length === 0
+    ? { check: "access", ok: true, message: `can ${verbs.join(" and ")} ${objects}` }
+    : {
+        check: "access",
+        ok: false,
+        message: `cannot ${denied.join(" or ")} ${objects}`,
+        remedy: ruleToAdd(permission),
+      };
+}
+
+async function* examineScrapes(client: KubeClient, signal: AbortSignal): AsyncGenerator<Diagnosis> {
+  for (const selection of await examineServiceMonitors(client, signal)) {
+    yield { check: "scrape", ok: selection.remedy === undefined, ...selection };
+  }
+}
+
+/** Finds aggregated APIs that informers never sync. Needs permissions for all namespaces, and skips what it may not read. */
+async function* examineAggregatedApis(
+  client: KubeClient,
+  served: readonly DiscoveredResource[],
+  { namespaces = [], clock, signal }: DoctorOptions,
+): AsyncGenerator<Diagnosis> {
+  if (namespaces.length > 0) return;
+  try {
+    const apis = await listAggregatedApis(client, signal);
+    const examined = apis.flatMap((api) => {
+      const types = served.filter((type) => apiVersionOf(type) === apiVersionOf(api) && isWatchable(type));
+      return types.length === 0 ? [] : [examineApi(client, api, types, { clock, signal })];
+    });
+    yield* await Promise.all(examined); // at the same time, because each failure takes 10 s
+  } catch (error) {
+    yield { check: "api", ok: true, message: `skipped aggregated APIs: ${messageOf(error)}` };
+  }
+}
+
+async function examineApi(
+  client: KubeClient,
+  { title }: AggregatedApi,
+  types: readonly DiscoveredResource[],
+  options: Pick<DoctorOptions, "clock" | "signal">,
+): Promise<Diagnosis> {
+  const check = "api";
+  const results = await Promise.allSettled(types.map((type) => endsInitialEvents(client, type, options)));
+  const endless = types.filter((_, index) => {
+    const result = results[index];
+    return result?.status === "fulfilled" && !result.value;
+  });
+  if (endless.length > 0) {
+    const names = endless.map(({ resource }) => resource).join(", ");
+    return {
+      check,
+      ok: false,
+      message: `informers never sync ${names}: ${title} ${NEVER_ENDS}`,
+      remedy: FIX_WATCH_LIST,
+    };
+  }
+  const failed = results.find((result) => result.status === "rejected");
+  if (failed) return { check, ok: true, message: `skipped ${title}: ${messageOf(failed.reason)}` };
+  return { check, ok: true, message: `informers can sync the resource types of ${title}` };
+}
+
+const FIX_WATCH_LIST =
+  "update the server behind the Service, or set KUBE_FEATURE_WatchListClient=false in the controllers that cache them";
+
+async function examineTarget(target: Target, { clock, signal }: DoctorOptions): Promise<Diagnosis> {
+  const { name, address, source } = target;
+  const check = "target";
+  try {
+    const scrape = await scrapeTarget(target, clock, signal);
+    const { caches, isLeader, notes } = parseTargetMetrics(scrape);
+    if (scrape.timeProblem !== undefined) {
+      return { check, ok: false, message: `the lag of ${name} is unknown`, remedy: scrape.timeProblem };
+    }
+    if (caches.length === 0) {
+      const remedy = "use kube-controller-manager 1.36 or later, or name the controller's informers (docs/targets.md)";
+      return { check, ok: false, message: `${name} does not export the versions of its caches`, remedy };
+    }
+    const standby = isLeader === false ? ["it is a standby, so its caches are not evaluated"] : [];
+    const found = [`${name} exports the versions of ${pluralize(caches.length, "cache")}`, ...standby, ...notes];
+    return { check, ok: true, message: found.join("; ") };
+  } catch (error) {
+    const { message, remedy } = failure(error, remedyOf(error) ?? `check ${address}`);
+    return { check, ok: false, message: `${name}: ${message}`, remedy };
+  } finally {
+    await source.close();
+  }
+}
+
+function remedyOf(error: unknown): string | undefined {
+  return error instanceof StalewatchError && error.remedy !== "" ? error.remedy : undefined;
+}
+
+/** Splits the remedy from the error's message. */
+function failure(error: unknown, remedy: string): Pick<Diagnosis, "message"> & { readonly remedy: string } {
+  return { message: messageOf(error).replace(`: ${remedy}`, ""), remedy };
+}

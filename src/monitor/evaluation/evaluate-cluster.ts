@@ -1,0 +1,193 @@
+import { type Env, messageOf, resolveEnv, StalewatchError, withTimeout } from "../../runtime/base/index.ts";
+import {
+  type Cluster,
+  type DeepReadonly,
+  isNotFound,
+  type Job,
+  KubeClient,
+  type KubeObject,
+  type ListPage,
+  type Resource,
+  resourceName,
+  resources,
+} from "../../runtime/kube/index.ts";
+import { type OwnerOptions, type OwnerRules, Snapshot } from "../objects/index.ts";
+import type { ThresholdRules } from "../findings/index.ts";
+import { type Unread, UnreadParts } from "./unread.ts";
+import type { Dependency } from "./dependencies.ts";
+import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
+import { type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
+import { OwnerDiscovery } from "./owner-discovery.ts";
+import { cachedScope, evaluatedTypes, optionalTypes, requiredTypes } from "./types.ts";
+
+/** Lookups end after this part of the timeout: findings without details are better than none. */
+const LOOKUP_SHARE = 0.8;
+
+export interface ListClusterOptions {
+  readonly cluster: Pick<Cluster, "server" | "transport">;
+  readonly userAgent: string;
+  /** Empty means all. */
+  readonly namespaces: readonly string[];
+  /** Limit for all requests together. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+  readonly env?: Partial<Env>;
+}
+
+export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions {
+  readonly thresholds: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
+  /** Include pending findings. */
+  readonly all: boolean;
+}
+
+export interface ClusterEvaluation extends EvaluationAnswer {
+  /** What could not be read: one line each. */
+  readonly notes: readonly string[];
+  readonly unread: readonly Unread[];
+}
+
+/**
+ * Lists all objects of these types once, and adds undecodable ones to `unread`. Rejects if a type cannot be listed, and with
+ * `EVALUATION_TIMEOUT`.
+ */
+export async function listCluster(
+  types: readonly Resource[],
+  options: ListClusterOptions,
+  unread: UnreadParts,
+): Promise<Snapshot> {
+  const { cluster, userAgent, namespaces } = options;
+  return await withinTimeout(options, async (env, signal) => {
+    const client = new KubeClient({ transport: cluster.transport, env, userAgent });
+    const listed = new Snapshot();
+    await Promise.all(types.map((resource) => listInto(listed, resource, { client, namespaces, signal, unread })));
+    return listed;
+  });
+}
+
+/**
+ * Evaluates a cluster once: lists everything, like a dump, and reads more about objects that look wrong.
+ * Rejects if Jobs cannot be listed, and with `EVALUATION_TIMEOUT`.
+ */
+export async function evaluateCluster(options: EvaluateClusterOptions): Promise<ClusterEvaluation> {
+  return await withinTimeout(options, (env, signal) => evaluate(options, env, signal));
+}
+
+async function withinTimeout<T>(
+  { cluster, timeoutMs: ms, signal, ...options }: ListClusterOptions,
+  task: (env: Env, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const env = resolveEnv(options.env);
+  const timeoutError = (): StalewatchError => {
+    const remedy = "increase --request-timeout, or select fewer objects with --namespace";
+    return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${cluster.server} timed out`, remedy);
+  };
+  return await withTimeout({ clock: env.clock, ms, signal, timeoutError }, (limited) => task(env, limited));
+}
+
+async function evaluate(options: EvaluateClusterOptions, env: Env, signal: AbortSignal): Promise<ClusterEvaluation> {
+  const { cluster, userAgent, namespaces, thresholds, all } = options;
+  const client = new KubeClient({ transport: cluster.transport, env, userAgent });
+  const lookUpUntil = env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
+  const listed = new Snapshot();
+  const notes: string[] = [];
+  const unread = new UnreadParts(options.ownerRules);
+  const tryToList = async (resource: Resource): Promise<void> => {
+    await listInto(listed, resource, { client, namespaces, signal, unread }).catch((error: unknown) => {
+      signal.throwIfAborted();
+      const problem = `cannot list ${resourceName(resource)}: ${messageOf(error)}`;
+      if (isNotFound(error)) return unread.addNotServed(resource, problem);
+      notes.push(problem);
+      unread.addType(resource, undefined, problem);
+    });
+  };
+  await listInto(listed, resources.jobs, { client, namespaces, signal, unread });
+  const ownerRules = [...options.ownerRules, ...(await ownersOf(listed, { options, client, env, notes, signal }))];
+  for (const problem of notes) unread.addOwners(problem);
+  const others = [...requiredTypes, ...optionalTypes(ownerRules)].filter((resource) => resource !== resources.jobs);
+  await Promise.all(others.map(tryToList));
+
+  const lookups = new LookupReader({ client, env, namespaces, once: true });
+  const evaluation = new OfflineEvaluation(listed, {
+    types: evaluatedTypes(ownerRules).filter(
+      ({ resource, reads }) => resource === resources.jobs || reads.every((type) => listed.knows(type)),
+    ),
+    // A Job that has failed is reported even then.
+    hasUnreadPods: () => !listed.knows(resources.pods),
+    thresholds,
+    cronTimeZone: options.cronTimeZone,
+    objects: new ObjectsWithLookups(listed, lookups),
+    once: true,
+  });
+  const now = env.clock.now();
+  const changed = (dependency: Dependency): void => evaluation.evaluateDependents(dependency, now);
+  lookups.addUser({ hasSuspect: () => true, changed });
+  const done = new AbortController();
+  const running = lookups.run({ signal: AbortSignal.any([signal, done.signal]) });
+  const timer = env.clock.setTimer(() => done.abort(), Math.max(0, lookUpUntil - env.clock.monotonic()));
+  try {
+    evaluation.evaluateAll(now);
+    await lookups.whenIdle();
+    signal.throwIfAborted();
+  } finally {
+    timer.cancel();
+    done.abort();
+    await running;
+  }
+  lookups.giveUp("no time is left: increase --request-timeout, or select fewer objects with --namespace");
+  lookups.addUnread(unread);
+  const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job, () => listed.podsOf(job.metadata.uid).length);
+  const answer = evaluation.answer({ now, namespaces, all, isUnread });
+  return { ...answer, notes: [...notes, ...lookups.notes()], unread: unread.list(namespaces) };
+}
+
+interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces"> {
+  readonly client: KubeClient;
+  readonly unread: UnreadParts;
+  readonly signal: AbortSignal;
+}
+
+/** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
+async function listInto(
+  snapshot: Snapshot,
+  resource: Resource,
+  { client, namespaces, signal, unread }: ListOptions,
+): Promise<void> {
+  const pages: ListPage<KubeObject>[] = [];
+  for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
+    const options = { ...cachedScope(resource, namespace), signal };
+    for await (const page of client.list(resource, options)) pages.push(page);
+  }
+  snapshot.declare(resource);
+  for (const { items, undecodable = [] } of pages) {
+    for (const object of items) snapshot.set(resource, object);
+    for (const each of undecodable) unread.addObject(resource, each);
+    for (const { object } of undecodable) if (object) snapshot.set(resource, object, true);
+  }
+}
+
+interface OwnersParts {
+  readonly options: EvaluateClusterOptions;
+  readonly client: KubeClient;
+  readonly env: Env;
+  readonly notes: string[];
+  readonly signal: AbortSignal;
+}
+
+/** Types that control the listed Jobs. Permissions may differ by namespace. */
+async function ownersOf(listed: Snapshot, { options, client, env, notes, signal }: OwnersParts): Promise<OwnerRules[]> {
+  const { namespaces, ownerRules, discoverOwners } = options;
+  const found: OwnerRules[] = [];
+  if (!discoverOwners) return found;
+  for (const namespace of namespaces.length > 0 ? namespaces : [undefined]) {
+    const known = [...ownerRules, ...found];
+    const discovery = new OwnerDiscovery({ client, namespace, known, onFound: (rules) => found.push(rules), env });
+    for (const job of listed.list(resources.jobs)) {
+      if (namespace === undefined || job.metadata.namespace === namespace) discovery.observe(job);
+    }
+    if (discovery.isBusy) await discovery.discover(signal);
+    notes.push(...discovery.notes());
+  }
+  return found;
+}

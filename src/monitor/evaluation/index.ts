@@ -1,0 +1,26 @@
+// evaluation/: runs the checks, on a cluster or on saved objects, and keeps their findings.
+// Start with evaluate-object.ts, then evaluator.ts.
+export { CachedObjects } from "./cached-objects.ts";
+export { EvaluationControllers } from "./controllers.ts";
+export { affectsOthers } from "./dependencies.ts";
+export { renamedCheck } from "./deprecated.ts";
+export { evaluateCluster, listCluster } from "./evaluate-cluster.ts";
+export { evaluateObject, type Evaluation } from "./evaluate-object.ts";
+export { FindingLog } from "./finding-log.ts";
+export { asCacheOf, handleEvents, skipUndecodable } from "./followed-caches.ts";
+export { LookupReader } from "./lookups.ts";
+export { jobsMetrics, stuckSince } from "./metrics.ts";
+export type { ObservedState } from "./observed-states.ts";
+export { type AnswerOptions, type Change, type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
+export { causeLabel, Findings } from "./open-findings.ts";
+export { OwnerDiscovery } from "./owner-discovery.ts";
+export { SavedStates } from "./saved-states.ts";
+export {
+  type EvaluatedType,
+  evaluatedTypes,
+  lookupTypes,
+  optionalTypes,
+  recordedTypes,
+  requiredTypes,
+} from "./types.ts";
+export { isUndecodable, lacksPods, type Unread, unreadIn, unreadOfCronJobs, UnreadParts } from "./unread.ts";

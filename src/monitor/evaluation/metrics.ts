@@ -1,0 +1,98 @@
+import type { MetricDefinition } from "../../runtime/base/index.ts";
+import { checks, jobFailed } from "../checks/index.ts";
+import { cronJobMetrics } from "../cronjobs/index.ts";
+import { delayMetrics } from "../controllers/index.ts";
+
+const ids = checks.map(({ id }) => id);
+const reasons = [...new Set(checks.flatMap((check) => Object.keys(check.reasons)))];
+
+type FindingLabel = "check" | "namespace" | "owner_kind" | "owner_name" | "resource" | "name" | "cause";
+
+/** Alerts and dashboards join the metrics of a finding on these labels. */
+const objectLabels = {
+  namespace: "open",
+  owner_kind: "open",
+  owner_name: "open",
+  resource: "open",
+  name: "open",
+  cause: "open",
+} as const;
+
+export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" | "caused_by"> = {
+  name: "stalewatch_stuck_since_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which the object became stuck. Present only while it is stuck.",
+  labels: {
+    check: ids,
+    reason: reasons,
+    severity: ["info", "warning", "critical"],
+    ...objectLabels,
+    caused_by: "open",
+  },
+  stability: "BETA",
+  perObject: true,
+};
+
+export const failedSince: typeof stuckSince = {
+  ...stuckSince,
+  name: "stalewatch_failed_since_timestamp_seconds",
+  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or the Job is deleted.",
+  labels: { ...stuckSince.labels, check: [jobFailed.id], reason: Object.keys(jobFailed.reasons) },
+};
+
+export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
+  name: "stalewatch_finding_info",
+  type: "gauge",
+  help: "Always 1. The message says why the object is stuck or has failed. Present for findings that raise an alert.",
+  labels: {
+    check: ids,
+    ...objectLabels,
+    message: "open",
+  },
+  stability: "ALPHA",
+  perObject: true,
+};
+
+export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = {
+  name: "stalewatch_stuck_objects",
+  type: "gauge",
+  help: "Number of stuck objects by check and reason.",
+  labels: { check: ids, reason: reasons, namespace: "open" },
+  stability: "BETA",
+};
+
+export const silencedObjects: MetricDefinition<"check" | "namespace"> = {
+  name: "stalewatch_silenced_objects",
+  type: "gauge",
+  help: "Number of stuck or failed objects that an annotation silences. No other metric counts them.",
+  labels: { check: ids, namespace: "open" },
+  stability: "BETA",
+};
+
+export const checkThreshold: MetricDefinition<"check" | "severity"> = {
+  name: "stalewatch_check_threshold_seconds",
+  type: "gauge",
+  help: "Default age at which a finding of the check gets this severity.",
+  labels: { check: ids, severity: ["warning", "critical"] },
+  stability: "BETA",
+};
+
+export const lookupsTotal: MetricDefinition<"group" | "resource" | "result"> = {
+  name: "stalewatch_lookups_total",
+  type: "counter",
+  help: "Total uncached reads that checks needed, by result.",
+  labels: { group: "open", resource: "open", result: ["success", "forbidden", "not_served", "error"] },
+  stability: "BETA",
+};
+
+export const jobsMetrics: readonly MetricDefinition[] = [
+  stuckSince,
+  failedSince,
+  findingInfo,
+  stuckObjects,
+  silencedObjects,
+  checkThreshold,
+  lookupsTotal,
+  ...cronJobMetrics,
+  ...delayMetrics,
+];

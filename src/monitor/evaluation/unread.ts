@@ -1,0 +1,151 @@
+import { oneLine } from "../../runtime/base/index.ts";
+import {
+  controllerOf,
+  type DeepReadonly,
+  isFinishedJob,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type Resource,
+  resources,
+  type UndecodableObject,
+} from "../../runtime/kube/index.ts";
+import type { OwnerRules } from "../objects/index.ts";
+
+/** A part of the input that could not be read. */
+export interface Unread {
+  /** A resource type, such as `pods` or `jobs.batch`. Or `files` of a dump or recording, or `owners` that `--owners generic` skipped. */
+  readonly what: string;
+  /** Null if it is not limited to one namespace. */
+  readonly namespace: string | null;
+  /** Whether it may hide a stuck or failed Job, CronJob, pod or named owner. */
+  readonly required: boolean;
+  /** The first problem, and how many more there are. */
+  readonly message: string;
+}
+
+type Type = Pick<Resource, "group" | "resource">;
+
+/** `events`, `workloads.kueue.x-k8s.io`. */
+export function pluralOf({ group, resource }: Type): string {
+  return group === "" ? resource : `${resource}.${group}`;
+}
+
+const FILES = "files";
+const JOBS = pluralOf(resources.jobs);
+const PODS = pluralOf(resources.pods);
+
+/** Collects what could not be read, and knows which Jobs therefore cannot be called healthy. */
+export class UnreadParts {
+  readonly #required: ReadonlySet<string>;
+  /** One per type and namespace, however many objects are damaged. */
+  readonly #parts: Map<string, { readonly first: Unread; readonly messages: Set<string> }> = new Map();
+  /** Namespaces whose Jobs or pods are unknown. Undefined means all. */
+  readonly #namespaces: Set<string | undefined> = new Set();
+  /** UIDs of Jobs that are undecodable, or have such a pod. */
+  readonly #jobs: Set<string> = new Set();
+  /** Pods of any Job may be missing. */
+  #mayLackPods = false;
+
+  /** `ownerRules` are those that the user named. */
+  constructor(ownerRules: readonly OwnerRules[] = []) {
+    const owners = ownerRules.map(({ resource }) => resource);
+    this.#required = new Set([FILES, JOBS, PODS, ...[resources.cronJobs, ...owners].map(pluralOf)]);
+  }
+
+  /** The objects of a type are missing or out of date. */
+  addType(type: Type, namespace: string | undefined, message: string): void {
+    const what = pluralOf(type);
+    if (what === JOBS || what === PODS) this.#namespaces.add(namespace);
+    this.#add({ what, namespace: namespace ?? null, required: this.#required.has(what), message });
+  }
+
+  /** Details about an object that already looks wrong are missing. */
+  addLookup(type: Type, namespace: string | undefined, message: string): void {
+    this.#add({ what: pluralOf(type), namespace: namespace ?? null, required: false, message });
+  }
+
+  /** The dump does not contain a type. */
+  addAbsent(type: Type, message: string): void {
+    this.#add({ what: pluralOf(type), namespace: null, required: false, message });
+  }
+
+  /** The cluster does not serve a type. That matters only if no Job can be evaluated without it. */
+  addNotServed(type: Type, message: string): void {
+    if (![JOBS, PODS].includes(pluralOf(type))) return;
+    this.#namespaces.add(undefined);
+    this.addAbsent(type, message);
+  }
+
+  addObject(
+    type: Type & Pick<Resource, "kind">,
+    undecodable: UndecodableObject,
+    message: string = describeUndecodable(type, undecodable),
+  ): void {
+    const { object } = undecodable;
+    const what = pluralOf(type);
+    const job = object && (what === JOBS ? object.metadata.uid : what === PODS && controllerOf(object)?.uid);
+    if (job) this.#jobs.add(job);
+    this.#mayLackPods ||= what === PODS && !object;
+    this.#add({ what, namespace: object?.metadata.namespace ?? null, required: this.#required.has(what), message });
+  }
+
+  /** A file or a part of it may have contained any object. */
+  addFile(message: string): void {
+    this.#mayLackPods = true;
+    this.#add({ what: FILES, namespace: null, required: true, message });
+  }
+
+  /** A type that controls Jobs was discovered, but is not evaluated. */
+  addOwners(message: string): void {
+    this.#add({ what: "owners", namespace: null, required: false, message });
+  }
+
+  #add(first: Unread): void {
+    const key = `${first.what} ${first.namespace} ${first.required}`;
+    const part = this.#parts.get(key) ?? { first, messages: new Set() };
+    this.#parts.set(key, part);
+    part.messages.add(first.message);
+  }
+
+  /** Whether the Job or one of its pods could not be read. `podsRead` counts those that could. */
+  hides(job: DeepReadonly<Job>, podsRead?: () => number): boolean {
+    if (this.#parts.size === 0) return false;
+    const { uid, namespace } = job.metadata;
+    if (this.#jobs.has(uid) || this.#namespaces.has(undefined) || this.#namespaces.has(namespace)) return true;
+    return this.#mayLackPods && podsRead !== undefined && lacksPods(job, podsRead());
+  }
+
+  list(namespaces: readonly string[] = []): readonly Unread[] {
+    const parts = Array.from(this.#parts.values(), ({ first, messages: { size } }) => {
+      return size > 1 ? { ...first, message: `${first.message} (and ${size - 1} more)` } : first;
+    });
+    return unreadIn(parts, namespaces);
+  }
+}
+
+export function describeUndecodable({ kind }: Pick<Resource, "kind">, { object, why }: UndecodableObject): string {
+  return oneLine(`${kind} ${object ? keyOf(object.metadata) : "without a name"} cannot be decoded: ${why}`);
+}
+
+/** An undecodable Job, CronJob or pod has only metadata. Every other one has a status, even if it is empty. */
+export function isUndecodable(object: DeepReadonly<KubeObject>): boolean {
+  return !("status" in object);
+}
+
+/** Whether the status of a Job counts more pods than were read. */
+export function lacksPods(job: DeepReadonly<Job>, podsRead: number): boolean {
+  return !isUndecodable(job) && (job.status.active ?? 0) > podsRead && !isFinishedJob(job);
+}
+
+/** The parts that concern these namespaces. Empty means all. */
+export function unreadIn(parts: readonly Unread[], namespaces: readonly string[]): readonly Unread[] {
+  return parts.filter(
+    ({ namespace }) => namespace === null || namespaces.length === 0 || namespaces.includes(namespace),
+  );
+}
+
+/** The parts that a list of CronJobs and their runs depends on. */
+export function unreadOfCronJobs(parts: readonly Unread[]): readonly Unread[] {
+  return parts.filter(({ what }) => [FILES, JOBS, pluralOf(resources.cronJobs)].includes(what));
+}

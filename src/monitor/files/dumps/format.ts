@@ -1,0 +1,44 @@
+import { apiVersionOf, groupVersionOf, isRecord, type Resource, withFallbacks } from "../../../runtime/kube/index.ts";
+
+/** An object in a file, as parsed JSON or YAML. */
+export interface FileObject {
+  readonly json: unknown;
+  /** First line, from 1. */
+  readonly line: number;
+  /** Fields of the List that contains the object. Those after `items` are added when the parser gets to them. */
+  readonly list?: unknown;
+}
+
+/** Text that cannot be parsed. The reader continues after it if possible. */
+export interface ParseProblem {
+  readonly line: number;
+  /** Continues a sentence that starts with the name of the file. */
+  readonly problem: string;
+}
+
+/** Maximum length in characters. The API server accepts at most 3 MiB. */
+export const MAX_OBJECT_LENGTH: number = 16 << 20;
+
+/** Finds resource types by the apiVersion and kind of an object. */
+export class TypeIndex {
+  readonly #types: Map<string, Resource>;
+
+  constructor(types: readonly Resource[]) {
+    this.#types = new Map(types.map((resource) => [`${resource.group}/${resource.kind}`, resource]));
+  }
+
+  /** Also finds other versions of a type: the fields that the checks read are the same in all versions. */
+  find(apiVersion: string, kind: string): { resource: Resource; isOtherVersion: boolean } | undefined {
+    const resource = this.#types.get(`${groupVersionOf(apiVersion).group}/${kind}`);
+    if (!resource) return undefined;
+    return { resource, isOtherVersion: withFallbacks(resource).every((known) => apiVersionOf(known) !== apiVersion) };
+  }
+}
+
+/** Type of the items in a typed list, such as a JobList. Undefined for a List, whose items name their own types. */
+export function itemTypeOf(list: unknown): { apiVersion: string; kind: string } | undefined {
+  if (!isRecord(list)) return undefined;
+  const { apiVersion, kind } = list;
+  if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
+  return kind !== "List" && kind.endsWith("List") ? { apiVersion, kind: kind.slice(0, -4) } : undefined;
+}

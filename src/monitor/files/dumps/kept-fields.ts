@@ -1,0 +1,53 @@
+import { type Field, isRecord, type Shape } from "../../../runtime/kube/index.ts";
+
+/** Receives the timestamps of an object. */
+export interface TimeListener {
+  /** `ms` is wall time in milliseconds. */
+  onTime(field: string, ms: number): void;
+  /** The time is read as UTC. */
+  onMissingZone(field: string): void;
+  /** The field is dropped. */
+  onInvalidTime(field: string): void;
+}
+
+const RFC_3339 = /^\d{4}-\d{2}-\d{2}[T ]\d{2}:\d{2}:\d{2}(?:\.\d+)?(Z|[+-]\d{2}:?\d{2})?$/i;
+
+/**
+ * Copies the fields of a shape from parsed JSON, and writes times as the API does. The copy does not keep the text of the file in memory.
+ * Leaves other mistakes to the decoder.
+ */
+export function keptFields(shape: Shape<unknown>, json: unknown, listener: TimeListener): unknown {
+  const kept = pick(shape, json, listener);
+  return kept === undefined ? undefined : (JSON.parse(JSON.stringify(kept)) as unknown);
+}
+
+function pick({ fields }: Shape<unknown>, json: unknown, listener: TimeListener): unknown {
+  if (!isRecord(json)) return json;
+  const kept: Record<string, unknown> = {};
+  for (const field of fields) {
+    const value = json[field.name];
+    if (value !== undefined && value !== null) kept[field.name] = pickField(field, value, listener);
+  }
+  return kept;
+}
+
+function pickField(field: Field, value: unknown, listener: TimeListener): unknown {
+  const { shape } = field;
+  if (field.type === "time" || field.type === "microTime") return parseTime(field.name, value, listener);
+  if (!shape) return value;
+  if (!field.repeated) return pick(shape, value, listener);
+  return Array.isArray(value) ? value.map((item: unknown) => pick(shape, item, listener)) : value;
+}
+
+function parseTime(field: string, value: unknown, listener: TimeListener): string | undefined {
+  const [text, zone] = typeof value === "string" ? (RFC_3339.exec(value) ?? []) : [];
+  const time = text === undefined || zone !== undefined ? text : `${text.replace(" ", "T")}Z`;
+  const ms = Date.parse(time ?? "");
+  if (time === undefined || Number.isNaN(ms)) {
+    listener.onInvalidTime(field);
+    return undefined;
+  }
+  if (zone === undefined) listener.onMissingZone(field);
+  listener.onTime(field, ms);
+  return time;
+}

@@ -1,0 +1,131 @@
+import { groupVersionOf, isRecord, type Json } from "../../../runtime/kube/index.ts";
+import { CacheLag, HeadTable } from "../../lag/index.ts";
+import { parseTargetMetrics, scopeOf, type TargetCacheStatus } from "../../targets/index.ts";
+import { itemTypeOf } from "../dumps/format.ts";
+import type { RecordedLine, RecordedSample } from "./recording.ts";
+
+interface Head {
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  readonly table: HeadTable;
+  /** Changes in other namespaces are unknown. */
+  isPartial: boolean;
+}
+
+const EMPTY = new HeadTable();
+
+interface Cache {
+  readonly lag: CacheLag;
+  readonly labels: Omit<TargetCacheStatus, "lag" | "storeVersion">;
+  storeVersion: string;
+}
+
+/**
+ * Lag of the targets' caches at their last recorded scrape, compared with the recorded lists and watches. A list without `sentAt` gives no
+ * upper bound.
+ *
+ * Unlike a live sidecar, does not recognize standby replicas, restarts, several processes behind one address, or irregular plurals.
+ */
+export class RecordedCaches {
+  readonly #heads: Map<string, Head> = new Map();
+  readonly #caches: Map<string, Cache> = new Map();
+  #now = 0;
+
+  apply(line: RecordedLine): void {
+    this.#now = line.at;
+    if (line.type === "LISTED") this.#addList(line.object, line);
+    if (line.type === "ADDED" || line.type === "MODIFIED" || line.type === "DELETED") {
+      this.#headOf(line.object)?.table.event(versionOf(line.object), line.at);
+    }
+    if (line.type === "BOOKMARK") this.#headOf(line.object)?.table.bookmark(versionOf(line.object));
+    if (line.type === "TARGET") this.#addScrape(line.target, line.samples, line.sentAt ?? line.at);
+  }
+
+  answers(): readonly TargetCacheStatus[] {
+    return [...this.#caches.values()].map(({ labels, storeVersion, lag }) => ({
+      ...labels,
+      storeVersion,
+      lag: lag.status(),
+    }));
+  }
+
+  #addList(
+    list: Json,
+    { sentAt = Number.NEGATIVE_INFINITY, namespace }: { sentAt?: number | undefined; namespace?: string },
+  ): void {
+    const itemType = itemTypeOf(list);
+    if (!itemType) return;
+    const head = this.#head(itemType);
+    const { table } = head;
+    if (namespace !== undefined) head.isPartial = true;
+    const [version, answeredAt] = [versionOf(list), this.#now];
+    const outcome = table.read({ version, sentAt, answeredAt, source: "list", newestBefore: table.newest });
+    // Events between the end of the watch and this list are unknown.
+    if (outcome === "kept") table.skipTo(version, answeredAt);
+  }
+
+  #headOf({ apiVersion, kind }: Json): Head | undefined {
+    if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
+    return this.#head({ apiVersion, kind });
+  }
+
+  #head({ apiVersion, kind }: { apiVersion: string; kind: string }): Head {
+    const key = `${apiVersion} ${kind}`;
+    const known = this.#heads.get(key);
+    if (known) return known;
+    const head = { ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false };
+    this.#heads.set(key, head);
+    return head;
+  }
+
+  #addScrape(target: string, samples: readonly RecordedSample[], sentAt: number): void {
+    const page = samples.map(({ name, labels, value }) => ({ name, labels: new Map(Object.entries(labels)), value }));
+    const metrics = parseTargetMetrics({ samples: page, types: new Map(), duplicates: 0, malformed: 0 });
+    for (const { storeVersion, ...exported } of metrics.caches) {
+      const cache = this.#cache({ target, ...exported });
+      cache.storeVersion = storeVersion;
+      cache.lag.observe({ version: storeVersion, sentAt, receivedAt: this.#now });
+    }
+  }
+
+  #cache(labels: Cache["labels"]): Cache {
+    const key = [labels.target, labels.name, labels.group, labels.version, labels.resource].join("\n");
+    const known = this.#caches.get(key);
+    if (known) return known;
+    const now = (): number => this.#now;
+    const head = (): Head | undefined => this.#headNamed(labels);
+    const lag = new CacheLag({
+      head: {
+        get table() {
+          return head()?.table ?? EMPTY;
+        },
+        get doubt() {
+          if (head()?.isPartial) return "the recording contains only some namespaces";
+          return head() ? undefined : "the recording contains no list of this type";
+        },
+        // A recording cannot be queried.
+        probe: () => {},
+        cover: () => {},
+      },
+      scope: scopeOf(labels.name),
+      isTruncated: true,
+      clock: { now, monotonic: now, setTimer: () => ({ cancel: () => {} }) },
+    });
+    const cache: Cache = { lag, labels, storeVersion: "" };
+    this.#caches.set(key, cache);
+    return cache;
+  }
+
+  /** client-go uses the kind in lower case plus "s". */
+  #headNamed({ group, version, resource }: { group: string; version: string; resource: string }): Head | undefined {
+    return [...this.#heads.values()].find((head) => {
+      return head.group === group && head.version === version && `${head.kind.toLowerCase()}s` === resource;
+    });
+  }
+}
+
+function versionOf({ metadata }: Json): string {
+  const version = isRecord(metadata) ? metadata["resourceVersion"] : undefined;
+  return typeof version === "string" ? version : "";
+}

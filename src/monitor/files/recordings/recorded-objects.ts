@@ -1,0 +1,171 @@
+import { oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import {
+  apiVersionOf,
+  groupVersionOf,
+  isRecord,
+  type Json,
+  JsonObjects,
+  type Resource,
+  resourceName,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { itemTypeOf, TypeIndex } from "../dumps/format.ts";
+import { OwnerCandidates } from "../dumps/owner-candidates.ts";
+import type { Change, UnreadParts } from "../../evaluation/index.ts";
+import type { OwnerRules, Snapshot } from "../../objects/index.ts";
+import { type RecordedLine, readRecording } from "./recording.ts";
+
+/** After other failures, a watch resumes without a gap. */
+const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthorized"]);
+
+const ONLY_METADATA = "the recording has only its metadata";
+
+/** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
+export class RecordedObjects {
+  readonly #snapshot: Snapshot;
+  readonly #types: TypeIndex;
+  readonly #unread: UnreadParts;
+  /** Why the watch of a type has last ended. */
+  readonly #failures: Map<Resource, string> = new Map();
+  readonly #objects: JsonObjects = new JsonObjects();
+
+  /** Ignores objects of other types. */
+  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts) {
+    this.#unread = unread;
+    this.#snapshot = snapshot;
+    this.#types = new TypeIndex(types);
+  }
+
+  /** Returns what changed. Throws an error that says in a few words why the line cannot be used. */
+  apply(line: RecordedLine): readonly Change[] {
+    switch (line.type) {
+      case "LISTED":
+        return this.#replace(line);
+      case "ADDED":
+      case "MODIFIED":
+        return this.#set(this.#decode(line.object), line.isUndecodable);
+      case "DELETED":
+        return this.#delete(this.#decode(line.object));
+      case "WATCH_ENDED":
+        // The API server does not serve the type, so no objects exist.
+        if (line.reason === "NotFound") this.#declare(line.apiVersion, line.kind);
+        else this.#noteEnd(line);
+        return [];
+      default:
+        return [];
+    }
+  }
+
+  /** Whether the recorder has tried to list a type, and has not succeeded so far. */
+  isUnlisted(resource: Resource): boolean {
+    return this.#failures.has(resource) && !this.#snapshot.knows(resource);
+  }
+
+  /** Call this after the last line. */
+  end(): void {
+    for (const [resource, reason] of this.#failures) {
+      if (!DENIED.has(reason) && this.#snapshot.knows(resource)) continue;
+      this.#unread.addType(resource, undefined, `${resourceName(resource)} could not be recorded: ${oneLine(reason)}`);
+    }
+  }
+
+  #noteEnd({ apiVersion, kind, reason }: RecordedLine & { type: "WATCH_ENDED" }): void {
+    const resource = this.#types.find(apiVersion, kind)?.resource;
+    if (resource && !DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
+  }
+
+  #declare(apiVersion: string, kind: string): void {
+    const type = this.#types.find(apiVersion, kind);
+    if (type) this.#snapshot.declare(type.resource);
+  }
+
+  /** Deletes objects that the list lacks, unless it contains objects without a name. */
+  #replace({ object: list, namespace, undecodable }: RecordedLine & { type: "LISTED" }): readonly Change[] {
+    const itemType = itemTypeOf(list);
+    const items = Array.isArray(list["items"]) ? (list["items"] as unknown[]) : [];
+    const objects = items.map((item) => this.#decode({ ...itemType, ...(isRecord(item) ? item : {}) }));
+    const named = undecodable.flatMap((object) => (object ? [this.#decode({ ...itemType, ...object })] : []));
+    const uids = new Map<Resource, Set<string>>();
+    const listed = itemType && this.#types.find(itemType.apiVersion, itemType.kind)?.resource;
+    if (listed) uids.set(listed, new Set());
+    if (listed && named.length < undecodable.length)
+      this.#unread.addObject(listed, { object: undefined, why: "the recording lacks it" });
+    for (const change of [...objects, ...named]) {
+      if (!change) continue;
+      const [resource, { metadata }] = change;
+      uids.set(resource, (uids.get(resource) ?? new Set()).add(metadata.uid));
+    }
+    const missing = [...uids].flatMap(([resource, known]) => this.#missing(resource, known, namespace));
+    return [
+      ...(named.length === undecodable.length ? missing.flatMap((change) => this.#delete(change)) : []),
+      ...objects.flatMap((change) => this.#set(change, false)),
+      ...named.flatMap((change) => this.#set(change, true)),
+    ];
+  }
+
+  #missing(resource: Resource, uids: ReadonlySet<string>, namespace: string | undefined): readonly Change[] {
+    this.#snapshot.declare(resource);
+    return [...this.#snapshot.list(resource)].flatMap((object): Change[] => {
+      const { metadata } = object;
+      const isInScope = namespace === undefined || metadata.namespace === namespace;
+      return isInScope && !uids.has(metadata.uid) ? [[resource, object]] : [];
+    });
+  }
+
+  #set(change: Change | undefined, isUndecodable: boolean): readonly Change[] {
+    if (!change) return [];
+    const [resource, object] = change;
+    const before = this.#snapshot.find(resource, object.metadata);
+    if (isUndecodable) this.#unread.addObject(resource, { object, why: ONLY_METADATA });
+    this.#snapshot.set(resource, object, isUndecodable);
+    return before ? [[resource, before], change] : [change];
+  }
+
+  #delete(change: Change | undefined): readonly Change[] {
+    if (!change) return [];
+    this.#snapshot.delete(change[0], change[1].metadata);
+    return [change];
+  }
+
+  /** Returns undefined for other types. */
+  #decode(json: Json): Change | undefined {
+    const { apiVersion, kind } = json;
+    if (typeof apiVersion !== "string" || typeof kind !== "string") {
+      throw new Error("an object has no apiVersion or no kind");
+    }
+    const resource = this.#types.find(apiVersion, kind)?.resource;
+    if (!resource) return undefined;
+    const result = this.#objects.read(resource, json);
+    if ("why" in result) throw new Error(`${resource.kind} cannot be decoded: ${result.why}`);
+    return [resource, result.object];
+  }
+}
+
+/** Custom resources in a recording that control Jobs, except `known` ones. Reads the file up to its first invalid line. */
+export async function recordedOwners(path: string, known: readonly OwnerRules[]): Promise<readonly OwnerRules[]> {
+  const candidates = new OwnerCandidates<never>(known.map(({ resource }) => resource));
+  const decoder = new JsonObjects();
+  const { jobs } = resources;
+  const observe = (json: unknown, itemType?: { apiVersion: string; kind: string }): void => {
+    if (!isRecord(json)) return;
+    const { apiVersion = itemType?.apiVersion, kind = itemType?.kind, metadata } = json;
+    if (typeof apiVersion !== "string" || typeof kind !== "string") return;
+    if (kind === jobs.kind && apiVersion === apiVersionOf(jobs)) {
+      const result = decoder.read(jobs, json);
+      if (!("why" in result)) candidates.observe(result.object);
+      return;
+    }
+    const isNamespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
+    candidates.resourceOf({ ...groupVersionOf(apiVersion), kind }, isNamespaced);
+  };
+  try {
+    for await (const line of readRecording(path)) {
+      if (line.type === "ADDED" || line.type === "MODIFIED") observe(line.object);
+      if (line.type !== "LISTED" || !Array.isArray(line.object["items"])) continue;
+      for (const item of line.object["items"] as unknown[]) observe(item, itemTypeOf(line.object));
+    }
+  } catch (error) {
+    if (!(error instanceof StalewatchError)) throw error; // the replay reports it
+  }
+  return candidates.owners().found.map(({ rules }) => rules);
+}

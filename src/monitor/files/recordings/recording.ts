@@ -1,0 +1,259 @@
+import { once } from "node:events";
+import { createReadStream } from "node:fs";
+import { open } from "node:fs/promises";
+import type { Writable } from "node:stream";
+import { finished, pipeline } from "node:stream/promises";
+import { createGzip } from "node:zlib";
+import { type Clock, codesOf, fileProblem, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../../runtime/kube/index.ts";
+import { decompressed } from "../dumps/bytes.ts";
+import { MAX_OBJECT_LENGTH } from "../dumps/format.ts";
+import { textPieces } from "../dumps/text.ts";
+
+/**
+ * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
+ * `undecodable`. A recording without `formatVersion` has version 1 or 2.
+ */
+const FORMAT_VERSION = 2;
+
+/**
+ * A line of a recording (docs/jobs.md). `at` is wall time in milliseconds. `sentAt` is the time of the request, if known.
+ */
+export type RecordedLine = { readonly at: number; readonly line: number; readonly sentAt: number | undefined } & (
+  | {
+      readonly type: "LISTED";
+      readonly object: Json;
+      readonly namespace?: string;
+      /** Metadata of objects that exist but could not be decoded. Undefined if not even that could be. */
+      readonly undecodable: readonly (Json | undefined)[];
+    }
+  | {
+      readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
+      readonly object: Json;
+      /** The line contains only the object's metadata. */
+      readonly isUndecodable: boolean;
+    }
+  | { readonly type: "WATCH_ENDED"; readonly apiVersion: string; readonly kind: string; readonly reason: string }
+  | { readonly type: "TARGET"; readonly target: string; readonly samples: readonly RecordedSample[] }
+  | { readonly type: "END" }
+);
+
+/** One series from a target's `/metrics`. */
+export interface RecordedSample {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
+/**
+ * Writes lines in the order of the calls, each with its time, and the first with the format version. Compresses them if the name of the
+ * file ends with .gz.
+ */
+export class RecordingFile {
+  readonly #path: string;
+  readonly #clock: Clock;
+  readonly #out: Writable;
+  readonly #closed: Promise<void>;
+  #lastAt = 0;
+  #isEmpty = true;
+  #drained: Promise<void> | undefined;
+
+  private constructor(path: string, clock: Clock, file: Writable) {
+    this.#path = path;
+    this.#clock = clock;
+    const gzip = path.endsWith(".gz") ? createGzip() : undefined;
+    this.#out = gzip ?? file;
+    this.#closed = gzip ? pipeline(gzip, file) : finished(file);
+    this.#closed.catch(() => {}); // thrown by the next call
+  }
+
+  /** Rejects with `FILE_UNWRITABLE`, as all methods do. Does not overwrite a file. */
+  static async create(path: string, clock: Clock): Promise<RecordingFile> {
+    const file = await open(path, "wx").catch((error: unknown) => {
+      throw unwritable(path, error);
+    });
+    return new RecordingFile(path, clock, file.createWriteStream());
+  }
+
+  /** Resolves when the file accepts more lines. */
+  async write(type: RecordedLine["type"], fields: object = {}): Promise<void> {
+    await this.#write([this.#line(type, fields), "\n"]);
+  }
+
+  /** Writes a list as one line. Each of `pages` is a JSON array of items, and not empty. */
+  async writeList(
+    fields: { readonly object: object; readonly [name: string]: unknown },
+    pages: readonly string[],
+  ): Promise<void> {
+    const { object, ...rest } = fields;
+    const line = this.#line("LISTED", { ...rest, object: { ...object, items: [] } });
+    const items = pages.flatMap((page, index) => [index === 0 ? "" : ",", page.slice(1, -1)]);
+    const tail = "]}}";
+    await this.#write([line.slice(0, -tail.length), ...items, tail, "\n"]);
+  }
+
+  /** Resolves when the file is complete. */
+  async close(): Promise<void> {
+    await this.write("END");
+    this.#out.end();
+    await this.#checked(this.#closed);
+  }
+
+  /** Times never decrease, even if the clock is set back. */
+  #line(type: RecordedLine["type"], fields: object): string {
+    this.#lastAt = Math.max(this.#lastAt, this.#clock.now());
+    const version = this.#isEmpty ? { formatVersion: FORMAT_VERSION } : {};
+    this.#isEmpty = false;
+    return JSON.stringify({ at: new Date(this.#lastAt).toISOString(), type, ...version, ...fields });
+  }
+
+  /** Writes all texts synchronously, so that no other line separates them. */
+  async #write(texts: readonly string[]): Promise<void> {
+    let hasRoom = true;
+    for (const text of texts) hasRoom = this.#out.write(text) && hasRoom;
+    if (hasRoom) return;
+    this.#drained ??= this.#checked(Promise.race([once(this.#out, "drain"), this.#closed])).finally(() => {
+      this.#drained = undefined;
+    });
+    await this.#drained;
+  }
+
+  async #checked(done: Promise<unknown>): Promise<void> {
+    await done.catch((error: unknown) => {
+      throw unwritable(this.#path, error);
+    });
+  }
+}
+
+function unwritable(path: string, error: unknown): StalewatchError {
+  const exists = (error as NodeJS.ErrnoException).code === "EEXIST";
+  const message = exists ? `${oneLine(path)} already exists` : `cannot write ${oneLine(path)}: ${fileProblem(error)}`;
+  const remedy = exists ? "choose another name" : "check the path, its permissions and the free space";
+  return new StalewatchError("FILE_UNWRITABLE", message, remedy, { cause: error });
+}
+
+/**
+ * Yields the lines of a recording in order of time. Skips lines of unknown types, which later versions may write. Throws `BAD_RECORDING`
+ * with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines before it.
+ */
+export async function* readRecording(path: string): AsyncGenerator<RecordedLine, void, void> {
+  let line = 0;
+  let lastAt = Number.NEGATIVE_INFINITY;
+  try {
+    for await (const text of linesOf(createReadStream(path))) {
+      line += 1;
+      if (text.trim() === "") continue;
+      const json = JSON.parse(text) as unknown;
+      if (!isRecord(json)) throw new Error("it is not a JSON object");
+      checkVersion(json, path);
+      const { at, read } = parseLine(json, line);
+      if (at < lastAt) throw new Error("it is older than the previous line");
+      lastAt = at;
+      if (read) yield read;
+    }
+  } catch (error) {
+    if (error instanceof StalewatchError) throw error;
+    const where = line === 0 ? oneLine(path) : `${oneLine(path)} line ${line}`;
+    const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && (line > 0 || codesOf(error).includes("EISDIR"));
+    const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
+    throw new StalewatchError("BAD_RECORDING", `cannot read ${where}: ${fileProblem(error)}`, remedy, { cause: error });
+  }
+}
+
+async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string, void, void> {
+  // A list is one line. This is half of the longest string that Node supports.
+  const maxLength = 16 * MAX_OBJECT_LENGTH;
+  let line = "";
+  for await (const pieces of textPieces((await decompressed(bytes)).bytes)) {
+    for (const piece of pieces) {
+      line += piece;
+      if (line.length > maxLength) throw new Error("the line is too long");
+      if (!piece.endsWith("\n")) continue;
+      yield line;
+      line = "";
+    }
+  }
+  if (line !== "") yield line;
+}
+
+/** Any line may have a version, because a file may be joined from several recordings. */
+function checkVersion({ formatVersion: version = FORMAT_VERSION }: Json, path: string): void {
+  if (typeof version !== "number" || !Number.isInteger(version) || version < 1) {
+    throw new Error('"formatVersion" is not a positive integer');
+  }
+  if (version <= FORMAT_VERSION) return;
+  const message = `${oneLine(path)} has format version ${version}, but this Stalewatch reads only versions up to ${FORMAT_VERSION}`;
+  throw new StalewatchError("RECORDING_TOO_NEW", message, "upgrade Stalewatch");
+}
+
+/** Throws an error that says in a few words what is wrong. */
+function parseLine(json: Json, line: number): { readonly at: number; readonly read: RecordedLine | undefined } {
+  const at = Date.parse(textIn(json, "at"));
+  if (Number.isNaN(at)) throw new Error('"at" is not a time');
+  const sentAt = typeof json["sentAt"] === "string" ? Date.parse(json["sentAt"]) : Number.NaN;
+  const position = { at, line, sentAt: Number.isNaN(sentAt) ? undefined : sentAt };
+  const type = textIn(json, "type");
+  switch (type) {
+    case "LISTED": {
+      const { namespace } = json;
+      const scope = typeof namespace === "string" ? { namespace } : {};
+      const read = { ...position, type, object: objectIn(json), undecodable: undecodableIn(json), ...scope } as const;
+      return { at, read };
+    }
+    case "ADDED":
+    case "MODIFIED":
+    case "DELETED":
+    case "BOOKMARK": {
+      const isUndecodable = json[undecodableKeyOf(json)] !== undefined;
+      return { at, read: { ...position, type, object: objectIn(json), isUndecodable } };
+    }
+    case "WATCH_ENDED": {
+      const [apiVersion, kind] = [textIn(json, "apiVersion"), textIn(json, "kind")];
+      return { at, read: { ...position, type, apiVersion, kind, reason: textIn(json, "reason") } };
+    }
+    case "TARGET":
+      return { at, read: { ...position, type, target: textIn(json, "target"), samples: samplesIn(json) } };
+    case "END":
+      return { at, read: { ...position, type } };
+    default:
+      return { at, read: undefined };
+  }
+}
+
+function textIn(json: Json, key: string): string {
+  const text = json[key];
+  if (typeof text !== "string") throw new Error(`"${key}" is missing`);
+  return text;
+}
+
+function objectIn({ object }: Json): Json {
+  if (!isRecord(object)) throw new Error('"object" is missing');
+  return object;
+}
+
+/** Version 1 has another name for the field. */
+function undecodableKeyOf(json: Json): string {
+  return "undecodable" in json ? "undecodable" : "unreadable";
+}
+
+function undecodableIn(json: Json): readonly (Json | undefined)[] {
+  const key = undecodableKeyOf(json);
+  const { [key]: undecodable = [] } = json;
+  if (!Array.isArray(undecodable)) throw new Error(`"${key}" is not a list`);
+  return undecodable.map((each: unknown) => (isRecord(each) && isRecord(each["object"]) ? each["object"] : undefined));
+}
+
+function samplesIn({ samples }: Json): readonly RecordedSample[] {
+  if (!Array.isArray(samples)) throw new Error('"samples" is missing');
+  return samples.map((sample: unknown) => {
+    if (!isRecord(sample) || typeof sample["name"] !== "string" || typeof sample["value"] !== "number") {
+      throw new Error("a sample has no name or no value");
+    }
+    const labels = isRecord(sample["labels"]) ? Object.entries(sample["labels"]) : [];
+    return {
+      name: sample["name"],
+      labels: Object.fromEntries(labels.map(([label, value]) => [label, String(value)])),
+      value: sample["value"],
+    };
+  });
+}

@@ -1,0 +1,123 @@
+import { compareText } from "../../runtime/base/index.ts";
+import type { DeepReadonly, Pod } from "../../runtime/kube/index.ts";
+import type { Since } from "./since.ts";
+import type { AgeThresholds, Severity } from "./thresholds.ts";
+
+/** One thing to do about a finding. */
+export interface NextStep {
+  /** A sentence, such as "Read the pull error." */
+  readonly text: string;
+  /** Shows or does it. The values in it are quoted for a POSIX shell. */
+  readonly command?: string;
+}
+
+/** The result of a check, before its age decides how severe it is. */
+export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log"> {
+  /** A key of the check's `reasons`; a label of metrics. */
+  readonly reason: string;
+  /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
+  readonly message: string;
+  /** The observed facts, one line per object. */
+  readonly evidence: readonly string[];
+  readonly next: readonly NextStep[];
+  /** Defaults to `stuck`. */
+  readonly state?: "queued" | "failed";
+  /** When the finding is no longer urgent, wall time in milliseconds. */
+  readonly infoFromMs?: number;
+  /** Replaces the check's thresholds if they follow from the object, such as from its schedule. */
+  readonly thresholds?: AgeThresholds;
+  /** Something proves progress until then, so the finding is pending at any age. Wall time in milliseconds. */
+  readonly pendingUntilMs?: number;
+  /** The pods whose state the finding explains. */
+  readonly pods?: readonly DeepReadonly<Pod>[];
+  /** When the finding ends or changes although no object changes, wall time in milliseconds. */
+  readonly untilMs?: number;
+  /** Identifies a root cause that several objects may share: `webhook deny.example.com`, `node worker-3`. */
+  readonly cause?: string;
+  /** Replaces the object's controller as its owner. */
+  readonly owner?: Finding["owner"];
+}
+
+/**
+ * stuck: makes no progress without help. pending: the same, but younger than the check's thresholds. queued: waits by design, and is
+ * never counted as stuck. failed: the Job has finished without success.
+ */
+export type FindingState = "stuck" | "pending" | "queued" | "failed";
+
+/** A problem of one object: an entry of `/api/v1/jobs` and `stalewatch jobs -o json`. */
+export interface Finding {
+  /** Id of the check, such as `image-pull`. */
+  readonly check: string;
+  readonly reason: string;
+  readonly severity: Severity;
+  readonly state: FindingState;
+  /** Names the object and the problem: "Job nightly-export-1 is stuck: its image cannot be pulled". */
+  readonly headline: string;
+  readonly object: {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly namespace: string;
+    readonly name: string;
+    readonly uid: string;
+  };
+  /** The object's controller, such as a CronJob or a custom resource. The object itself if it has none. */
+  readonly owner: { readonly kind: string; readonly name: string };
+  /** RFC 3339, whole seconds. Null if unknown: a dump shows some states, but not since when. */
+  readonly since: string | null;
+  /** The API field that `since` comes from, "observed" or "unknown". */
+  readonly sinceSource: string;
+  /** Null if unknown. */
+  readonly ageSeconds: number | null;
+  /** The steps that the object has reached, oldest first. `pods` is the creation of the oldest pod that still exists. */
+  readonly timeline: readonly { readonly step: "created" | "started" | "pods" | "finished"; readonly at: string }[];
+  /** The cause, with names and values. */
+  readonly message: string;
+  readonly evidence: readonly string[];
+  readonly next: readonly NextStep[];
+  /** Findings with the same cause form a group. */
+  readonly cause?: string;
+  /** The finding that this one follows from. This one is listed, but raises no alert. */
+  readonly causedBy?: {
+    readonly check: string;
+    readonly kind: string;
+    readonly namespace: string;
+    readonly name: string;
+  };
+  /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
+  readonly silencedUntil?: string;
+  /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
+  readonly terminationMessage?: string;
+  /** Where the log of a failed container is. Only `stalewatch jobs --logs` reads its last `lines`. */
+  readonly log?: {
+    readonly pod: string;
+    readonly container: string;
+    readonly previous: boolean;
+    readonly lines?: readonly string[];
+  };
+}
+
+/** The object is stuck or has failed, and no annotation silences that. */
+export function needsAttention({ state, silencedUntil }: Finding): boolean {
+  return (state === "stuck" || state === "failed") && silencedUntil === undefined;
+}
+
+export function withoutTerminationMessage(finding: Finding): Finding {
+  if (finding.terminationMessage === undefined) return finding;
+  const { terminationMessage: _, ...rest } = finding;
+  return rest;
+}
+
+/** Returns the finding with its age at another time. Its severity changes only with the next evaluation. */
+export function aged(finding: Finding, now: number): Finding {
+  return finding.since === null ? finding : { ...finding, ageSeconds: ageSeconds(Date.parse(finding.since), now) };
+}
+
+/** Sorts the oldest first, and unknown ages last. */
+export function byAge(a: Pick<Finding, "since">, b: Pick<Finding, "since">): number {
+  return compareText(a.since ?? "unknown", b.since ?? "unknown");
+}
+
+/** Returns 0 if the local clock is behind the API server's. */
+export function ageSeconds(sinceMs: number, now: number): number {
+  return Math.floor(Math.max(0, now - sinceMs) / 1_000);
+}

@@ -1,0 +1,43 @@
+// findings/: what a finding is: its age, severity, text and root cause.
+// Start with finding.ts.
+export {
+  aged,
+  ageSeconds,
+  byAge,
+  type Finding,
+  type FindingState,
+  needsAttention,
+  type NextStep,
+  type RawFinding,
+  withoutTerminationMessage,
+} from "./finding.ts";
+export { RootCauses } from "./root-causes.ts";
+export { afterSince, bySince, firstSeen, lastSeen, latestOf, rfc3339, type Since, sinceOf } from "./since.ts";
+export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
+export {
+  controllerCause,
+  controllerSteps,
+  DEFAULT_SCHEDULER,
+  firstLines,
+  nameOf,
+  quoted,
+  readEvents,
+  readLog,
+  runByHand,
+  schedulerCause,
+  shell,
+  shortened,
+} from "./text.ts";
+export {
+  type AgeThresholds,
+  criticalAfter,
+  defaultThresholds,
+  nextThresholdAt,
+  pendingSeverity,
+  type Severity,
+  severityAt,
+  type ThresholdRule,
+  type ThresholdRules,
+  thresholdsFor,
+  warningAfter,
+} from "./thresholds.ts";

@@ -1,0 +1,108 @@
+import { compareText } from "../../runtime/base/index.ts";
+import {
+  type DeepReadonly,
+  type Job,
+  keyOf,
+  type Resource,
+  resourceName,
+  resources,
+} from "../../runtime/kube/index.ts";
+import { byAge, type Finding } from "./finding.ts";
+
+/** Counts evaluated objects by the plural name of their type: `jobs`, or `jobs.batch.volcano.sh` if another type has that name. */
+export class ObjectCounts {
+  readonly #counts: Map<string, number> = new Map();
+  readonly #plurals: Map<string, string> = new Map();
+
+  constructor() {
+    for (const resource of [resources.jobs, resources.pods]) this.add(resource, 0);
+  }
+
+  add(resource: Pick<Resource, "group" | "version" | "resource">, count: number): void {
+    const { group, resource: plural } = resource;
+    const name = resourceName(resource);
+    const first = this.#plurals.get(plural) ?? name;
+    this.#plurals.set(plural, first);
+    const key = first === name ? plural : `${plural}.${group}`;
+    this.#counts.set(key, (this.#counts.get(key) ?? 0) + count);
+  }
+
+  /** Always contains `jobs` and `pods`. */
+  byPlural(): Readonly<Record<string, number>> {
+    return Object.fromEntries(this.#counts);
+  }
+}
+
+export interface JobCounts {
+  /** Number of Jobs that are running or have succeeded. */
+  readonly healthy: number;
+  /**
+   * Each Job counts once. `failed` includes earlier runs, which have no finding. A pending finding does not count.
+   * `unknown`: the Job or its pods could not be read, and it has no finding.
+   */
+  readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued" | "unknown", number>>;
+}
+
+export function countJobs(
+  lists: readonly (readonly DeepReadonly<Job>[])[],
+  findings: readonly Finding[],
+  isUnread: (job: DeepReadonly<Job>) => boolean,
+): JobCounts {
+  const states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
+  const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0, unknown: 0 };
+  const stateOf = (job: DeepReadonly<Job>): keyof typeof counts => {
+    const result = resultOf(job);
+    return result !== "failed" && isUnread(job) ? "unknown" : result;
+  };
+  for (const jobs of lists) for (const job of jobs) counts[states.get(job.metadata.uid) ?? stateOf(job)] += 1;
+  return { healthy: counts.running + counts.succeeded, counts };
+}
+
+function resultOf({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {
+  // An undecodable Job has only metadata.
+  for (const condition of status?.conditions ?? []) {
+    if (condition.status !== "True") continue;
+    if (condition.type === "Complete") return "succeeded";
+    if (condition.type === "Failed") return "failed";
+  }
+  return "running";
+}
+
+/** Findings with the same root cause, which raise one alert. */
+export interface FindingGroup {
+  /** Such as `webhook deny.example.com` or `node worker-3`. */
+  readonly cause: string;
+  /** Check and reason of the oldest finding. */
+  readonly check: string;
+  readonly reason: string;
+  /** When the oldest finding began, RFC 3339. Null if unknown. */
+  readonly since: string | null;
+  readonly members: number;
+  /** `namespace/name` of the 20 oldest members. */
+  readonly objects: readonly string[];
+}
+
+const MIN_MEMBERS = 2;
+const MAX_OBJECTS = 20;
+
+/** Groups findings by cause, the largest group first. Ignores pending and silenced findings. */
+export function groupsOf(findings: Iterable<Finding>): readonly FindingGroup[] {
+  const byCause = new Map<string, Finding[]>();
+  for (const finding of findings) {
+    if (finding.cause === undefined || finding.state === "pending" || finding.silencedUntil !== undefined) continue;
+    const members = byCause.get(finding.cause);
+    if (members) members.push(finding);
+    else byCause.set(finding.cause, [finding]);
+  }
+  return [...byCause]
+    .filter(([, members]) => members.length >= MIN_MEMBERS)
+    .map(([cause, members]) => groupOf(cause, members))
+    .toSorted((a, b) => b.members - a.members || byAge(a, b) || compareText(a.cause, b.cause));
+}
+
+function groupOf(cause: string, members: readonly Finding[]): FindingGroup {
+  const oldestFirst = members.toSorted((a, b) => byAge(a, b) || compareText(keyOf(a.object), keyOf(b.object)));
+  const [{ check, reason, since }] = oldestFirst as [Finding];
+  const objects = oldestFirst.slice(0, MAX_OBJECTS).map(({ object }) => keyOf(object));
+  return { cause, check, reason, since, members: members.length, objects };
+}

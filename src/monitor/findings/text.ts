@@ -1,0 +1,91 @@
+import { oneLine } from "../../runtime/base/index.ts";
+import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
+import type { NextStep } from "./finding.ts";
+
+/** Returns `Job shop/export-1`, safe to print. */
+export function nameOf(kind: string, object: DeepReadonly<KubeObject>): string {
+  return `${kind} ${oneLine(keyOf(object.metadata))}`;
+}
+
+/** Builds a command line. Each value becomes a single word of a POSIX shell, whatever it contains. */
+export function shell(template: TemplateStringsArray, ...values: readonly string[]): string {
+  return template.map((text, index) => text + (index < values.length ? shellWord(values[index] ?? "") : "")).join("");
+}
+
+function shellWord(text: string): string {
+  const printable = oneLine(text);
+  return /^[\w./:@=-]+$/.test(printable) ? printable : `'${printable.replaceAll("'", `'\\''`)}'`;
+}
+
+/** A step that shows the conditions and events of an object. */
+export function readEvents(
+  kind: string,
+  { metadata: { namespace = "", name } }: DeepReadonly<KubeObject>,
+  resource: string = kind.toLowerCase(),
+): NextStep {
+  return {
+    text: `Read the events of the ${kind}.`,
+    command: shell`kubectl -n ${namespace} describe ${resource} ${name}`,
+  };
+}
+
+export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job>): NextStep {
+  return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs ${`job/${name}`} --tail=50` };
+}
+
+/** A step that starts a run of a CronJob. */
+export function runByHand({ metadata: { namespace = "", name } }: DeepReadonly<KubeObject>, text: string): NextStep {
+  return { text, command: shell`kubectl -n ${namespace} create job ${`${name}-manual`} --from=${`cronjob/${name}`}` };
+}
+
+const MAX_LINES = 5;
+
+/** Returns the first five lines and the number of omitted ones. */
+export function firstLines(lines: readonly string[]): readonly string[] {
+  if (lines.length <= MAX_LINES) return lines;
+  return [...lines.slice(0, MAX_LINES), `and ${lines.length - MAX_LINES} more`];
+}
+
+/** A registry may answer with a page of HTML. */
+const MAX_LENGTH = 300;
+
+/** Makes text from an API object safe to print, and shortens it to 300 characters. */
+export function quoted(text: string | undefined): string {
+  return oneLine(shortened(text ?? "", MAX_LENGTH));
+}
+
+/** Omits the middle of a long text. An error names the operation first and the reason last. */
+export function shortened(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  const start = Math.floor(maxLength * 0.4);
+  return `${text.slice(0, start)} ... ${text.slice(start + 5 - maxLength)}`.toWellFormed();
+}
+
+/** The value of `spec.schedulerName` for kube-scheduler. */
+export const DEFAULT_SCHEDULER = "default-scheduler";
+
+export function schedulerCause(name: string): string {
+  return `scheduler ${name}`;
+}
+
+/**
+ * Causes of findings that blame a controller of kube-controller-manager. If it is down or has no leader, all of them share one cause,
+ * and raise one alert.
+ */
+export const controllerCause = {
+  job: "Job controller",
+  cronJob: "CronJob controller",
+  ttl: "TTL controller",
+} as const;
+
+/** Next steps if a controller of kube-controller-manager does not act. */
+export const controllerSteps: readonly NextStep[] = [
+  {
+    text: "Check that kube-controller-manager has a leader that renews its lease.",
+    command: "kubectl -n kube-system get lease kube-controller-manager -o yaml",
+  },
+  {
+    text: "Read the log of kube-controller-manager.",
+    command: "kubectl -n kube-system logs -l component=kube-controller-manager --tail=100",
+  },
+];

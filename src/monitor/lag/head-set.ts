@@ -1,0 +1,119 @@
+import { type Env, type Timer } from "../../runtime/base/index.ts";
+import { WatchLog } from "../../runtime/cache/index.ts";
+import {
+  type ListerWatcher,
+  type Resource,
+  resourceName,
+  type Scope,
+  versionToMetric,
+} from "../../runtime/kube/index.ts";
+import { HeadWatch } from "./head-watch.ts";
+import { InitialEventTests } from "./first-list.ts";
+import { headResourceVersion } from "./metrics.ts";
+
+export interface HeadSetOptions {
+  readonly client: ListerWatcher;
+  readonly probeIntervalMs: number;
+  readonly env: Env;
+}
+
+interface SharedWatch {
+  readonly watch: HeadWatch;
+  readonly stop: AbortController;
+  users: number;
+  /** Set while the watch has no users. */
+  ending: Timer | undefined;
+}
+
+/** How long a head watch runs without users. A target that restarts soon needs it again. */
+const LINGER_MS = 600_000;
+
+/**
+ * Shares head watches: callers with the same resource type and scope get the same one. Exports the latest versions. Also tests the resource
+ * types of caches that do not sync.
+ */
+export class HeadSet {
+  readonly probeIntervalMs: number;
+  readonly log: WatchLog;
+  readonly initialEvents: InitialEventTests;
+  readonly #options: HeadSetOptions;
+  readonly #shared: Map<string, SharedWatch> = new Map();
+  readonly #runs: Set<Promise<void>> = new Set();
+  #signal: AbortSignal | undefined;
+
+  constructor(options: HeadSetOptions) {
+    this.probeIntervalMs = options.probeIntervalMs;
+    this.log = WatchLog.of(options.client, options.env);
+    this.initialEvents = new InitialEventTests(options.client, options.env.clock);
+    this.#options = options;
+  }
+
+  /** Returns the head watch of this type and scope. Creates it if necessary, and starts it if the set is running. */
+  get(resource: Resource, scope: Scope = {}): HeadWatch {
+    const { namespace = "", labelSelector = "", fieldSelector = "" } = scope;
+    const key = [resourceName(resource), namespace, labelSelector, fieldSelector].join("\n");
+    const known = this.#shared.get(key);
+    if (known) {
+      known.users += 1;
+      known.ending?.cancel();
+      return known.watch;
+    }
+    const watch = new HeadWatch({ ...this.#options, resource, scope });
+    const shared = { watch, stop: new AbortController(), users: 1, ending: undefined };
+    this.#shared.set(key, shared);
+    if (this.#signal) this.#start(shared, this.#signal);
+    return watch;
+  }
+
+  /** Call once for each `get`. The watch and its gauge end ten minutes after the last user has released it. */
+  release(watch: HeadWatch): void {
+    const [key, shared] = [...this.#shared].find(([, other]) => other.watch === watch) ?? [];
+    if (key === undefined || !shared) return;
+    shared.users -= 1;
+    if (shared.users > 0) return;
+    shared.ending = this.#options.env.clock.setTimer(() => this.#end(key, shared), LINGER_MS, { unref: true });
+  }
+
+  /** Runs all head watches, including later ones. Resolves after the abort, when all have stopped. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    this.#signal = signal;
+    const unpublish = this.#options.env.meter.onCollect(() => this.#publish());
+    for (const shared of this.#shared.values()) this.#start(shared, signal);
+    await this.initialEvents.run({ signal });
+    for (const { ending } of this.#shared.values()) ending?.cancel();
+    await Promise.all(this.#runs);
+    unpublish();
+  }
+
+  #start({ watch, stop }: SharedWatch, signal: AbortSignal): void {
+    const run = watch.run({ signal: AbortSignal.any([signal, stop.signal]) }).finally(() => this.#runs.delete(run));
+    this.#runs.add(run);
+  }
+
+  #end(key: string, { watch: { resource }, stop }: SharedWatch): void {
+    stop.abort();
+    this.#shared.delete(key);
+    const isLast = this.#watches().every((other) => resourceName(other.resource) !== resourceName(resource));
+    if (isLast) this.#options.env.meter.gauge(headResourceVersion).remove(labelsOf(resource));
+  }
+
+  /** If several watches have the same type, the latest event counts. */
+  #publish(): void {
+    const gauge = this.#options.env.meter.gauge(headResourceVersion);
+    for (const { resource, table } of this.#watches().toSorted((a, b) => arrivedAt(a) - arrivedAt(b))) {
+      if (table.lastEvent) gauge.labels(labelsOf(resource)).set(versionToMetric(table.lastEvent.version));
+    }
+  }
+
+  #watches(): readonly HeadWatch[] {
+    return [...this.#shared.values()].map(({ watch }) => watch);
+  }
+}
+
+function arrivedAt({ table }: HeadWatch): number {
+  return table.lastEvent?.arrivedAt ?? 0;
+}
+
+function labelsOf({ group, version, resource }: Resource): Record<"group" | "version" | "resource", string> {
+  return { group, version, resource };
+}

@@ -1,0 +1,288 @@
+import { isComparableVersion } from "../../runtime/kube/index.ts";
+
+/** Purpose of a consistent read: to start or restart the table, or to probe the API server. */
+export type ReadSource = "list" | "probe";
+
+/** A consistent read: all changes committed before `sentAt` have a version of at most `version`. Monotonic milliseconds. */
+export interface HeadRead {
+  readonly version: bigint;
+  readonly sentAt: number;
+  readonly answeredAt: number;
+  readonly source: ReadSource;
+}
+
+/** One event, several merged events, or a gap in which events may have been missed. Monotonic milliseconds. */
+export interface HeadPoint {
+  /** Version of the first event. In a gap, the first unknown version. */
+  readonly first: bigint;
+  readonly last: bigint;
+  /** When the last read without `first` was sent: all events of this point were committed later. -Infinity without such a read. */
+  readonly notBefore: number;
+  readonly firstArrival: number;
+  readonly lastArrival: number;
+  /** Number of events. 0 in a gap. */
+  readonly events: number;
+}
+
+/** Everything that is known about the changes with versions in (start, position]. Valid until the next change of the table. */
+export interface HeadView {
+  /** When the first read was answered. Earlier observations may belong to a history that a restore has replaced. */
+  readonly beganAt: number;
+  readonly start: bigint;
+  readonly position: bigint;
+  /** Ordered by version, without overlap. There was no change between two points. */
+  readonly points: readonly HeadPoint[];
+  /** Ordered by version and time. Some may have been dropped. */
+  readonly reads: readonly HeadRead[];
+}
+
+export interface HeadTableOptions {
+  /** Whether to keep consistent reads. Without them, lag has no upper bound. Defaults to true. */
+  readonly keepsReads?: boolean;
+  /** Maximum number of points, and of reads. Defaults to 2048. */
+  readonly limit?: number;
+}
+
+/** A consistent read as sent and answered. Times are monotonic milliseconds. */
+export interface CompletedRead {
+  readonly version: string;
+  readonly sentAt: number;
+  readonly answeredAt: number;
+  readonly source: ReadSource;
+  /** `newest` of the table when the read was sent. An answer with a lower version shows a resourceVersion regression. */
+  readonly newestBefore: bigint;
+}
+
+/**
+ * Records the changes of one resource type: their versions, when they arrived, and consistent reads next to them.
+ *
+ * Guarantees that no change between `start` and `position` is missing, except in gaps, and that its memory is bounded. Relies on the
+ * caller to resume each watch exactly at `position`.
+ */
+export class HeadTable {
+  readonly keepsReads: boolean;
+  readonly #limit: number;
+  #beganAt = Number.NEGATIVE_INFINITY;
+  #start = 0n;
+  #position = 0n;
+  #points: HeadPoint[] = [];
+  #reads: HeadRead[] = [];
+  #newest = 0n;
+  #lastReadAt = Number.NEGATIVE_INFINITY;
+  #lastEvent: { version: string; arrivedAt: number } | undefined;
+  #rewinds = 0;
+
+  constructor({ keepsReads = true, limit = 2_048 }: HeadTableOptions = {}) {
+    this.keepsReads = keepsReads;
+    this.#limit = limit;
+  }
+
+  /** Returns undefined before the first read. */
+  view(): HeadView | undefined {
+    if (this.#start === 0n) return undefined;
+    return {
+      beganAt: this.#beganAt,
+      start: this.#start,
+      position: this.#position,
+      points: this.#points,
+      reads: this.#reads,
+    };
+  }
+
+  /** The version from which to resume the watch. 0 before the first read. */
+  get position(): bigint {
+    return this.#position;
+  }
+
+  /** The highest version seen so far. Later reads cannot return less, unless the API server was restored. */
+  get newest(): bigint {
+    return this.#newest;
+  }
+
+  /** When the last completed read was sent. */
+  get lastReadAt(): number {
+    return this.#lastReadAt;
+  }
+
+  /** The last event, not counting bookmarks and reads. */
+  get lastEvent(): { readonly version: string; readonly arrivedAt: number } | undefined {
+    return this.#lastEvent;
+  }
+
+  /** Number of resourceVersion regressions. */
+  get rewinds(): number {
+    return this.#rewinds;
+  }
+
+  /** Returns false if the event was known or has an invalid version. */
+  event(version: string, arrivedAt: number): boolean {
+    const event = parse(version);
+    if (event === undefined || event <= this.#position) return false;
+    this.#points.push({
+      first: event,
+      last: event,
+      notBefore: this.#notBefore(event),
+      firstArrival: arrivedAt,
+      lastArrival: arrivedAt,
+      events: 1,
+    });
+    this.#lastEvent = { version, arrivedAt };
+    this.#advance(event);
+    this.#merge(arrivedAt);
+    return true;
+  }
+
+  /** Records that there are no other events up to `version`. Says nothing about the time. */
+  bookmark(version: string): void {
+    const bookmark = parse(version);
+    if (bookmark !== undefined && bookmark > this.#position) this.#advance(bookmark);
+  }
+
+  /**
+   * Adds a consistent read. The first one starts the table. A read that shows a resourceVersion regression ("rewind") restarts it, because
+   * all knowledge belongs to a history that no longer exists. Reads that were sent before that are "outdated".
+   */
+  read(answer: CompletedRead): "kept" | "outdated" | "rewind" | "invalid" {
+    const version = parse(answer.version);
+    if (version === undefined) return "invalid";
+    const { sentAt, answeredAt, source } = answer;
+    if (sentAt < this.#beganAt) return "outdated";
+    const isRewind = version < answer.newestBefore;
+    if (isRewind) this.#rewinds += 1;
+    if (isRewind || this.#start === 0n) this.#begin(version, answeredAt);
+    if (this.keepsReads) this.#keep({ version, sentAt, answeredAt, source });
+    if (version > this.#newest) this.#newest = version;
+    this.#lastReadAt = Math.max(this.#lastReadAt, sentAt);
+    return isRewind ? "rewind" : "kept";
+  }
+
+  /** Lowers `start` to `version`. Returns true if the watch has to resume there; it then receives the events above again. */
+  extendTo(version: bigint): boolean {
+    // A watch from 0 returns the current state in any order, which the table cannot use.
+    if (version <= 0n || version >= this.#start) return false;
+    this.#start = version;
+    this.#position = version;
+    this.#points = [];
+    return true;
+  }
+
+  /** Adds a gap between `position` and `version`, where the watch resumes. */
+  skipTo(version: string, now: number): void {
+    const end = parse(version);
+    if (end === undefined || end <= this.#position) return;
+    const first = this.#position + 1n;
+    const notBefore = this.#notBefore(first);
+    this.#points.push({ first, last: end, notBefore, firstArrival: now, lastArrival: now, events: 0 });
+    this.#advance(end);
+    this.#merge(now);
+  }
+
+  #begin(version: bigint, beganAt: number): void {
+    this.#beganAt = beganAt;
+    this.#start = version;
+    this.#position = version;
+    this.#newest = version;
+    this.#points = [];
+    this.#reads = [];
+    this.#lastEvent = undefined;
+  }
+
+  #advance(position: bigint): void {
+    this.#position = position;
+    if (position > this.#newest) this.#newest = position;
+  }
+
+  /** Keeps reads ordered by version and time, although they may be answered in another order. */
+  #keep(read: HeadRead): void {
+    const last = this.#reads.at(-1);
+    // The last read was sent later and returned less, so this version had not been reached at that time either.
+    if (!last) this.#reads.push(read);
+    else if (read.version > last.version) this.#reads.push({ ...read, sentAt: Math.max(read.sentAt, last.sentAt) });
+    // The version has not changed from the first answer until the last read was sent.
+    else if (read.version === last.version && read.sentAt > last.sentAt) {
+      this.#reads[this.#reads.length - 1] = { ...read, answeredAt: last.answeredAt };
+    }
+    if (this.#reads.length > this.#limit) this.#reads = dropReads(this.#reads, read.answeredAt, this.#limit / 2);
+  }
+
+  #notBefore(version: bigint): number {
+    const count = countBefore(this.#reads, (read) => read.version < version);
+    return this.#reads[count - 1]?.sentAt ?? Number.NEGATIVE_INFINITY;
+  }
+
+  #merge(now: number): void {
+    if (this.#points.length > this.#limit) this.#points = mergePoints(this.#points, now, this.#limit / 2);
+  }
+}
+
+/** Returns how many items at the start of an ordered list satisfy `isBefore`. */
+export function countBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(items[middle] as T)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function parse(version: string): bigint | undefined {
+  return isComparableVersion(version) ? BigInt(version) : undefined;
+}
+
+/** Points and reads may be this inexact, relative to their age. */
+const RESOLUTION = 1 / 32;
+const FINEST_MS = 10;
+/** At this resolution, gaps also absorb their neighbors, so that they cannot fill the table. */
+const ABSORB_ABOVE_MS = 3_600_000;
+
+/**
+ * Merges neighbors until at most `limit` points are left. A merged point keeps the earliest possible commit of its first event and the
+ * arrival of its last one, so that bounds become wider but stay true.
+ */
+function mergePoints(points: readonly HeadPoint[], now: number, limit: number): HeadPoint[] {
+  let merged = [...points];
+  for (let finestMs = FINEST_MS; merged.length > limit; finestMs *= 2) merged = mergeNeighbors(merged, now, finestMs);
+  return merged;
+}
+
+function mergeNeighbors(points: readonly HeadPoint[], now: number, finestMs: number): HeadPoint[] {
+  const merged: HeadPoint[] = [];
+  for (const point of points) {
+    const previous = merged.at(-1);
+    const maxWidthMs = Math.max(finestMs, (now - point.lastArrival) * RESOLUTION);
+    const fits = previous && point.lastArrival - previous.firstArrival <= maxWidthMs;
+    const areAlike = previous && (previous.events === 0) === (point.events === 0);
+    if (previous && fits && (areAlike || finestMs > ABSORB_ABOVE_MS))
+      merged[merged.length - 1] = merge(previous, point);
+    else merged.push(point);
+  }
+  return merged;
+}
+
+function merge(first: HeadPoint, last: HeadPoint): HeadPoint {
+  const isGap = first.events === 0 || last.events === 0;
+  return {
+    ...first,
+    last: last.last,
+    lastArrival: last.lastArrival,
+    events: isGap ? 0 : first.events + last.events,
+  };
+}
+
+/** Drops reads that are close together for their age, until at most `limit` are left. Keeps the last one. */
+function dropReads(reads: readonly HeadRead[], now: number, limit: number): HeadRead[] {
+  let kept = [...reads];
+  for (let finestMs = FINEST_MS; kept.length > limit; finestMs *= 2) {
+    const candidates = kept;
+    kept = [];
+    for (const [index, read] of candidates.entries()) {
+      const previous = kept.at(-1);
+      const next = candidates[index + 1];
+      const maxDistanceMs = Math.max(finestMs, (now - read.sentAt) * RESOLUTION);
+      if (!previous || !next || next.sentAt - previous.sentAt > maxDistanceMs) kept.push(read);
+    }
+  }
+  return kept;
+}

@@ -1,0 +1,258 @@
+import { type Env, messageOf, StalewatchError, type Timer } from "../../runtime/base/index.ts";
+import {
+  type HeadCounters,
+  headCounters,
+  type HeadRestartReason,
+  reasonOf,
+  Retries,
+  StuckVersion,
+  WatchLog,
+} from "../../runtime/cache/index.ts";
+import {
+  isComparableVersion,
+  isExpired,
+  type KubeObject,
+  type ListerWatcher,
+  type Resource,
+  resourceName,
+  type Scope,
+  versionsOf,
+  type WatchEvent,
+} from "../../runtime/kube/index.ts";
+import { HeadTable, type ReadSource } from "./head-table.ts";
+
+/** The API server sends a bookmark about this long before the timeout of a watch (k8s.io/apiserver, storage/cacher). */
+const CLOSING_BOOKMARK_MS = 2_000;
+/** A read that is sent this long before the closing bookmark is included in it. */
+const READ_BEFORE_BOOKMARK_MS = 750;
+/** Shorter watches end without a bookmark (measured with kube-apiserver 1.37). */
+const SHORTEST_TIMEOUT_SECONDS = 4;
+/** A watch that ends sooner is not restarted immediately. */
+const SHORT_WATCH_MS = 1_000;
+
+export interface HeadWatchOptions {
+  readonly client: ListerWatcher;
+  readonly resource: Resource;
+  /** Defaults to all objects of the type. Must include the scope of the caches to evaluate. */
+  readonly scope?: Scope;
+  /** Interval between consistent reads. 0 disables them, and lag has no upper bound. */
+  readonly probeIntervalMs: number;
+  readonly env: Env;
+}
+
+/**
+ * Fills a head table from a watch of its own, which decodes only versions and stores no objects.
+ *
+ * Each watch resumes where the last one ended, or the table contains a gap. A watch lasts slightly longer than the probe interval, so
+ * that the bookmark at its end confirms the last read. This also limits how long a dead connection stays unnoticed. Only the signal ends
+ * a head watch.
+ */
+export class HeadWatch {
+  readonly resource: Resource;
+  readonly scope: Scope;
+  readonly table: HeadTable;
+  readonly #options: HeadWatchOptions;
+  readonly #counters: HeadCounters;
+  readonly #retries: Retries;
+  readonly #stuckVersion: StuckVersion = new StuckVersion();
+  readonly #log: WatchLog;
+  /** Aborted by a restart. Reads continue when the API server ends the watch. */
+  #attempt = new AbortController();
+  #isSpread = false;
+  #doubt: string | undefined = "the API server has not responded yet";
+  #hasGap = false;
+  /** Versions of caches below the start of the table. */
+  #uncovered: ((newest: bigint) => bigint)[] = [];
+
+  constructor(options: HeadWatchOptions) {
+    const { resource, scope = {}, probeIntervalMs, env } = options;
+    this.resource = versionsOf(resource);
+    this.scope = scope;
+    this.table = new HeadTable({ keepsReads: probeIntervalMs > 0 });
+    this.#options = options;
+    this.#counters = headCounters(env.meter, resource);
+    this.#retries = new Retries(options);
+    this.#log = WatchLog.of(options.client, env);
+  }
+
+  /** Why the table must not be used now, for example after a broken connection. Undefined if it can be used. */
+  get doubt(): string | undefined {
+    return this.#doubt;
+  }
+
+  /** Resolves after the abort. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    const stop = (): void => this.#attempt.abort(signal.reason);
+    signal.addEventListener("abort", stop, { once: true });
+    while (!signal.aborted) {
+      if (this.#attempt.signal.aborted) this.#attempt = new AbortController();
+      const delayMs = await this.#readAndWatch(this.#attempt.signal);
+      if (delayMs > 0) await this.#retries.wait(delayMs, signal);
+    }
+    signal.removeEventListener("abort", stop);
+    this.#log.stopped(this, this.resource);
+  }
+
+  /** Reads the current version now, because a cache shows signs of a resourceVersion regression. */
+  probe(): void {
+    const { signal } = this.#attempt;
+    this.#read("probe", signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
+  }
+
+  /**
+   * Extends the table down to the version of a cache that has just been listed or found. Otherwise, an idle cache could only be
+   * evaluated after its next bookmark, which can take a minute. `versionOf` receives the newest version of the table.
+   */
+  cover(versionOf: (newest: bigint) => bigint): void {
+    this.#uncovered.push(versionOf);
+    // In doubt, the table may contain a history that a restore has removed. The next read decides.
+    if (this.#doubt === undefined && this.#extend()) this.#attempt.abort();
+  }
+
+  /** Returns the delay before the next call. */
+  async #readAndWatch(signal: AbortSignal): Promise<number> {
+    try {
+      if (this.#doubt !== undefined) await this.#begin(signal);
+      return await this.#watch(signal);
+    } catch (thrown) {
+      return signal.aborted ? 0 : this.#failed(thrown);
+    }
+  }
+
+  async #begin(signal: AbortSignal): Promise<void> {
+    const version = await this.#read("list", signal);
+    this.#retries.succeeded();
+    if (this.#hasGap) this.table.skipTo(version, this.#options.env.clock.monotonic());
+    this.#hasGap = false;
+    this.#doubt = undefined;
+    this.#extend();
+  }
+
+  /** Returns true if the watch has to resume from an older version. */
+  #extend(): boolean {
+    const { newest } = this.table;
+    const versions = this.#uncovered.map((versionOf) => versionOf(newest));
+    this.#uncovered = [];
+    const isExtended = versions.filter((version) => this.table.extendTo(version)).length > 0;
+    // A short watch confirms the cache sooner.
+    if (isExtended) this.#isSpread = false;
+    return isExtended;
+  }
+
+  async #watch(signal: AbortSignal): Promise<number> {
+    const { client, env } = this.#options;
+    const timeoutSeconds = this.#timeoutSeconds();
+    const startedAt = env.clock.monotonic();
+    const resourceVersion = String(this.table.position);
+    const stopProbes = this.#probePeriodically(timeoutSeconds, signal);
+    const failed = (thrown?: unknown): void => {
+      const durationMs = env.clock.monotonic() - startedAt;
+      this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
+    };
+    try {
+      const options = { ...this.scope, resourceVersion, timeoutSeconds, signal };
+      for await (const events of client.watch(this.resource, options)) {
+        if (signal.aborted) return 0;
+        for (const event of events) this.#record(event);
+      }
+    } catch (thrown) {
+      if (!signal.aborted) failed(thrown);
+      throw thrown;
+    } finally {
+      stopProbes();
+    }
+    if (env.clock.monotonic() - startedAt >= SHORT_WATCH_MS) return 0;
+    failed();
+    // The next read ends the gap.
+    if (this.#hasGap) this.#doubt = `watches from version ${resourceVersion} end immediately`;
+    return this.#retries.delayAfter();
+  }
+
+  #timeoutSeconds(): number {
+    const { env, probeIntervalMs } = this.#options;
+    if (probeIntervalMs === 0) return 300 + Math.floor(env.random() * 300);
+    const full = Math.ceil((probeIntervalMs + CLOSING_BOOKMARK_MS) / 1_000);
+    if (this.#isSpread) return full;
+    // Many watches start together. A random first timeout spreads their reads, which would otherwise wait for one another.
+    this.#isSpread = true;
+    const shortest = Math.min(full, SHORTEST_TIMEOUT_SECONDS);
+    return shortest + Math.floor(env.random() * (full - shortest + 1));
+  }
+
+  /** Sends a read shortly before the closing bookmark. Returns a function that stops further reads. */
+  #probePeriodically(timeoutSeconds: number, signal: AbortSignal): () => void {
+    if (this.#options.probeIntervalMs === 0) return () => {};
+    const { clock } = this.#options.env;
+    const intervalMs = timeoutSeconds * 1_000 - CLOSING_BOOKMARK_MS - READ_BEFORE_BOOKMARK_MS;
+    let timer: Timer;
+    const start = (): void => {
+      timer = clock.setTimer(() => {
+        start();
+        this.#read("probe", signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
+      }, intervalMs);
+    };
+    start();
+    return () => timer.cancel();
+  }
+
+  #record(event: WatchEvent<KubeObject>): void {
+    const version = event.type === "BOOKMARK" ? event.resourceVersion : (event.object?.metadata.resourceVersion ?? "");
+    if (!isComparableVersion(version)) throw this.#invalidVersion("event", version);
+    if (event.type === "BOOKMARK") this.table.bookmark(version);
+    else this.table.event(version, this.#options.env.clock.monotonic());
+  }
+
+  async #read(source: ReadSource, signal: AbortSignal): Promise<string> {
+    const { client, env } = this.#options;
+    const newestBefore = this.table.newest;
+    const sentAt = env.clock.monotonic();
+    let version = "";
+    for await (const page of client.list(this.resource, { ...this.scope, limit: 1, signal })) {
+      version = page.resourceVersion;
+      break;
+    }
+    const outcome = this.table.read({ version, sentAt, answeredAt: env.clock.monotonic(), source, newestBefore });
+    if (outcome === "invalid") throw this.#invalidVersion("list", version);
+    if (outcome === "rewind") {
+      this.#log.note("warn", "resourceVersion regression", this.resource, { from: String(newestBefore), to: version });
+      // The API server silently accepts a watch from a version that no longer exists.
+      if (source === "list") this.#counters.restarts.rewind.inc();
+      else this.#restart("rewind");
+    }
+    this.#log.recovered(this, this.resource);
+    return version;
+  }
+
+  #restart(reason: HeadRestartReason): void {
+    this.#counters.restarts[reason].inc();
+    this.#attempt.abort();
+  }
+
+  #failed(thrown: unknown): number {
+    const reason = restartReasonOf(thrown);
+    // Reads that were sent before the failure may return versions from before a restore.
+    this.#restart(reason);
+    this.#hasGap ||= reason !== "unreachable";
+    this.#doubt = messageOf(thrown);
+    this.#log.failed(this, this.resource, thrown);
+    return this.#retries.delayAfter(thrown);
+  }
+
+  #readFailed(thrown: unknown, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    this.#counters.listFailures[reasonOf(thrown)].inc();
+    this.#log.failed(this, this.resource, thrown);
+  }
+
+  #invalidVersion(source: string, version: string): StalewatchError {
+    const what = `${source} ${resourceName(this.resource)}: resourceVersion "${version}" is not a number`;
+    return new StalewatchError("INVALID_RESOURCE_VERSION", what);
+  }
+}
+
+function restartReasonOf(thrown: unknown): HeadRestartReason {
+  if (isExpired(thrown)) return "expired";
+  return thrown instanceof StalewatchError && thrown.code === "INVALID_RESOURCE_VERSION"
+    ? "decode_error"
+    : "unreachable";
+}

@@ -1,0 +1,28 @@
+// lag/: how stale a cache is, in seconds, as a range that contains the true lag (docs/lag.md).
+// Start with cache-lag.ts and bounds.ts.
+export { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
+export { CacheLag, LAG_BUDGET_MS, type LagStatus } from "./cache-lag.ts";
+export {
+  type AggregatedApi,
+  apiServices,
+  endsInitialEvents,
+  listAggregatedApis,
+  NEVER_ENDS,
+  unsyncedStatus,
+} from "./first-list.ts";
+export { HeadSet } from "./head-set.ts";
+export { countBefore, type HeadPoint, type HeadRead, HeadTable, type HeadView, type ReadSource } from "./head-table.ts";
+export { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
+export { LocalCaches } from "./local-caches.ts";
+export {
+  headMetrics,
+  type LagLabels,
+  lagMetrics,
+  publishLag,
+  retractLag,
+  targetMetrics,
+  targetRestartsTotal,
+  targetScrapeFailuresTotal,
+  targetStaleSyncSkipsTotal,
+  targetUp,
+} from "./metrics.ts";

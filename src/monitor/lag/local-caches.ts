@@ -1,0 +1,100 @@
+import { type Env, sleep } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import { CacheLag, type LagStatus, STALLED_AFTER_MS } from "./cache-lag.ts";
+import { unsyncedStatus } from "./first-list.ts";
+import type { HeadSet } from "./head-set.ts";
+import { type LagLabels, publishLag, retractLag } from "./metrics.ts";
+
+const EVALUATION_INTERVAL_MS = 5_000;
+
+export interface LocalCachesOptions {
+  /** Run by the caller. */
+  readonly heads: HeadSet;
+  /** Caches of this process. Called repeatedly, because there may be new ones. */
+  readonly informers: () => Iterable<Informer>;
+  readonly lagBudgetMs?: number | undefined;
+  readonly env: Env;
+}
+
+interface LocalCache {
+  readonly lag: CacheLag;
+  readonly observedSince: number;
+  relistedAt: number;
+}
+
+/**
+ * Determines the lag of the caches of this process (target "self"). Relists a stalled cache, because its watch must be dead, and a cache that
+ * may contain changes that a restore has removed.
+ */
+export class LocalCaches {
+  readonly #options: LocalCachesOptions;
+  readonly #caches: Map<Informer, LocalCache> = new Map();
+
+  constructor(options: LocalCachesOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves after the abort. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    const { env, informers } = this.#options;
+    const unpublish = env.meter.onCollect(() => {
+      for (const informer of this.#caches.keys()) publishLag(env.meter, labelsOf(informer), this.status(informer));
+    });
+    while (!signal.aborted) {
+      for (const informer of informers()) this.#relistIfNecessary(informer);
+      await sleep(env.clock, EVALUATION_INTERVAL_MS, signal).catch(() => {}); // the loop ends after an abort
+    }
+    unpublish();
+    for (const informer of this.#caches.keys()) retractLag(env.meter, labelsOf(informer));
+  }
+
+  /** Returns the current lag. */
+  status(informer: Informer): LagStatus {
+    const { heads, env } = this.#options;
+    const { lag, observedSince } = this.#cacheOf(informer);
+    const { state, lastError, storeVersion, lists } = informer.status();
+    const now = env.clock.monotonic();
+    lag.observe({ version: storeVersion, lists, sentAt: now, receivedAt: now });
+    const status = lag.status();
+    if (state === "stopped") return { state, headVersion: status.headVersion, observedAt: status.observedAt };
+    if (status.state !== "never_synced") return status;
+    const problem =
+      lastError && [lastError, heads.initialEvents.problemOf(informer.resource)].filter(Boolean).join("; ");
+    return { ...status, ...unsyncedStatus(now - observedSince, { problem, showsProgress: true }) };
+  }
+
+  #relistIfNecessary(informer: Informer): void {
+    const { heads, env } = this.#options;
+    const { state } = this.status(informer);
+    if (state !== "stalled" && state !== "rewind") return;
+    const cache = this.#cacheOf(informer);
+    const now = env.clock.monotonic();
+    if (now - cache.relistedAt < STALLED_AFTER_MS) return;
+    cache.relistedAt = now;
+    const { resource, name } = informer;
+    const hasStarted = informer.relist(state === "stalled" ? "verification" : "rewind");
+    if (hasStarted) heads.log.note("warn", "Relisting stale cache", resource, { name, state });
+  }
+
+  #cacheOf(informer: Informer): LocalCache {
+    const known = this.#caches.get(informer);
+    if (known) return known;
+    const { heads, lagBudgetMs, env } = this.#options;
+    const lag = new CacheLag({
+      head: heads.get(informer.resource, informer.scope),
+      scope: "all",
+      isRelistable: true,
+      lagBudgetMs,
+      // Even if the head watch is dead too, the next probe notices the change.
+      noticeDelayMs: EVALUATION_INTERVAL_MS + heads.probeIntervalMs,
+      clock: env.clock,
+    });
+    const cache = { lag, observedSince: env.clock.monotonic(), relistedAt: Number.NEGATIVE_INFINITY };
+    this.#caches.set(informer, cache);
+    return cache;
+  }
+}
+
+function labelsOf({ name, resource: { group, version, resource } }: Informer): LagLabels {
+  return { target: "self", name, group, version, resource };
+}

@@ -1,0 +1,182 @@
+import { controllersDashboard } from "./controllers.ts";
+import { jobsDashboard } from "./jobs.ts";
+import { CLUSTER, type DashboardSpec, type PanelSpec, type Query, type Variable } from "./panels.ts";
+import { syncPeriodDashboard } from "./sync-period.ts";
+import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
+import * as common from "@grafana/grafana-foundation-sdk/common";
+import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
+import { DataqueryBuilder, PromQueryFormat } from "@grafana/grafana-foundation-sdk/prometheus";
+import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/stat";
+import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
+import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
+
+/** The data source that the user selects. */
+const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
+
+/** Returns each dashboard by the name of its file, as classic JSON: Grafana accepts no newer schema from files and ConfigMaps. */
+export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    [jobsDashboard, controllersDashboard, syncPeriodDashboard].map((spec) => {
+      return [`stalewatch-${spec.name}.json`, `${JSON.stringify(dashboardOf(spec, settings), undefined, 2)}\n`];
+    }),
+  );
+}
+
+function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
+  const builder = new grafana.DashboardBuilder(`Stalewatch / ${spec.title}`)
+    .uid(`stalewatch-${spec.name}`)
+    .description(spec.question)
+    .tags(["stalewatch", "kubernetes"])
+    .readonly()
+    .timezone("utc")
+    .refresh("30s")
+    .time({ from: "now-3h", to: "now" })
+    .tooltip(grafana.DashboardCursorSync.Crosshair)
+    .link(
+      new grafana.DashboardLinkBuilder("Stalewatch")
+        .type(grafana.DashboardLinkType.Dashboards)
+        .tags(["stalewatch"])
+        .includeVars(true)
+        .keepTime(true),
+    )
+    .annotation(
+      new grafana.AnnotationQueryBuilder()
+        .name("Critical alerts")
+        .datasource(DATASOURCE)
+        .enable(true)
+        .iconColor("red")
+        .expr(
+          adaptQuery(
+            `ALERTS{alertname=~"Stalewatch.+", alertstate="firing", severity="critical", ${CLUSTER}}`,
+            settings,
+          ),
+        )
+        .titleFormat("{{alertname}}")
+        .textFormat("{{controller}} {{target}} {{owner_name}} {{cause}}"),
+    )
+    .withVariable(new grafana.DatasourceVariableBuilder("datasource").label("Data source").type("prometheus"));
+  if (settings.statusUrl) {
+    builder.link(
+      new grafana.DashboardLinkBuilder("Status page")
+        .type(grafana.DashboardLinkType.Link)
+        .url(`${settings.statusUrl}/`),
+    );
+  }
+  const cluster = { name: "cluster", title: "Cluster", series: "stalewatch_build_info", label: "cluster" };
+  for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
+  for (const [title, panels] of Object.entries(spec.rows)) {
+    builder.withRow(new grafana.RowBuilder(title));
+    for (const panel of panels) builder.withPanel(panelOf(panel, settings));
+  }
+  const dashboard = builder.build();
+  // Links to a panel need its id.
+  return { ...dashboard, panels: (dashboard.panels ?? []).map((panel, index) => ({ ...panel, id: index + 1 })) };
+}
+
+/** Selects all values by default, also of series without the label, because many users have no cluster label. */
+function variableOf({ name, title, series, label }: Variable, settings: MixinSettings): grafana.QueryVariableBuilder {
+  const query = renameLabels(`label_values(${series}, ${label})`, settings);
+  return new grafana.QueryVariableBuilder(name)
+    .label(title)
+    .datasource(DATASOURCE)
+    .query({ query, refId: name })
+    .definition(query)
+    .refresh(grafana.VariableRefresh.OnTimeRangeChanged)
+    .sort(grafana.VariableSort.AlphabeticalAsc)
+    .multi(true)
+    .includeAll(true)
+    .allValue(".*");
+}
+
+function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {
+  const targets = spec.queries.map((query, index) => {
+    const target = new DataqueryBuilder()
+      .datasource(DATASOURCE)
+      .refId(refIdOf(index))
+      .expr(adaptQuery(query.expr, settings));
+    if (spec.type === "stat") return target.instant();
+    if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
+    const legend = [...labelsOf(query, settings).map((label) => `{{${label}}}`), query.name ?? ""];
+    return target
+      .range()
+      .legendFormat(legend.join(" ").trim())
+      .exemplar(query.name === "p99");
+  });
+  const builderOf = { stat, table, graph }[spec.type];
+  return builderOf(spec, settings)
+    .title(spec.title)
+    .description(spec.description)
+    .datasource(DATASOURCE)
+    .unit(spec.unit)
+    .min(0)
+    .targets(targets);
+}
+
+function stat({ width = 4, redFrom = 1 }: PanelSpec): StatBuilder {
+  const steps = [
+    { value: null, color: "text" },
+    { value: redFrom, color: "red" },
+  ];
+  return new StatBuilder()
+    .span(width)
+    .height(4)
+    .noValue("unknown")
+    .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
+    .thresholds(new grafana.ThresholdsConfigBuilder().mode(grafana.ThresholdsMode.Absolute).steps(steps));
+}
+
+function table({ width = 24, queries }: PanelSpec, settings: MixinSettings): TableBuilder {
+  const [first] = queries as readonly [Query];
+  // Grafana adds the id of the query only if several queries return data.
+  const values = queries.map(({ name }, index) => [`Value #${refIdOf(index)}`, name]);
+  const renameByName = { Value: first.name, ...Object.fromEntries(values) };
+  const labels = labelsOf(first, settings);
+  const indexByName = Object.fromEntries([...labels, ...Object.keys(renameByName)].map((name, index) => [name, index]));
+  const builder = new TableBuilder()
+    .span(width)
+    .height(8)
+    .withTransformation({ id: "merge", options: {} })
+    .withTransformation({ id: "organize", options: { excludeByName: { Time: true }, indexByName, renameByName } })
+    .sortBy([...(labels.includes("severity") ? [order("severity").desc(false)] : []), order(first.name).desc(true)]);
+  for (const { name = "", unit } of queries) if (unit) builder.overrideByName(name, [{ id: "unit", value: unit }]);
+  if (settings.statusUrl && labels.includes("owner_name")) {
+    const fields = [renameLabels("object_namespace", settings), "owner_kind", "owner_name", "check"];
+    const url = `${settings.statusUrl}/?finding=${fields.map((field) => `\${__data.fields.${field}}`).join("/")}`;
+    builder.overrideByName("owner_name", [
+      { id: "links", value: [{ title: "Open the finding", url, targetBlank: true }] },
+    ]);
+  }
+  return builder;
+}
+
+function graph({ width = 8 }: PanelSpec): TimeseriesBuilder {
+  return new TimeseriesBuilder()
+    .span(width)
+    .height(8)
+    .lineWidth(1)
+    .fillOpacity(5)
+    .legend(
+      new common.VizLegendOptionsBuilder()
+        .showLegend(true)
+        .displayMode(common.LegendDisplayMode.Table)
+        .placement(common.LegendPlacement.Bottom)
+        .calcs(["lastNotNull", "max"])
+        .sortBy("Max")
+        .sortDesc(true),
+    )
+    .tooltip(
+      new common.VizTooltipOptionsBuilder().mode(common.TooltipDisplayMode.Multi).sort(common.SortOrder.Descending),
+    );
+}
+
+function labelsOf({ expr }: Query, settings: MixinSettings): readonly string[] {
+  return /by \((.*?)\)/.exec(renameLabels(expr, settings))?.[1]?.split(", ") ?? [];
+}
+
+function refIdOf(index: number): string {
+  return String.fromCharCode("A".charCodeAt(0) + index);
+}
+
+function order(column = ""): common.TableSortByFieldStateBuilder {
+  return new common.TableSortByFieldStateBuilder().displayName(column);
+}

@@ -1,0 +1,104 @@
+import type { DashboardName } from "../rules/definition.ts";
+
+/** A dashboard that answers one question. Its first row shows the problem, the others explain it. */
+export interface DashboardSpec {
+  readonly name: DashboardName;
+  readonly title: string;
+  readonly question: string;
+  /** In addition to the data source and the cluster. Each offers the values of a label of some series. */
+  readonly variables: readonly Variable[];
+  /** Panels by the title of their row. */
+  readonly rows: Readonly<Record<string, readonly PanelSpec[]>>;
+}
+
+export interface Variable {
+  readonly name: string;
+  readonly title: string;
+  readonly series: string;
+  readonly label: string;
+}
+
+export interface PanelSpec {
+  /** A table has a column per query, and a row per series, with the highest value of the first query on top. */
+  readonly type: "stat" | "table" | "graph";
+  readonly title: string;
+  /** Describes the panel and which values are a problem. */
+  readonly description: string;
+  /** A Grafana unit such as "s", "ops" or "short". */
+  readonly unit: string;
+  /** Number of the 24 columns. */
+  readonly width?: number;
+  /** A stat is red from this value. */
+  readonly redFrom?: number;
+  readonly queries: readonly Query[];
+}
+
+export interface Query {
+  readonly expr: string;
+  /** Names the column of a table, or distinguishes the queries of a graph. Legends also show the labels of the first `by`. */
+  readonly name?: string;
+  /** Overrides the unit for a column. */
+  readonly unit?: string;
+}
+
+export const CLUSTER = 'cluster=~"$cluster"';
+
+/** Select the series of the selected processes and controllers. */
+export const PROCESS: string = `${CLUSTER}, job=~"$job"`;
+export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
+
+export const controllerVariables: readonly Variable[] = [
+  { name: "job", title: "Scrape job", series: `workqueue_adds_total{${CLUSTER}}`, label: "job" },
+  { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "controller" },
+];
+
+/** The increase of counters per second. */
+export function rateOf(counter: string, selector: string, by: string): string {
+  return `sum by (cluster, ${by}) (rate(${counter}{${selector}}[$__rate_interval]))`;
+}
+
+/** A quantile of a histogram, whether Prometheus stores its native or its classic form. */
+export function quantileOf(quantile: number, histogram: string, selector: string, by: string): Query {
+  const forms = [rateOf(histogram, selector, by), rateOf(`${histogram}_bucket`, selector, `${by}, le`)];
+  return {
+    expr: forms.map((rate) => `histogram_quantile(${quantile}, ${rate})`).join(" or "),
+    name: `p${quantile * 100}`,
+  };
+}
+
+/** A graph of the median and the 99th percentile of a duration. */
+export function durations(
+  histogram: string,
+  selector: string,
+  by: string,
+): Pick<PanelSpec, "type" | "unit" | "queries"> {
+  return {
+    type: "graph",
+    unit: "s",
+    queries: [0.5, 0.99].map((quantile) => quantileOf(quantile, histogram, selector, by)),
+  };
+}
+
+/** A number of problems. It is 0 only while a sidecar is scraped: without data, nothing is known. */
+export function problems(series: string): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
+  const expr = `count(${series}) or 0 * group(stalewatch_check_threshold_seconds{${CLUSTER}})`;
+  return { type: "stat", unit: "short", redFrom: 1, queries: [{ expr }] };
+}
+
+export const silentClusters: PanelSpec = {
+  title: "Silent clusters",
+  description:
+    "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
+  ...problems(
+    `group by (cluster) (last_over_time(stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
+  ),
+};
+
+export const queuedObjects: PanelSpec = {
+  type: "graph",
+  title: "Queued objects",
+  description:
+    "Changes have priority 0, the first list and resyncs have -100. A queue that never returns to 0 does not drain.",
+  unit: "short",
+  queries: [{ expr: `sum by (cluster, job, controller, priority) (workqueue_depth{${CONTROLLER}, controller!=""})` }],
+};

@@ -1,0 +1,140 @@
+import { DEFAULT_SCHEDULER, schedulerCause } from "../../findings/index.ts";
+import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts";
+
+/** Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
+const OWNER = "cluster, namespace, owner_kind, owner_name, check";
+const SCRAPED_OWNER = OWNER.replace("namespace", "object_namespace");
+
+const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
+const LISTED_OWNER = "{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}";
+const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
+
+/** Users may drop the metric with the messages. */
+function messageOf(matchers: string, otherwise: string): string {
+  const findings = lookUp(`stalewatch_finding_info{cluster=%q, ${matchers}}`);
+  return `{{ with ${findings} }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}${otherwise}{{ end }}`;
+}
+
+function perOwner(
+  matchers: string,
+  state: string,
+): Pick<AlertRule, "expr" | "for" | "summary" | "next" | "dashboard" | "page"> {
+  return {
+    expr: `time() - min by (${OWNER}, severity) (owner:stalewatch_new_finding_since:min{${matchers}})`,
+    for: "2m",
+    summary: `${OWNER_NAME} ${state}: ${messageOf("object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q", "{{ $labels.check }}")}`,
+    next: LIST_JOBS,
+    dashboard: "jobs",
+    page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
+  };
+}
+
+function ownersWith(matchers: string): string {
+  return `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{${matchers}})`;
+}
+
+const AFFECTED = "cluster=%q, cause=%q";
+const SCHEDULER = schedulerCause(DEFAULT_SCHEDULER);
+/** Causes that raise one alert for the whole cluster. */
+const CLUSTER_WIDE = ['cause!="", severity="critical"', `cause="${SCHEDULER}"`];
+const EFFECTS =
+  'stalewatch_stuck_since_timestamp_seconds{cluster=%q, object_namespace=%q, owner_name=%q, caused_by!=""}';
+const WITHOUT_LEADER =
+  'count(group by (object_namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))';
+
+/** Stuck and failed Jobs, and their owners. The sidecar decides the severity, because thresholds depend on the object. */
+export const jobRules: RuleGroup = {
+  name: "stalewatch.jobs",
+  records: {
+    // Reads its own last value, so that it survives restarts. The minute covers the sidecar's first list. Only the sidecar has
+    // `stalewatch_check_threshold_seconds`.
+    "cluster:stalewatch_installed:timestamp": `(
+  min by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[7d]))
+  or
+  group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+)
+and on (cluster)
+last_over_time(stalewatch_check_threshold_seconds[3m])`,
+    // Root causes only. An effect may outlast its cause for a while, and a stale cache of kube-controller-manager has its own alert.
+    "owner:stalewatch_finding_since:min": `min by (${OWNER}, resource, reason, severity, cause) (
+  label_replace(
+    (stalewatch_stuck_since_timestamp_seconds{severity!="info"} or stalewatch_failed_since_timestamp_seconds{severity!="info"})
+    unless on (${SCRAPED_OWNER})
+    last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m])
+    unless (
+      stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"}
+      and on (cluster)
+      max_over_time(stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]) == 1
+    ),
+    "namespace", "$1", "object_namespace", "(.*)"
+  )
+)`,
+    // A problem from before the installation stays old while it lasts, even if later runs have it too.
+    "owner:stalewatch_old_finding:group": `group by (${OWNER}) (
+  owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"} < on (cluster) group_left () cluster:stalewatch_installed:timestamp
+  or
+  owner:stalewatch_finding_since:min and on (${OWNER}) last_over_time(owner:stalewatch_old_finding:group[1h])
+)`,
+    "owner:stalewatch_new_finding_since:min": `owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
+unless on (${OWNER})
+owner:stalewatch_old_finding:group`,
+  },
+  alerts: [
+    {
+      name: "StalewatchJobStuck",
+      ...perOwner('resource=~"jobs|pods", check!="job-failed", cause=""', "is stuck"),
+      when: "a Job makes no progress",
+      description: `It has made no progress for {{ $value | humanizeDuration }}, and does not recover without help.{{ if ${lookUp(EFFECTS)} }} Later runs are blocked or stuck too.{{ end }}`,
+    },
+    {
+      name: "StalewatchJobFailed",
+      ...perOwner('check="job-failed"', "has failed"),
+      when: "the last run of a CronJob or another Job has failed",
+      description: "It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded.",
+      next: `${LIST_JOBS} --logs`,
+    },
+    {
+      name: "StalewatchJobOwnerStuck",
+      ...perOwner('resource!~"jobs|pods", cause=""', "is stuck"),
+      when: "a CronJob or another owner of Jobs is overdue or blocked",
+      description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not run as they should.",
+    },
+    {
+      name: "StalewatchJobsBlocked",
+      // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler, is sent once for the cluster.
+      expr: `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!="${SCHEDULER}", severity="warning"`)})
+or
+count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")})`,
+      for: "2m",
+      when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
+      summary: `Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}${messageOf("cause=%q, object_namespace=%q", "see the description")}{{ else }}${messageOf("cause=%q", "see the description")}{{ end }}`,
+      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(CLUSTER_WIDE.map((matchers) => ownersWith(`${AFFECTED}, ${matchers}`)).join(" or "), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
+      next: LIST_JOBS,
+      dashboard: "jobs",
+      page: "finding=cause/{{ $labels.cause | urlquery }}",
+    },
+    {
+      name: "StalewatchLeaderMissing",
+      expr: `time() - min by (cluster, namespace, owner_name, severity) (owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"})`,
+      for: "2m",
+      when: "no replica of a controller renews its lease",
+      summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",
+      description: `Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that wait for it: {{ . | first | value }}.{{ end }}{{ end }}`,
+      next: "kubectl -n {{ $labels.namespace }} get pods",
+      dashboard: "controllers",
+      page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",
+    },
+    {
+      name: "StalewatchOldFindings",
+      severity: "warning",
+      expr: "count by (cluster) (group without (check) (owner:stalewatch_old_finding:group))",
+      for: "5m",
+      when: "Jobs were stuck or had failed before Stalewatch was installed",
+      summary: "Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}",
+      description: `By check: ${listOf("count by (check) (owner:stalewatch_old_finding:group{cluster=%q})", "check", "{{ $s.Value }} {{ $s.Labels.check }}")}. They raise no alerts of their own.`,
+      next: "stalewatch jobs",
+      dashboard: "jobs",
+      page: "show=stuck",
+    },
+  ],
+};

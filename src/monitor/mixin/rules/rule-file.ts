@@ -1,0 +1,104 @@
+import type { Severity } from "../../findings/index.ts";
+import type { AlertRule, RuleGroup } from "./definition.ts";
+import { cacheRules } from "./caches.ts";
+import { controllerRules } from "./controllers.ts";
+import { jobRules } from "./jobs.ts";
+import { selfRules } from "./self.ts";
+import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
+
+const groups: readonly RuleGroup[] = [jobRules, cacheRules, controllerRules, selfRules];
+
+/** All alerts, in the order of the generated files. */
+export const alerts: readonly AlertRule[] = groups.flatMap((group) => group.alerts);
+
+/** Later entries override earlier ones. */
+type Entries<T> = readonly (readonly [name: string, value: T])[];
+
+export interface RuleSettings extends MixinSettings {
+  /** Addresses without a final slash. Without one, its annotation is absent. */
+  readonly grafanaUrl?: string;
+  readonly runbookUrl?: string;
+  /** Added to every alert. */
+  readonly labels?: Entries<string>;
+  /** By alert. */
+  readonly severities?: Entries<Severity | "off">;
+  readonly thresholds?: Entries<number>;
+  readonly durations?: Entries<string>;
+}
+
+/** An entry of a Prometheus rule file: either an alert or a recording rule. */
+export interface PrometheusRule {
+  readonly alert?: string;
+  readonly record?: string;
+  readonly expr: string;
+  readonly for?: string;
+  readonly keep_firing_for?: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+export interface RuleFile {
+  readonly groups: readonly { readonly name: string; readonly rules: readonly PrometheusRule[] }[];
+}
+
+/** Returns the rules for `rule_files` of Prometheus 2.42 or newer. */
+export function ruleFile(settings: RuleSettings = {}): RuleFile {
+  return {
+    groups: groups.map((group) => ({
+      name: group.name,
+      rules: [
+        ...Object.entries(group.records ?? {}).map(([record, expr]) => ({ record, expr: adaptQuery(expr, settings) })),
+        ...group.alerts.flatMap((alert) => prometheusAlert(alert, settings)),
+      ],
+    })),
+  };
+}
+
+/** Returns the same rules as an object for the Prometheus Operator. */
+export function operatorRules(settings: RuleSettings = {}): object {
+  return {
+    apiVersion: "monitoring.coreos.com/v1",
+    kind: "PrometheusRule",
+    metadata: { name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch" } },
+    spec: ruleFile(settings),
+  };
+}
+
+function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRule | [] {
+  const setting = <T>(entries: Entries<T> | undefined): T | undefined => new Map(entries).get(rule.name);
+  const severity = setting(settings.severities) ?? rule.severity;
+  if (severity === "off") return [];
+  const expr = rule.expr.replaceAll("$threshold", String(setting(settings.thresholds) ?? rule.threshold?.value));
+  return {
+    alert: rule.name,
+    // Findings that differ only in their severity would otherwise be duplicates.
+    expr: adaptQuery(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings),
+    for: setting(settings.durations) ?? rule.for,
+    keep_firing_for: rule.keepFiringFor ?? "10m",
+    labels: { ...Object.fromEntries(settings.labels ?? []), severity: severity ?? "{{ $labels.severity }}" },
+    annotations: Object.fromEntries(
+      Object.entries(annotationsOf(rule, settings)).map(([name, template]) => {
+        return [name, template.replaceAll(/\{\{.*?\}\}/g, (action) => renameLabels(action, settings))];
+      }),
+    ),
+  };
+}
+
+function annotationsOf(
+  rule: AlertRule,
+  { grafanaUrl, runbookUrl, statusUrl }: RuleSettings,
+): Readonly<Record<string, string>> {
+  const { name, summary, description, dashboard, next = `stalewatch explain ${name}` } = rule;
+  const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
+    return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
+  });
+  return {
+    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
+    description: `${description} Next: ${next}`,
+    ...(statusUrl && rule.page && { status_url: `${statusUrl}/?${rule.page}` }),
+    ...(runbookUrl && { runbook_url: `${runbookUrl}/${name}.md` }),
+    ...(grafanaUrl && {
+      dashboard_url: `${grafanaUrl}/d/stalewatch-${dashboard}?from=now-3h&to=now${variables.join("")}`,
+    }),
+  };
+}

@@ -1,0 +1,151 @@
+// objects/: what Jobs, pods, CronJobs, leases and owners say about their state.
+// Start with cluster-view.ts, which is all that a check can read.
+export { annotationNames } from "./annotations.ts";
+export {
+  type ClusterView,
+  type Gap,
+  lookupResources,
+  type Node,
+  type ObjectReader,
+  type Workload,
+} from "./cluster-view.ts";
+export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./container-exit.ts";
+export { isTimeZone, Schedule } from "./cron-schedule.ts";
+export { type CronJobRun, finishTimes, latestMs, runOf, scheduledMs, timeOf } from "./cronjob-run.ts";
+export {
+  type ActiveRun,
+  activeRuns,
+  CONTROLLER_GRACE_MS,
+  type CronJobFacts,
+  cronJobFacts,
+  isBlocked,
+  isStaleEntry,
+  lastRun,
+  observedFacts,
+} from "./cronjob.ts";
+export { describeFailure, needsEvents } from "./job-failure.ts";
+export {
+  conditionOf,
+  createdMs,
+  finishedSince,
+  hasEmptyStatus,
+  isDeleting,
+  isFinishing,
+  isManagedElsewhere,
+  isRemovedByTtl,
+  isRunOfCronJob,
+  isSuspended,
+  MAX_BACKOFF_MS,
+  runDuration,
+  startedSince,
+  suspendedSince,
+} from "./job.ts";
+export {
+  ADMISSION_GATE,
+  hasAdmissionGate,
+  isUnadmitted,
+  type KueueWait,
+  kueueWaitOf,
+  MULTIKUEUE,
+  needsOwnWorkload,
+  workloadFrom,
+} from "./kueue.ts";
+export {
+  acquiredSince,
+  HOLDER_GRACE_MS,
+  holderOf,
+  holderPodNames,
+  holderPodState,
+  leaseClassOf,
+  NODE_LEASES,
+} from "./lease.ts";
+export {
+  graceEndOf,
+  hasLostNode,
+  inGraceUntil,
+  isTerminating,
+  lingeringLine,
+  type LingeringPod,
+  lingeringPods,
+  lingeringSteps,
+  nextGraceEnd,
+  nodeCause,
+  nodeClause,
+  nodeOf,
+} from "./lingering-pods.ts";
+export { hasUnreadPods, isExplainedByStatus, podLabelOf, podSelectorOf } from "./manual-selector.ts";
+export { firstDue, longestRun, missedFrom, OVERDUE_AFTER_MS, overdueRun, type OverdueRun } from "./overdue-run.ts";
+export { isBuiltIn, MAX_DISCOVERED_TYPES, type OwnerType, ownerTypeOf, typeKey } from "./owners/owner-type.ts";
+export {
+  conditionSince,
+  conditionsOf,
+  hasOp,
+  isBehind,
+  isPaused,
+  isRunning,
+  jobsOfOwner,
+  ownerEvents,
+  type OwnerObject,
+  ownerOfJob,
+  type OwnerPhase,
+  ownerResource,
+  phaseOf,
+  textAt,
+  valueAt,
+  waitLines,
+  waitOf,
+} from "./owners/owner.ts";
+export { captfOwners, genericOwner, type OwnerOptions, type OwnerRules, type OwnerSchedule } from "./owners/rules.ts";
+export {
+  announcedNode,
+  eventLine,
+  gistOf,
+  imagePullWork,
+  lastMs,
+  latestFirst,
+  LOOKUP_AFTER_MS,
+  SLOW_WORK_MS,
+} from "./pod-events.ts";
+export { failureOf, laterFailure, type PodFailure } from "./pod-failure.ts";
+export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod-step.ts";
+export {
+  byName,
+  claimProblem,
+  endOf,
+  hasUnfinishedPods,
+  isNativeSidecar,
+  isRunningNormally,
+  isTracked,
+  mayHaveLostFailure,
+  podStart,
+  TRACKING_FINALIZER,
+  unnoticedPods,
+  unschedulablePods,
+} from "./pod.ts";
+export {
+  attemptsFrom,
+  createAttempts,
+  lastRejectionOf,
+  quotaCause,
+  readQuota,
+  rejectedBy,
+  type Rejection,
+  rejectionFacts,
+  rejectionLine,
+  rejectionOf,
+  templateStep,
+} from "./rejected-pods.ts";
+export {
+  EVENTS_SETTLE_MS,
+  evictionsOf,
+  type LastWords,
+  lastWordsIn,
+  ROUTINE_REASONS,
+  stemOf,
+  stemOfEvent,
+} from "./run-events.ts";
+export { namePrefixOf, seriesOf } from "./series.ts";
+export { Snapshot } from "./snapshot.ts";
+export { describeStep } from "./step-text.ts";
+export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./unsuccessful-runs.ts";
+export { type WaitingContainer, waitingContainers, waitingLine } from "./waiting-containers.ts";

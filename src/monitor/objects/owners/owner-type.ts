@@ -1,0 +1,41 @@
+import {
+  controllerOf,
+  type DeepReadonly,
+  groupVersionOf,
+  type Job,
+  type Resource,
+} from "../../../runtime/kube/index.ts";
+
+/** A resource type as an owner reference names it. */
+export type OwnerType = Pick<Resource, "group" | "version" | "kind">;
+
+/** Each discovered type needs a cache. */
+export const MAX_DISCOVERED_TYPES = 20;
+
+/** Names that a CustomResourceDefinition may have. An owner reference may contain anything. */
+const KIND = /^[A-Za-z][-A-Za-z0-9]{0,62}$/;
+const GROUP = /^[a-z0-9][-a-z0-9.]{0,252}$/;
+const VERSION = /^[a-z][-a-z0-9]{0,62}$/;
+
+/** Returns the type of the Job's controller, unless it is built in (CronJob) or invalid. */
+export function ownerTypeOf(job: DeepReadonly<Job>): OwnerType | undefined {
+  const owner = controllerOf(job);
+  if (!owner) return undefined;
+  const { group, version } = groupVersionOf(owner.apiVersion);
+  const { kind } = owner;
+  const isValid = KIND.test(kind) && GROUP.test(group) && VERSION.test(version);
+  return isValid && !isBuiltIn(group) ? { group, version, kind } : undefined;
+}
+
+/**
+ * Whether the group belongs to Kubernetes. Groups of a CustomResourceDefinition contain a dot, and those below k8s.io are reserved for
+ * the project (https://github.com/kubernetes/enhancements/pull/1111). None of them controls Jobs.
+ */
+export function isBuiltIn(group: string): boolean {
+  return !group.includes(".") || group.endsWith(".k8s.io");
+}
+
+/** Returns the same key for all versions of a type. */
+export function typeKey({ group, kind }: Pick<OwnerType, "group" | "kind">): string {
+  return `${kind}.${group}`;
+}

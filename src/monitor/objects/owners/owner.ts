@@ -1,0 +1,181 @@
+import { compareText, oneLine } from "../../../runtime/base/index.ts";
+import {
+  type Condition,
+  type DeepReadonly,
+  defineResource,
+  isFinishedJob,
+  type Job,
+  type KubeObject,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { annotationNames } from "../annotations.ts";
+import type { ClusterView } from "../cluster-view.ts";
+import { type NextStep, quoted, readEvents, type Since, sinceOf } from "../../findings/index.ts";
+import type { OwnerRules } from "./rules.ts";
+
+/** A custom resource that controls Jobs. The cache keeps only the fields that its rules name. */
+export interface OwnerObject extends KubeObject {
+  readonly spec?: unknown;
+  readonly status?: unknown;
+}
+
+const CONDITIONS = "status.conditions";
+const OBSERVED_GENERATION = "status.observedGeneration";
+const PAUSED = "spec.paused";
+
+/** Defines the resource type of the owner, with only the fields that its rules need. */
+export function ownerResource(rules: OwnerRules): Resource<OwnerObject> {
+  const { phase, activeJob, schedules } = rules;
+  const paths = [CONDITIONS, OBSERVED_GENERATION, PAUSED, phase, activeJob];
+  const scheduled = schedules.flatMap(({ every, last, enabledBy }) => [every, last, enabledBy]);
+  const keep = [...paths, ...scheduled].filter((path) => path !== undefined);
+  return defineResource<OwnerObject>({ ...rules.resource, keep: [...new Set(keep)] });
+}
+
+/** Returns the value at a dotted path. */
+export function valueAt(object: DeepReadonly<OwnerObject>, path: string): unknown {
+  let value: unknown = object;
+  for (const key of path.split(".")) {
+    if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
+    value = (value as Readonly<Record<string, unknown>>)[key];
+  }
+  return value;
+}
+
+/** Returns the value at a dotted path if it is a string that is not empty. */
+export function textAt(object: DeepReadonly<OwnerObject>, path: string | undefined): string | undefined {
+  const value = path === undefined ? undefined : valueAt(object, path);
+  return typeof value === "string" && value !== "" ? value : undefined;
+}
+
+/** Skips invalid entries, because any custom resource may have its own schema. */
+export function conditionsOf(object: DeepReadonly<OwnerObject>): readonly DeepReadonly<Condition>[] {
+  const value = valueAt(object, CONDITIONS);
+  return Array.isArray(value) ? value.filter(isCondition) : [];
+}
+
+function isCondition(value: unknown): value is Condition {
+  if (typeof value !== "object" || value === null) return false;
+  const {
+    type,
+    status,
+    reason = "",
+    message = "",
+    lastTransitionTime = "",
+  } = value as Record<keyof Condition, unknown>;
+  return [type, status, reason, message, lastTransitionTime].every((field) => typeof field === "string");
+}
+
+export function conditionSince({ type, lastTransitionTime }: DeepReadonly<Condition>): Since | undefined {
+  return sinceOf(lastTransitionTime, `condition ${oneLine(type)}`);
+}
+
+/** Its controller has not processed the latest spec, so the status describes an older one. */
+export function isBehind(object: DeepReadonly<OwnerObject>): boolean {
+  const observed = valueAt(object, OBSERVED_GENERATION);
+  return typeof observed === "number" && observed < (object.metadata.generation ?? 0);
+}
+
+export function isPaused(object: DeepReadonly<OwnerObject>): boolean {
+  return valueAt(object, PAUSED) === true || object.metadata.annotations?.[annotationNames.paused] !== undefined;
+}
+
+/** The progress that an owner's status reports. */
+export interface OwnerPhase {
+  readonly phase: "ready" | "progressing" | "failed" | "other";
+  /** The condition or phase itself: `Ready=False (Provisioning)`. */
+  readonly text: string;
+  readonly since: Since | undefined;
+}
+
+/** Returns undefined if the status has neither a known condition nor a phase. */
+export function phaseOf(object: DeepReadonly<OwnerObject>, rules: OwnerRules): OwnerPhase | undefined {
+  const ready = conditionsOf(object).find(({ type }) => rules.ready.includes(type));
+  if (ready) {
+    const { type, status, reason = "" } = ready;
+    const text = `${type}=${status}${reason ? ` (${reason})` : ""}`;
+    return { phase: status === "True" ? "ready" : phaseNamed(reason, rules), text, since: conditionSince(ready) };
+  }
+  const phase = textAt(object, rules.phase);
+  return phase === undefined ? undefined : { phase: phaseNamed(phase, rules), text: phase, since: undefined };
+}
+
+function phaseNamed(word: string, { working }: OwnerRules): OwnerPhase["phase"] {
+  if (working.includes(word)) return "progressing";
+  return /fail|error/i.test(word) ? "failed" : "other";
+}
+
+/** Something that the owner waits for by design. */
+export interface Wait {
+  readonly reason: string;
+  /** Name of the interval after which its controller checks again. */
+  readonly interval: string;
+  readonly condition: DeepReadonly<Condition>;
+}
+
+export function waitOf(object: DeepReadonly<OwnerObject>, { waits }: OwnerRules): Wait | undefined {
+  for (const condition of conditionsOf(object)) {
+    const { status, reason = "" } = condition;
+    const interval = Object.hasOwn(waits, reason) ? waits[reason] : undefined;
+    if (status !== "True" && interval !== undefined) return { reason, interval, condition };
+  }
+  return undefined;
+}
+
+/** Returns a line of evidence if the owner waits for something. */
+export function waitLines(object: DeepReadonly<OwnerObject>, rules: OwnerRules): readonly string[] {
+  const wait = waitOf(object, rules);
+  return wait ? [`waits: ${quoted(wait.reason)}, next check after ${wait.interval}`] : [];
+}
+
+/** A step that shows the conditions and events of an owner. */
+export function ownerEvents(object: DeepReadonly<OwnerObject>, { resource }: OwnerRules): NextStep {
+  return readEvents(resource.kind, object, resource.resource);
+}
+
+/** Maximum length of a label's value. Controllers hash longer names, so their Jobs are found by owner reference only. */
+const MAX_LABEL_LENGTH = 63;
+
+/** Returns the owner's Jobs, the newest first. Undefined if they are not known. */
+export function jobsOfOwner(
+  { metadata }: DeepReadonly<OwnerObject>,
+  { resource, jobs: { kindLabel, nameLabel } }: OwnerRules,
+  cluster: ClusterView,
+): readonly DeepReadonly<Job>[] | undefined {
+  const owned = cluster.jobsOf(metadata.uid);
+  if (nameLabel === undefined || metadata.name.length > MAX_LABEL_LENGTH) return owned.toSorted(newestFirst);
+  const labeled = cluster.byLabel(resources.jobs, metadata.namespace ?? "", nameLabel, metadata.name);
+  if (!labeled) return undefined;
+  const ofKind = labeled.filter(({ metadata: { labels } }) => {
+    return kindLabel === undefined || labels?.[kindLabel] === resource.kind;
+  });
+  return [...new Map([...owned, ...ofKind].map((job) => [job.metadata.uid, job])).values()].toSorted(newestFirst);
+}
+
+function newestFirst({ metadata: a }: DeepReadonly<Job>, { metadata: b }: DeepReadonly<Job>): number {
+  const createdMs = ({ creationTimestamp = "" }: typeof a): number => Date.parse(creationTimestamp) || 0;
+  return createdMs(b) - createdMs(a) || compareText(b.name, a.name);
+}
+
+/** Returns the owner that the labels of a Job name, so that a change of the Job can trigger an evaluation of its owner. */
+export function ownerOfJob(
+  job: DeepReadonly<Job>,
+  { resource, jobs: { kindLabel, nameLabel } }: OwnerRules,
+): { readonly namespace?: string; readonly name: string } | undefined {
+  const { labels, namespace } = job.metadata;
+  const name = nameLabel === undefined ? undefined : labels?.[nameLabel];
+  if (name === undefined || (kindLabel !== undefined && labels?.[kindLabel] !== resource.kind)) return undefined;
+  return { ...(resource.namespaced && namespace !== undefined ? { namespace } : {}), name };
+}
+
+/** Whether the Job's label, or a word in its name if the rules have no label, is one of these operations. */
+export function hasOp(job: DeepReadonly<Job>, ops: readonly string[], { jobs: { opLabel } }: OwnerRules): boolean {
+  const { labels, name } = job.metadata;
+  if (opLabel !== undefined) return ops.includes(labels?.[opLabel] ?? "");
+  return name.split(/[-.]/).some((word) => ops.includes(word));
+}
+
+export function isRunning(job: DeepReadonly<Job>): boolean {
+  return !isFinishedJob(job);
+}

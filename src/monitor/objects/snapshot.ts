@@ -1,0 +1,209 @@
+import {
+  controllerOf,
+  type DeepReadonly,
+  type Event,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type ObjectRef,
+  type Pod,
+  type Resource,
+  resourceName,
+  resources,
+} from "../../runtime/kube/index.ts";
+import type { ObjectReader, Gap } from "./cluster-view.ts";
+import { stemOf, stemOfEvent } from "./run-events.ts";
+
+type Type = Pick<Resource, "group" | "version" | "resource">;
+
+/**
+ * Objects in memory: from a dump, a recording or a test. An object that was not added does not exist, unless its type is unknown: that is
+ * so until the first object of the type, or until `declare`.
+ */
+export class Snapshot implements ObjectReader {
+  readonly #types: Map<string, Map<string, DeepReadonly<KubeObject>>> = new Map();
+  readonly #byUid: Map<string, DeepReadonly<KubeObject>> = new Map();
+  readonly #byOwner: Index = new Index();
+  readonly #eventsAbout: Index = new Index();
+  readonly #eventsByStem: Index = new Index();
+  /** By type, then by label. A label is indexed when it is first asked for. */
+  readonly #byLabel: Map<string, Map<string, Index>> = new Map();
+  readonly #undecodable: Set<DeepReadonly<KubeObject>> = new Set();
+
+  /** Number of types whose objects are known. */
+  get knownTypes(): number {
+    return this.#types.size;
+  }
+
+  knows(resource: Type): boolean {
+    return this.#types.has(resourceName(resource));
+  }
+
+  /** Makes the type known without adding an object. */
+  declare(resource: Type): void {
+    this.#objectsOf(resource);
+  }
+
+  /** Adds or replaces an object. An undecodable object has only its metadata. */
+  set<T extends KubeObject>(resource: Resource<T>, object: DeepReadonly<T>, isUndecodable = false): void {
+    this.delete(resource, object.metadata);
+    if (isUndecodable) this.#undecodable.add(object);
+    const key = keyOf(object.metadata);
+    this.#objectsOf(resource).set(key, object);
+    this.#byUid.set(object.metadata.uid, object);
+    for (const [index, group] of this.#indexesOf(resource, object)) index.add(group, key, object);
+  }
+
+  delete(resource: Resource, ref: ObjectRef): void {
+    const key = keyOf(ref);
+    const objects = this.#objectsOf(resource);
+    const object = objects.get(key);
+    if (!object) return;
+    objects.delete(key);
+    this.#undecodable.delete(object);
+    if (this.#byUid.get(object.metadata.uid) === object) this.#byUid.delete(object.metadata.uid);
+    for (const [index, group] of this.#indexesOf(resource, object)) index.delete(group, key);
+  }
+
+  list<T extends KubeObject>(resource: Resource<T>): Iterable<DeepReadonly<T>> {
+    return (this.#types.get(resourceName(resource))?.values() ?? []) as Iterable<DeepReadonly<T>>;
+  }
+
+  listDecodable<T extends KubeObject>(resource: Resource<T>): readonly DeepReadonly<T>[] {
+    return this.#decodable([...this.list(resource)]) as readonly DeepReadonly<T>[];
+  }
+
+  podsOf(uid: string): readonly DeepReadonly<Pod>[] {
+    return this.#decodable(this.#byOwner.list(ownerGroup(resources.pods, uid))) as readonly DeepReadonly<Pod>[];
+  }
+
+  hasUndecodablePods(uid: string): boolean {
+    return this.#undecodable.size > 0 && this.#hasUndecodable(this.#byOwner.list(ownerGroup(resources.pods, uid)));
+  }
+
+  jobsOf(uid: string): readonly DeepReadonly<Job>[] {
+    return this.#decodable(this.#byOwner.list(ownerGroup(resources.jobs, uid))) as readonly DeepReadonly<Job>[];
+  }
+
+  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
+    const objects = this.#types.get(resourceName(resource));
+    if (!objects) return undefined;
+    const object = objects.get(keyOf(ref)) as DeepReadonly<T> | undefined;
+    if (!object) return null;
+    if (!this.#undecodable.has(object)) return object;
+    gaps?.push({});
+    return undefined;
+  }
+
+  byLabel<T extends KubeObject>(
+    resource: Resource<T>,
+    namespace: string,
+    label: string,
+    value: string,
+  ): readonly DeepReadonly<T>[] | undefined {
+    if (!this.knows(resource)) return undefined;
+    const objects = this.#labelIndex(resource, label).list(`${namespace} ${value}`);
+    return this.#hasUndecodable(objects) ? undefined : (objects as readonly DeepReadonly<T>[]);
+  }
+
+  eventsAbout({ metadata }: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
+    if (!this.knows(resources.events)) return undefined;
+    return this.#eventsAbout.list(metadata.uid);
+  }
+
+  eventsOfRun({ metadata }: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
+    if (!this.knows(resources.events)) return undefined;
+    return this.#eventsByStem.list(`${metadata.namespace ?? ""} ${stemOf(metadata.name)}`);
+  }
+
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
+    return this.#byUid.get(controllerOf(object)?.uid ?? "");
+  }
+
+  #hasUndecodable(objects: readonly DeepReadonly<KubeObject>[]): boolean {
+    return this.#undecodable.size > 0 && objects.some((object) => this.#undecodable.has(object));
+  }
+
+  /** Checks need more than metadata. */
+  #decodable(objects: readonly DeepReadonly<KubeObject>[]): readonly DeepReadonly<KubeObject>[] {
+    return this.#hasUndecodable(objects) ? objects.filter((object) => !this.#undecodable.has(object)) : objects;
+  }
+
+  /** Every index that has the object, and the group in which it does. */
+  *#indexesOf(resource: Resource, object: DeepReadonly<KubeObject>): Generator<readonly [Index, string]> {
+    const owner = controllerOf(object)?.uid;
+    if (owner !== undefined) yield [this.#byOwner, ownerGroup(resource, owner)];
+    const about = (object as DeepReadonly<Event>).involvedObject?.uid;
+    if (about !== undefined && resource.kind === resources.events.kind) yield [this.#eventsAbout, about];
+    const stem = resource.kind === resources.events.kind ? stemOfEvent(object) : undefined;
+    if (stem !== undefined) yield [this.#eventsByStem, `${object.metadata.namespace ?? ""} ${stem}`];
+    for (const [label, index] of this.#byLabel.get(resourceName(resource)) ?? []) {
+      const group = labelGroup(object, label);
+      if (group !== undefined) yield [index, group];
+    }
+  }
+
+  #labelIndex(resource: Resource, label: string): Index {
+    const name = resourceName(resource);
+    const indexes = this.#byLabel.get(name) ?? new Map<string, Index>();
+    this.#byLabel.set(name, indexes);
+    const known = indexes.get(label);
+    if (known) return known;
+    const index = new Index();
+    indexes.set(label, index);
+    for (const [key, object] of this.#objectsOf(resource)) {
+      const group = labelGroup(object, label);
+      if (group !== undefined) index.add(group, key, object);
+    }
+    return index;
+  }
+
+  #objectsOf(resource: Type): Map<string, DeepReadonly<KubeObject>> {
+    const name = resourceName(resource);
+    const objects = this.#types.get(name) ?? new Map<string, DeepReadonly<KubeObject>>();
+    this.#types.set(name, objects);
+    return objects;
+  }
+}
+
+function ownerGroup(resource: Type, uid: string): string {
+  return `${resourceName(resource)} ${uid}`;
+}
+
+function labelGroup({ metadata }: DeepReadonly<KubeObject>, label: string): string | undefined {
+  const value = metadata.labels?.[label];
+  return value === undefined ? undefined : `${metadata.namespace ?? ""} ${value}`;
+}
+
+interface Group {
+  readonly objects: Map<string, DeepReadonly<KubeObject>>;
+  list: readonly DeepReadonly<KubeObject>[] | undefined;
+}
+
+/** Groups of objects. An empty group needs no memory. */
+class Index {
+  readonly #groups: Map<string, Group> = new Map();
+
+  add(group: string, key: string, object: DeepReadonly<KubeObject>): void {
+    const known = this.#groups.get(group) ?? { objects: new Map(), list: undefined };
+    this.#groups.set(group, known);
+    known.objects.set(key, object);
+    known.list = undefined;
+  }
+
+  delete(group: string, key: string): void {
+    const known = this.#groups.get(group);
+    if (!known) return;
+    known.objects.delete(key);
+    known.list = undefined;
+    if (known.objects.size === 0) this.#groups.delete(group);
+  }
+
+  /** Returns the same array until the group changes, so that callers can remember what they computed from it. */
+  list(group: string): readonly DeepReadonly<KubeObject>[] {
+    const known = this.#groups.get(group);
+    if (!known) return [];
+    known.list ??= [...known.objects.values()];
+    return known.list;
+  }
+}

@@ -1,0 +1,89 @@
+import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import { ControllerGroup, writeMetrics } from "../../runtime/controller/index.ts";
+import {
+  EvaluationControllers,
+  type FindingLog,
+  type Findings,
+  type LookupReader,
+  optionalTypes,
+  OwnerDiscovery,
+  type SavedStates,
+} from "../evaluation/index.ts";
+import type { OwnerRules } from "../objects/index.ts";
+import { type KubeClient, whenServed } from "../../runtime/kube/index.ts";
+import { cacheName, type MonitorOptions } from "./options.ts";
+
+export interface EvaluatorParts {
+  readonly client: KubeClient;
+  readonly findings: Findings;
+  readonly findingLog: FindingLog;
+  readonly lookups: LookupReader;
+  readonly savedStates: SavedStates | undefined;
+  readonly env: Env;
+}
+
+/** Evaluates one namespace, or all. */
+export interface JobsEvaluator {
+  readonly group: ControllerGroup;
+  /** Undefined if only given types are evaluated. */
+  readonly owners: OwnerDiscovery | undefined;
+}
+
+/** One evaluator per namespace, so that a forbidden namespace does not stop the others. Without namespaces, one for the cluster. */
+export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): readonly JobsEvaluator[] {
+  const { namespaces = [], concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
+  const { syncPeriodMs, featureGates } = options;
+  const { client, findings, findingLog, lookups, savedStates, env } = parts;
+  const startWhen = whenServed({ client, clock: env.clock, optional: optionalTypes(ownerRules) });
+  const everywhere = namespaces.length > 0 ? namespaces : [undefined];
+  return everywhere.map((namespace, index) => {
+    const evaluation = new EvaluationControllers({
+      findings,
+      lookups,
+      informers: () => group.informers(),
+      nameOf: (plural) => (everywhere.length > 1 ? controllerName(plural, namespace ?? "", index) : plural),
+      ownerRules,
+      cronTimeZone: options.cronTimeZone,
+      onJob: (job) => owners?.observe(job),
+      onEvaluated: (before, after) => findingLog.evaluated(before, after),
+      env,
+      ...omitUndefined({ namespace, concurrency, thresholds, savedStates }),
+    });
+    const group = new ControllerGroup({
+      controllers: evaluation.controllers,
+      cacheName: cacheName(namespaces, namespace),
+      independent: true,
+      startWhen,
+      ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
+    });
+    const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
+    const owners = discoverOwners
+      ? new OwnerDiscovery({ client, namespace, known: ownerRules, onFound, env })
+      : undefined;
+    return { group, owners };
+  });
+}
+
+/** Evaluation never writes, so series about writes could never have a value. */
+export function readOnlyMeter(meter: Meter): Meter {
+  const names = new Set(writeMetrics.map(({ name }) => name));
+  const meterOf = ({ name }: MetricDefinition): Meter => (names.has(name) ? noopMeter : meter);
+  return {
+    counter: (definition) => meterOf(definition).counter(definition),
+    gauge: (definition) => meterOf(definition).gauge(definition),
+    histogram: (definition) => meterOf(definition).histogram(definition),
+    onCollect: (update) => meter.onCollect(update),
+  };
+}
+
+/** Controller names are unique and have at most 63 characters. */
+function controllerName(plural: string, namespace: string, index: number): string {
+  const name = `${plural}-${namespace}`;
+  return name.length <= 63 ? name : `${plural}-${index + 1}`;
+}
+
+/** Caches of the group, without those of types that are not installed. */
+export function informersOf(group: ControllerGroup): readonly Informer[] {
+  return [...group.informers()].filter((informer) => informer.status().state !== "starting");
+}

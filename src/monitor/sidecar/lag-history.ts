@@ -1,0 +1,45 @@
+import { type Clock, sleep } from "../../runtime/base/index.ts";
+import type { CacheView } from "../../runtime/status/index.ts";
+
+const INTERVAL_MS = 30_000;
+const SAMPLES = 60;
+
+/** Remembers the bounds of each cache's lag for 30 minutes. Misses peaks between two samples, and forgets a cache that disappears. */
+export class LagHistory {
+  readonly #current: () => readonly CacheView[];
+  readonly #clock: Clock;
+  #samples: ReadonlyMap<string, CacheView["history"]> = new Map();
+
+  constructor(current: () => readonly CacheView[], clock: Clock) {
+    this.#current = current;
+    this.#clock = clock;
+  }
+
+  /** Resolves after the abort. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    for (;;) {
+      await sleep(this.#clock, INTERVAL_MS, signal).catch(() => {}); // aborted
+      if (signal.aborted) return;
+      const at = new Date(this.#clock.now()).toISOString();
+      this.#samples = new Map(
+        this.caches().map((cache) => {
+          const sample = {
+            at,
+            lowerBoundSeconds: cache.lagLowerBoundSeconds,
+            upperBoundSeconds: cache.lagUpperBoundSeconds,
+          };
+          return [keyOf(cache), [...cache.history, sample].slice(-SAMPLES)];
+        }),
+      );
+    }
+  }
+
+  /** Returns the current caches with their history. */
+  caches(): readonly CacheView[] {
+    return this.#current().map((cache) => ({ ...cache, history: this.#samples.get(keyOf(cache)) ?? [] }));
+  }
+}
+
+function keyOf({ target, name, group, version, resource }: CacheView): string {
+  return [target, name, group, version, resource].join(" ");
+}

@@ -1,0 +1,84 @@
+import type { Env } from "../../runtime/base/index.ts";
+import type { MetricsSecurity } from "../../runtime/server/index.ts";
+import type { OwnerOptions } from "../objects/index.ts";
+import type { ThresholdRules } from "../findings/index.ts";
+import type { Cluster } from "../../runtime/kube/index.ts";
+import { LAG_BUDGET_MS } from "../lag/index.ts";
+import type { Target, TargetGroup } from "../targets/index.ts";
+
+/** A resource type as it appears in API paths. */
+export interface WatchedResource {
+  /** "" is the core group. */
+  readonly group: string;
+  readonly version: string;
+  /** Plural, such as `deployments`. */
+  readonly resource: string;
+}
+
+/** What to watch in a cluster, and how. */
+export interface MonitorOptions extends Partial<OwnerOptions> {
+  /** The caller closes its connections after `run` has returned. */
+  readonly cluster: Pick<Cluster, "server" | "transport">;
+  /** Defaults to all namespaces. */
+  readonly namespaces?: readonly string[];
+  /** Types to cache in addition to those that the checks need. Only their metadata is cached. */
+  readonly watchResources?: readonly WatchedResource[];
+  readonly syncPeriodMs?: number;
+  /** Interval between probes of the API server. 0 disables probes; lag then has no upper bound. */
+  readonly probeIntervalMs?: number;
+  /** Lag up to which a cache counts as fresh. */
+  readonly lagBudgetMs?: number;
+  /** Processes whose caches are monitored too. Closed when `run` returns. */
+  readonly targets?: readonly (Target | TargetGroup)[];
+  readonly targetIntervalMs?: number;
+  /** Number of Jobs that are evaluated concurrently. */
+  readonly concurrency?: number;
+  /** Requests per second to the API server. Defaults to no limit. */
+  readonly qps?: number;
+  readonly burst?: number;
+  readonly featureGates?: string;
+  /** Overrides the thresholds of checks. */
+  readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string;
+  /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */
+  readonly terminationMessages?: boolean;
+  /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */
+  readonly stateDir?: string;
+  /** Also measures the delays of objects that existed before the start, if they are younger than this. Defaults to 0. */
+  readonly delayHistoryMs?: number;
+  /** Sent in the user agent and exported as `stalewatch_build_info`. */
+  readonly version: string;
+}
+
+export interface SidecarOptions extends MonitorOptions, MetricsSecurity {
+  /** Addresses to listen on, such as ":8444" or "127.0.0.1:0". "0" disables the listener. */
+  readonly metricsBindAddress: string;
+  readonly healthProbeBindAddress: string;
+  readonly statusBindAddress: string;
+  /** If true, /readyz fails while a cache is stale. Defaults to false. */
+  readonly strictReadiness?: boolean;
+  /** Maximum number of per-object series per metric. */
+  readonly maxSeries?: number;
+  /** Exports traces of reconciles that changed nothing, too. Defaults to false. */
+  readonly traceNoop?: boolean;
+  readonly env?: Pick<Partial<Env>, "clock" | "random" | "log">;
+}
+
+/** Values of unset options, here and on the command line. */
+export const defaults: Readonly<
+  Record<"syncPeriodMs" | "probeIntervalMs" | "lagBudgetMs" | "targetIntervalMs" | "concurrency" | "maxSeries", number>
+> = {
+  // As in controller-runtime. Requeues cover what changes with time.
+  syncPeriodMs: 10 * 60 * 60_000,
+  probeIntervalMs: 15_000,
+  lagBudgetMs: LAG_BUDGET_MS,
+  targetIntervalMs: 15_000,
+  concurrency: 2,
+  maxSeries: 5_000,
+};
+
+/** The `name` label of the caches of a namespace. Several namespaces need several names, because their caches have the same types. */
+export function cacheName(namespaces: readonly string[], namespace: string | undefined): string {
+  return namespaces.length > 1 && namespace !== undefined ? `stalewatch-${namespace}` : "stalewatch";
+}

@@ -1,0 +1,137 @@
+import { type Counter, type Env, messageOf, sleep } from "../../runtime/base/index.ts";
+import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../runtime/cache/index.ts";
+import { isBuiltIn } from "../objects/index.ts";
+import { OBSERVED_GENERATION } from "../controllers/index.ts";
+import { optionalTypes } from "../evaluation/index.ts";
+import {
+  defineResource,
+  describeNotServed,
+  type DiscoveredResource,
+  findServed,
+  isWatchable,
+  type KubeClient,
+  metadataOf,
+  type Resource,
+  resourceName,
+  resources,
+  withFallbacks,
+} from "../../runtime/kube/index.ts";
+import { cacheName, type MonitorOptions, type WatchedResource } from "./options.ts";
+
+/** Interval at which missing types are looked for: they may be installed later, or the API server may be unreachable. */
+const DISCOVERY_INTERVAL_MS = 30_000;
+
+/** The checks cache all objects of these types, so a second cache would add nothing. */
+const EVALUATED: ReadonlySet<string> = new Set([resources.jobs, resources.cronJobs].map(resourceName));
+/** The checks cache only some objects of these types. */
+const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
+  [resources.pods, resources.leases, ...optionalTypes().flatMap(withFallbacks)].map(resourceName),
+);
+
+export interface WatchedResourcesOptions extends Pick<
+  MonitorOptions,
+  "namespaces" | "watchResources" | "ownerRules" | "discoverOwners"
+> {
+  readonly client: KubeClient;
+  readonly env: Env;
+}
+
+/**
+ * Caches the metadata of the types in `--watch-resource`. Types that the API server does not serve are logged once and counted as failed
+ * lists, and cached as soon as they are served.
+ */
+export class WatchedResources {
+  readonly #options: WatchedResourcesOptions;
+  readonly #informers: InformerSet;
+  readonly #missing: Map<string, WatchedResource>;
+  readonly #problems: Map<string, string> = new Map();
+  readonly #failures: Map<string, Readonly<Record<FailureReason, Counter>>>;
+
+  constructor(options: WatchedResourcesOptions) {
+    const { client, env, watchResources = [] } = options;
+    this.#options = options;
+    this.#informers = new InformerSet({ client, env });
+    const types = watchResources.filter((type) => !EVALUATED.has(resourceName(type)));
+    this.#missing = new Map(types.map((type) => [resourceName(type), type]));
+    this.#failures = new Map(types.map((type) => [resourceName(type), listFailures(env.meter, type)]));
+    for (const name of this.#missing.keys()) this.#problems.set(name, "not discovered yet");
+  }
+
+  informers(): Iterable<Informer> {
+    return this.#informers;
+  }
+
+  /** Why a type has no cache, by `resourceName`. */
+  problems(): ReadonlyMap<string, string> {
+    return this.#problems;
+  }
+
+  /** Whether delays of this type are measured by its cache here, even if the checks have a cache of it too. */
+  measures(resource: Resource): boolean {
+    const name = resourceName(resource);
+    return this.#failures.has(name) && !PARTLY_EVALUATED.has(name);
+  }
+
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    await Promise.all([this.#informers.run({ signal }), this.#discover(signal)]);
+  }
+
+  async #discover(signal: AbortSignal): Promise<void> {
+    const { client, env } = this.#options;
+    while (this.#missing.size > 0 && !signal.aborted) {
+      try {
+        const served = await client.discover(signal);
+        for (const [name, type] of this.#missing) this.#cache(name, type, served);
+      } catch (error) {
+        if (signal.aborted) return;
+        for (const name of this.#missing.keys()) this.#fail(name, reasonOf(error), messageOf(error));
+      }
+      if (this.#missing.size > 0) await sleep(env.clock, DISCOVERY_INTERVAL_MS, signal).catch(() => {}); // aborted: the loop ends
+    }
+  }
+
+  #cache(name: string, type: WatchedResource, served: readonly DiscoveredResource[]): void {
+    const found = findServed(served, type);
+    if (!found) {
+      const { message, remedy } = describeNotServed(type, served);
+      return this.#fail(name, "not_found", `${message}: ${remedy}`);
+    }
+    if (!isWatchable(found)) {
+      return this.#fail(name, "rejected", `${name} does not support list and watch: remove it from --watch-resource`);
+    }
+    const { namespaces = [] } = this.#options;
+    const suffix = this.#isEvaluated(found) ? ":metadata" : "";
+    for (const namespace of found.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
+      const scope = namespace === undefined ? {} : { namespace };
+      this.#informers.get(cachedPart(found), scope, cacheName(namespaces, namespace) + suffix);
+    }
+    this.#missing.delete(name);
+    this.#problems.delete(name);
+  }
+
+  /** The checks may have another cache of this type, which needs another name. */
+  #isEvaluated(found: DiscoveredResource): boolean {
+    const { ownerRules = [], discoverOwners = false } = this.#options;
+    if (PARTLY_EVALUATED.has(resourceName(found)) || (discoverOwners && !isBuiltIn(found.group))) return true;
+    return ownerRules.some(({ resource }) => resourceName(resource) === resourceName(found));
+  }
+
+  /** Counts every failure, and logs it if the problem has changed. */
+  #fail(name: string, reason: FailureReason, problem: string): void {
+    this.#failures.get(name)?.[reason].inc();
+    if (this.#problems.get(name) === problem) return;
+    this.#problems.set(name, problem);
+    this.#options.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
+  }
+}
+
+/**
+ * Metadata, and `status.observedGeneration` if the type has a status: it shows how long a controller takes. Such objects are transferred
+ * as a whole, and their other fields are dropped while decoding.
+ */
+function cachedPart(found: DiscoveredResource): Resource {
+  const isEvaluated = PARTLY_EVALUATED.has(resourceName(found));
+  return found.hasStatus && !isEvaluated
+    ? defineResource({ ...found, keep: [OBSERVED_GENERATION] })
+    : metadataOf(found);
+}

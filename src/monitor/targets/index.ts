@@ -1,0 +1,18 @@
+// targets/: scrapes other processes, and evaluates their caches.
+// Start with targets.ts.
+export { currentTargets, type TargetGroup } from "./groups.ts";
+export { type PodSelection, podTargets } from "./pod-targets.ts";
+export { type PrometheusConnection, prometheusTargets, type Series } from "./prometheus-targets.ts";
+export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
+export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
+export { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
+export {
+  type ExpositionLimits,
+  ExpositionParser,
+  type MetricsSource,
+  type Sample,
+  type Scrape,
+} from "./scrape/parser.ts";
+export { scopeOf, type TargetCacheStatus } from "./target-caches.ts";
+export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./target-metrics.ts";
+export { Targets, type TargetStatus } from "./targets.ts";

@@ -1,0 +1,147 @@
+import { type Clock, oneLine } from "../../runtime/base/index.ts";
+import { ScrapeError } from "./scrape/errors.ts";
+import type { Sample, Scrape, ScrapeTimes } from "./scrape/parser.ts";
+import { limitMembers, sourceOf, type TargetGroup } from "./groups.ts";
+import { STORE_VERSIONS, type Target, WANTED_NAMES, WHO_EXPORTS_VERSIONS } from "./target-metrics.ts";
+
+type Labels = Readonly<Record<string, string>>;
+
+/** A series in the result of a query. */
+export interface Series {
+  readonly labels: Labels;
+  /** Unix time in seconds and value, oldest first. */
+  readonly samples: readonly (readonly [number, number])[];
+}
+
+/** One connection, so that the clock and the samples come from the same replica behind a Service. */
+export interface PrometheusConnection extends AsyncDisposable {
+  /** Evaluates PromQL at a Unix time, which defaults to the server's now. */
+  query(promql: string, atSeconds?: number): Promise<readonly Series[]>;
+  /** Returns the labels of the targets from which this server itself scrapes the metric. */
+  scrapedTargets(metric: string): Promise<readonly Labels[]>;
+}
+
+interface PrometheusTargetsOptions {
+  readonly address: string;
+  /** Matchers of target labels, without braces. May be empty. */
+  readonly selector: string;
+  readonly connect: (signal: AbortSignal) => Promise<PrometheusConnection>;
+}
+
+/** An older scrape says too little about the present. */
+const MAX_AGE = "2m";
+/** Prometheus rounds times down to milliseconds, and moves the timestamp of a scrape by up to 2 ms to compress it better. */
+const TOLERANCE_MS = 5;
+const CLUSTER_LABELS = ["cluster", "cluster_id", "cluster_name", "k8s_cluster_name"];
+const OTHER_CLOCK =
+  "cannot read the clock of the Prometheus that scrapes it: set --prometheus to that server, not to Thanos, Mimir or another store";
+
+/** Selects the processes whose cache versions a Prometheus has scraped. */
+export function prometheusTargets(options: PrometheusTargetsOptions): TargetGroup {
+  const { address, selector, connect } = options;
+  return {
+    name: "prometheus",
+    address,
+    async discover(clock, signal) {
+      await using prometheus = await connect(signal);
+      const processes = await findProcesses(prometheus, options);
+      const scraped = await Promise.all([...STORE_VERSIONS].map((metric) => prometheus.scrapedTargets(metric)));
+      const local = new Set(scraped.flat().map(nameOf));
+      const timesOf = await readClock(prometheus, clock);
+      const targets: Target[] = [];
+      for (const labels of processes) {
+        const name = nameOf(labels);
+        const scrape = await lastScrape(prometheus, labels, selector, local.has(name) ? timesOf : undefined);
+        targets.push({ name, address, source: sourceOf(scrape) });
+      }
+      return targets;
+    },
+  };
+}
+
+/** Returns their target labels. */
+async function findProcesses(
+  prometheus: PrometheusConnection,
+  { address, selector }: PrometheusTargetsOptions,
+): Promise<readonly Labels[]> {
+  // `up` remains while scrapes fail, and ends with the pod. The last line excludes this sidecar, whose caches are "self".
+  const found = await prometheus.query(
+    `up{${selector}} and on (job, instance) last_over_time({__name__=~"${[...STORE_VERSIONS].join("|")}",${selector}}[15m])` +
+      " unless on (job, instance) stalewatch_target_up",
+  );
+  const processes = found.map(({ labels }) => labels);
+  if (processes.length === 0) {
+    const what = `${address} has no cache versions${selector && ` for {${oneLine(selector)}}`}`;
+    const check = selector ? "--prometheus-selector" : "that it scrapes the controller";
+    throw new ScrapeError("selection", what, `check ${check}; ${WHO_EXPORTS_VERSIONS}`);
+  }
+  // The versions of another cluster would look like lag.
+  for (const label of CLUSTER_LABELS) {
+    const clusters = [...new Set(processes.flatMap((labels) => labels[label] ?? []))].toSorted();
+    if (clusters.length < 2) continue;
+    const remedy = `set --prometheus-selector to this cluster, such as '${label}="${oneLine(clusters[0] ?? "")}"'`;
+    throw new ScrapeError("selection", `${address} has samples of ${clusters.length} clusters`, remedy);
+  }
+  if (new Set(processes.map(nameOf)).size < processes.length) {
+    const what = `${address} has several processes with the same job and instance`;
+    throw new ScrapeError("selection", what, "set --prometheus-selector to one cluster and one replica of Prometheus");
+  }
+  limitMembers(processes.length, address, "select fewer with --prometheus-selector");
+  return processes;
+}
+
+function nameOf({ job = "", instance = "" }: Labels): string {
+  return oneLine(`${job}/${instance}`);
+}
+
+/** Converts a scrape from the clock of Prometheus to the monotonic clock. */
+type TimesOf = (atSeconds: number, durationSeconds: number) => ScrapeTimes;
+
+/** Prometheus reads its clock at some time during the query, so the duration of the query widens the bounds. */
+async function readClock(prometheus: PrometheusConnection, clock: Clock): Promise<TimesOf | undefined> {
+  const before = clock.monotonic();
+  const [time] = await prometheus.query("vector(time())");
+  const after = clock.monotonic();
+  const nowSeconds = time?.samples[0]?.[1];
+  if (nowSeconds === undefined) return undefined;
+  return (atSeconds, durationSeconds) => ({
+    sentAt: before + (atSeconds - nowSeconds) * 1_000 - TOLERANCE_MS,
+    receivedAt: Math.min(after + (atSeconds + durationSeconds - nowSeconds) * 1_000 + TOLERANCE_MS, clock.monotonic()),
+  });
+}
+
+/** Uses range selectors, because only they return the timestamps of samples instead of the time of the query. */
+async function lastScrape(
+  prometheus: PrometheusConnection,
+  target: Labels,
+  selector: string,
+  timesOf: TimesOf | undefined,
+): Promise<Scrape | ScrapeError> {
+  const { job = "", instance = "" } = target;
+  const matchers = `job=${JSON.stringify(job)},instance=${JSON.stringify(instance)},${selector}`;
+  const [durations] = await prometheus.query(`scrape_duration_seconds{${matchers}}[${MAX_AGE}]`);
+  const last = durations?.samples.at(-1);
+  if (!last) {
+    const what = `Prometheus has no scrape_duration_seconds of it within ${MAX_AGE}`;
+    return new ScrapeError("unreachable", what, "keep this metric, and scrape at least once a minute");
+  }
+  const [at, duration] = last;
+  const series = await prometheus.query(`{__name__=~${JSON.stringify(WANTED_NAMES)},${matchers}}[1s]`, at);
+  const samples = series.flatMap(({ labels, samples: values }) =>
+    values.filter(([time]) => time === at).map(([, value]) => sampleOf(labels, target, value)),
+  );
+  if (samples.length === 0) {
+    return new ScrapeError("unreachable", "its last scrape by Prometheus failed", "check /targets of Prometheus");
+  }
+  const timing = timesOf ? { times: timesOf(at, duration) } : { timeProblem: OTHER_CLOCK };
+  return { samples, types: new Map(), duplicates: 0, malformed: 0, ...timing };
+}
+
+/** Restores the exported labels. Prometheus drops empty ones, such as the core group, and renames those that the target has too. */
+function sampleOf(stored: Labels, target: Labels, value: number): Sample {
+  const labels = new Map([["group", ""]]);
+  for (const [label, text] of Object.entries(stored)) {
+    if (text !== target[label]) labels.set(label.replace(/^exported_/, ""), text);
+  }
+  return { name: stored["__name__"] ?? "", labels, value };
+}

@@ -1,0 +1,185 @@
+import { type Env, pluralize } from "../../runtime/base/index.ts";
+import { type Resource, resourceName } from "../../runtime/kube/index.ts";
+import {
+  CacheLag,
+  type CacheScope,
+  type HeadSet,
+  type HeadWatch,
+  type LagLabels,
+  type LagStatus,
+  publishLag,
+  retractLag,
+  unsyncedStatus,
+} from "../lag/index.ts";
+import type { ScrapeTimes } from "./scrape/parser.ts";
+import type { ResourceTypes } from "./resource-types.ts";
+import type { ExportedCache } from "./target-metrics.ts";
+
+export interface TargetCachesOptions {
+  readonly target: string;
+  /** Defaults to the scope that the names of the informers imply. */
+  readonly scope: CacheScope | undefined;
+  /** Run by the caller. */
+  readonly heads: HeadSet;
+  readonly types: ResourceTypes;
+  readonly lagBudgetMs?: number | undefined;
+  readonly intervalMs: number;
+  readonly env: Env;
+}
+
+/** A cache of a target at the last successful scrape. */
+export interface TargetCacheStatus {
+  readonly target: string;
+  readonly name: string;
+  readonly group: string;
+  readonly version: string;
+  /** Plural of the API server, or the exported name if the type is unknown. */
+  readonly resource: string;
+  /** Last 15 digits of the cache's resourceVersion, "" before the first list. */
+  readonly storeVersion: string;
+  readonly lag: LagStatus;
+}
+
+/** A state that does not depend on the version of the cache. */
+export type TargetState = Pick<LagStatus, "state" | "message" | "unsyncedMs">;
+
+interface TargetCache extends Omit<TargetCacheStatus, "lag" | keyof LagLabels> {
+  readonly labels: LagLabels;
+  readonly observedAt: number;
+  /** First scrape without the first list (monotonic milliseconds). Undefined once the cache has synced. */
+  readonly unsyncedSince: number | undefined;
+  /** Undefined before the cache has synced, and if its resource type cannot be watched. */
+  readonly tracked: { readonly head: HeadWatch; readonly lag: CacheLag } | undefined;
+  /** Applies while the cache is not tracked. */
+  readonly state: TargetState;
+}
+
+interface ScrapeInfo extends ScrapeTimes {
+  /** The caches of a new process have no history. */
+  readonly isNewProcess: boolean;
+  /** The caches of a standby may not have started. */
+  readonly isStandby: boolean;
+}
+
+/** In one note. */
+const MAX_NAMES = 10;
+
+/** Determines the lag of the caches that a target exports. */
+export class TargetCaches {
+  readonly #options: TargetCachesOptions;
+  readonly #caches: Map<string, TargetCache> = new Map();
+  #duplicates = 0;
+
+  constructor(options: TargetCachesOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#caches.size;
+  }
+
+  /** Describes what was ignored, and names the caches that have never synced. */
+  notes(common?: TargetState): readonly string[] {
+    const notes: string[] = [];
+    if (this.#duplicates > 0)
+      notes.push(`ignored ${pluralize(this.#duplicates, "cache")} with another plural of the same type`);
+    const unsynced = this.status(common).filter(({ lag }) => lag.state === "never_synced");
+    if (unsynced.length > 0) {
+      const names = unsynced.slice(0, MAX_NAMES).map(resourceName).join(", ");
+      const have = unsynced.length === 1 ? "cache has" : "caches have";
+      notes.push(`${unsynced.length} ${have} never synced: ${names}${unsynced.length > MAX_NAMES ? ", ..." : ""}`);
+    }
+    return notes;
+  }
+
+  /** Adds the caches of a scrape, and removes those that are no longer exported. */
+  async observe(exported: readonly ExportedCache[], scrape: ScrapeInfo, signal: AbortSignal): Promise<void> {
+    await this.#options.types.discover(exported, signal);
+    if (scrape.isNewProcess) this.clear();
+    const keys = new Set<string>();
+    for (const cache of exported) {
+      const type = this.#options.types.find(cache);
+      const resource = "resource" in type ? type.resource.resource : cache.resource;
+      const key = [cache.name, cache.group, cache.version, resource].join("\u0000");
+      if (!keys.has(key)) this.#observe(key, { ...cache, resource }, type, scrape);
+      keys.add(key);
+    }
+    this.#duplicates = exported.length - keys.size;
+    for (const key of this.#caches.keys()) if (!keys.has(key)) this.#remove(key);
+  }
+
+  /** `common` overrides the state of all caches. */
+  status(common?: TargetState): readonly TargetCacheStatus[] {
+    return Array.from(this.#caches.values(), ({ labels, storeVersion, observedAt, tracked, state }) => {
+      const lag = common || !tracked ? { ...(common ?? state), observedAt } : tracked.lag.status();
+      return { ...labels, storeVersion, lag };
+    });
+  }
+
+  publish(common?: TargetState): void {
+    for (const { lag, storeVersion: _, ...labels } of this.status(common)) {
+      publishLag(this.#options.env.meter, labels, lag);
+    }
+  }
+
+  /** Removes all caches and their series. */
+  clear(): void {
+    for (const key of this.#caches.keys()) this.#remove(key);
+  }
+
+  #observe(
+    key: string,
+    { name, group, version, resource, storeVersion }: ExportedCache,
+    type: ReturnType<ResourceTypes["find"]>,
+    { sentAt, receivedAt, isStandby }: ScrapeInfo,
+  ): void {
+    const { target, heads, env } = this.#options;
+    const known = this.#caches.get(key);
+    const isSynced = storeVersion !== "";
+    const unsyncedSince = isSynced || isStandby ? undefined : (known?.unsyncedSince ?? receivedAt);
+    let tracked: TargetCache["tracked"];
+    let state: TargetState = { state: "unknown" };
+    if ("problem" in type) state = { state: "unknown", message: type.problem };
+    else if (isSynced) tracked = known?.tracked ?? this.#track(name, type.resource);
+    else state = this.#unsyncedState(type.resource, receivedAt - (unsyncedSince ?? receivedAt));
+    if (!tracked && known?.tracked) heads.release(known.tracked.head);
+    tracked?.lag.observe({ version: storeVersion, sentAt, receivedAt });
+    const labels = { target, name, group, version, resource };
+    const observedAt = env.clock.now() - (env.clock.monotonic() - receivedAt);
+    this.#caches.set(key, { labels, storeVersion, observedAt, unsyncedSince, tracked, state });
+  }
+
+  #unsyncedState(resource: Resource, unsyncedMs: number): TargetState {
+    // Most caches sync before the second scrape.
+    const problem = unsyncedMs > 0 ? this.#options.heads.initialEvents.problemOf(resource) : undefined;
+    return unsyncedStatus(unsyncedMs, { problem, showsProgress: false });
+  }
+
+  #track(name: string, resource: Resource): TargetCache["tracked"] {
+    const { heads, scope, intervalMs, lagBudgetMs, env } = this.#options;
+    const head = heads.get(resource);
+    const lag = new CacheLag({
+      head,
+      scope: scope ?? scopeOf(name),
+      isTruncated: true,
+      lagBudgetMs,
+      noticeDelayMs: intervalMs,
+      clock: env.clock,
+    });
+    return { head, lag };
+  }
+
+  #remove(key: string): void {
+    const { heads, env } = this.#options;
+    const cache = this.#caches.get(key);
+    if (!cache) return;
+    if (cache.tracked) heads.release(cache.tracked.head);
+    retractLag(env.meter, cache.labels);
+    this.#caches.delete(key);
+  }
+}
+
+/** Returns the scope of the caches of a set of informers. Those of kube-controller-manager cache all objects of their types. */
+export function scopeOf(name: string): CacheScope {
+  return name === "kube-controller-manager" ? "all" : "unknown";
+}

@@ -1,0 +1,277 @@
+import { type Clock, pluralize, withTimeout } from "../../runtime/base/index.ts";
+import type { CacheScope } from "../lag/index.ts";
+import { ScrapeError } from "./scrape/errors.ts";
+import type { Scrape, MetricsSource, Sample } from "./scrape/parser.ts";
+
+/** Another process that exports the versions of its caches. */
+export interface Target {
+  /** Unique among the targets. "self" is this process. */
+  readonly name: string;
+  /** URL for messages, without query and credentials. */
+  readonly address: string;
+  readonly source: MetricsSource;
+  /** Defaults to "all" for kube-controller-manager and to "unknown" for others. */
+  readonly scope?: CacheScope;
+}
+
+/** A cache as a target exports it. */
+export interface ExportedCache {
+  /** Name of the informers, such as "kube-controller-manager". */
+  readonly name: string;
+  readonly group: string;
+  readonly version: string;
+  /** As exported. client-go derives it from the kind: "networkpolicys". */
+  readonly resource: string;
+  /** Last 15 digits of the cache's resourceVersion, "" before the first list. */
+  readonly storeVersion: string;
+}
+
+/** Reconciles that a controller skipped because a cache did not yet contain its latest writes. */
+export interface StaleSyncSkips {
+  readonly controller: string;
+  readonly group: string;
+  /** Plural of the cached resource type. */
+  readonly resource: string;
+  readonly total: number;
+}
+
+/** A work queue. Counters start with the process. */
+interface TargetQueue {
+  readonly name: string;
+  readonly depth: number;
+  readonly adds: number;
+  readonly retries: number;
+  readonly unfinishedSeconds: number;
+  readonly longestRunningSeconds: number;
+  readonly queueDuration: TargetDuration;
+  readonly workDuration: TargetDuration;
+}
+
+interface TargetDuration {
+  readonly count: number;
+  readonly seconds: number;
+}
+
+/** Reconciles of a controller that is built with controller-runtime. Counters start with the process. */
+interface TargetReconciles {
+  readonly controller: string;
+  readonly results: Readonly<Record<string, number>>;
+  readonly duration: TargetDuration;
+}
+
+/** The metrics of a target that Stalewatch uses. */
+export interface TargetMetrics {
+  /** Unix time in seconds, if exported. */
+  readonly startedAt: number | undefined;
+  /** Undefined without leader election. */
+  readonly isLeader: boolean | undefined;
+  readonly caches: readonly ExportedCache[];
+  readonly skips: readonly StaleSyncSkips[];
+  readonly queues: readonly TargetQueue[];
+  readonly reconciles: readonly TargetReconciles[];
+  /** Describes what was ignored. */
+  readonly notes: readonly string[];
+}
+
+export const WHO_EXPORTS_VERSIONS =
+  "kube-controller-manager exports cache versions since 1.36, and controller-runtime exports none (docs/targets.md)";
+
+export const MAX_SCRAPE_MS = 10_000;
+
+/**
+ * Scrapes a target, but keeps only samples that Stalewatch uses. Takes at most 10 s, or `intervalMs` if that is less. Rejects with a
+ * `ScrapeError` or the signal's reason.
+ */
+export async function scrapeTarget(
+  { address, source }: Pick<Target, "address" | "source">,
+  clock: Clock,
+  signal: AbortSignal,
+  intervalMs: number = MAX_SCRAPE_MS,
+): Promise<Scrape> {
+  const ms = Math.min(intervalMs, MAX_SCRAPE_MS);
+  const timeoutError = (): ScrapeError => {
+    const longer = ms < MAX_SCRAPE_MS ? ", or increase --target-interval" : "";
+    return new ScrapeError(
+      "timeout",
+      `${address} timed out after ${ms / 1_000}s`,
+      `check its load and the network${longer}`,
+    );
+  };
+  return await withTimeout({ clock, ms, signal, timeoutError }, (limited) =>
+    source.read({ wanted: isWanted, signal: limited }),
+  );
+}
+
+const MAX_CACHES = 500;
+const MAX_OTHERS = 500;
+const MAX_LABEL_LENGTH = 253;
+const MAX_TYPE_NOTES = 10;
+
+/** The first name is client-go's, the second one that of Stalewatch's library. */
+export const STORE_VERSIONS: ReadonlySet<string> = new Set([
+  "informer_store_resource_version",
+  "store_resource_version",
+]);
+/** With a `controller` label, or with the controller in the name: `job_controller_stale_sync_skips_total`. */
+const SKIPS = /^(?:(\w+?)(?:_controller)?_)?stale_sync_skips_total$/;
+const START_TIME = "process_start_time_seconds";
+const LEADER = "leader_election_master_status";
+
+const QUEUE: Readonly<Record<string, string>> = {
+  workqueue_depth: "depth",
+  workqueue_adds_total: "adds",
+  workqueue_retries_total: "retries",
+  workqueue_unfinished_work_seconds: "unfinished",
+  workqueue_longest_running_processor_seconds: "longest",
+  workqueue_queue_duration_seconds_count: "queueCount",
+  workqueue_queue_duration_seconds_sum: "queueSum",
+  workqueue_work_duration_seconds_count: "workCount",
+  workqueue_work_duration_seconds_sum: "workSum",
+};
+const RECONCILES: Readonly<Record<string, string>> = {
+  controller_runtime_reconcile_total: "total",
+  controller_runtime_reconcile_time_seconds_count: "count",
+  controller_runtime_reconcile_time_seconds_sum: "sum",
+};
+
+const NAMES: ReadonlySet<string> = new Set([
+  ...STORE_VERSIONS,
+  START_TIME,
+  LEADER,
+  ...Object.keys(QUEUE),
+  ...Object.keys(RECONCILES),
+]);
+
+/** `isWanted` as a regular expression for PromQL. */
+export const WANTED_NAMES: string = [...NAMES, ".*stale_sync_skips_total"].join("|");
+
+function isWanted(name: string): boolean {
+  return NAMES.has(name) || (name.endsWith("stale_sync_skips_total") && SKIPS.test(name));
+}
+
+/** Never throws: ignores what it cannot use, and notes it. */
+export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
+  const notes = [...notesOf(scrape)];
+  const named = (isNamed: (name: string) => boolean): readonly Sample[] =>
+    scrape.samples.filter(({ name }) => isNamed(name));
+  const limit = <T>(max: number, what: string, items: readonly T[]): readonly T[] => {
+    if (items.length > max) notes.push(`ignored all but the first ${max} of ${items.length} ${what}`);
+    return items.slice(0, max);
+  };
+  const leaders = named((name) => name === LEADER).map(({ value }) => value === 1);
+  const startedAt = named((name) => name === START_TIME)[0]?.value;
+  return {
+    startedAt: startedAt !== undefined && Number.isFinite(startedAt) && startedAt > 0 ? startedAt : undefined,
+    isLeader: leaders.length === 0 ? undefined : leaders.includes(true),
+    caches: limit(MAX_CACHES, "caches", cachesOf(named((name) => STORE_VERSIONS.has(name)))),
+    skips: limit(MAX_OTHERS, "counters of stale sync skips", skipsOf(named((name) => SKIPS.test(name)))),
+    queues: limit(MAX_OTHERS, "work queues", queuesOf(scrape.samples)),
+    reconciles: limit(MAX_OTHERS, "controllers", reconcilesOf(scrape.samples)),
+    notes,
+  };
+}
+
+function* notesOf({ duplicates, malformed, types, timeProblem }: Scrape): Generator<string> {
+  if (timeProblem !== undefined) yield timeProblem;
+  if (duplicates > 0) yield `ignored ${duplicates} duplicate series`;
+  if (malformed > 0) yield `ignored ${pluralize(malformed, "malformed line")}`;
+  const unexpected = [...types].filter(([name, type]) => !["untyped", "unknown", expectedType(name)].includes(type));
+  for (const [name, type] of unexpected.slice(0, MAX_TYPE_NOTES)) {
+    const [shortName, shortType] = [name, type].map((text) => text.slice(0, MAX_LABEL_LENGTH));
+    yield `${shortName} has type ${shortType}, expected ${expectedType(name)}`;
+  }
+  const more = unexpected.length - MAX_TYPE_NOTES;
+  if (more > 0) yield `${more} more metrics have an unexpected type`;
+}
+
+function expectedType(name: string): string {
+  return name.endsWith("_total") ? "counter" : "gauge";
+}
+
+function cachesOf(samples: readonly Sample[]): readonly ExportedCache[] {
+  const caches = new Map<string, ExportedCache>();
+  for (const { labels, value } of samples) {
+    const [name, group, version, resource] = ["name", "group", "version", "resource"].map((label) =>
+      textOf(labels, label),
+    );
+    if (name === undefined || group === undefined || version === undefined || resource === undefined) continue;
+    const key = [name, group, version, resource].join("\u0000");
+    if (!caches.has(key)) caches.set(key, { name, group, version, resource, storeVersion: storeVersionOf(value) });
+  }
+  return [...caches.values()];
+}
+
+function storeVersionOf(value: number): string {
+  if (value === 0) return "";
+  // Such a value may have been rounded, so return an invalid version.
+  if (value > Number.MAX_SAFE_INTEGER) return value.toExponential();
+  return Number.isInteger(value) ? String(BigInt(value) % 10n ** 15n) : String(value);
+}
+
+function skipsOf(samples: readonly Sample[]): readonly StaleSyncSkips[] {
+  const skips = new Map<string, StaleSyncSkips>();
+  for (const { name, labels, value } of samples) {
+    const controller = textOf(labels, "controller") || SKIPS.exec(name)?.[1];
+    const group = textOf(labels, "group");
+    const resource = textOf(labels, "resource");
+    if (!controller || group === undefined || !resource || !isCount(value)) continue;
+    const key = [controller, group, resource].join("\u0000");
+    if (!skips.has(key)) skips.set(key, { controller, group, resource, total: value });
+  }
+  return [...skips.values()];
+}
+
+function queuesOf(samples: readonly Sample[]): readonly TargetQueue[] {
+  return [...sumsBy("name", samples, QUEUE)].map(([name, sum]) => ({
+    name,
+    depth: sum("depth"),
+    adds: sum("adds"),
+    retries: sum("retries"),
+    unfinishedSeconds: sum("unfinished"),
+    longestRunningSeconds: sum("longest"),
+    queueDuration: { count: sum("queueCount"), seconds: sum("queueSum") },
+    workDuration: { count: sum("workCount"), seconds: sum("workSum") },
+  }));
+}
+
+function reconcilesOf(samples: readonly Sample[]): readonly TargetReconciles[] {
+  const results = new Map<string, Map<string, number>>();
+  for (const { name, labels, value } of samples) {
+    const controller = textOf(labels, "controller");
+    const result = textOf(labels, "result");
+    if (RECONCILES[name] !== "total" || !controller || !result || !isCount(value)) continue;
+    results.set(controller, (results.get(controller) ?? new Map<string, number>()).set(result, value));
+  }
+  return [...sumsBy("controller", samples, RECONCILES)].map(([controller, sum]) => ({
+    controller,
+    results: Object.fromEntries(results.get(controller) ?? []),
+    duration: { count: sum("count"), seconds: sum("sum") },
+  }));
+}
+
+/** Sums the samples that `fields` names, by the value of a label. A queue can have several series, for example one depth per priority. */
+function sumsBy(
+  label: string,
+  samples: readonly Sample[],
+  fields: Readonly<Record<string, string>>,
+): ReadonlyMap<string, (field: string) => number> {
+  const sums = new Map<string, Map<string, number>>();
+  for (const { name, labels, value } of samples) {
+    const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
+    const key = textOf(labels, label);
+    if (field === undefined || !key || !isCount(value)) continue;
+    const known = sums.get(key) ?? new Map<string, number>();
+    sums.set(key, known.set(field, (known.get(field) ?? 0) + value));
+  }
+  return new Map([...sums].map(([key, values]) => [key, (field) => values.get(field) ?? 0]));
+}
+
+/** Returns undefined if the label is missing or too long for a name. */
+function textOf(labels: ReadonlyMap<string, string>, label: string): string | undefined {
+  const text = labels.get(label);
+  return text !== undefined && text.length <= MAX_LABEL_LENGTH ? text : undefined;
+}
+
+function isCount(value: number): boolean {
+  return Number.isFinite(value) && value >= 0;
+}

@@ -1,0 +1,109 @@
+// kube/: the API client, resource types and wire formats.
+// Start with resources.ts (types), api.ts (what a client can do) and client.ts.
+export type {
+  CallOptions,
+  DeleteCollectionOptions,
+  DeleteOptions,
+  Draft,
+  ListerWatcher,
+  ListOptions,
+  ListPage,
+  Live,
+  LiveReader,
+  Patch,
+  PatchOptions,
+  Scope,
+  UndecodableObject,
+  WatchEvent,
+  WatchOptions,
+  WriteOptions,
+  Writer,
+} from "./api.ts";
+export { requireArguments, requireSelection } from "./arguments.ts";
+export { type ClientOptions, KubeClient } from "./client.ts";
+export { type Cluster, loadCluster, type LoadClusterOptions } from "./cluster.ts";
+export { describeNotServed, type DiscoveredResource, findServed, isWatchable, whenServed } from "./discovery.ts";
+export {
+  ApiError,
+  isAlreadyExists,
+  isConflict,
+  isExpired,
+  isForbidden,
+  isInvalid,
+  isNotFound,
+  isTooManyRequests,
+  isTransient,
+  isUnauthorized,
+  isVersionTooLarge,
+} from "./errors.ts";
+export { withFallbacks } from "./fallback.ts";
+export { invalidObjectsTotal, kubeMetrics } from "./metrics.ts";
+export {
+  compareVersions,
+  type Condition,
+  controllerOf,
+  type DeepReadonly,
+  type FromModel,
+  isComparableVersion,
+  keyOf,
+  type KubeObject,
+  type ObjectMeta,
+  type ObjectRef,
+  type OwnerReference,
+  refOf,
+  type Time,
+  versionToMetric,
+} from "./objects.ts";
+export { deniedVerbs, describeMissingPermission, type Permission, ruleToAdd } from "./permissions.ts";
+export {
+  apiVersionOf,
+  defineResource,
+  groupVersionOf,
+  keptFields,
+  metadataOf,
+  rbacNameOf,
+  versionsOf,
+  type Resource,
+  resourceName,
+  type ResourceOptions,
+} from "./resource.ts";
+export { type ConfigMap, isFinishedJob, isFinishedPod, resources } from "./resources/built-in.ts";
+export type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./resources/core.ts";
+export type { CronJob, ObjectReference } from "./resources/cronjob.ts";
+export type { Event } from "./resources/event.ts";
+export { type Job, JOB_NAME_LABEL, type JobStatus } from "./resources/job.ts";
+export type { Lease, LeaseSpec } from "./resources/lease.ts";
+export type { ContainerStatus, Pod, PodStatus } from "./resources/pod.ts";
+export type {
+  DaemonSet,
+  Deployment,
+  FullCronJob,
+  FullJob,
+  FullPod,
+  ReplicaSet,
+  StatefulSet,
+} from "./resources/workloads.ts";
+export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
+export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
+export {
+  bool,
+  type Field,
+  fields,
+  type FieldSpec,
+  int,
+  map,
+  message,
+  messages,
+  objectMetaShape,
+  optionalBool,
+  optionalInt,
+  optionalString,
+  shape,
+  type Shape,
+  string,
+  strings,
+} from "./shape.ts";
+export { subresourceOf, type Subresources } from "./subresources.ts";
+export { JsonObjects } from "./wire/codec.ts";
+export { isRecord, type Json } from "./wire/json-reader.ts";
+export { readBody } from "./responses.ts";

@@ -1,0 +1,45 @@
+import type { InformerStatus } from "../cache/index.ts";
+import type { ControllerGroup } from "../controller/index.ts";
+import { type CheckResult, type HealthCheck, type HealthChecks, standardChecks } from "../server/index.ts";
+import { resourceName } from "../kube/index.ts";
+import type { ManagerCheck, ManagerOptions } from "./manager.ts";
+
+interface HealthOptions {
+  readonly options: Pick<ManagerOptions, "healthz" | "readyz">;
+  readonly group: ControllerGroup;
+  /** Aborted on shutdown. */
+  readonly signal: AbortSignal;
+}
+
+/** The checks of a Manager, followed by the user's. A replica on standby is ready. */
+export function healthChecks({ options, group, signal }: HealthOptions): HealthChecks {
+  const { healthz, readyz } = standardChecks(signal);
+  const informerSync: HealthCheck = { name: "informer-sync", check: () => checkCaches(group) };
+  return {
+    healthz: [...healthz, ...ownChecks(options.healthz)],
+    readyz: [...readyz, informerSync, ...ownChecks(options.readyz)],
+  };
+}
+
+function checkCaches(group: ControllerGroup): CheckResult {
+  const { caches } = group.status();
+  if (caches.length === 0) return { ok: false, reason: "not started" };
+  const missing = caches.filter(({ synced }) => !synced);
+  if (!group.hasSynced) return { ok: false, reason: `not synced: ${describe(missing)}` };
+  const failing = caches.filter(({ synced, lastError }) => !synced || lastError !== undefined);
+  return failing.length > 0 ? { ok: true, reason: `not updated: ${describe(failing)}` } : { ok: true };
+}
+
+function describe(caches: readonly InformerStatus[]): string {
+  return caches.map(({ resource, state, lastError }) => `${resourceName(resource)} (${lastError ?? state})`).join(", ");
+}
+
+function ownChecks(checks: Readonly<Record<string, ManagerCheck>> = {}): readonly HealthCheck[] {
+  return Object.entries(checks).map(([name, check]) => ({
+    name,
+    check: async () => {
+      await check();
+      return { ok: true };
+    },
+  }));
+}

@@ -1,0 +1,181 @@
+import { type Env, type Log, noopLog, requireKnownOptions, StalewatchError } from "../base/index.ts";
+import type { Informer } from "../cache/index.ts";
+import {
+  type BaseManagerOptions,
+  ControllerGroup,
+  type ControllerGroupOptions,
+  type ControllerGroupStatus,
+  type ManagedController,
+} from "../controller/index.ts";
+import type { ListenerUrls, MetricsSecurity } from "../server/index.ts";
+import { type Cluster, KubeClient, type LiveReader, loadCluster, type Writer } from "../kube/index.ts";
+import type { AttachedRegistry } from "../telemetry/index.ts";
+import { type DeprecatedOption, withDeprecatedStatus, withoutDeprecated, withSource } from "./deprecated.ts";
+import { guardTelemetry } from "./guard.ts";
+
+export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
+  /** Defaults to the cluster of the kubeconfig, or of the pod. */
+  cluster?: Cluster;
+  /** Address of `/metrics`. Defaults to ":8443" in a pod, otherwise to "127.0.0.1:8443". "0" turns it off. */
+  metricsBindAddress?: string;
+  /** Address of `/healthz` and `/readyz`. Defaults to ":8081". "0" turns them off. */
+  healthProbeBindAddress?: string;
+  /** Address of the status page and the API under `/api/v1/`. Defaults to "0", which turns it off. */
+  statusBindAddress?: string;
+  /** Your own Prometheus registries, such as `register` of any version of prom-client. `/metrics` includes their metrics. */
+  registries?: readonly AttachedRegistry[];
+  /** Called for each request to `/healthz`, by name. A check that throws makes the kubelet restart the container. */
+  healthz?: Readonly<Record<string, ManagerCheck>>;
+  /** Called for each request to `/readyz`, by name. While a check throws, Services send no requests to the pod. */
+  readyz?: Readonly<Record<string, ManagerCheck>>;
+  /** Your own logger, meter or tracer, instead of the defaults. Tests also replace the clock. */
+  env?: Partial<Env>;
+  /** @deprecated Use `cluster`. With a client, the Manager has no listeners, and no telemetry other than `env`. */
+  client?: LiveReader & Writer;
+  /** @deprecated Run all controllers of a process in one Manager, so that they share their caches. */
+  cacheName?: string;
+  /** @deprecated Use the `namespaces` of a controller, or one Manager per controller. */
+  independent?: boolean;
+  /** @deprecated Wait for the resource type before you call `run`. */
+  startWhen?: NonNullable<ControllerGroupOptions["startWhen"]>;
+}
+
+/** Fails by throwing or rejecting. */
+export type ManagerCheck = () => void | Promise<void>;
+
+export type ManagerStatus = ControllerGroupStatus;
+
+/**
+ * Runs controllers with shared caches, metrics, health checks, traces and logs.
+ *
+ * - Reconciles start after all caches have synced. On shutdown, reconciles in progress finish first, then the caches and listeners stop.
+ * - Only an invalid configuration ends the start. Nothing else that is wrong with telemetry stops the reconciles.
+ * - With `leaderElection`, writes are sent only while the lease is held. If it is lost, `run` rejects: end the process then.
+ * - The Manager never exits the process.
+ */
+export class Manager implements AsyncDisposable {
+  readonly #options: ManagerOptions;
+  readonly #group: ControllerGroup;
+  readonly #disposed: AbortController = new AbortController();
+  readonly #urls: PromiseWithResolvers<ListenerUrls> = Promise.withResolvers<ListenerUrls>();
+  #ended: Promise<void> | undefined;
+
+  /** Throws `BAD_MANAGER`, `BAD_INTERVAL`, `BAD_FEATURE_GATE` or `BAD_DURATION` for invalid options. */
+  constructor(options: ManagerOptions) {
+    requireKnownOptions(withoutDeprecated(options), knownOptions, { code: "BAD_MANAGER", owner: "Manager" });
+    if (!(options.controllers?.length >= (options.independent ? 0 : 1))) {
+      throw new StalewatchError("BAD_MANAGER", "Manager has no controllers", "pass at least one");
+    }
+    this.#options = options;
+    this.#group = new ControllerGroup(options);
+    this.#urls.promise.catch(() => {}); // `run` rejects too
+  }
+
+  /** Resolves when the listeners are open. Rejects if `run` fails before that. */
+  whenListening(): Promise<ListenerUrls> {
+    return this.#urls.promise;
+  }
+
+  /**
+   * Runs the controllers until the signal aborts, and resolves after shutdown. Rejects with `CACHE_SYNC_TIMEOUT`, `DRAIN_TIMEOUT`,
+   * `LEADERSHIP_LOST`, with an error of `loadCluster`, or if a listener cannot open.
+   */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    if (this.#ended) throw new StalewatchError("BAD_MANAGER", "cannot run Manager twice", "create a new one");
+    this.#ended = this.#run(AbortSignal.any([signal, this.#disposed.signal]));
+    await this.#ended;
+  }
+
+  status(): ManagerStatus {
+    return withDeprecatedStatus(this.#group.status());
+  }
+
+  /** @deprecated Pass the controller in `controllers`. Requires `independent`. */
+  add(controller: ManagedController): void {
+    this.#group.add(controller);
+  }
+
+  /** @deprecated Use `status().caches`, or `cached` in a reconcile. */
+  informers(): Iterable<Informer> {
+    return this.#group.informers();
+  }
+
+  /** Stops the Manager and waits for its shutdown. Errors are reported by `run`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#disposed.abort();
+    await Promise.allSettled([this.#ended]);
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const options = this.#options;
+    let loaded: Cluster | undefined;
+    try {
+      if (options.client) {
+        this.#urls.resolve(NO_LISTENERS);
+        return await this.#group.run({ signal, client: options.client, env: options.env ?? {} });
+      }
+      const cluster = withSource(options.cluster ?? (loaded = await loadCluster(options)));
+      const run = (env: Partial<Env>): Promise<void> => this.#runControllers(cluster, env, signal);
+      const { source } = cluster;
+      const testEnv = source === "embedded" ? { log: testLog, ...options.env } : undefined;
+      // Virtual time does not wait for modules that load.
+      if (testEnv && !opensListeners(options)) {
+        this.#urls.resolve(NO_LISTENERS);
+        return await run(guardTelemetry(testEnv));
+      }
+      const { withTelemetry } = await import("./telemetry.ts");
+      const telemetry = { cluster, group: this.#group, signal, onListening: this.#urls.resolve };
+      await withTelemetry({ ...telemetry, options: testEnv ? { ...options, env: testEnv } : options }, run);
+    } catch (error) {
+      this.#urls.reject(error);
+      throw error;
+    } finally {
+      await loaded?.close();
+    }
+  }
+
+  async #runControllers(
+    { transport, server, namespace }: Cluster,
+    env: Partial<Env>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    env.log?.info("Starting controllers", { server, controllers: this.#options.controllers.map(({ name }) => name) });
+    const client = new KubeClient({ transport, env });
+    const electionClient = new KubeClient({ transport, env, pool: "election" });
+    await this.#group.run({ signal, client, electionClient, namespace, env });
+    env.log?.info("Stopped controllers");
+  }
+}
+
+const NO_LISTENERS: ListenerUrls = { metrics: undefined, health: undefined, status: undefined };
+
+const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOption>, true>> = {
+  controllers: true,
+  cluster: true,
+  leaderElection: true,
+  syncPeriod: true,
+  featureGates: true,
+  cacheSyncTimeoutMs: true,
+  shutdownTimeoutMs: true,
+  metricsBindAddress: true,
+  metricsSecure: true,
+  metricsCertDir: true,
+  healthProbeBindAddress: true,
+  statusBindAddress: true,
+  registries: true,
+  healthz: true,
+  readyz: true,
+  env: true,
+};
+
+/** Without telemetry, a test should still show why a reconcile fails. */
+const testLog: Log = {
+  ...noopLog,
+  warn: (message, fields) => console.warn(message, fields),
+  error: (message, fields) => console.error(message, fields),
+};
+
+function opensListeners(options: ManagerOptions): boolean {
+  const { metricsBindAddress = "0", healthProbeBindAddress = "0", statusBindAddress = "0" } = options;
+  return [metricsBindAddress, healthProbeBindAddress, statusBindAddress].some((address) => address !== "0");
+}

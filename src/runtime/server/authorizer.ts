@@ -1,0 +1,179 @@
+import { createHash } from "node:crypto";
+import type { RequestListener } from "node:http";
+import { BoundedMap, messageOf, oneLine, withTimeout } from "../base/index.ts";
+import { defineResource, isForbidden, type KubeObject, type Resource, type Writer } from "../kube/index.ts";
+import type { AppEnv } from "./metrics-app.ts";
+import { createApp, sendError } from "./express.ts";
+
+/** Creates reviews in the API server. */
+export type Reviewer = Pick<Writer, "create">;
+
+interface TokenReview extends KubeObject {
+  readonly status?: {
+    readonly authenticated?: boolean;
+    readonly user?: {
+      readonly username?: string;
+      readonly uid?: string;
+      readonly groups?: readonly string[];
+      readonly extra?: Readonly<Record<string, readonly string[]>>;
+    };
+  };
+}
+
+interface SubjectAccessReview extends KubeObject {
+  readonly status?: { readonly allowed?: boolean };
+}
+
+const tokenReviews: Resource<TokenReview> = defineResource<TokenReview>({
+  group: "authentication.k8s.io",
+  version: "v1",
+  kind: "TokenReview",
+  resource: "tokenreviews",
+  namespaced: false,
+});
+
+const subjectAccessReviews: Resource<SubjectAccessReview> = defineResource<SubjectAccessReview>({
+  group: "authorization.k8s.io",
+  version: "v1",
+  kind: "SubjectAccessReview",
+  resource: "subjectaccessreviews",
+  namespaced: false,
+});
+
+/** Types that this process must be allowed to create. */
+export const reviewTypes: readonly Pick<Resource, "group" | "resource">[] = [tokenReviews, subjectAccessReviews];
+
+/**
+ * Every listener checks the permission for this path, and never the path of the request: by default, `system:discovery` allows each
+ * authenticated user to get `/api/*`, which includes our API.
+ */
+const PERMISSION = { verb: "get", path: "/metrics" };
+
+interface Rejection {
+  readonly status: 401 | 403 | 503;
+  readonly code: "UNAUTHORIZED" | "FORBIDDEN" | "REVIEW_FAILED";
+  readonly message: string;
+}
+
+interface Decision {
+  /** Undefined if the request is allowed. */
+  readonly rejection: Rejection | undefined;
+  /** Monotonic time. */
+  readonly expiresAt: number;
+}
+
+const ALLOWED_MS = 60_000;
+/** Short, so that a new permission works soon. */
+const REJECTED_MS = 10_000;
+const REVIEW_TIMEOUT_MS = 5_000;
+const LOG_INTERVAL_MS = 60_000;
+const MAX_DECISIONS = 100;
+/** Limits what clients with random tokens can send to the API server. */
+const MAX_REVIEWS = 20;
+/** Per IP address, so that one client cannot use all of them. */
+const MAX_REVIEWS_OF_CLIENT = 4;
+
+/** Options of the reviewer's client: clients with random tokens cause requests under the identity of this process. */
+export const reviewLimits = { qps: 50, burst: 50 };
+
+const UNAUTHENTICATED: Rejection = {
+  status: 401,
+  code: "UNAUTHORIZED",
+  message: "send a valid token of this cluster: Authorization: Bearer TOKEN",
+};
+
+/** Decides whether the user of a bearer token may read metrics. The API server reviews each token, and decisions are kept for a while. */
+export class Authorizer {
+  readonly #reviewer: Reviewer;
+  readonly #env: AppEnv;
+  /** Separate maps, so that rejected tokens cannot displace allowed ones. Keys are hashes of tokens. */
+  readonly #allowed: BoundedMap<string, Decision> = new BoundedMap(MAX_DECISIONS);
+  readonly #rejected: BoundedMap<string, Decision> = new BoundedMap(MAX_DECISIONS);
+  readonly #reviews: Map<string, { readonly client: string; readonly result: Promise<Rejection | undefined> }> =
+    new Map();
+  #nextLogAt = Number.NEGATIVE_INFINITY;
+
+  constructor(reviewer: Reviewer, env: AppEnv) {
+    this.#reviewer = reviewer;
+    this.#env = env;
+  }
+
+  /** Wraps the handler of a listener: it only gets requests that are allowed. */
+  protect(listener: "metrics" | "health" | "status", handler: RequestListener): RequestListener {
+    return createApp(listener, this.#env, (app) => {
+      // oxlint-disable-next-line oxc/no-async-endpoint-handlers -- Express 5 handles rejections
+      app.use(async (request, response) => {
+        const rejection = await this.#check(request.headers.authorization, request.socket.remoteAddress);
+        if (!rejection) return handler(request, response);
+        if (rejection.status === 401) response.setHeader("www-authenticate", "Bearer");
+        sendError(response, rejection.status, rejection.code, rejection.message);
+      });
+    });
+  }
+
+  async #check(authorization = "", client = ""): Promise<Rejection | undefined> {
+    const token = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+    if (token === undefined) return UNAUTHENTICATED;
+    const key = createHash("sha256").update(token).digest("base64");
+    const wasAllowed = this.#allowed.get(key);
+    const known = wasAllowed ?? this.#rejected.get(key);
+    if (known && this.#env.clock.monotonic() < known.expiresAt) return known.rejection;
+    const running = this.#reviews.get(key);
+    if (running) return running.result;
+    // A token that was allowed before has priority over new ones.
+    const ofClient = [...this.#reviews.values()].filter((review) => review.client === client).length;
+    const isFull = this.#reviews.size >= MAX_REVIEWS || ofClient >= MAX_REVIEWS_OF_CLIENT;
+    if (!wasAllowed && isFull) return unavailable("too many new tokens, try again");
+    const result = this.#review(token, key).finally(() => this.#reviews.delete(key));
+    this.#reviews.set(key, { client, result });
+    return result;
+  }
+
+  async #review(token: string, key: string): Promise<Rejection | undefined> {
+    const { clock } = this.#env;
+    try {
+      const limit = { clock, ms: REVIEW_TIMEOUT_MS, timeoutError };
+      const rejection = await withTimeout(limit, (signal) => this.#ask(token, signal));
+      const expiresAt = clock.monotonic() + (rejection ? REJECTED_MS : ALLOWED_MS);
+      if (rejection) this.#allowed.delete(key);
+      (rejection ? this.#rejected : this.#allowed).set(key, { rejection, expiresAt });
+      return rejection;
+    } catch (error) {
+      this.#logFailure(error);
+      // Anyone can read this answer, so it has no details.
+      const why = isForbidden(error) ? "this process may not review tokens" : "the API server cannot review the token";
+      return unavailable(`${why}: see the log of this process`);
+    }
+  }
+
+  async #ask(token: string, signal: AbortSignal): Promise<Rejection | undefined> {
+    const { status: identity } = await this.#reviewer.create(
+      tokenReviews,
+      { metadata: {}, spec: { token } },
+      { signal },
+    );
+    if (!identity?.authenticated) return UNAUTHENTICATED;
+    const { username = "", uid, groups, extra } = identity.user ?? {};
+    const spec = { user: username, uid, groups, extra, nonResourceAttributes: PERMISSION };
+    const { status: access } = await this.#reviewer.create(subjectAccessReviews, { metadata: {}, spec }, { signal });
+    if (access?.allowed) return undefined;
+    const rule = `{nonResourceURLs: ["${PERMISSION.path}"], verbs: ["${PERMISSION.verb}"]}`;
+    const message = `${oneLine(username)} may not ${PERMISSION.verb} ${PERMISSION.path}: bind it to a ClusterRole with ${rule}`;
+    return { status: 403, code: "FORBIDDEN", message };
+  }
+
+  #logFailure(error: unknown): void {
+    const now = this.#env.clock.monotonic();
+    if (now < this.#nextLogAt) return;
+    this.#nextLogAt = now + LOG_INTERVAL_MS;
+    this.#env.log.error("Cannot review tokens of HTTP requests", { error: messageOf(error) });
+  }
+}
+
+function timeoutError(): Error {
+  return new Error(`no answer within ${REVIEW_TIMEOUT_MS / 1_000}s`);
+}
+
+function unavailable(message: string): Rejection {
+  return { status: 503, code: "REVIEW_FAILED", message };
+}

@@ -1,0 +1,109 @@
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import type { AppEnv } from "./metrics-app.ts";
+import { ClosedConnections } from "./closed-connections.ts";
+
+/** A Prometheus pair, the kubelet and a person with curl need about five. */
+const MAX_CONNECTIONS = 256;
+/** Longer than any scrape timeout. */
+const ANSWER_TIMEOUT_MS = 60_000;
+
+interface Connection {
+  /** First the TCP socket, then, with HTTPS, the TLS socket. */
+  socket: Socket;
+  isAnswering: boolean;
+  /** Starts the next request, which arrived before the current answer was sent. */
+  next: (() => void) | undefined;
+}
+
+/**
+ * The connections of a server. No client can use much memory:
+ *
+ * - A connection has one request in progress, and another one may wait. Clients that pipeline more are disconnected, because Node
+ *   parses and keeps up to thousands of requests that arrive together.
+ * - An answer must be read within a minute.
+ * - The number of connections is limited. A new connection replaces the one that was idle for the longest time, or the slowest reader,
+ *   so idle clients cannot lock out others.
+ */
+export class Connections {
+  /** Least recently active first. */
+  readonly #connections: Map<string, Connection> = new Map();
+  readonly #handler: RequestListener;
+  readonly #clock: AppEnv["clock"];
+  readonly #closed: ClosedConnections;
+
+  constructor(listener: string, handler: RequestListener, env: AppEnv) {
+    this.#handler = handler;
+    this.#clock = env.clock;
+    this.#closed = new ClosedConnections(listener, env);
+  }
+
+  /** Handles all requests to the server. */
+  serve(server: Server): void {
+    server.on("connection", (socket) => this.#add(socket));
+    server.on("request", (request, response) => this.#onRequest(request, response));
+    // Without this listener, Node answers such requests itself, however many there are.
+    server.on("checkExpectation", (request, response) => this.#onRequest(request, response));
+  }
+
+  #add(socket: Socket): void {
+    if (this.#connections.size >= MAX_CONNECTIONS) {
+      const all = [...this.#connections];
+      const [id] = all.find(([, { isAnswering }]) => !isAnswering) ?? all[0] ?? [];
+      this.#close(id, "too many connections");
+    }
+    const id = idOf(socket);
+    const connection: Connection = { socket, isAnswering: false, next: undefined };
+    this.#connections.set(id, connection);
+    socket.once("close", () => this.#connections.get(id) === connection && this.#connections.delete(id));
+  }
+
+  #close(id = "", reason: Parameters<ClosedConnections["add"]>[0]): void {
+    this.#connections.get(id)?.socket.destroy();
+    this.#connections.delete(id);
+    this.#closed.add(reason);
+  }
+
+  #onRequest(request: IncomingMessage, response: ServerResponse): void {
+    const id = idOf(request.socket);
+    const connection = this.#connections.get(id);
+    if (!connection) return stopParsing(request.socket);
+    connection.socket = request.socket;
+    if (connection.next) return this.#close(id, "too many pipelined requests");
+    const start = (): void => this.#answer(id, connection, request, response);
+    if (connection.isAnswering) connection.next = start;
+    else start();
+  }
+
+  #answer(id: string, connection: Connection, request: IncomingMessage, response: ServerResponse): void {
+    const setAnswering = (isAnswering: boolean): void => {
+      connection.isAnswering = isAnswering;
+      if (this.#connections.delete(id)) this.#connections.set(id, connection);
+    };
+    setAnswering(true);
+    const timer = this.#clock.setTimer(() => this.#close(id, "client reads too slowly"), ANSWER_TIMEOUT_MS, {
+      unref: true,
+    });
+    response.once("close", () => {
+      timer.cancel();
+      setAnswering(false);
+      const { next } = connection;
+      connection.next = undefined;
+      if (!connection.socket.destroyed) next?.();
+    });
+    this.#handler(request, response);
+  }
+}
+
+/**
+ * Node parses all requests that a closed connection has received, which takes 25 ms for 1,600 of them. With another result of this
+ * undocumented method, it stops. A Node without the method would only be slower.
+ */
+function stopParsing({ parser }: Socket & { parser?: { onIncoming: () => number } | null }): void {
+  if (parser) parser.onIncoming = () => 2;
+}
+
+/** Identifies a connection: its TCP socket and its TLS socket have the same addresses. */
+function idOf({ remoteAddress, remotePort, localAddress }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress}`;
+}

@@ -1,0 +1,9 @@
+// server/: HTTP listeners with TLS and access control, for metrics and health checks.
+// Start with endpoints.ts.
+export { reviewLimits, reviewTypes } from "./authorizer.ts";
+export { defaultMetricsAddress, isSecured, Listeners, type ListenerUrls, type MetricsSecurity } from "./endpoints.ts";
+export { createApp, queryValues, sendError } from "./express.ts";
+export { type CheckResult, healthApp, type HealthCheck, type HealthChecks, standardChecks } from "./health-app.ts";
+export { isLoopback, Listener, type ListenerOptions, parseBindAddress } from "./listener.ts";
+export { type AppEnv, metricsApp } from "./metrics-app.ts";
+export { Pages } from "./response-cache.ts";

@@ -1,0 +1,125 @@
+import type { Request, Response } from "express";
+import { pipeline } from "node:stream";
+import { setImmediate } from "node:timers/promises";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { sleep } from "../base/index.ts";
+import type { AppEnv, Page } from "./metrics-app.ts";
+import { ClosedConnections } from "./closed-connections.ts";
+import { sendError } from "./express.ts";
+
+interface EncodedPage extends Page {
+  readonly encoding: "gzip" | undefined;
+}
+
+const compress: (data: Buffer, options: { level: number }) => Promise<Buffer> = promisify(gzip);
+
+/** Bytes. Smaller responses do not benefit from compression. */
+const MIN_COMPRESSED = 1_024;
+/** Higher levels need much more CPU and save little for metrics. */
+const COMPRESSION_LEVEL = 3;
+/** Maximum number of different pages that wait to be rendered. */
+const MAX_RENDERING = 16;
+/**
+ * After each page, rendering pauses for as long as the page took, so that half of the time remains for everything else. A page that
+ * waited for an attached registry needs no longer pause.
+ */
+const MAX_PAUSE_MS = 1_000;
+/** Bytes per write. With TLS, each write is copied. */
+const CHUNK = 65_536;
+/** Maximum size of the pages that clients are reading, unless a single page is larger. */
+const MAX_SENDING = 32 * 1_024 * 1_024;
+
+/**
+ * Renders the pages of a listener and sends them. Clients can ask for many large pages and read them slowly, but neither needs much
+ * memory or delays other listeners:
+ *
+ * - Requests for the same page share it while it waits or is rendered. Different pages are rendered one after the other, with pauses.
+ * - Between the chunks of a page, the event loop handles other requests.
+ * - If the pages that clients are reading become too large, the connections that read the oldest page are closed.
+ */
+export class Pages {
+  readonly #rendering: Map<string, Promise<EncodedPage>> = new Map();
+  #last: Promise<unknown> = Promise.resolve();
+  /** The readers of each page, oldest page first. */
+  readonly #readers: Map<EncodedPage, Set<Response>> = new Map();
+  readonly #clock: AppEnv["clock"];
+  readonly #closed: ClosedConnections;
+  /** Monotonic time. */
+  #pausedUntil = 0;
+
+  constructor(listener: string, env: AppEnv) {
+    this.#clock = env.clock;
+    this.#closed = new ClosedConnections(listener, env);
+  }
+
+  /** Sends the page that `render` returns, with gzip if the client accepts it. Requests with the same `key` may share the page. */
+  async send(request: Request, response: Response, key: string, render: () => Page | Promise<Page>): Promise<void> {
+    const encoding = request.acceptsEncodings("gzip", "identity") === "gzip" ? "gzip" : undefined;
+    const id = `${key} ${encoding}`;
+    if (!this.#rendering.has(id) && this.#rendering.size >= MAX_RENDERING) {
+      response.setHeader("retry-after", "1");
+      return sendError(response, 503, "BUSY", "too many requests: try again");
+    }
+    const page = await (this.#rendering.get(id) ?? this.#render(id, encoding, render));
+    response.setHeader("content-type", page.contentType);
+    response.vary("accept-encoding");
+    if (page.encoding) response.setHeader("content-encoding", page.encoding);
+    response.setHeader("content-length", page.body.length);
+    if (request.method === "HEAD") response.end();
+    else this.#write(page, response);
+  }
+
+  #render(id: string, encoding: EncodedPage["encoding"], render: () => Page | Promise<Page>): Promise<EncodedPage> {
+    const page = this.#last.then(() => this.#renderNow(encoding, render)).finally(() => this.#rendering.delete(id));
+    this.#rendering.set(id, page);
+    this.#last = page.catch(() => {}); // `send` rejects too
+    return page;
+  }
+
+  async #renderNow(accepted: EncodedPage["encoding"], render: () => Page | Promise<Page>): Promise<EncodedPage> {
+    const pauseMs = this.#pausedUntil - this.#clock.monotonic();
+    await (pauseMs > 0 ? sleep(this.#clock, pauseMs) : setImmediate()); // Requests that arrive together share the page.
+    const start = this.#clock.monotonic();
+    try {
+      const { contentType, body } = await render();
+      const encoding = body.length < MIN_COMPRESSED ? undefined : accepted;
+      return { contentType, body: encoding ? await compress(body, { level: COMPRESSION_LEVEL }) : body, encoding };
+    } finally {
+      const end = this.#clock.monotonic();
+      this.#pausedUntil = end + Math.min(end - start, MAX_PAUSE_MS);
+    }
+  }
+
+  #write(page: EncodedPage, response: Response): void {
+    const readers = this.#readers.get(page) ?? new Set();
+    this.#readers.set(page, readers.add(response));
+    this.#closeSlowReaders(page);
+    // A client that disconnects is not an error.
+    pipeline(chunksOf(page.body), response, () => {
+      readers.delete(response);
+      if (readers.size === 0) this.#readers.delete(page);
+    });
+  }
+
+  #closeSlowReaders(newest: EncodedPage): void {
+    let bytes = 0;
+    for (const { body } of this.#readers.keys()) bytes += body.length;
+    for (const [page, readers] of this.#readers) {
+      if (bytes <= MAX_SENDING || page === newest) return;
+      bytes -= page.body.length;
+      this.#readers.delete(page);
+      for (const response of readers) {
+        response.destroy();
+        this.#closed.add("client reads too slowly");
+      }
+    }
+  }
+}
+
+async function* chunksOf(body: Buffer): AsyncGenerator<Buffer> {
+  for (let start = 0; start < body.length; start += CHUNK) {
+    yield body.subarray(start, start + CHUNK);
+    await setImmediate();
+  }
+}

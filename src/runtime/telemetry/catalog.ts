@@ -1,0 +1,40 @@
+import type { MetricDefinition } from "../base/index.ts";
+import { cacheMetrics } from "../cache/index.ts";
+import { controllerMetrics, workqueueMetrics } from "../controller/index.ts";
+import { jobsMetrics } from "../../monitor/evaluation/index.ts";
+import { kubeMetrics } from "../kube/index.ts";
+import { headMetrics, lagMetrics, targetMetrics } from "../../monitor/lag/index.ts";
+import { patternsMetrics } from "../patterns/index.ts";
+import { tuningMetrics } from "../tuning/index.ts";
+
+export const buildInfo: MetricDefinition<"version" | "node_version"> = {
+  name: "stalewatch_build_info",
+  type: "gauge",
+  help: "Always 1. The labels contain the versions of Stalewatch and Node.js.",
+  labels: { version: "open", node_version: "open" },
+  stability: "ALPHA",
+};
+
+export const seriesDropped: MetricDefinition<"family"> = {
+  name: "stalewatch_series_dropped_total",
+  type: "counter",
+  help: "Total series that were not exported because of --max-series. The metric is incomplete while this increases.",
+  labels: { family: "open" },
+  stability: "ALPHA",
+};
+
+/** All metric families. Each folder declares those that it records. */
+export const catalog: readonly MetricDefinition[] = [
+  buildInfo,
+  seriesDropped,
+  ...kubeMetrics,
+  ...headMetrics,
+  ...cacheMetrics,
+  ...workqueueMetrics,
+  ...patternsMetrics,
+  ...controllerMetrics,
+  ...tuningMetrics,
+  ...lagMetrics,
+  ...targetMetrics,
+  ...jobsMetrics,
+];

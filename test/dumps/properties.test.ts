@@ -1,4 +1,0 @@
-import { dumpProperties } from "./properties.ts";
-import { trials } from "../trials.ts";
-
-dumpProperties(trials({ quick: 12, full: 1_000 }));

@@ -1,0 +1,228 @@
+import type { ContainerStatus, Job, Pod } from "../../../src/runtime/kube/index.ts";
+import { CREATED, job, meta } from "../builders.ts";
+import type { CheckCase } from "./check-case.ts";
+import { condition, endedPod, podEvent, podOf, type Scene, time } from "./scene.ts";
+
+const appEnded: ContainerStatus = { name: "main", state: { terminated: { exitCode: 0, finishedAt: time(60) } } };
+const proxyRuns: ContainerStatus = { name: "proxy", state: { running: { startedAt: time(1) } } };
+
+const crashing = (restartCount: number): Scene => ({
+  job: job({ spec: { backoffLimit: 100 } }),
+  pods: [
+    podOf({
+      spec: { containers: [{ name: "main" }], restartPolicy: "OnFailure", nodeName: "worker-1" },
+      status: {
+        phase: "Running",
+        startTime: CREATED,
+        containerStatuses: [
+          {
+            name: "main",
+            restartCount,
+            state: { waiting: { reason: "CrashLoopBackOff" } },
+            lastState: { terminated: { exitCode: 1, reason: "Error", finishedAt: time(1_700) } },
+          },
+        ],
+      },
+    }),
+  ],
+});
+
+const nightly = [{ apiVersion: "batch/v1", kind: "CronJob", name: "nightly", uid: "uid-of-nightly", controller: true }];
+
+function earlierRun(index: number): Job {
+  const end = time(600 - 86_400 * index);
+  return {
+    metadata: meta(`nightly-${index}`, { ownerReferences: nightly }),
+    spec: {},
+    status: {
+      startTime: time(-86_400 * index),
+      completionTime: end,
+      conditions: [{ type: "Complete", status: "True", lastTransitionTime: end }],
+    },
+  };
+}
+
+const longRun = (runs: number): Scene => ({
+  job: job({ metadata: { ownerReferences: nightly }, status: { startTime: CREATED, active: 1, ready: 1 } }),
+  pods: [podOf()],
+  jobs: Array.from({ length: runs }, (_, index) => earlierRun(index + 1)),
+});
+
+const manyPods = (parallelism: number): Scene => ({
+  job: job({ spec: { parallelism } }),
+  pods: Array.from({ length: 71 }, (_, index): Pod => {
+    return podOf({
+      metadata: {
+        ...meta(`export-1-${index}`),
+        ownerReferences: podOf().metadata.ownerReferences ?? [],
+        creationTimestamp: time(10 * index),
+      },
+    });
+  }),
+});
+
+const uncounted = (uids: string[]): Scene => ({
+  job: job({
+    status: { startTime: CREATED, succeeded: 1 - uids.length, uncountedTerminatedPods: { succeeded: uids } },
+  }),
+  pods: [endedPod(60)],
+});
+
+const tracked = { finalizers: ["batch.kubernetes.io/job-tracking"] };
+
+const evicted = (...pods: readonly string[]): Scene => ({
+  job: job({ spec: { completionMode: "Indexed", podFailurePolicy: {} } }),
+  pods: [podOf({ metadata: { creationTimestamp: time(1_800) } })],
+  events: pods.map((pod, index) => podEvent(`export-1-${pod}`, "Evicted", 600 + index, "Evicted pod: Underutilized")),
+});
+
+export const casesRunning: readonly CheckCase[] = [
+  {
+    id: "eviction-loop",
+    scene: evicted("0-bbbbb", "0-ccccc", "0-ddddd"),
+    reason: "EvictedRepeatedly",
+    since: 600,
+    lasts: 3_600,
+    healthy: { because: "one of the pods has another index", scene: evicted("0-bbbbb", "0-ccccc", "1-ddddd") },
+  },
+  {
+    id: "sidecar-not-exiting",
+    scene: { job: job(), pods: [podOf({ status: { phase: "Running", containerStatuses: [appEnded, proxyRuns] } })] },
+    reason: "SidecarRunning",
+    since: 60,
+    healthy: {
+      because: "the proxy is a native sidecar, which the kubelet is about to stop",
+      seconds: 900,
+      scene: {
+        job: job(),
+        pods: [
+          podOf({
+            spec: { initContainers: [{ name: "proxy", restartPolicy: "Always" }], containers: [{ name: "main" }] },
+            status: { phase: "Running", initContainerStatuses: [proxyRuns], containerStatuses: [appEnded] },
+          }),
+        ],
+      },
+    },
+  },
+  {
+    id: "crash-loop",
+    case: "container restarts",
+    scene: crashing(6),
+    reason: "CrashLoop",
+    since: 0,
+    healthy: { because: "it has restarted twice", scene: crashing(2), seconds: 1_800 },
+  },
+  {
+    id: "crash-loop",
+    case: "failing pods",
+    scene: {
+      job: job({ spec: { backoffLimit: 2_147_483_647 }, status: { startTime: CREATED, active: 1, failed: 6 } }),
+      pods: [podOf()],
+    },
+    reason: "PodsFailing",
+    since: 0,
+    healthy: {
+      because: "it will reach backoffLimit",
+      scene: {
+        job: job({ spec: { backoffLimit: 8 }, status: { startTime: CREATED, active: 1, failed: 6 } }),
+        pods: [podOf()],
+      },
+    },
+  },
+  {
+    id: "long-running",
+    scene: longRun(3),
+    reason: "LongerThanUsual",
+    since: 0,
+    thresholds: { warningMs: 30 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
+    healthy: { because: "there are only two earlier runs", scene: longRun(2) },
+  },
+  {
+    id: "deadline-ignored",
+    scene: { job: job({ spec: { activeDeadlineSeconds: 30 } }), pods: [podOf()] },
+    reason: "DeadlineNotEnforced",
+    since: 30,
+    cause: "Job controller",
+    healthy: { because: "it has no deadline", scene: { job: job(), pods: [podOf()] } },
+  },
+  {
+    id: "uncounted-pods",
+    scene: uncounted(["uid-of-export-1-x"]),
+    reason: "UncountedPods",
+    since: 0,
+    cause: "Job controller",
+    healthy: { because: "the pod is counted", scene: uncounted([]), seconds: 1_800 },
+  },
+  {
+    id: "stale-status",
+    case: "finished pods",
+    scene: { job: job(), pods: [endedPod(60, { metadata: tracked })] },
+    reason: "PodsFinished",
+    since: 60,
+    cause: "Job controller",
+    healthy: { because: "the pod runs", scene: { job: job(), pods: [podOf({ metadata: tracked })] } },
+  },
+  {
+    id: "stale-status",
+    case: "deleted pods",
+    scene: { job: job(), pods: [] },
+    reason: "PodsDeleted",
+    since: 0,
+    cause: "Job controller",
+    healthy: { because: "the pod exists", scene: { job: job(), pods: [podOf()] } },
+  },
+  {
+    id: "stale-status",
+    case: "deleted terminating pods",
+    scene: { job: job({ status: { startTime: CREATED, active: 1, terminating: 1 } }), pods: [podOf()] },
+    reason: "TerminatingPodsDeleted",
+    since: 0,
+    cause: "Job controller",
+    healthy: {
+      because: "the status counts none",
+      scene: { job: job({ status: { startTime: CREATED, active: 1 } }), pods: [podOf()] },
+    },
+  },
+  {
+    id: "too-many-pods",
+    scene: manyPods(1),
+    reason: "TooManyPods",
+    since: 700,
+    healthy: { because: "its parallelism is ten", scene: manyPods(10) },
+  },
+  {
+    id: "failure-not-recorded",
+    scene: { job: job({ status: { startTime: CREATED, conditions: [condition("FailureTarget", 10)] } }), pods: [] },
+    reason: "ConditionNotUpdated",
+    since: 10,
+    cause: "Job controller",
+    healthy: {
+      because: "it is Failed",
+      scene: {
+        job: job({
+          status: { startTime: CREATED, conditions: [condition("FailureTarget", 10), condition("Failed", 12)] },
+        }),
+        pods: [],
+      },
+    },
+  },
+  {
+    id: "success-not-recorded",
+    scene: {
+      job: job({ status: { startTime: CREATED, conditions: [condition("SuccessCriteriaMet", 10)] } }),
+      pods: [],
+    },
+    reason: "ConditionNotUpdated",
+    since: 10,
+    cause: "Job controller",
+    healthy: {
+      because: "it is Complete",
+      scene: {
+        job: job({
+          status: { startTime: CREATED, conditions: [condition("SuccessCriteriaMet", 10), condition("Complete", 12)] },
+        }),
+        pods: [],
+      },
+    },
+  },
+];

@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest";
+import { evaluateObject } from "../../../../src/monitor/evaluation/index.ts";
+import { ownerOrder } from "../../../../src/monitor/checks/index.ts";
+import { ownerResource } from "../../../../src/monitor/objects/index.ts";
+import { type Pod, resources } from "../../../../src/runtime/kube/index.ts";
+import { at, meta } from "../../builders.ts";
+import { CONFIGURATION, ownerObject, time, conditionAt } from "./scene.ts";
+import { TestCluster } from "../../test-cluster.ts";
+
+const MINUTE = 60;
+const HOUR = 3_600;
+
+function lockedBy(created: string) {
+  const message = `error acquiring the state lock: Lock Info: ID: 7b2c Who: runner@network-tf-runner Version: 1.8 Created: ${created} Info:`;
+  return ownerObject({
+    conditions: [conditionAt("StateLocked", "True", HOUR, { reason: "TFExecPlanFailed", message })],
+  });
+}
+
+/** At `CREATED`. */
+const locked = lockedBy("2026-01-02 03:04:05.123456 +0000 UTC");
+
+function runner(started: number, phase = "Running"): Pod {
+  return { metadata: meta("network-tf-runner"), spec: {}, status: { phase, startTime: time(started) } };
+}
+
+function findingAt(object: ReturnType<typeof lockedBy>, pods: readonly Pod[] | undefined, seconds: number) {
+  const cluster = new TestCluster();
+  if (pods) cluster.declare(resources.pods);
+  for (const pod of pods ?? []) cluster.set(resources.pods, pod);
+  const subject = { resource: ownerResource(CONFIGURATION), object, order: ownerOrder(CONFIGURATION) };
+  return evaluateObject(subject, cluster, at(seconds)).finding;
+}
+
+describe("stale-lock for owners with a locked state", () => {
+  it("counts from the start of the pod that replaced the lock holder", () => {
+    expect(findingAt(locked, [runner(HOUR)], HOUR + 10 * MINUTE - 1)).toMatchObject({
+      check: "stale-lock",
+      state: "pending",
+    });
+    expect(findingAt(locked, [runner(HOUR)], HOUR + 10 * MINUTE)).toMatchObject({
+      check: "stale-lock",
+      reason: "HolderRestarted",
+      severity: "warning",
+      since: time(HOUR),
+      sinceSource: "pod status.startTime",
+      owner: { kind: "Configuration", name: "network" },
+    });
+    expect(findingAt(locked, [runner(HOUR)], 2 * HOUR)?.severity).toBe("warning");
+  });
+
+  it("reports nothing while the lock holder runs", () => {
+    expect(findingAt(locked, [runner(-5)], 9 * HOUR)).toBeUndefined();
+  });
+
+  it("counts from the time of the lock if the pod does not exist", () => {
+    expect(findingAt(locked, [], HOUR)).toMatchObject({
+      reason: "HolderNotFound",
+      since: time(0),
+      sinceSource: "lock: Created",
+    });
+  });
+
+  it("reports nothing if the pods are not known", () => {
+    expect(findingAt(locked, undefined, 9 * HOUR)).toBeUndefined();
+  });
+
+  it("counts from the condition if the time of the lock is invalid", () => {
+    expect(findingAt(lockedBy("yesterday"), [], 2 * HOUR)).toMatchObject({
+      since: time(HOUR),
+      sinceSource: "condition StateLocked",
+    });
+  });
+
+  it("limits the time for a long message", () => {
+    const message = `StateLocked Who: ${"@".repeat(100_000)} Created: ${"2026-01-02 ".repeat(10_000)}`;
+    expect(
+      findingAt(ownerObject({ conditions: [conditionAt("Ready", "False", 5, { message })] }), [], 9 * HOUR),
+    ).toBeUndefined();
+  });
+});

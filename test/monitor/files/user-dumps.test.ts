@@ -1,0 +1,157 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import { pack } from "tar-stream";
+import { describe, expect, it } from "vitest";
+import { stringify } from "yaml";
+import { ZipFile } from "yazl";
+import { main } from "../../../src/cli/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { doneJob, dumpOf, folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
+
+const job = wireJob("export-1");
+const pod = wirePod("export-1-x", job, "ImagePullBackOff");
+const STUCK = /^shop +Job\/export-1 .* image-pull /m;
+/** fixtures/must-gather.tar.xz has the same files. Node cannot write xz. */
+const MUST_GATHER: Files = {
+  "must-gather/timestamp": "2026-01-02 03:20:05.1 +0000 UTC m=+0.1\n",
+  "must-gather/shop/jobs.yaml": yamlList([job, doneJob("done")]),
+  "must-gather/shop/main.log": "not: [yaml",
+  "must-gather/shop/pods.json.gz": gzipSync(jsonList([pod])),
+};
+const xz = (): Buffer => readFileSync(join(import.meta.dirname, "fixtures/must-gather.tar.xz"));
+
+async function tar(files: Files): Promise<Buffer> {
+  const archive = pack();
+  for (const [name, content] of Object.entries(files)) archive.entry({ name }, Buffer.from(content));
+  archive.finalize();
+  return await buffer(archive as AsyncIterable<Uint8Array>);
+}
+
+async function zip(files: Files, compress = true): Promise<Buffer> {
+  const archive = new ZipFile();
+  for (const [name, content] of Object.entries(files)) archive.addBuffer(Buffer.from(content), name, { compress });
+  archive.end();
+  return await buffer(archive.outputStream);
+}
+
+async function jobs(...paths: string[]): Promise<{ code: number; out: string; err: string }> {
+  const terminal = memoryTerminal();
+  const code = await main(["jobs", ...paths.flatMap((path) => ["-f", path])], { terminal });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+const fileOf = (content: string | Uint8Array): string => join(folderOf({ dump: content }), "dump");
+const replaced = (bytes: Buffer, from: string, to: string): Buffer =>
+  Buffer.from(bytes.toString("latin1").replaceAll(from, to), "latin1");
+
+describe("an archive", () => {
+  it.each<[string, (files: Files) => Buffer | Promise<Buffer>]>([
+    ["tar", tar],
+    ["tar.gz", async (files) => gzipSync(await tar(files))],
+    ["tar.xz", xz],
+    ["zip", zip],
+  ])("in the format %s gives the same answer as its folder", async (_, archive) => {
+    const expected = await jobs(folderOf(MUST_GATHER));
+    expect(expected.out).toMatch(/ warning +16m +image-pull [^]*\(timestamp file\)/);
+    expect(await jobs(fileOf(await archive(MUST_GATHER)))).toEqual(expected);
+  });
+
+  it("is read from standard input, except a zip archive", async () => {
+    expect((await dumpOf(gzipSync(await tar(MUST_GATHER)), 7)).kept).toBe(3);
+    expect((await dumpOf(await zip(MUST_GATHER))).notes()).toMatchObject([
+      { message: expect.stringContaining("save it") },
+    ]);
+  });
+
+  it.each([
+    ["tar", async () => gzipSync(await tar({ "../evil.yaml": yamlList([doneJob("evil")]), ...MUST_GATHER }))],
+    [
+      "zip",
+      async () => replaced(await zip({ "xx/evil.yaml": yamlList([doneJob("evil")]), ...MUST_GATHER }), "xx/", "../"),
+    ],
+  ])("in the format %s loses only a path outside its root", async (_, archive) => {
+    const { out, err } = await jobs(fileOf(await archive()));
+    expect(err).toMatch(/^warning: \S+evil.yaml: is skipped, because its path leaves the archive: .*\n$/);
+    expect(out).toContain("1 of 2 Jobs healthy");
+  });
+
+  it.each([tar, zip])("loses nothing after a file of zeros with a hostile name (%#)", async (archive) => {
+    const { out, err } = await jobs(fileOf(await archive({ "\u001b[2J.yaml": Buffer.alloc(4 << 20), ...MUST_GATHER })));
+    expect(err).toMatch(/^warning: \S+\\x1b\[2J.yaml: is a binary file: create a dump .*\n$/);
+    expect(out).toMatch(STUCK);
+  });
+
+  it.each(["last.log", "last.yaml"])("that ends within %s keeps the files before it", async (name) => {
+    const whole = await tar({ ...MUST_GATHER, [name]: "# comment\n".repeat(2_000) });
+    const { out, err } = await jobs(fileOf(whole.subarray(0, -5_000)));
+    expect(err).toMatch(/^warning: .*cannot be read completely .*copy it again.*\n$/);
+    expect(out).toMatch(STUCK);
+  });
+
+  it("with a changed byte has a warning", async () => {
+    const { err } = await jobs(fileOf(replaced(await zip(MUST_GATHER, false), "active: 1", "active: 2")));
+    expect(err).toContain("jobs.yaml: cannot be read completely (wrong checksum)");
+  });
+});
+
+it.each<[string, () => string | Buffer | Promise<Buffer>]>([
+  ["is a table", () => "NAMESPACE   NAME   COMPLETIONS\nshop        a      0/1\n"],
+  ["is the output of kubectl describe", () => "Name:        a\nNamespace:   shop\n"],
+  ["is a binary file", () => Buffer.from("\u007fELF\u0002\u001b[2J\0\0")],
+  ["is a binary file", () => gzipSync(Buffer.alloc(4 << 20))],
+  ["cannot be read completely", () => xz().subarray(0, 40)],
+  ["cannot be read completely", async () => (await zip(MUST_GATHER)).subarray(0, -30)],
+])("one line says that a file %s, and other files are read (%#)", async (problem, content) => {
+  const file = fileOf(await content());
+  const { code, err } = await jobs(file);
+  expect(code).toBe(1);
+  expect(err).toMatch(new RegExp(`^error: \\S+: ${problem}[ -~]* kubectl get [ -~]*\n$`));
+  expect((await jobs(file, fileOf(xz()))).out).toMatch(STUCK);
+});
+
+function typedList({ apiVersion, kind, ...item }: WireObject): object {
+  return { apiVersion, items: [item], kind: `${kind}List` };
+}
+
+const LOG =
+  '==== START logs for container c of pod shop/a ====\n{"level":\n\0no end==== END logs for container c of pod shop/a ====\n';
+
+it.each([
+  ["YAML lists that name the kind after their items", [job, pod].map((one) => stringify(typedList(one))).join("---\n")],
+  ["such lists in JSON", [job, pod].map((one) => JSON.stringify(typedList(one))).join("\n")],
+  ["kubectl cluster-info dump", jsonList([job]) + LOG + jsonList([pod])],
+  ["kubectl cluster-info dump -o yaml", `${yamlList([job])}${LOG}---\n${yamlList([pod])}`],
+])("reads all objects of %s", async (_, text) => {
+  expect(await jobs(fileOf(text))).toMatchObject({ err: "", out: expect.stringMatching(STUCK) });
+  const dump = await dumpOf(text, 5);
+  expect([dump.kept, dump.notes()]).toEqual([2, []]);
+});
+
+it("warns if kubectl cluster-info dump ends within a log", async () => {
+  expect((await jobs(fileOf(jsonList([job, pod]) + LOG.slice(0, 60)))).err).toContain("is truncated within the log");
+});
+
+it("skips only the part of a file in another encoding", async () => {
+  const parts = [
+    Buffer.from(yamlList([job])),
+    Buffer.from("\ufeffkind: List\r\n", "utf16le"),
+    Buffer.from(`---\n${yamlList([pod])}`),
+  ];
+  const { out, err } = await jobs(fileOf(Buffer.concat(parts)));
+  expect(err).toMatch(/^warning: .* another encoding.*\n$/);
+  expect(out).toMatch(STUCK);
+});
+
+it("groups the notes of many files, and prints the important ones first", async () => {
+  const files = Array.from({ length: 150 }, (_, at) => [
+    `${at}.json`,
+    jsonList([job, wireJob(`bad-${at}`, { spec: { parallelism: "1" } })]),
+  ]);
+  const { err } = await jobs(folderOf({ ...Object.fromEntries(files), "z.json": '{"items": [' }));
+  expect(err).toMatch(/^warning: .*there are no pods.*\nwarning: .*z.json line 1: is truncated/);
+  expect(err.match(/duplicate.*/g)).toEqual(["duplicate: the newest version is used (149 times in 149 files)"]);
+});

@@ -1,0 +1,101 @@
+import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
+import { promtoolOn } from "./promtool.ts";
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** The minute at which each problem begins. */
+export const START = 5;
+
+/** A series that is scraped once per minute. The values of a counter are its increase per minute. */
+export interface Series {
+  readonly metric: string;
+  readonly labels: Labels;
+  /** The value during the problem. Undefined means that the series is absent. */
+  readonly value: number | undefined;
+  /** The value before and after the problem. */
+  readonly healthy?: number | undefined;
+  /** Overrides the first minute of the problem, and the first minute after it. */
+  readonly from?: number;
+  readonly until?: number;
+  readonly isScraped?: (minute: number) => boolean;
+  /** The minute at which a counter starts from 0 again. */
+  readonly resetAt?: number;
+}
+
+export interface FiredAlert {
+  readonly labels: Labels;
+  /** The first minute in which the alert fired, and the minute after the last one. */
+  readonly from: number;
+  readonly until: number;
+  readonly wasInterrupted: boolean;
+}
+
+/** Returns all alerts that fire in the first minutes. */
+export function firedAlerts(file: RuleFile, series: readonly Series[], minutes: number): FiredAlert[] {
+  const firing = `(group without (alertstate) (ALERTS{alertstate="firing"}) * time() / 60)[${minutes}m:1m]`;
+  const queries = ["min", "max", "count"].map((name) => ({
+    expr: `${name}_over_time(${firing}) or vector(0)`,
+    eval_time: `${minutes}m`,
+  }));
+  // Rendering annotations would take most of the time.
+  const groups = file.groups.map(({ name, rules }) => ({
+    name,
+    rules: rules.map((rule) => ({ ...rule, annotations: {} })),
+  }));
+  const [firsts, lasts, counts] = results({ groups }, series, minutes, { promql_expr_test: queries }).map((got) => {
+    const samples = got.matchAll(/\{(alertname="Stalewatch.*?)\} ([\d.E+]+)/g);
+    return new Map(Array.from(samples, ([, labels = "", value]) => [labels, Number(value)]));
+  });
+  return Array.from(firsts ?? [], ([labels, from]) => {
+    const until = (lasts?.get(labels) ?? 0) + 1;
+    return { labels: parseLabels(labels), from, until, wasInterrupted: counts?.get(labels) !== until - from };
+  });
+}
+
+/** Returns the labels and annotations of the named alerts, each at its minute. */
+export function renderedAlerts(
+  file: RuleFile,
+  series: readonly Series[],
+  minuteByAlert: Readonly<Record<string, number>>,
+): Labels[] {
+  const tests = Object.entries(minuteByAlert).map(([alertname, minute]) => ({ alertname, eval_time: `${minute}m` }));
+  const got = results(file, series, Math.max(...Object.values(minuteByAlert)), { alert_rule_test: tests });
+  return Array.from(got.join("").matchAll(/Labels:.*\s+Annotations:.*/g), ([text]) => parseLabels(text));
+}
+
+/** promtool prints results only if they are unexpected, so the test expects nothing. */
+function results(file: RuleFile, series: readonly Series[], minutes: number, test: object): string[] {
+  const input = series.map((one) => ({ series: nameOf(one), values: valuesOf(one, minutes) }));
+  const tests = {
+    rule_files: ["rules.json"],
+    group_eval_order: file.groups.map(({ name }) => name),
+    tests: [{ interval: "1m", input_series: input, ...test }],
+  };
+  const output = promtoolOn(JSON.stringify(tests), ["test", "rules"], { "rules.json": JSON.stringify(file) });
+  const got = output.split(/^\s+got:/m).slice(1);
+  if (got.length === 0) throw new Error(`promtool returned no results: ${output}`);
+  return got;
+}
+
+function nameOf({ metric, labels }: Series): string {
+  const present = Object.entries(labels).filter(([, value]) => value !== "");
+  return `${metric}{${present.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(",")}}`;
+}
+
+function valuesOf(series: Series, minutes: number): string {
+  const { metric, from = START, until = Infinity, isScraped = () => true } = series;
+  let total: number | undefined;
+  const values = Array.from({ length: minutes + 1 }, (_, minute) => {
+    const value = minute >= from && minute < until ? series.value : series.healthy;
+    if (total !== undefined) total += value ?? 0;
+    if (value === undefined || !isScraped(minute)) return undefined;
+    if (total === undefined || minute === series.resetAt) total = 0;
+    return metric.endsWith("_total") ? Math.floor(total + 1e-9) : value;
+  });
+  return values.map((value, minute) => value ?? (values[minute - 1] === undefined ? "_" : "stale")).join(" ");
+}
+
+function parseLabels(text: string): Labels {
+  const pairs = text.matchAll(/(\w+)=("(?:[^"\\]|\\.)*")/g);
+  return Object.fromEntries(Array.from(pairs, ([, name = "", value = ""]) => [name, JSON.parse(value) as string]));
+}

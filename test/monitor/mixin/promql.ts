@@ -1,0 +1,91 @@
+// It has peer dependencies: @lezer/lr and @lezer/highlight.
+import { parser } from "@prometheus-io/lezer-promql";
+import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
+import { catalog, PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+
+/** Labels that Prometheus adds to every target. */
+const TARGET_LABELS = ["cluster", "namespace", "job", "instance", "pod"];
+
+interface Selector {
+  readonly metric: string;
+  readonly matchers: readonly { label: string; operator: string; value: string }[];
+}
+
+interface ParsedQuery {
+  readonly errors: readonly string[];
+  readonly selectors: readonly Selector[];
+  /** Labels named by `by`, `without`, `on`, `ignoring` and `group_left`. */
+  readonly grouping: readonly string[];
+}
+
+/** Parses a query without Grafana variables. */
+export function parseQuery(query: string): ParsedQuery {
+  const errors: string[] = [];
+  const grouping: string[] = [];
+  const selectors: { metric: string; matchers: { label: string; operator: string; value: string }[] }[] = [];
+  const cursor = parser.parse(query).cursor();
+  do {
+    const text = query.slice(cursor.from, cursor.to);
+    if (cursor.type.isError) errors.push(`cannot be parsed at ${cursor.from}: ${query}`);
+    if (cursor.name === "VectorSelector") selectors.push({ metric: /^[\w:]*/.exec(text)?.[0] ?? "", matchers: [] });
+    if (cursor.name === "UnquotedLabelMatcher") {
+      const [, label = "", operator = "", value = ""] = /^(\w+)\s*([=!~]+)\s*"(.*)"$/s.exec(text) ?? [];
+      selectors.at(-1)?.matchers.push({ label, operator, value });
+    }
+    if (cursor.name === "LabelName" && cursor.node.parent?.name === "GroupingLabels") grouping.push(text);
+  } while (cursor.next());
+  return { errors, selectors, grouping };
+}
+
+/** Returns the unknown metrics, labels and values of closed labels in a query. */
+export function unknownIn(query: string, families: ReadonlyMap<string, MetricDefinition["labels"]>): string[] {
+  const { errors, selectors, grouping } = parseQuery(query);
+  const unknown = [...errors];
+  const known = new Set(TARGET_LABELS);
+  for (const { metric, matchers } of selectors.flatMap((selector) => withNames(selector, [...families.keys()]))) {
+    const labels = families.get(metric);
+    if (!labels) unknown.push(`metric ${metric}`);
+    for (const label of Object.keys(labels ?? {})) known.add(label);
+    for (const { label, operator, value } of matchers) {
+      const values = labels?.[label] ?? (TARGET_LABELS.includes(label) ? "open" : undefined);
+      if (values === undefined) unknown.push(`label ${label} of ${metric}`);
+      if (values === undefined || values === "open" || !/^[a-z_<>.|\d]+$/i.test(value)) continue;
+      const asked = operator.includes("~") ? value.split("|") : [value];
+      unknown.push(
+        ...asked.filter((one) => !values.includes(one)).map((one) => `value ${label}="${one}" of ${metric}`),
+      );
+    }
+  }
+  unknown.push(...grouping.filter((label) => !known.has(label)).map((label) => `label ${label}`));
+  return unknown;
+}
+
+/** Replaces a pattern for `__name__` with the metrics that match it. */
+function withNames(selector: Selector, metrics: readonly string[]): readonly Selector[] {
+  const pattern = selector.matchers.find(({ label }) => label === "__name__");
+  if (!pattern) return [selector];
+  const matching = metrics.filter((metric) => new RegExp(`^(?:${pattern.value})$`).test(metric));
+  const matchers = selector.matchers.filter((matcher) => matcher !== pattern);
+  return (matching.length > 0 ? matching : [pattern.value]).map((metric) => ({ metric, matchers }));
+}
+
+/** Returns the labels of each metric that Stalewatch exports. */
+export async function exportedFamilies(): Promise<ReadonlyMap<string, MetricDefinition["labels"]>> {
+  const families = new Map<string, MetricDefinition["labels"]>([["up", {}]]); // Prometheus adds it
+  const page = (await new PrometheusMeter().scrape()).body.toString();
+  for (const [, name = ""] of page.matchAll(/^# TYPE (\S+) /gm)) families.set(name, {});
+  for (const { name, type, labels, buckets = [] } of catalog) {
+    families.set(name, labels); // also the native form of a histogram
+    if (type === "histogram") {
+      const le = [...buckets.map(String), ...buckets.map((bound) => bound.toFixed(1)), "+Inf"];
+      families.set(`${name}_bucket`, { ...labels, le });
+      for (const part of ["sum", "count"]) families.set(`${name}_${part}`, labels);
+    }
+  }
+  return families;
+}
+
+/** Replaces the Grafana variables of a query. */
+export function filledIn(query: string, range = "5m"): string {
+  return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$\w+"/g, '".*"');
+}

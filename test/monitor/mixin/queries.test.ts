@@ -1,0 +1,145 @@
+import type { Dashboard, Panel } from "@grafana/grafana-foundation-sdk/dashboard";
+import { beforeAll, describe, expect, it } from "vitest";
+import { stringify } from "yaml";
+import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
+import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { exportedFamilies, filledIn, parseQuery, unknownIn } from "./promql.ts";
+import { promtoolMissing, promtoolOn } from "./promtool.ts";
+
+interface Target {
+  readonly refId: string;
+  readonly expr: string;
+  readonly legendFormat?: string;
+  readonly datasource: { uid: string };
+}
+
+let families: ReadonlyMap<string, MetricDefinition["labels"]>;
+
+beforeAll(async () => {
+  families = await exportedFamilies();
+});
+
+function targetsOf(panel: Panel): Target[] {
+  return (panel.targets ?? []) as unknown as Target[];
+}
+
+describe("unknownIn", () => {
+  it.each([
+    ["sum(nothing_total)", ["metric nothing_total"]],
+    ['stalewatch_reconciles_total{result="skiped"}', ['value result="skiped" of stalewatch_reconciles_total']],
+    ['stalewatch_reconciles_total{result=~"error|fatal"}', ['value result="fatal" of stalewatch_reconciles_total']],
+    ['stalewatch_reconciles_total{outcome="x"}', ["label outcome of stalewatch_reconciles_total"]],
+    ["sum by (verdict) (stalewatch_reconciles_total)", ["label verdict"]],
+    ["sum by (controller) (rate(stalewatch_reconciles_total[5m]))", []],
+    [
+      'workqueue_queue_duration_seconds_bucket{le="101"}',
+      ['value le="101" of workqueue_queue_duration_seconds_bucket'],
+    ],
+  ])("checks %s", (query, unknown) => {
+    expect(unknownIn(query, families)).toEqual(unknown);
+  });
+
+  it("reports a syntax error", () => {
+    expect(parseQuery('rate(stalewatch_reconciles_total{result="x"[5m])').errors).not.toEqual([]);
+  });
+});
+
+describe("rules", () => {
+  const rules = ruleFile().groups.flatMap((group) => group.rules);
+
+  it("only use exported metrics and labels, also in their templates", () => {
+    const known = new Map(families).set("job_controller_stale_sync_skips_total", {});
+    for (const { record, alert, expr, annotations = {} } of rules) {
+      // A recorded series has at most the labels of its sources.
+      const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
+      if (record) known.set(record, Object.fromEntries(labels.toReversed()));
+      const lookups = Object.values(annotations)
+        .join("")
+        .matchAll(/`(.*?)`/g);
+      const queries = [expr, ...Array.from(lookups, ([, query = ""]) => query.replaceAll("%q", '""'))];
+      expect
+        .soft(
+          queries.flatMap((query) => unknownIn(query, known)),
+          record ?? alert,
+        )
+        .toEqual([]);
+    }
+  });
+});
+
+describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
+  const dashboard = JSON.parse(json) as Dashboard;
+  const panels = (dashboard.panels ?? []).filter((panel): panel is Panel => panel.type !== "row");
+  const queries = panels.flatMap((panel) =>
+    targetsOf(panel).map(({ expr, refId }) => [`${panel.title} ${refId}`, expr] as const),
+  );
+
+  it.each(queries)("%s only uses exported metrics and labels", (_name, expr) => {
+    expect(unknownIn(filledIn(expr), families)).toEqual([]);
+  });
+
+  it.skipIf(promtoolMissing)("has queries that are valid for promtool", () => {
+    const rules = queries.map(([, expr], at) => ({ record: `panel:query_${at}`, expr: filledIn(expr) }));
+    expect(promtoolOn(stringify({ groups: [{ name: "panels", rules }] }), ["check", "rules", "--lint=none"])).toBe("");
+  });
+
+  it("uses the selected data source for all queries", () => {
+    for (const panel of panels) {
+      for (const { datasource } of [panel as { datasource?: { uid?: string } }, ...targetsOf(panel)]) {
+        expect(datasource?.uid).toBe("${datasource}");
+      }
+    }
+    expect(dashboard.templating?.list?.[0]).toMatchObject({
+      name: "datasource",
+      type: "datasource",
+      query: "prometheus",
+    });
+  });
+
+  it("has a fixed uid, is read-only, and links to the other dashboards", () => {
+    expect(dashboard).toMatchObject({
+      uid: file.replace(".json", ""),
+      tags: ["stalewatch", "kubernetes"],
+      editable: false,
+      links: [{ type: "dashboards", tags: ["stalewatch"], includeVars: true, keepTime: true }],
+    });
+  });
+
+  it("defines the variables that it uses, from exported metrics and labels", () => {
+    const variables = dashboard.templating?.list ?? [];
+    expect(new Set(json.match(/(?<=\$\{?)[a-z]+/g))).toEqual(new Set(variables.map(({ name }) => name)));
+    for (const variable of variables.slice(1)) {
+      expect(variable).toMatchObject({ refresh: 2, allValue: ".*", includeAll: true });
+      const query = (variable.definition ?? "").replace(/^label_values\((.*), (\w+)\)$/, "group by ($2) ($1)");
+      expect(unknownIn(filledIn(query), families)).toEqual([]);
+    }
+  });
+
+  it.each(panels.map((panel) => [panel.title ?? "", panel] as const))(
+    "panel %s has a description, a unit, valid legends and the selected cluster",
+    (title, panel) => {
+      expect(title).not.toBe("");
+      expect(panel.description?.length ?? 0).toBeGreaterThan(20);
+      expect(panel.fieldConfig?.defaults.unit).toBeTruthy();
+      const targets = targetsOf(panel);
+      expect(new Set(targets.map(({ refId }) => refId)).size).toBe(targets.length);
+      for (const { expr, legendFormat = "" } of targets) {
+        expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\])/);
+        const { grouping, selectors } = parseQuery(filledIn(expr));
+        expect(expr.match(/cluster=~"\$cluster"/g)).toHaveLength(selectors.length);
+        if (panel.type === "timeseries") expect(legendFormat).toContain("{{cluster}}");
+        for (const [, label] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) expect(grouping).toContain(label);
+      }
+    },
+  );
+
+  it("has panels with unique ids that do not overlap", () => {
+    const cells = (dashboard.panels ?? []).flatMap(({ gridPos: { x, y, w, h } = { x: 0, y: 0, w: 0, h: 0 } }) => {
+      expect(x + w).toBeLessThanOrEqual(24);
+      return Array.from({ length: w * h }, (_, at) => `${x + (at % w)},${y + Math.floor(at / w)}`);
+    });
+    expect(new Set(cells).size).toBe(cells.length);
+    const ids = (dashboard.panels ?? []).map(({ id }) => id);
+    expect(new Set(ids).size).toBe(ids.length);
+  });
+});

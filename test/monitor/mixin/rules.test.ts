@@ -1,0 +1,157 @@
+import { beforeAll, describe, expect, it } from "vitest";
+import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { stuck, withMessage } from "./cases/jobs.ts";
+import { firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
+import { promtoolMissing } from "./promtool.ts";
+import { sidecar } from "./rule-case.ts";
+import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
+
+const inClusters = (label: string): Series[] =>
+  cases.flatMap((one) => withLabels(seriesOf(one), { [label]: one.alert }));
+const allAt = (minute: number) => Object.fromEntries(alerts.map(({ name }) => [name, minute]));
+
+it("keeps the names of the alerts, because routes and silences depend on them", () => {
+  expect(alerts.map(({ name }) => name).toSorted()).toEqual([
+    "StalewatchCacheLagging",
+    "StalewatchCacheNeverSynced",
+    "StalewatchCacheStalled",
+    "StalewatchControllerStopped",
+    "StalewatchDown",
+    "StalewatchEventsLost",
+    "StalewatchJobFailed",
+    "StalewatchJobOwnerStuck",
+    "StalewatchJobStuck",
+    "StalewatchJobsBlocked",
+    "StalewatchLeaderMissing",
+    "StalewatchOldFindings",
+    "StalewatchQueueNotDraining",
+    "StalewatchReconcileErrors",
+    "StalewatchSeriesDropped",
+    "StalewatchStaleSkips",
+    "StalewatchTargetDown",
+    "StalewatchWatchFailing",
+  ]);
+});
+
+it("has a case for each alert", () => {
+  expect(cases.map(({ alert }) => alert).toSorted()).toEqual(alerts.map(({ name }) => name).toSorted());
+});
+
+describe.skipIf(promtoolMissing)("all rules together", () => {
+  const scenarios = cases.flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)]);
+  let fired: string[][];
+
+  beforeAll(() => {
+    fired = alertsIn(scenarios, ruleFile(), Math.max(...cases.map(({ minutes }) => minutes[2])) + 5);
+  }, 120_000);
+
+  it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
+    "%s",
+    (_, expected, index) => {
+      expect(fired[index]).toEqual(expected);
+    },
+  );
+});
+
+describe.skipIf(promtoolMissing)("notifications", () => {
+  const minutes = Object.fromEntries(cases.map(({ alert, minutes: [fires] }) => [alert, fires]));
+
+  function expectAll(settings: RuleSettings, series: readonly Series[], overrides: Labels = {}): void {
+    const rendered = renderedAlerts(ruleFile(settings), series, minutes);
+    for (const { alert, labels, summary, description } of cases) {
+      const cluster = { [settings.clusterLabel ?? "cluster"]: alert };
+      expect
+        .soft(rendered.filter(({ alertname }) => alertname === alert))
+        .toEqual([
+          { alertname: alert, ...cluster, ...labels, summary: `[${alert}] ${summary}`, description, ...overrides },
+        ]);
+    }
+  }
+
+  it("have the labels and texts of their cases", () => {
+    expectAll({}, inClusters("cluster"));
+  });
+
+  it("stay the same with other labels, selectors and severities", () => {
+    const selected = inClusters("site").map((series): Series => {
+      const { job, namespace = "" } = series.labels;
+      const renamed = job === "stalewatch" ? { namespace: "monitoring", exported_namespace: namespace } : {};
+      return { ...series, labels: { ...series.labels, ...renamed } };
+    });
+    const others = selected.flatMap((one) => withLabels([one], { job: "other", site: `other ${one.labels["site"]}` }));
+    const settings: RuleSettings = {
+      clusterLabel: "site",
+      namespaceLabel: "exported_namespace",
+      selector: 'job="stalewatch"',
+      controllerSelector: 'job="operator"',
+      labels: [["team", "platform"]],
+      severities: alerts.map(({ name }) => [name, "info"]),
+    };
+    expectAll(settings, [...selected, ...others], { severity: "info", team: "platform" });
+  });
+
+  it("link to the runbook, and to the dashboard with their cluster and namespace or controller", () => {
+    const file = ruleFile({ grafanaUrl: "https://grafana.test", runbookUrl: "https://wiki.test" });
+    const at = { StalewatchJobStuck: 7, StalewatchControllerStopped: 24 };
+    const series = cases
+      .filter(({ alert }) => alert in at)
+      .flatMap((one) => withLabels(seriesOf(one), { cluster: "eu&1", instance: one.alert }));
+    expect(renderedAlerts(file, series, at)).toMatchObject([
+      {
+        runbook_url: "https://wiki.test/StalewatchJobStuck.md",
+        dashboard_url:
+          "https://grafana.test/d/stalewatch-jobs?from=now-3h&to=now&var-cluster=eu%261&var-namespace=shop",
+      },
+      {
+        dashboard_url:
+          "https://grafana.test/d/stalewatch-controllers?from=now-3h&to=now&var-cluster=eu%261&var-controller=runner",
+      },
+    ]);
+  });
+});
+
+describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstream metrics", () => {
+  const WEBHOOK = { check: "admission-denied", cause: "webhook policy", severity: "critical" };
+
+  it("raises one warning for 200 old stuck Jobs", () => {
+    const old = Array.from({ length: 200 }, (_, at) => ({
+      ...stuck({ owner_name: `job-${at}`, ...(at < 50 && WEBHOOK) }, -86_400),
+      from: 0,
+    }));
+    expect(renderedAlerts(ruleFile(), [sidecar, ...old], allAt(10))).toEqual([
+      {
+        alertname: "StalewatchOldFindings",
+        severity: "warning",
+        summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 200",
+        description:
+          "By check: 50 admission-denied, 150 image-pull. They raise no alerts of their own. Next: stalewatch jobs",
+      },
+    ]);
+  });
+
+  it("raises one alert for a webhook that blocks ten namespaces", () => {
+    const blocked = "abcdefghij".split("").flatMap((name) => {
+      return Object.values(
+        withMessage(stuck({ ...WEBHOOK, namespace: name, owner_kind: "Job", owner_name: name }), "timeout"),
+      );
+    });
+    expect(renderedAlerts(ruleFile(), [sidecar, ...blocked], allAt(10))).toMatchObject([
+      {
+        severity: "critical",
+        summary: "Jobs are blocked by webhook policy: timeout",
+        description:
+          "Affected (10): Job a/a, Job b/b, Job c/c, Job d/d, Job e/e, Job f/f, Job g/g, Job h/h and more. They raise no alerts of their own. Next: stalewatch jobs",
+      },
+    ]);
+  });
+
+  it("merges findings of two severities if the user overrides the severity", () => {
+    const series = [sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })];
+    const file = ruleFile({ severities: [["StalewatchJobStuck", "info"]] });
+    expect(firedAlerts(file, series, 8)).toMatchObject([{ labels: { severity: "info" } }]);
+  });
+
+  it("reports a sidecar that it has never scraped", () => {
+    expect(firedAlerts(ruleFile(), [], 8)).toMatchObject([{ labels: { alertname: "StalewatchDown" }, from: 5 }]);
+  });
+});

@@ -1,0 +1,93 @@
+import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
+import { cacheCases } from "./cases/caches.ts";
+import { controllerCases } from "./cases/controllers.ts";
+import { jobCases } from "./cases/jobs.ts";
+import { selfCases } from "./cases/self.ts";
+import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";
+import { type Changes, type RuleCase, sidecar } from "./rule-case.ts";
+
+export const cases: readonly RuleCase[] = [...jobCases, ...cacheCases, ...controllerCases, ...selfCases];
+
+export interface Scenario {
+  readonly name: string;
+  readonly series: readonly Series[];
+  /** All alerts that fire at any time, as `describe` returns them. Each starts with the name of the alert. */
+  readonly expected: readonly string[];
+  readonly describe: (alert: FiredAlert) => string;
+}
+
+/**
+ * Evaluates the scenarios as clusters of one Prometheus, and returns the alerts of each. This is fast, and fails if a rule confuses two
+ * clusters, because their objects have the same names.
+ */
+export function alertsIn(scenarios: readonly Scenario[], file: RuleFile, minutes: number): string[][] {
+  const all = scenarios.flatMap(({ series }, index) => withLabels(series, { cluster: `${index}` }));
+  const fired = firedAlerts(file, all, minutes);
+  return scenarios.map(({ describe }, index) => {
+    const own = fired.filter(({ labels: { cluster = `${index}` } }) => cluster === `${index}`);
+    return own.map(describe).toSorted();
+  });
+}
+
+export function seriesOf({ series, minutes: [, until] }: RuleCase, changes: Changes = {}): Series[] {
+  const base: Changes = { sidecar, ...series };
+  return Object.keys({ ...base, ...changes }).map((name) => {
+    const { metric, value, ...rest } = { until, ...base[name], ...changes[name] };
+    if (metric === undefined) throw new Error(`unknown series ${name}`);
+    const labels = { job: "stalewatch", instance: "a", ...base[name]?.labels, ...changes[name]?.labels };
+    return { ...rest, metric, value, labels };
+  });
+}
+
+export function withLabels(all: readonly Series[], labels: Labels): Series[] {
+  return all.map((series) => ({ ...series, labels: { ...series.labels, ...labels } }));
+}
+
+/** Returns the case itself and its variants. */
+export function variantsOf(ruleCase: RuleCase): Scenario[] {
+  const { alert, minutes, silent, firing = {}, others = {} } = ruleCase;
+  const variant = (name: string, changes: Changes, expected: readonly string[]): Scenario => ({
+    name: `${alert} ${name}`,
+    series: seriesOf(ruleCase, changes),
+    expected: expected.toSorted(),
+    describe: nameOf,
+  });
+  return [
+    {
+      ...variant("fires and resolves", {}, [`${alert} from ${minutes[0]} until ${minutes[2]}`]),
+      describe: (fired) => `${nameOf(fired)} from ${fired.from} until ${fired.until}`,
+    },
+    ...Object.entries(silent).map(([name, changes]) => variant(`does not fire if ${name}`, changes, [])),
+    ...Object.entries(firing).map(([name, changes]) => variant(`fires if ${name}`, changes, [alert])),
+    ...Object.entries(others).map(([name, [changes, ...all]]) => variant(`differs if ${name}`, changes, all)),
+  ];
+}
+
+/** Returns disruptions that neither interrupt the alert nor raise a second one. */
+export function disruptionsOf(ruleCase: RuleCase): Scenario[] {
+  const [fires, ends, resolves] = ruleCase.minutes;
+  const instance = (name: string, isScraped: (minute: number) => boolean): Series[] =>
+    withLabels(seriesOf(ruleCase), { instance: name }).map((series) => ({ ...series, isScraped }));
+  const before = (minute: number): boolean => minute <= fires;
+  const after = (minute: number): boolean => minute > fires + 4;
+  const disruptions = {
+    "survives a scrape gap of 4 minutes": instance("a", (minute) => before(minute) || after(minute)),
+    "survives a restart as a new pod": [...instance("a", before), ...instance("b", after)],
+    "survives a restart that resets the counters": instance("a", (minute) => minute !== fires + 1).map((series) => ({
+      ...series,
+      resetAt: fires + 2,
+    })),
+    "fires once for two replicas": [...seriesOf(ruleCase), ...instance("b", () => true)],
+  };
+  return Object.entries(disruptions).map(([name, series]) => ({
+    name: `${ruleCase.alert} ${name}`,
+    series,
+    expected: [ruleCase.alert],
+    describe: (fired) =>
+      nameOf(fired) + (fired.until > ends && fired.until <= resolves + 5 ? "" : ` until ${fired.until}`),
+  }));
+}
+
+function nameOf({ labels, wasInterrupted }: FiredAlert): string {
+  return `${labels["alertname"]}${wasInterrupted ? " with an interruption" : ""}`;
+}

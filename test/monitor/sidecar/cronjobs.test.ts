@@ -1,0 +1,128 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import type { CronJobsAnswer } from "../../../src/runtime/status/index.ts";
+import { type CronJob, resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const export1 = { namespace: "shop", name: "export" };
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+function now(): string {
+  return `${new Date(cluster.clock.now()).toISOString().slice(0, 19)}Z`;
+}
+
+function addCronJob(spec: object = {}): CronJob {
+  const status = { lastScheduleTime: now() };
+  return cluster.objects.create(resources.cronJobs, {
+    metadata: { ...export1 },
+    spec: { schedule: "@every 1h", concurrencyPolicy: "Allow", suspend: false, ...spec },
+    status,
+  });
+}
+
+/** Starts a run. */
+function startRun({ metadata: { name, uid } }: CronJob, job: string): void {
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  const metadata = { name: job, namespace: "shop", ownerReferences };
+  cluster.objects.create(resources.jobs, { metadata, spec: {}, status: { startTime: now(), active: 1 } });
+  cluster.objects.patch(resources.cronJobs, export1, { status: { lastScheduleTime: now() } });
+}
+
+function finishRun(job: string, type: "Complete" | "Failed"): void {
+  const conditions = [{ type, status: "True", lastTransitionTime: now() }];
+  const status = { active: null, conditions, ...(type === "Complete" ? { completionTime: now() } : {}) };
+  cluster.objects.patch(resources.jobs, { namespace: "shop", name: job }, { status });
+}
+
+async function metricsOf(sidecar: Rig): Promise<Readonly<Record<string, number>>> {
+  const { body } = await sidecar.get("metrics", "/metrics");
+  const lines = body.matchAll(
+    /^stalewatch_cronjob_(?!schedule)(\w+)\{namespace="shop",name="export"(?:,result="(\w+)")?\} (\S+)$/gm,
+  );
+  return Object.fromEntries([...lines].map(([, name, result, value]) => [result ?? name, Number(value)]));
+}
+
+describe("CronJobs in a sidecar", () => {
+  it("remember runs whose Jobs were deleted", async () => {
+    const cronJob = addCronJob();
+    await using sidecar = await startSidecar(cluster);
+    const observedSince = now();
+    startRun(cronJob, "export-1");
+    await cluster.settle({ advance: 5 * MINUTE });
+    finishRun("export-1", "Complete");
+    const lastSuccessAt = now();
+    await cluster.settle({ advance: MINUTE });
+    startRun(cronJob, "export-2");
+    await cluster.settle({ advance: MINUTE });
+    finishRun("export-2", "Failed");
+    startRun(cronJob, "export-3");
+    await cluster.settle();
+    for (const name of ["export-1", "export-2", "export-3"]) {
+      cluster.objects.delete(resources.jobs, { namespace: "shop", name });
+    }
+    await cluster.settle();
+    const answer = await sidecar.json<CronJobsAnswer>("/api/v1/cronjobs");
+    expect(answer).toMatchObject({
+      observedSince,
+      cronJobs: [{ ...export1, state: "failed", lastSuccessAt, usualDurationSeconds: 300, missedRuns: 0 }],
+      notes: [],
+    });
+    expect(answer.cronJobs[0]?.runs.map(({ job, result }) => [job, result])).toEqual([
+      ["export-3", "deleted"],
+      ["export-2", "failed"],
+      ["export-1", "succeeded"],
+    ]);
+    const terminal = memoryTerminal();
+    await main(["cronjobs", "--sidecar", sidecar.urls.status ?? "", "-o", "json"], { terminal });
+    expect(JSON.parse(terminal.stdout())).toEqual(answer);
+    expect(await metricsOf(sidecar)).toEqual({
+      last_success_timestamp_seconds: Date.parse(lastSuccessAt) / 1_000,
+      last_duration_seconds: 300,
+      missed_runs: 0,
+      succeeded: 1,
+      failed: 1,
+    });
+  });
+
+  it("count missed runs, except during a suspension", async () => {
+    addCronJob();
+    await using sidecar = await startSidecar(cluster, { probeIntervalMs: 0 }); // five hours of probes are slow
+    expect(await metricsOf(sidecar)).toEqual({ missed_runs: 0, succeeded: 0, failed: 0 });
+    await cluster.settle({ advance: 2 * HOUR + MINUTE });
+    expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 2 });
+    cluster.objects.patch(resources.cronJobs, export1, { spec: { suspend: true } });
+    await cluster.settle({ advance: 2 * HOUR });
+    expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 0 });
+    cluster.objects.patch(resources.cronJobs, export1, { spec: { suspend: false } });
+    await cluster.settle({ advance: 59 * MINUTE });
+    expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 0 });
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 1 });
+  });
+
+  it("lose their series when they are deleted", async () => {
+    addCronJob();
+    await using sidecar = await startSidecar(cluster);
+    cluster.objects.delete(resources.cronJobs, export1);
+    await cluster.settle();
+    expect(await metricsOf(sidecar)).toEqual({});
+    expect(await sidecar.json("/api/v1/cronjobs")).toMatchObject({ cronJobs: [] });
+  });
+
+  it("have at most as many series as --max-series allows", async () => {
+    addCronJob();
+    await using sidecar = await startSidecar(cluster, { maxSeries: 1 });
+    expect(await metricsOf(sidecar)).toEqual({ missed_runs: 0, succeeded: 0 });
+    const { body } = await sidecar.get("metrics", "/metrics");
+    expect(body).toContain('stalewatch_series_dropped_total{family="stalewatch_cronjob_runs_total"} 1');
+  });
+});

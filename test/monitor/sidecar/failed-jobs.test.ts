@@ -1,0 +1,343 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import type { JobsAnswer } from "../../../src/runtime/status/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { folderOf } from "../files/files.ts";
+import { addJob, addPod, type PodDraft } from "../evaluation/rig.ts";
+import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+let cluster: EmbeddedCluster;
+let sidecar: Rig;
+let ownerReferences: object[];
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  const { name, uid } = cluster.objects.create(resources.cronJobs, {
+    metadata: { name: "export" },
+    spec: { schedule: "@yearly" },
+  }).metadata;
+  ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  sidecar = await startSidecar(cluster);
+});
+afterEach(async () => {
+  await sidecar.stop();
+  await cluster[Symbol.asyncDispose]();
+});
+
+const time = (agoMs = 0): string => `${new Date(cluster.clock.now() - agoMs).toISOString().slice(0, 19)}Z`;
+const ended = (exitCode: number, more: object = {}): object => ({ terminated: { exitCode, ...more } });
+const failedWith = (state: object, more: object = {}): PodDraft => ({
+  status: { phase: "Failed", containerStatuses: [{ name: "main", state }], ...more },
+});
+const WITH_MESSAGE = failedWith(ended(3, { message: "wrong password hunter2\u001b[2J\n" }));
+
+async function start(name: string, pod: PodDraft = {}): Promise<void> {
+  const { uid } = addJob(cluster, name, { metadata: { ownerReferences }, status: { startTime: time(), active: 1 } });
+  addPod(cluster, name, uid, pod);
+  await cluster.settle({ advance: 1_000 });
+}
+
+async function finish(
+  name: string,
+  type = "Failed",
+  { reason = "BackoffLimitExceeded", agoMs = 0 } = {},
+): Promise<void> {
+  const conditions = [{ type, status: "True", reason, lastTransitionTime: time(agoMs) }];
+  cluster.objects.patch(resources.jobs, name, { status: { active: null, failed: 1, conditions } });
+  await cluster.settle({ advance: 1_000 });
+}
+
+const answer = (rig = sidecar): Promise<JobsAnswer> => rig.json("/api/v1/jobs");
+const reported = async (rig = sidecar): Promise<string[]> =>
+  (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
+const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
+
+async function jobs(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  const terminal = memoryTerminal();
+  const code = await main(["jobs", ...argv], { terminal });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+describe("a failed Job", () => {
+  const proxy = { initContainerStatuses: [{ name: "a-proxy", state: ended(143) }] };
+  it.each<[string, string, PodDraft]>([
+    ["OOMKilled", "Container main ran out of memory (exit code 137)", failedWith(ended(137, { reason: "OOMKilled" }))],
+    ["Error", "Container main exited with code 137 (killed by SIGKILL)", failedWith(ended(137))],
+    [
+      "Error",
+      "Container main exited with code 128 (it could not start)",
+      failedWith(ended(128, { reason: "StartError" })),
+    ],
+    [
+      "Evicted",
+      "The pod was evicted: low on disk",
+      failedWith(ended(137), { reason: "Evicted", message: "low on disk" }),
+    ],
+    ["PodFailed", "The pod failed with OutOfcpu", failedWith({}, { reason: "OutOfcpu" })],
+    ["Error", "Container a-proxy exited with code 143 (stopped by SIGTERM)", failedWith(ended(127), proxy)],
+    [
+      "Error",
+      "Container main exited with code 127 (command not found)",
+      { ...failedWith(ended(127), proxy), spec: { initContainers: [{ name: "a-proxy", restartPolicy: "Always" }] } },
+    ],
+  ])("has the reason %s: %s", async (reason, message, pod) => {
+    await start("a", pod);
+    await finish("a");
+    expect((await answer()).findings).toMatchObject([
+      { check: "job-failed", reason, message, owner: { name: "export" } },
+    ]);
+  });
+
+  it("is reported while the next run is in progress, until that has succeeded", async () => {
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    await start("b");
+    expect(await reported()).toEqual(["a failed warning"]);
+    expect(await answer()).toMatchObject({ healthy: 1, counts: { running: 1, failed: 1, stuck: 0 } });
+    expect(await metrics()).toMatch(
+      /^stalewatch_failed_since_timestamp_seconds\{check="job-failed",reason="Error",.*name="a"/m,
+    );
+    expect(await metrics()).not.toMatch(/^stalewatch_stuck_/m);
+    await finish("b", "Complete");
+    expect(await answer()).toMatchObject({ findings: [], healthy: 1, counts: { succeeded: 1, failed: 1 } });
+    expect(await metrics()).not.toMatch(/^stalewatch_failed_/m);
+  });
+
+  it("is replaced by a later failure, but not by an earlier run that succeeds later", async () => {
+    for (const name of ["a", "b", "c"]) await start(name);
+    await finish("b");
+    await finish("a", "Complete");
+    expect(await reported()).toEqual(["b failed warning"]);
+    await finish("c");
+    expect(await reported()).toEqual(["c failed warning"]);
+  });
+
+  it("is no longer reported if only the CronJob's status shows a later success", async () => {
+    await start("a");
+    await finish("a");
+    cluster.objects.patch(resources.cronJobs, "export", { status: { lastSuccessfulTime: time() } });
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
+  it("of another owner is ended by a Job that was created after the failure, but not by one that ran at the same time", async () => {
+    const { name, uid } = cluster.objects.create(resources.configMaps, { metadata: { name: "training" } }).metadata;
+    ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid, controller: true }];
+    for (const job of ["a", "beside"]) await start(job);
+    await finish("a");
+    await finish("beside", "Complete");
+    expect(await reported()).toEqual(["a failed warning"]);
+    await start("after");
+    await finish("after", "Complete");
+    expect(await reported()).toEqual([]);
+  });
+
+  it("is info after 24 hours, and ends with its deletion", async () => {
+    await start("a");
+    await finish("a", "Failed", { agoMs: 24 * 3_600_000 - 2_000 });
+    expect(await reported()).toEqual(["a failed warning"]);
+    await cluster.settle({ advance: 1_000 });
+    expect(await reported()).toEqual(["a failed info"]);
+    cluster.objects.delete(resources.jobs, "a");
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
+  it("keeps the exit code of a pod that was deleted before the Job failed", async () => {
+    await start("a");
+    cluster.objects.patch(resources.pods, "a-x", { status: WITH_MESSAGE.status });
+    cluster.objects.delete(resources.pods, "a-x", { gracePeriodSeconds: 0 });
+    await finish("a");
+    const [finding] = (await answer()).findings;
+    expect(finding?.message).toContain("code 3");
+    expect(finding?.next).toMatchObject([{ command: "kubectl -n default describe job a" }]);
+    await using later = await startSidecar(cluster);
+    expect((await answer(later)).findings).toMatchObject([{ reason: "BackoffLimitExceeded" }]);
+  });
+
+  it("shows its termination message only in the API and the command, unless it is turned off", async () => {
+    await using without = await startSidecar(cluster, { terminationMessages: false });
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    const url = `--sidecar=${sidecar.urls.status}`;
+    const { code, out } = await jobs(url, "--exit-code");
+    expect(code).toBe(10);
+    expect(out).toContain("code 3 (application error): wrong password hunter2\\x1b[2J\n");
+    expect(await reported(without)).toEqual(["a failed warning"]);
+    expect(await metrics()).toMatch(
+      /^stalewatch_finding_info\{.*message="Container main exited with code 3 \(application error\)"\} 1$/m,
+    );
+    const others = [
+      await metrics(),
+      sidecar.lines,
+      await answer(without),
+      await jobs(url, "--output=json", "--termination-messages=false"),
+    ];
+    expect(JSON.stringify(others)).not.toContain("hunter2");
+  });
+});
+
+/** Without an evaluation in between, so that a deletion can follow at once. */
+function run(name: string, type: string, { ttl = 0, agoMs = 0 } = {}): void {
+  const conditions = [{ type, status: "True", lastTransitionTime: time(agoMs) }];
+  const draft = { metadata: { ownerReferences }, spec: { ttlSecondsAfterFinished: ttl } };
+  const { uid } = addJob(cluster, name, draft);
+  if (type === "Failed") addPod(cluster, name, uid, WITH_MESSAGE);
+  cluster.objects.patch(resources.jobs, name, { status: { conditions } });
+}
+
+async function remove(name: string): Promise<void> {
+  if (cluster.objects.get(resources.pods, `${name}-x`)) {
+    cluster.objects.delete(resources.pods, `${name}-x`, { gracePeriodSeconds: 0 });
+  }
+  cluster.objects.delete(resources.jobs, name);
+  await cluster.settle({ advance: 2_000 });
+}
+
+describe("a failed Job with a TTL", () => {
+  const DAY_MS = 24 * 3_600_000;
+
+  it("stays although it is gone at once, is replaced by a later failure, and ends with a success that is gone too", async () => {
+    run("a", "Failed");
+    await remove("a");
+    expect((await answer()).findings).toMatchObject([
+      { message: "Container main exited with code 3 (application error)", owner: { name: "export" } },
+    ]);
+    run("b", "Failed");
+    await remove("b");
+    expect(await reported()).toEqual(["b failed warning"]);
+    run("c", "Complete");
+    await remove("c");
+    expect(await reported()).toEqual([]);
+  });
+
+  it.each([
+    [60, ["a failed warning"]],
+    [30, []],
+  ])("of 60 seconds that is deleted after %i leaves %j", async (seconds, expected) => {
+    run("a", "Failed", { ttl: 60 });
+    await cluster.settle({ advance: seconds * 1_000 });
+    await remove("a");
+    expect(await reported()).toEqual(expected);
+  });
+
+  it("stays while a finalizer delays its removal", async () => {
+    run("a", "Failed");
+    cluster.objects.patch(resources.jobs, "a", { metadata: { finalizers: ["example.com/archive"] } });
+    await remove("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+  });
+
+  it("outlasts 24 hours with an owner, and ends when that is deleted", async () => {
+    run("a", "Failed", { agoMs: DAY_MS - 5_000 });
+    await remove("a");
+    await cluster.settle({ advance: 5_000 });
+    expect(await reported()).toEqual(["a failed info"]);
+    cluster.objects.delete(resources.cronJobs, "export");
+    await cluster.settle();
+    expect(await reported()).toEqual([]);
+  });
+
+  it("ends after 24 hours without an owner", async () => {
+    ownerReferences = [];
+    run("a", "Failed", { agoMs: DAY_MS - 5_000 });
+    await remove("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+    await cluster.settle({ advance: 5_000 });
+    expect(await reported()).toEqual([]);
+  });
+
+  it("stays while a Job with the same name runs, until that succeeds", async () => {
+    ownerReferences = [];
+    run("a", "Failed");
+    await remove("a");
+    await start("a");
+    expect(await reported()).toEqual(["a failed warning"]);
+    await finish("a", "Complete");
+    expect(await reported()).toEqual([]);
+  });
+
+  it.each(["before", "during"])(
+    "survives a restart if it is removed %s it, without its termination message",
+    async (when) => {
+      const stateDir = folderOf({});
+      const first = await startSidecar(cluster, { stateDir });
+      run("a", "Failed");
+      await (when === "before" ? remove("a") : cluster.settle());
+      await first.stop();
+      if (when === "during") await remove("a");
+      expect(readFileSync(join(stateDir, "observed-states.json"), "utf8")).not.toContain("hunter2");
+      await using second = await startSidecar(cluster, { stateDir });
+      expect((await answer(second)).findings).toMatchObject([
+        { severity: "warning", message: "Container main exited with code 3 (application error)" },
+      ]);
+    },
+  );
+});
+
+const lookups = async (): Promise<unknown> => /^stalewatch_lookups_total.*"events".*$/m.exec(await metrics())?.[0];
+
+describe("the events of a deleted pod", () => {
+  it("explain a failed Job, also after they expire", async () => {
+    addJob(cluster, "a", { status: { startTime: time() } });
+    cluster.objects.create(resources.events, {
+      metadata: { name: "down" },
+      involvedObject: { kind: "Pod", namespace: "default", name: "a-znqk9" },
+      reason: "ScaleDown",
+      message: "deleting pod for node scale down",
+      firstTimestamp: time(),
+    });
+    await finish("a");
+    const expected = [{ reason: "Evicted", message: "The pod was evicted: deleting pod for node scale down" }];
+    expect((await answer()).findings).toMatchObject(expected);
+    cluster.objects.delete(resources.events, "down");
+    await cluster.settle({ advance: 180_000 });
+    const before = await lookups();
+    await cluster.settle({ advance: 180_000 });
+    expect((await answer()).findings).toMatchObject(expected);
+    expect(before).toBeDefined();
+    expect(await lookups()).toBe(before);
+  });
+});
+
+describe("stalewatch jobs", () => {
+  it.each([
+    ["reads no log by default", [], 200, /--tail=50\n\n0 of 1/],
+    [
+      "prints the log with --logs",
+      ["--logs"],
+      200,
+      /Log of default\/a-x, container main:\n {2}first\n {2}\\x1b\[2Jlast\n/,
+    ],
+    ["warns if it may not read the log", ["--logs"], 403, /^warning: .* permission to get pods\/log\n[^]*job-failed/],
+  ])("%s", async (_, flags, logStatus, expected) => {
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    // The embedded API server has no logs.
+    await using server = await LoopbackServer.start(({ url: path = "" }, response) => {
+      if (path.includes("/pods/a-x/log?container=main"))
+        return void response.writeHead(logStatus).end("first\n\u001b[2Jlast\n");
+      const forward = async (): Promise<void> => {
+        const { status, headers, body } = await cluster
+          .transport()
+          .exchange({ method: "GET", path, headers: {}, pool: "requests" });
+        response.writeHead(status, headers);
+        for await (const chunk of body) response.write(chunk);
+        response.end();
+      };
+      return void forward();
+    });
+    const kubeconfig = JSON.stringify({
+      clusters: [{ name: "a", cluster: { server: server.url, "insecure-skip-tls-verify": true } }],
+      contexts: [{ name: "a", context: { cluster: "a" } }],
+      "current-context": "a",
+    });
+    const { out, err } = await jobs("--kubeconfig", join(folderOf({ kubeconfig }), "kubeconfig"), ...flags);
+    expect(err + out).toMatch(expected);
+    expect(server.requests.filter(({ path }) => path.includes("/log"))).toHaveLength(flags.length);
+  });
+});

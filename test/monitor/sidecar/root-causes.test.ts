@@ -1,0 +1,178 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import type { JobsAnswer } from "../../../src/runtime/status/index.ts";
+import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { folderOf, jsonList } from "../files/files.ts";
+import { addJob, addPod } from "../evaluation/rig.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+const MINUTE = 60_000;
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+const time = (agoMs = 0): string => `${new Date(cluster.clock.now() - agoMs).toISOString().slice(0, 19)}Z`;
+
+interface Run {
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** Adds a CronJob with active runs that have no pods. By default, its one run blocks the next one after a minute. */
+function addCronJob({ spec = {}, runs = 1, suspend = false } = {}): readonly Run[] {
+  const { uid } = cluster.objects.create(resources.cronJobs, {
+    metadata: { name: "export" },
+    spec: { schedule: "@every 1m", concurrencyPolicy: "Forbid", ...spec },
+  }).metadata;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name: "export", uid, controller: true }];
+  const conditions = [{ type: "Suspended", status: "True", lastTransitionTime: time() }];
+  const draft = {
+    metadata: { ownerReferences },
+    spec: { suspend },
+    status: suspend ? { conditions } : { startTime: time() },
+  };
+  const active = Array.from({ length: runs }, (_, index) => {
+    const name = `run-${index}`;
+    return { kind: "Job", namespace: "default", name, ...addJob(cluster, name, draft) };
+  });
+  cluster.objects.patch(resources.cronJobs, "export", { status: { lastScheduleTime: time(), active } });
+  return active;
+}
+
+function exceedQuota(runs: readonly Run[]): void {
+  for (const run of runs) {
+    cluster.objects.create(resources.events, {
+      metadata: { name: `${run.name}.1` },
+      involvedObject: run,
+      type: "Warning",
+      reason: "FailedCreate",
+      message:
+        'Error creating: pods "x" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=2, limited: pods=2',
+      count: 5,
+      firstTimestamp: time(),
+      lastTimestamp: time(),
+    });
+  }
+}
+
+async function listed(sidecar: Rig): Promise<readonly string[]> {
+  const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+  return findings
+    .map(({ check, causedBy }) => (causedBy ? `${check} by ${causedBy.check} of ${causedBy.name}` : check))
+    .toSorted();
+}
+
+/** Returns the check of each stuck object with its `caused_by` label, and the checks that have a message for alerts. */
+async function scraped(sidecar: Rig): Promise<{ stuck: readonly string[]; messages: readonly string[] }> {
+  const { body } = await sidecar.get("metrics", "/metrics");
+  const all = (pattern: RegExp): string[] =>
+    [...body.matchAll(pattern)].map((match) => match.slice(1).filter(Boolean).join(" by ")).toSorted();
+  return {
+    stuck: all(/^stalewatch_stuck_since\w+\{check="([^"]+)"(?:.*caused_by="([^"]*)")?/gm),
+    messages: all(/^stalewatch_finding_info\{check="([^"]+)"/gm),
+  };
+}
+
+describe("a blocked CronJob", () => {
+  it("follows from a run that a quota rejects, until that run starts", async () => {
+    const runs = addCronJob();
+    exceedQuota(runs);
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    expect(await scraped(sidecar)).toEqual({
+      stuck: ["quota-exceeded", "run-blocked by quota-exceeded"],
+      messages: ["quota-exceeded"],
+    });
+    expect(await listed(sidecar)).toEqual(["quota-exceeded", "run-blocked by quota-exceeded of run-0"]);
+    for (const { name, uid } of runs) {
+      addPod(cluster, name, uid);
+      cluster.objects.patch(resources.jobs, name, { status: { active: 1, ready: 1 } });
+    }
+    await cluster.settle({ advance: 5_000 });
+    expect(await listed(sidecar)).toEqual(["run-blocked"]);
+    expect(await scraped(sidecar)).toEqual({ stuck: ["run-blocked"], messages: ["run-blocked"] });
+  });
+
+  it("raises no alert while its cause is pending", async () => {
+    exceedQuota(addCronJob());
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 3 * MINUTE });
+    expect(await scraped(sidecar)).toEqual({ stuck: ["run-blocked by quota-exceeded"], messages: [] });
+    expect(await listed(sidecar)).toEqual(["run-blocked by quota-exceeded of run-0"]);
+  });
+
+  it("raises an alert if the check of its run is set to never", async () => {
+    exceedQuota(addCronJob());
+    const thresholds = [{ check: "quota-exceeded", ages: { warningMs: Number.POSITIVE_INFINITY } }];
+    await using sidecar = await startSidecar(cluster, { thresholds });
+    await cluster.settle({ advance: 3 * MINUTE });
+    expect(await scraped(sidecar)).toEqual({ stuck: ["run-blocked"], messages: ["run-blocked"] });
+  });
+
+  it("does not follow from a suspended run", async () => {
+    addCronJob({ suspend: true });
+    await using sidecar = await startSidecar(cluster, {
+      thresholds: [{ check: "suspended", ages: { infoMs: 3 * MINUTE } }],
+    });
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect(await listed(sidecar)).toEqual(["run-blocked"]);
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect(await scraped(sidecar)).toEqual({ stuck: ["run-blocked", "suspended"], messages: ["run-blocked"] });
+  });
+
+  it("has its cause in a dump, too", async () => {
+    exceedQuota(addCronJob());
+    const types: readonly Resource[] = [resources.cronJobs, resources.jobs, resources.events];
+    const items = types.flatMap((type) =>
+      cluster.objects.list(type).map((object) => ({ ...object, apiVersion: apiVersionOf(type), kind: type.kind })),
+    );
+    const pods = JSON.stringify({ apiVersion: "v1", kind: "PodList", items: [] });
+    const folder = folderOf({ "all.json": jsonList(items), "pods.json": pods });
+    await cluster.settle({ advance: 5 * MINUTE });
+    const terminal = memoryTerminal();
+    await main(["jobs", "-f", folder, `--at=${time()}`], { terminal });
+    expect(terminal.stdout() + terminal.stderr()).toMatch(
+      /CronJob\/export .* run-blocked .*\(caused by quota-exceeded of Job\/run-0\)$/m,
+    );
+  });
+});
+
+describe("Jobs that accumulate", () => {
+  it("follow from the first stuck run", async () => {
+    const spec = { schedule: "@every 1h", concurrencyPolicy: "Allow", successfulJobsHistoryLimit: 0 };
+    exceedQuota(addCronJob({ spec, runs: 4 }));
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    const runs = Array.from({ length: 4 }, () => "quota-exceeded");
+    expect(await listed(sidecar)).toEqual([...runs, "too-many-jobs by quota-exceeded of run-0"]);
+    expect(await scraped(sidecar)).toEqual({ stuck: [...runs, "too-many-jobs by quota-exceeded"], messages: runs });
+  });
+});
+
+describe("a Job that has not started", () => {
+  it.each([
+    ["follows", "kube-controller-manager", "job-ignored by stale-lock of kube-controller-manager", ["stale-lock"]],
+    ["does not follow", "kube-scheduler", "job-ignored", ["job-ignored", "stale-lock"]],
+  ])("%s from a missing leader of %s", async (_, name, finding, messages) => {
+    cluster.objects.create(resources.leases, {
+      metadata: { namespace: "kube-system", name },
+      spec: {
+        holderIdentity: "node-1_a",
+        acquireTime: time(MINUTE),
+        renewTime: time(),
+        leaseDurationSeconds: 15,
+        leaseTransitions: 1,
+      },
+    });
+    addJob(cluster, "untouched");
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect(await listed(sidecar)).toEqual([finding, "stale-lock"]);
+    expect((await scraped(sidecar)).messages).toEqual(messages);
+  });
+});

@@ -1,0 +1,305 @@
+import { once } from "node:events";
+import { get, type IncomingMessage, type ServerResponse } from "node:http";
+import { createInterface } from "node:readline";
+import { PassThrough } from "node:stream";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { noopLog, sleep } from "../../../src/runtime/base/index.ts";
+import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
+import type { CachesAnswer, JobsAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
+import { EventStream } from "../../../src/runtime/status/page/event-stream.ts";
+import type { PageState } from "../../../src/runtime/status/page/state.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
+import { Manager } from "../../../src/runtime/manager/index.ts";
+import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { addJob, addPod } from "../evaluation/rig.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+const MINUTE = 60_000;
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+const time = (): string => `${new Date(cluster.clock.now()).toISOString().slice(0, 19)}Z`;
+const headlineOf = (page: string): string | undefined => /<h1[^>]*>(.*?)<\/h1>/.exec(page)?.[1];
+const pageOf = async (sidecar: Rig, path = "/"): Promise<string> => (await sidecar.get("status", path)).body;
+
+function addFailedJob(message = ""): void {
+  const conditions = [{ type: "Failed", status: "True", reason: "BackoffLimitExceeded", lastTransitionTime: time() }];
+  const { uid } = addJob(cluster, "import", { status: { startTime: time(), failed: 1, conditions } });
+  const containerStatuses = [{ name: "main", state: { terminated: { exitCode: 3, message } } }];
+  addPod(cluster, "import", uid, { status: { phase: "Failed", containerStatuses } });
+}
+
+/** Adds a Job whose pods a quota rejects, and returns a reference to it. */
+function addRejectedJob(name: string, { quota = "compute", metadata = {} } = {}): object {
+  const { uid } = addJob(cluster, name, { metadata, status: { startTime: time() } });
+  const involvedObject = { kind: "Job", namespace: "default", name, uid };
+  cluster.objects.create(resources.events, {
+    metadata: { name: `${name}.1` },
+    involvedObject,
+    type: "Warning",
+    reason: "FailedCreate",
+    message: `Error creating: pods "x" is forbidden: exceeded quota: ${quota}, requested: pods=1, used: pods=2, limited: pods=2`,
+    count: 5,
+    firstTimestamp: time(),
+    lastTimestamp: time(),
+  });
+  return involvedObject;
+}
+
+async function request({ urls }: Rig, path: string, headers: Record<string, string> = {}): Promise<IncomingMessage> {
+  const [response] = (await once(get(`${urls.status}${path}`, { headers, agent: false }), "response")) as [
+    IncomingMessage,
+  ];
+  onTestFinished(() => void response.destroy());
+  return response;
+}
+
+async function* eventsOf(sidecar: Rig, query = ""): AsyncGenerator<Partial<PageState>, undefined> {
+  for await (const line of createInterface(await request(sidecar, `/api/v1/events${query}`))) {
+    if (line.startsWith("data: ")) yield JSON.parse(line.slice("data: ".length)) as Partial<PageState>;
+  }
+}
+
+describe("the status page", () => {
+  it("allows only its own script and styles", async () => {
+    addFailedJob("<script>alert(1)</script>");
+    await using sidecar = await startSidecar(cluster);
+    expect((await request(sidecar, "/")).headers["content-security-policy"]).toBe(
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    );
+    for (const path of ["/", "/?q=<script>alert(1)", "/?finding=default/Job/import/job-failed"]) {
+      const page = await pageOf(sidecar, path);
+      expect(page).toContain("&#60;script&#62;alert(1)");
+      expect(page.match(/<script.*?>|<style| style=/g)).toEqual(['<script type="module" src="page.js">']);
+    }
+  });
+
+  it.each([
+    ["cross-site", "empty", "/api/v1/events", 403],
+    ["same-site", "empty", "/api/v1/jobs", 403],
+    ["cross-site", "iframe", "/", 403],
+    ["cross-site", "document", "/", 200],
+    ["same-origin", "empty", "/api/v1/events", 200],
+  ])("answers a %s request with destination %s for %s with %i", async (site, dest, path, status) => {
+    await using sidecar = await startSidecar(cluster);
+    expect((await request(sidecar, path, { "sec-fetch-site": site, "sec-fetch-dest": dest })).statusCode).toBe(status);
+  });
+
+  it("shows the timeline of a finding", async () => {
+    const timeline = [{ step: "created", at: time() }];
+    const { uid } = addJob(cluster, "export");
+    await cluster.settle({ advance: 3_000 });
+    timeline.push({ step: "started", at: time() });
+    cluster.objects.patch(resources.jobs, "export", { status: { startTime: time(), active: 1 } });
+    await cluster.settle({ advance: 7_000 });
+    timeline.push({ step: "pods", at: time() });
+    const containerStatuses = [{ name: "main", state: { waiting: { reason: "ImagePullBackOff" } } }];
+    addPod(cluster, "export", uid, { spec: { nodeName: "worker" }, status: { phase: "Pending", containerStatuses } });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 11 * MINUTE });
+    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).findings).toMatchObject([{ timeline }]);
+    expect(await pageOf(sidecar, "/?finding=default/Job/export/image-pull")).toMatch(
+      />3\ss<.*Created.*>7\ss<.*Started.*stuck for .*>11\smin<.*First pod/,
+    );
+  });
+
+  it("keeps the last 60 samples of each cache's lag", async () => {
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 35 * MINUTE });
+    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    expect(new Set(caches.map(({ history }) => history.length))).toEqual(new Set([60]));
+    expect(caches[0]?.history.map(({ at }) => cluster.clock.now() - Date.parse(at))).toEqual(
+      Array.from({ length: 60 }, (_, index) => (59 - index) * 30_000),
+    );
+  });
+
+  it("has a note only while nothing scrapes the sidecar", async () => {
+    await using sidecar = await startSidecar(cluster);
+    const hasNoteAfter = async (advance: number): Promise<boolean> => {
+      await cluster.settle({ advance });
+      return (await pageOf(sidecar)).includes("Prometheus does not scrape");
+    };
+    expect([await hasNoteAfter(2 * MINUTE), await hasNoteAfter(MINUTE)]).toEqual([false, true]);
+    await sidecar.get("metrics", "/metrics");
+    expect([await hasNoteAfter(2 * MINUTE), await hasNoteAfter(MINUTE)]).toEqual([false, true]);
+  });
+
+  it("groups a blocked CronJob under the cause of its run", async () => {
+    const { name, uid } = cluster.objects.create(resources.cronJobs, {
+      metadata: { name: "export" },
+      spec: { schedule: "@every 1m", concurrencyPolicy: "Forbid" },
+    }).metadata;
+    const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+    const active = [addRejectedJob("run", { metadata: { ownerReferences } })];
+    cluster.objects.patch(resources.cronJobs, name, { status: { lastScheduleTime: time(), active } });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    for (const path of ["/", "/?finding=default/CronJob/export/run-blocked"]) {
+      const page = await pageOf(sidecar, path);
+      expect(headlineOf(page)).toBe("2 objects are stuck because of quota default/compute");
+      expect(page).not.toMatch(/Also stuck|is not listed/);
+    }
+  });
+
+  it.each([true, false])("shows termination messages: %s", async (terminationMessages) => {
+    addFailedJob("wrong password hunter2");
+    await using sidecar = await startSidecar(cluster, { terminationMessages });
+    for (const path of ["/", "/?finding=default/Job/import/job-failed", "/api/v1/events?once"]) {
+      const page = await pageOf(sidecar, path);
+      expect(page).toContain("exited with code 3");
+      expect(page.includes("hunter2")).toBe(terminationMessages);
+    }
+  });
+});
+
+describe("a link to a finding", () => {
+  it.each(["compute", "long".repeat(40)])("opens it from alerts and dashboards (%#)", async (quota) => {
+    for (const name of ["a", "b"]) addRejectedJob(name, { quota });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    const { body } = await sidecar.get("metrics", "/metrics");
+    const series = /^stalewatch_stuck_since.*owner_name="b".*/m.exec(body)?.[0] ?? "";
+    const labelOf = (_: string, name: string): string =>
+      encodeURIComponent(new RegExp(`[{,]${name}="(.*?)"`).exec(series)?.[1] ?? "");
+    const settings = { statusUrl: sidecar.urls.status ?? "" };
+    const files = [JSON.stringify(ruleFile(settings)), ...Object.values(dashboardFiles(settings))].join("\n");
+    const templates = [...new Set(files.match(/http[^"]*\?finding=[^"]*/g))].filter((url) => !url.includes("/Lease/"));
+    expect(templates).toHaveLength(3); // alerts per owner, alerts per cause, and tables
+    for (const template of templates) {
+      const url = template
+        .replaceAll(/\{\{ \$labels\.(\w+) \| urlquery \}\}/g, labelOf)
+        .replaceAll(/\$\{__data\.fields\.(\w+)\}/g, labelOf);
+      expect(await (await fetch(url)).text()).toContain("<h2>Objects with this cause</h2>");
+    }
+  });
+
+  it.each([
+    [2, "It has probably ended"],
+    [52, "does not fit on this page"],
+  ])("that is not listed among %i objects reports: %s", async (count, text) => {
+    for (let index = 0; index < count; index += 1) addRejectedJob(`job-${index}`);
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    expect(await pageOf(sidecar, "/?finding=default/Job/job-9/quota-exceeded")).toContain(text);
+  });
+});
+
+describe("the event stream", () => {
+  it("sends the full state, and then changes", async () => {
+    await using sidecar = await startSidecar(cluster);
+    const events = eventsOf(sidecar);
+    expect((await events.next()).value).toMatchObject({
+      process: { scope: "All namespaces" },
+      findings: { problems: [] },
+    });
+    addFailedJob();
+    await cluster.settle({ advance: 2_000 });
+    const { value: change } = await events.next();
+    expect(change?.findings?.totals.failed).toBe(1);
+    expect(change).not.toHaveProperty("process");
+    await cluster.settle({ advance: 2_000 });
+    const { value: heartbeat } = await events.next();
+    expect(heartbeat?.at).toBe(new Date(cluster.clock.now()).toISOString());
+    expect(heartbeat).not.toHaveProperty("findings");
+  });
+
+  // Without a socket, because the size of its buffers depends on the machine.
+  it("skips events for a slow reader, and then sends the full state", async () => {
+    const { clock } = cluster;
+    const stop = new AbortController();
+    const read = (): object => ({ fixed: true, changing: `${clock.now()}`.repeat(20_000) });
+    const response = Object.assign(new PassThrough(), { writeHead: () => {} });
+    new EventStream(read, stop.signal, { clock, log: noopLog }).add(response as unknown as ServerResponse, {
+      encoding: false,
+      once: false,
+    });
+    await cluster.settle({ advance: 40_000 });
+    const chunks = response.toArray();
+    await cluster.settle({ advance: 2_000 });
+    stop.abort();
+    const events = (await chunks).join("").match(/^data: \{"\w+"/gm);
+    expect(events).toEqual(['data: {"fixed"', 'data: {"changing"', 'data: {"fixed"']);
+  });
+
+  it("ends after 50 seconds", async () => {
+    await using sidecar = await startSidecar(cluster);
+    const start = cluster.clock.now();
+    let lastMs = 0;
+    for await (const { at = "" } of eventsOf(sidecar)) {
+      lastMs = Date.parse(at) - start;
+      await cluster.settle({ advance: 2_000 });
+    }
+    expect(lastMs).toBe(50_000);
+  });
+
+  it("accepts 100 readers, and another one after a connection was cut", async () => {
+    await using sidecar = await startSidecar(cluster);
+    const open = (): Promise<IncomingMessage> => request(sidecar, "/api/v1/events");
+    const readers = await Promise.all(Array.from({ length: 100 }, open));
+    expect(new Set(readers.map(({ statusCode }) => statusCode))).toEqual(new Set([200]));
+    expect((await open()).statusCode).toBe(503);
+    readers[0]?.destroy();
+    await expect.poll(async () => (await open()).statusCode).toBe(200);
+    expect((await open()).statusCode).toBe(503);
+  });
+
+  it("ends at shutdown without being cut", async () => {
+    const sidecar = await startSidecar(cluster);
+    const response = await request(sidecar, "/api/v1/events");
+    await Promise.all([once(response.resume(), "end"), sidecar.stop()]);
+    expect(response.complete).toBe(true);
+  });
+});
+
+it("a Manager's page shows late requeues and advice on the sync period", async () => {
+  const { clock, objects } = cluster;
+  for (let index = 0; index < 100; index += 1)
+    objects.create(resources.configMaps, { metadata: { name: `order-${index}` } });
+  const Poll = defineInterval({ name: "Poll", type: "wait", duration: "30s" });
+  const orders = new Controller("orders", { for: resources.configMaps, reconcile: () => sleep(clock, 1_000) });
+  const payments = new Controller("payments", {
+    for: resources.configMaps,
+    intervals: [Poll],
+    reconcile: async ({ requeue }) => {
+      await sleep(clock, 1_000);
+      return requeue.after(Poll);
+    },
+  });
+  const manager = new Manager({
+    controllers: [orders, payments],
+    cluster: cluster.connect(),
+    syncPeriod: "1m",
+    metricsBindAddress: "0",
+    healthProbeBindAddress: "0",
+    statusBindAddress: "127.0.0.1:0",
+    env: { clock, random: () => 0.5 },
+  });
+  const stop = new AbortController();
+  const running = manager.run({ signal: stop.signal });
+  const { status } = await manager.whenListening();
+  const read = async (path: string): Promise<string> => (await fetch(`${status}${path}`)).text();
+  try {
+    await cluster.settle({ advance: 10_000 });
+    for (const path of ["/", "/?show=stuck", "/?q=orders"])
+      expect(headlineOf(await read(path))).toBe("No requeue is late");
+    expect(await read("/")).toContain("No advice yet");
+
+    await cluster.settle({ advance: 2 * MINUTE });
+    const { lateRequeues } = JSON.parse(await read("/api/v1/requeues")) as RequeuesAnswer;
+    expect(lateRequeues).toMatchObject([{ controller: "payments", interval: "Poll" }]);
+    expect(JSON.parse(await read("/api/v1/caches"))).toMatchObject({ lateRequeues });
+    const page = await read("/");
+    expect(headlineOf(page)).toBe("Requeues of controller payments are late");
+    expect(page).toContain(`Poll of ${lateRequeues[0]?.key} was due`);
+    expect(page).toMatch(/<h3>orders<\/h3>.*should be<\/span> <b>10m<\/b>/);
+  } finally {
+    stop.abort();
+    await cluster.settle({ advance: 2_000 });
+    await running;
+  }
+});

@@ -1,0 +1,36 @@
+import { type ClusterView, Snapshot } from "../../src/monitor/objects/index.ts";
+import { type LastWords, lastWordsIn } from "../../src/monitor/objects/run-events.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
+
+/** A snapshot as checks see it. Remembers observed states between evaluations, as an evaluator does. */
+export class TestCluster extends Snapshot implements ClusterView {
+  readonly #states: Map<string, { readonly token: string; readonly sinceMs: number }> = new Map();
+
+  knowsPodsOf(): boolean {
+    return true;
+  }
+
+  lastFailureOf(): undefined {
+    return undefined;
+  }
+
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
+    return lastWordsIn(job, this.eventsOfRun(job) ?? []);
+  }
+
+  newestRunOf(): undefined {
+    return undefined;
+  }
+
+  unchangedSince({ metadata }: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
+    const key = `${metadata.uid} ${what}`;
+    const before = this.#states.get(key);
+    if (before && before.token === token) return before.sinceMs;
+    this.#states.set(key, { token, sinceMs: now });
+    return now;
+  }
+
+  seenSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
+    return this.unchangedSince(object, what, token, now);
+  }
+}

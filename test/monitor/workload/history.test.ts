@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import { measureHistory, type Scrape } from "../../../src/monitor/workload/index.ts";
+import { recommend } from "../../../src/runtime/tuning/index.ts";
+
+/** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */
+function life(from: number, seconds: number, resyncsAt = [0], keys = 3_000): Scrape[] {
+  const scrapes: Scrape[] = [];
+  const now = { adds: 0, reconciles: 0, workSeconds: 0, errors: 0, changes: 0, recoveredTriggers: 0, depth: 0 };
+  for (let second = 0; second < seconds; second += 1) {
+    const added = second === 0 || resyncsAt.includes(second % 600) ? keys - now.depth : 0;
+    const done = Math.min(15, now.depth + added);
+    now.adds += added + 1;
+    now.depth += added - done;
+    now.reconciles += done + 1;
+    now.workSeconds += done * 0.05 + 0.25;
+    if ((from + second) % 30 === 15) scrapes.push({ ...now, atSeconds: from + second });
+  }
+  return scrapes;
+}
+
+const near = (value: number): object => ({ value: expect.closeTo(value, 3) });
+
+describe("the history of a controller", () => {
+  it.each([
+    ["of one process", [life(0, 14_400)]],
+    ["with restarts", [[...life(0, 5_010), ...life(5_010, 990), ...life(6_000, 8_400)]]],
+    ["with a new pod", [life(0, 5_010), life(5_100, 9_300)]],
+    ["with missed scrapes", [life(0, 14_400).filter((_, at) => at % 97 !== 40)]],
+  ])("%s gives the same inputs and answer", (_, instances) => {
+    const answer = recommend("orders", measureHistory(instances, {}));
+    expect(answer.inputs).toMatchObject({
+      objects: near(3_000),
+      workers: near(1),
+      syncPeriodSeconds: near(600),
+      reconcileSeconds: near(0.05),
+      changeSeconds: near(0.25),
+      changesPerSecond: near(1),
+    });
+    expect(answer).toMatchObject({ decision: "keep", rangeSeconds: [750, 86_400], measuredDrainSeconds: 210 });
+  });
+
+  it("has the objects of its latest resyncs", () => {
+    const { inputs } = measureHistory([life(0, 14_400), life(14_400, 3_600, [0], 6_000)], { syncPeriodSeconds: 600 });
+    expect(inputs.objects).toMatchObject(near(6_000));
+  });
+
+  it.each([
+    ["120 scrapes", [life(0, 3_570)], 600],
+    ["Two sync periods", [life(0, 14_400)], 7_300],
+    ["GenerationChangedPredicate", [life(0, 14_400, [])], 600],
+    ["jumps 2 times per period", [life(0, 14_400, [0, 240])], 600],
+    ["a whole period", Array.from({ length: 20 }, (_, at) => life(at * 480, 480)), 600],
+    ["several processes", [life(0, 14_400), life(0, 14_400)], 600],
+  ])("is not enough, and names %s", (expected, instances, syncPeriodSeconds) => {
+    expect(measureHistory(instances, { syncPeriodSeconds, workers: 1 }).missing).toEqual([
+      expect.stringContaining(expected),
+    ]);
+  });
+});

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { cacheMetrics, headCounters, Informer } from "../../../src/runtime/cache/index.ts";
+import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { VirtualClock } from "../../../src/testing/index.ts";
+import { things } from "./rig.ts";
+import { added, bookmark, ScriptedServer } from "./scripted-server.ts";
+
+const series = '{name="stalewatch",group="",version="v1",resource="things"}';
+
+async function scraped(meter: PrometheusMeter): Promise<string[]> {
+  return (await meter.scrape()).body.toString().split("\n");
+}
+
+test("exports the last 15 digits of the resourceVersion under both names while the informer runs", async () => {
+  const meter = new PrometheusMeter({ catalog: cacheMetrics, processMetrics: false });
+  const clock = new VirtualClock();
+  const server = new ScriptedServer();
+  const informer = new Informer({ client: server, resource: things, env: { meter, clock } });
+  const stop = new AbortController();
+  const running = informer.run({ signal: stop.signal });
+  await clock.advance(0);
+  expect(await scraped(meter)).toContain(`store_resource_version${series} 0`);
+  server.lastWatch.send(added("a", 3), bookmark("9123456789012345678", true));
+  await clock.advance(0);
+  const lines = await scraped(meter);
+  expect(lines).toContain(`store_resource_version${series} 456789012345678`);
+  expect(lines).toContain(`informer_store_resource_version${series} 456789012345678`);
+  expect(lines).toContain(`informer_queued_items${series} 0`);
+  expect(lines).toContain(`informer_processing_latency_seconds_count${series} 1`);
+  server.lastWatch.send(bookmark("odd"));
+  await clock.advance(0);
+  expect(await scraped(meter)).toContain(`store_resource_version${series} 456789012345678`);
+  stop.abort();
+  await running;
+  expect((await scraped(meter)).filter((line) => line.startsWith("store_resource_version{"))).toEqual([]);
+});
+
+test("exports every series with a closed label set as 0 from the start", async () => {
+  const meter = new PrometheusMeter({ catalog: cacheMetrics, processMetrics: false });
+  void new Informer({ client: new ScriptedServer(), resource: things, env: { meter } });
+  headCounters(meter, things);
+  const lines = await scraped(meter);
+  for (const { name, labels } of cacheMetrics) {
+    for (const [label, values] of Object.entries(labels)) {
+      for (const value of values === "open" ? [] : values) {
+        const series = lines.filter((line) => line.startsWith(`${name}{`) && line.includes(`${label}="${value}"`));
+        expect(series, `${name} ${label}=${value}`).not.toHaveLength(0);
+        expect(series.filter((line) => !line.endsWith(" 0"))).toEqual([]);
+      }
+    }
+  }
+});

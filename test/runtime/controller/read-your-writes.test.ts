@@ -1,0 +1,135 @@
+import { describe, expect, test } from "vitest";
+import { Controller, defineWatch } from "../../../src/runtime/controller/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
+import { jobFor, type Run, runs } from "./objects.ts";
+import { Rig } from "./rig.ts";
+import { trials } from "../../trials.ts";
+
+const { configMaps, jobs } = resources;
+const OWNERS = trials({ quick: 100, full: 1_000 });
+const stale = { controller: "runner", group: "batch", resource: "jobs" };
+
+/** Creates a Job for each Run, unless the cache contains one, and sets the status. */
+function runner(): Controller<Run> {
+  return new Controller("runner", {
+    for: runs,
+    owns: [jobs],
+    concurrency: 4,
+    async reconcile({ object: run, cached, write }) {
+      if (cached(jobs).ownedBy(run).length === 0) {
+        await write.create(jobs, jobFor(run));
+      }
+      await write.patchStatus(run, { phase: "Started" });
+    },
+  });
+}
+
+/** Creates the Runs while the cache of Jobs is delayed by 500 ms. */
+async function childrenOf(owners: number, featureGates: string): Promise<Rig> {
+  const rig = await Rig.make({ featureGates });
+  await rig.run(runner());
+  rig.cluster.faults.delay(jobs, 500);
+  for (let nth = 0; nth < owners; nth++) rig.createRun(`run-${nth}`);
+  await rig.settle(60_000);
+  return rig;
+}
+
+describe("a controller that creates one Job per object, while the cache of Jobs is delayed,", () => {
+  test("creates exactly one, because it waits for its own writes", async () => {
+    await using rig = await childrenOf(OWNERS, "");
+    const owners = rig.jobs().map(({ metadata }) => metadata.ownerReferences?.[0]?.name);
+    expect(owners).toHaveLength(OWNERS);
+    expect(new Set(owners).size).toBe(OWNERS);
+
+    const skips = rig.meter.value("stale_sync_skips_total", stale) ?? 0;
+    const waits = rig.meter.observed("stale_sync_wait_seconds", stale);
+    expect(skips).toBeGreaterThanOrEqual(OWNERS);
+    expect(waits).toHaveLength(OWNERS);
+    expect(Math.max(...waits)).toBeLessThanOrEqual(0.5);
+    expect(Math.min(...waits)).toBeGreaterThan(0);
+    expect(rig.status.reconciles.skipped).toBe(skips);
+    expect(rig.status.waitingForCache).toBe(0);
+    // The caches enqueued the keys, not the fallback.
+    const lag = { controller: "runner", interval: "LagRequeue" };
+    expect(rig.meter.value("requeues_total", { ...lag, outcome: "fired" })).toBe(0);
+    expect(rig.meter.value("requeues_total", { ...lag, outcome: "superseded" })).toBe(skips);
+  });
+
+  test("creates duplicates if the feature gate is off", async () => {
+    await using rig = await childrenOf(OWNERS, "StaleControllerConsistencyRun=false");
+    expect(rig.jobs().length).toBeGreaterThan(OWNERS);
+    expect(rig.meter.value("stale_sync_skips_total", stale)).toBe(0);
+    expect(rig.status.reconciles.skipped).toBe(0);
+  });
+});
+
+describe("a key with a stale cache", () => {
+  test("is checked again after LagRequeue, and enqueued by a bookmark", async () => {
+    await using rig = await Rig.make();
+    await rig.run(runner());
+    rig.cluster.faults.dropNext(jobs, 1);
+    rig.createRun("export");
+    await rig.settle(12_000);
+    // The event was lost and there is no bookmark yet: skipped immediately, and again every 5 s.
+    const skippedEarly = rig.meter.value("stale_sync_skips_total", stale);
+    expect(skippedEarly).toBe(3);
+    expect(rig.meter.observed("stale_sync_wait_seconds", stale)).toEqual([]);
+    await rig.settle(120_000);
+    expect(rig.meter.observed("stale_sync_wait_seconds", stale)).toHaveLength(1);
+    expect(rig.meter.value("stalewatch_reconcile_triggers_total", { controller: "runner", trigger: "caught_up" })).toBe(
+      1,
+    );
+  });
+
+  test("causes no requests while it is skipped", async () => {
+    await using rig = await Rig.make();
+    await rig.run(runner());
+    rig.cluster.faults.delay(jobs, 500);
+    rig.createRun("export");
+    await rig.settle(100);
+    const before = { ...rig.status.reconciles };
+    rig.takeRequests();
+    rig.cluster.objects.patch(runs, "shop/export", { metadata: { labels: { touched: "yes" } } });
+    await rig.settle(100);
+    expect(rig.takeRequests()).toEqual([]);
+    expect(rig.status.reconciles).toEqual({ ...before, skipped: before.skipped + 1 });
+    expect(rig.status.waitingForCache).toBe(1);
+  });
+
+  test("is ready after its object was deleted and recreated", async () => {
+    await using rig = await Rig.make();
+    await rig.run(runner());
+    rig.cluster.faults.delay(jobs, 30_000);
+    rig.createRun("export");
+    await rig.settle(100);
+    rig.cluster.objects.delete(runs, "shop/export");
+    await rig.settle(100);
+    expect(rig.status.waitingForCache).toBe(0);
+    const recreated = rig.createRun("export");
+    await rig.settle(100);
+    const own = rig.jobs().filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === recreated.metadata.uid);
+    expect(own).toHaveLength(1);
+  });
+});
+
+test.each([
+  ["does not wait for an object that its field selector excludes", "other", 0],
+  ["waits for one that it includes", "settings", 1],
+])("a controller %s", async (_what, name, waiting) => {
+  await using rig = await Rig.make();
+  const controller = new Controller<Run>("runner", {
+    for: runs,
+    watches: [defineWatch({ resource: configMaps, scope: { fieldSelector: "metadata.name=settings" } }, () => [])],
+    reconcile: async ({ cached, write }) => {
+      if (cached(configMaps).list().length === 0)
+        await write.create(configMaps, { metadata: { name } }).catch(() => {});
+    },
+  });
+  await rig.run(controller);
+  rig.cluster.faults.delay(configMaps, 1_000);
+  rig.createRun("export");
+  await rig.settle();
+  rig.cluster.objects.patch(runs, "shop/export", { metadata: { labels: { touched: "yes" } } });
+  await rig.settle();
+  expect(rig.status.waitingForCache).toBe(waiting);
+});

@@ -1,0 +1,140 @@
+import { Registry, Summary } from "prom-client";
+import { afterEach, expect, it, vi } from "vitest";
+import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
+import { type OpenTelemetry, PrometheusMeter, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
+import { ManualClock } from "./manual-clock.ts";
+import { OtlpReceiver, type ReceivedPoint } from "./otlp-receiver.ts";
+
+const family = { help: "Help.", labels: { name: "open" }, stability: "ALPHA" } as const;
+const total: MetricDefinition<"name"> = { ...family, name: "test_total", type: "counter" };
+const depth: MetricDefinition<"name"> = { ...family, name: "test_depth", type: "gauge" };
+const stuck: MetricDefinition<"name"> = { ...depth, name: "test_stuck", perObject: true };
+const seconds: MetricDefinition<"name"> = { ...family, name: "test_seconds", type: "histogram", buckets: [0.1, 1] };
+
+const CUMULATIVE = 2;
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+});
+
+interface Exported {
+  readonly receiver: OtlpReceiver;
+  readonly meter: PrometheusMeter;
+  readonly otel: OpenTelemetry;
+}
+
+async function exported(variables: Record<string, string> = {}): Promise<Exported> {
+  const receiver = await OtlpReceiver.start();
+  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
+  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  const clock = new ManualClock();
+  const meter = new PrometheusMeter({ processMetrics: false, clock });
+  return { receiver, meter, otel: await startOpenTelemetry({ meter, clock }) };
+}
+
+/** `name="value"` of each label, and what `read` returns. */
+function pointsOf<T>(points: readonly ReceivedPoint[] = [], read: (point: ReceivedPoint) => T): [string, T][] {
+  return points.map((point) => [
+    point.attributes.map(({ key, value }) => `${key}=${value.stringValue}`).join(),
+    read(point),
+  ]);
+}
+
+it("exports the families of /metrics with the same names, labels and values", async () => {
+  const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
+  await using _receiver = receiver;
+  meter.counter(total).labels({ name: 'a "b"\n' }).inc(3);
+  meter.gauge(depth).labels({ name: "low" }).set(-0.5);
+  meter.gauge(stuck).labels({ name: "shop/export" }).set(1767323045);
+  for (const value of [0.05, 0.1, 0.5, 7]) meter.histogram(seconds).labels({ name: "slow" }).observe(value);
+  meter.histogram(seconds).labels({ name: "idle" });
+  await otel.stop(5_000);
+
+  const named = new Map(receiver.metrics.map((metric) => [metric.name, metric]));
+  const sum = named.get("test_total")?.sum;
+  expect(sum).toMatchObject({ isMonotonic: true, aggregationTemporality: CUMULATIVE });
+  expect(pointsOf(sum?.dataPoints, ({ asDouble }) => asDouble)).toEqual([['name=a "b"\n', 3]]);
+  expect(pointsOf(named.get("test_depth")?.gauge?.dataPoints, ({ asDouble }) => asDouble)).toEqual([
+    ["name=low", -0.5],
+  ]);
+  const objects = named.get("test_stuck")?.gauge?.dataPoints;
+  expect(pointsOf(objects, ({ asDouble }) => asDouble)).toEqual([["name=shop/export", 1767323045]]);
+  const histogram = named.get("test_seconds")?.histogram;
+  expect(histogram?.aggregationTemporality).toBe(CUMULATIVE);
+  expect(
+    pointsOf(histogram?.dataPoints, (point) => [point.explicitBounds, point.bucketCounts, point.sum, point.count]),
+  ).toEqual([["name=slow", [[0.1, 1], [2, 1, 1], 7.65, 4]]]);
+  expect(receiver.paths).toEqual(["/v1/metrics"]);
+});
+
+it("exports attached registries and their summaries", async () => {
+  const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
+  await using _receiver = receiver;
+  const registry = new Registry();
+  new Summary({ name: "app_size", help: "Size.", percentiles: [0.5], registers: [registry] }).observe(4);
+  meter.attach(registry);
+  await otel.stop(5_000);
+  const named = new Map(receiver.metrics.map((metric) => [metric.name, metric]));
+  expect(pointsOf(named.get("app_size")?.gauge?.dataPoints, ({ asDouble }) => asDouble)).toEqual([["quantile=0.5", 4]]);
+  expect(named.get("app_size_sum")?.sum?.dataPoints[0]?.asDouble).toBe(4);
+  expect(named.get("app_size_count")?.sum?.isMonotonic).toBe(true);
+});
+
+it("exports periodically, and stops to export removed series", async () => {
+  const { receiver, meter, otel } = await exported({
+    OTEL_METRICS_EXPORTER: "otlp",
+    OTEL_METRIC_EXPORT_INTERVAL: "1",
+    OTEL_EXPORTER_OTLP_HEADERS: "x-tenant=shop",
+  });
+  await using _receiver = receiver;
+  const names = (): string[] =>
+    pointsOf(receiver.metrics.find(({ name }) => name === "test_depth")?.gauge?.dataPoints, () => 0).map(
+      ([name]) => name,
+    );
+  meter.gauge(depth).labels({ name: "a" }).set(1);
+  meter.gauge(depth).labels({ name: "b" }).set(2);
+  await expect.poll(names).toEqual(["name=a", "name=b"]);
+  meter.gauge(depth).remove({ name: "a" });
+  // An export from before the removal may still be in progress.
+  await expect.poll(names).toEqual(["name=b"]);
+  await otel.stop(5_000);
+  expect(receiver.headers.at(-1)?.["x-tenant"]).toBe("shop");
+});
+
+it.each<[string, Record<string, string>, string[]]>([
+  ["only traces with an endpoint for all signals", {}, []],
+  ["metrics with an exporter", { OTEL_METRICS_EXPORTER: "otlp" }, ["/v1/metrics"]],
+  ["no metrics with the exporter none", { OTEL_METRICS_EXPORTER: "none" }, []],
+  ["no metrics if the SDK is disabled", { OTEL_METRICS_EXPORTER: "otlp", OTEL_SDK_DISABLED: "true" }, []],
+])("exports %s", async (_name, variables, paths) => {
+  const { receiver, meter, otel } = await exported(variables);
+  await using _receiver = receiver;
+  meter.gauge(depth).labels({ name: "a" }).set(1);
+  await otel.stop(5_000);
+  expect(receiver.paths).toEqual(paths);
+});
+
+it("exports metrics to their own endpoint, without traces", async () => {
+  const receiver = await OtlpReceiver.start();
+  await using _receiver = receiver;
+  vi.stubEnv("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", `${receiver.url}/custom`);
+  vi.stubEnv("OTEL_EXPORTER_OTLP_METRICS_PROTOCOL", "http/json");
+  const otel = await startOpenTelemetry({ meter: new PrometheusMeter() });
+  expect(otel.tracer.enabled).toBe(false);
+  await otel.stop(5_000);
+  expect(receiver.paths).toEqual(["/custom"]);
+  expect(receiver.metrics.map(({ name }) => name)).toContain("process_resident_memory_bytes");
+});
+
+it("splits a large export into several requests", async () => {
+  const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
+  await using _receiver = receiver;
+  for (let i = 0; i < 10_001; i++)
+    meter
+      .gauge(depth)
+      .labels({ name: `${i}` })
+      .set(i);
+  await otel.stop(5_000);
+  expect(receiver.paths).toHaveLength(2);
+});
