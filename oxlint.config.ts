@@ -2,58 +2,48 @@ import { readFileSync } from "node:fs";
 import { defineConfig, type OxlintOverride } from "oxlint";
 
 interface Layer {
-  layer: string[];
+  folder: string;
   is: string;
 }
 
-/** Top layer first: a folder imports only folders of lower layers, and of another folder only its index.ts. */
+/** Top layer first: a folder imports only folders below it, and of another folder only its index.ts. The library is below the monitor. */
 const layers = JSON.parse(readFileSync(new URL("layers.json", import.meta.url), "utf8")) as Layer[];
 
-const folders = layers.flatMap(({ layer }) => layer);
+const folders = layers.map(({ folder }) => folder);
 
-/** `group` patterns read like .gitignore: later ones with "!" take back. */
-const insides = folders.flatMap((name) => [
-  `../${name}/*`,
-  `!../${name}/index.ts`,
-  `../../${name}/*`,
-  `!../../${name}/index.ts`,
-]);
+/** Matches an import of one of the `others` in `folder`. Within a wing, the path does not name the wing. */
+function importOf(folder: string, others: readonly string[], file = ""): string {
+  const wing = folder.replace(/[^/]*$/, "");
+  const paths = others.map((other) => (other.startsWith(wing) ? other.slice(wing.length) : other));
+  return `^(\\.\\./)+(${paths.join("|")})/${file}`;
+}
 
-const layerRules: OxlintOverride[] = layers.flatMap(({ layer }, level) =>
-  layer.map((folder) => {
-    const forbidden = layers.slice(0, level + 1).flatMap((other) => other.layer.filter((name) => name !== folder));
-    const upwards = {
-      regex: `^(\\.\\./)+(${forbidden.join("|")})/`,
-      message: "import only from lower layers (layers.json)",
-    };
-    const served = {
-      regex: "^(\\.\\./)+testing/",
-      message: "only demo/, tests and examples import the embedded API server",
-    };
-    const secrets = {
-      regex: "^(\\.\\./)+kube/index\\.ts$",
-      importNames: ["loadCluster"],
-      message: "use loadClusterWithoutSecrets, which never reads Secrets",
-    };
-    const sideways = { group: insides, message: "import another folder through its index.ts" };
-    return {
-      files: [`src/${folder}/**`],
-      rules: {
-        "no-restricted-imports": [
-          "error",
-          {
-            patterns: [
-              ...(forbidden.length > 0 ? [upwards] : []),
-              ...(folder === "demo" ? [] : [served]),
-              ...(folder === "cli" ? [secrets] : []),
-              sideways,
-            ],
-          },
-        ],
-      },
-    };
-  }),
-);
+function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
+  const forbidden = [...folders, "testing", "examples"].filter((other) => other !== folder && !allowed.includes(other));
+  const upwards = { regex: importOf(folder, forbidden), message: "import only from lower layers (layers.json)" };
+  const inside = {
+    // Any file but index.ts. The linter's regular expressions have no lookahead.
+    regex: importOf(folder, allowed, "([^i]|i[^n]|in[^d]|ind[^e]|inde[^x]|index[^.])"),
+    message: "import another folder through its index.ts",
+  };
+  const secrets = {
+    regex: importOf(folder, ["runtime/kube"]),
+    importNames: ["loadCluster"],
+    message: "use loadClusterWithoutSecrets, which never reads Secrets",
+  };
+  // Deprecated exports name things that their folders no longer offer to others.
+  const throughIndex = allowed.length > 0 && folder !== "runtime/deprecated";
+  const patterns = [upwards, ...(throughIndex ? [inside] : []), ...(folder === "cli" ? [secrets] : [])];
+  return { files: [`src/${folder}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
+}
+
+const layerRules: OxlintOverride[] = [
+  ...folders.map((folder, level) =>
+    layerRule(folder, [...folders.slice(level + 1), ...(folder === "demo" ? ["testing"] : [])]),
+  ),
+  // The embedded API server stands beside the stack.
+  layerRule("testing", ["runtime/kube", "runtime/base"]),
+];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: ["typescript", "unicorn", "oxc", "import", "promise", "node"],

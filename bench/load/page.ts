@@ -1,7 +1,8 @@
 import { Gauge, Registry } from "prom-client";
 import type { LabelValues, MetricDefinition } from "../../src/runtime/base/index.ts";
 import { ExpositionParser, type Sample } from "../../src/monitor/targets/index.ts";
-import { catalog, PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import { median } from "../benchmark.ts";
 
 const ROUNDS = 21;

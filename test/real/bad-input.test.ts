@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { Informer, type InformerStatus } from "../../src/runtime/cache/index.ts";
 import { defineResource, KubeClient, loadCluster, type Resource, resources } from "../../src/runtime/kube/index.ts";
-import { catalog, PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import {
   Authority,
   type ClusterAccess,

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Controller, ControllerGroup } from "../../src/runtime/controller/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
-import { catalog, PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

@@ -1,7 +1,5 @@
 import type { MetricDefinition } from "../../runtime/base/index.ts";
 import { checks, jobFailed } from "../checks/index.ts";
-import { cronJobMetrics } from "../cronjobs/index.ts";
-import { delayMetrics } from "../controllers/index.ts";
 
 const ids = checks.map(({ id }) => id);
 const reasons = [...new Set(checks.flatMap((check) => Object.keys(check.reasons)))];
@@ -93,6 +91,4 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   silencedObjects,
   checkThreshold,
   lookupsTotal,
-  ...cronJobMetrics,
-  ...delayMetrics,
 ];

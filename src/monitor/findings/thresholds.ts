@@ -1,6 +1,5 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject, LabelMatcher } from "../../runtime/kube/index.ts";
-import type { ClusterView } from "../objects/index.ts";
 
 export type Severity = "info" | "warning" | "critical";
 
@@ -51,7 +50,7 @@ export function defaultThresholds({ id, thresholds }: CheckThresholds, rules: Th
 export function thresholdsFor(
   object: DeepReadonly<KubeObject>,
   { id, thresholds }: CheckThresholds,
-  cluster: Pick<ClusterView, "ownerOf">,
+  cluster: { ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined },
   rules: ThresholdRules,
 ): AgeThresholds {
   return override(thresholds, rules, ({ check, namespace, labels }) => {

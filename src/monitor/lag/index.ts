@@ -14,15 +14,4 @@ export { HeadSet } from "./head-set.ts";
 export { countBefore, type HeadPoint, type HeadRead, HeadTable, type HeadView, type ReadSource } from "./head-table.ts";
 export { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
 export { LocalCaches } from "./local-caches.ts";
-export {
-  headMetrics,
-  type LagLabels,
-  lagMetrics,
-  publishLag,
-  retractLag,
-  targetMetrics,
-  targetRestartsTotal,
-  targetScrapeFailuresTotal,
-  targetStaleSyncSkipsTotal,
-  targetUp,
-} from "./metrics.ts";
+export { headMetrics, type LagLabels, lagMetrics, publishLag, retractLag } from "./metrics.ts";

@@ -1,6 +1,5 @@
 import type { Family, Gauge, LabelValues, Meter, MetricDefinition } from "../../runtime/base/index.ts";
 import { LAG_STATES, type LagStatus } from "./cache-lag.ts";
-import { SCRAPE_REASONS } from "../targets/index.ts";
 
 export const headResourceVersion: MetricDefinition<"group" | "version" | "resource"> = {
   name: "stalewatch_head_resource_version",
@@ -86,42 +85,3 @@ function set(family: Family<CacheLabel, Gauge>, labels: LagLabels, value: number
 function seconds(ms: number | undefined): number | undefined {
   return ms === undefined ? undefined : ms / 1_000;
 }
-
-export const targetUp: MetricDefinition<"target"> = {
-  name: "stalewatch_target_up",
-  type: "gauge",
-  help: "1 if the last scrape of the target succeeded, otherwise 0. Absent before the first scrape.",
-  labels: { target: "open" },
-  stability: "BETA",
-};
-
-export const targetScrapeFailuresTotal: MetricDefinition<"target" | "reason"> = {
-  name: "stalewatch_target_scrape_failures_total",
-  type: "counter",
-  help: "Total failed scrapes of the target by reason.",
-  labels: { target: "open", reason: SCRAPE_REASONS },
-  stability: "ALPHA",
-};
-
-export const targetRestartsTotal: MetricDefinition<"target"> = {
-  name: "stalewatch_target_restarts_total",
-  type: "counter",
-  help: "Total changes of the process behind the target's address: restarts or another replica.",
-  labels: { target: "open" },
-  stability: "ALPHA",
-};
-
-export const targetStaleSyncSkipsTotal: MetricDefinition<"target" | "controller" | "group" | "resource"> = {
-  name: "stalewatch_target_stale_sync_skips_total",
-  type: "counter",
-  help: "Total reconciles that the target's controllers skipped because a cache did not yet contain their latest writes.",
-  labels: { target: "open", controller: "open", group: "open", resource: "open" },
-  stability: "BETA",
-};
-
-export const targetMetrics: readonly MetricDefinition[] = [
-  targetUp,
-  targetScrapeFailuresTotal,
-  targetRestartsTotal,
-  targetStaleSyncSkipsTotal,
-];

@@ -1,11 +1,12 @@
 // targets/: scrapes other processes, and evaluates their caches.
 // Start with targets.ts.
 export { currentTargets, type TargetGroup } from "./groups.ts";
+export { targetMetrics } from "./metrics.ts";
 export { type PodSelection, podTargets } from "./pod-targets.ts";
 export { type PrometheusConnection, prometheusTargets, type Series } from "./prometheus-targets.ts";
 export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
-export { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
+export { ScrapeError } from "./scrape/errors.ts";
 export {
   type ExpositionLimits,
   ExpositionParser,

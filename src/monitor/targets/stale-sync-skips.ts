@@ -1,5 +1,5 @@
 import type { Meter } from "../../runtime/base/index.ts";
-import { targetStaleSyncSkipsTotal } from "../lag/index.ts";
+import { targetStaleSyncSkipsTotal } from "./metrics.ts";
 import type { StaleSyncSkips, TargetMetrics } from "./target-metrics.ts";
 
 type SkipLabels = Omit<StaleSyncSkips, "total">;

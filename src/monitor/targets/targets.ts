@@ -1,6 +1,6 @@
 import { messageOf, sleep, StalewatchError } from "../../runtime/base/index.ts";
 import type { KubeClient } from "../../runtime/kube/index.ts";
-import { targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "../lag/index.ts";
+import { targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import { currentTargets, type TargetGroup } from "./groups.ts";

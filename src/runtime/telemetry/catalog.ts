@@ -1,9 +1,7 @@
 import type { MetricDefinition } from "../base/index.ts";
 import { cacheMetrics } from "../cache/index.ts";
 import { controllerMetrics, workqueueMetrics } from "../controller/index.ts";
-import { jobsMetrics } from "../../monitor/evaluation/index.ts";
 import { kubeMetrics } from "../kube/index.ts";
-import { headMetrics, lagMetrics, targetMetrics } from "../../monitor/lag/index.ts";
 import { patternsMetrics } from "../patterns/index.ts";
 import { tuningMetrics } from "../tuning/index.ts";
 
@@ -23,18 +21,14 @@ export const seriesDropped: MetricDefinition<"family"> = {
   stability: "ALPHA",
 };
 
-/** All metric families. Each folder declares those that it records. */
-export const catalog: readonly MetricDefinition[] = [
+/** The metric families of the library. Each folder declares those that it records. */
+export const libraryMetrics: readonly MetricDefinition[] = [
   buildInfo,
   seriesDropped,
   ...kubeMetrics,
-  ...headMetrics,
   ...cacheMetrics,
   ...workqueueMetrics,
   ...patternsMetrics,
   ...controllerMetrics,
   ...tuningMetrics,
-  ...lagMetrics,
-  ...targetMetrics,
-  ...jobsMetrics,
 ];

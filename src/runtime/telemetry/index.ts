@@ -1,7 +1,7 @@
 // telemetry/: the metric catalog, and adapters for Prometheus, OpenTelemetry and logs.
 // Start with catalog.ts.
 export type { AttachedRegistry } from "./attached-registries.ts";
-export { catalog } from "./catalog.ts";
+export { libraryMetrics } from "./catalog.ts";
 export { createLog, type LogFormat, type LogLevel } from "./log.ts";
 export { PrometheusMeter, type PrometheusMeterOptions } from "./prometheus-meter.ts";
 export { type OpenTelemetry, startOpenTelemetry } from "./otel.ts";
