@@ -52,7 +52,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   ignorePatterns: ["dist/**", "node_modules/**", "test/deprecated/job-runner/**"],
   rules: {
     "import/no-default-export": "error",
-    "import/no-cycle": "error",
+    "import/no-cycle": ["error", { ignoreTypes: false }],
     "oxc/no-barrel-file": "off",
     "no-await-in-loop": "off",
     "no-underscore-dangle": "off",

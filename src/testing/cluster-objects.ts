@@ -1,8 +1,8 @@
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
-import type { ServedResource, ResourceRef, ResourceRegistry } from "./storage/served-resource.ts";
-import type { ChangeType, Store, StoredObject } from "./storage/store.ts";
+import type { ResourceRef, ResourceRegistry, ServedResource, StoredObject } from "./storage/served-resource.ts";
+import type { ChangeType, Store } from "./storage/store.ts";
 import { copyJson } from "./storage/values.ts";
 
 /** Names a resource type and carries the TypeScript type of its objects. Every `Resource<T>` is one. */

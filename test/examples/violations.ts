@@ -1,5 +1,6 @@
 import { controllerOf, type Job, resources } from "stalewatch";
 import { isFinishedJob, isFinishedPod } from "stalewatch/patterns";
+import type { EmbeddedCluster } from "stalewatch/testing";
 import {
   BLOCK_MOVE,
   FINALIZER,
@@ -8,7 +9,15 @@ import {
   type TerraformRun,
   terraformRuns,
 } from "../../examples/job-runner/terraform-run.ts";
-import type { Infrastructure } from "./infrastructure.ts";
+
+/** What the rules read of the infrastructure. Names are those of runs. */
+interface Infrastructure {
+  readonly cluster: EmbeddedCluster;
+  run(name: string): TerraformRun | undefined;
+  jobs(name?: string): Job[];
+  active(name: string): Job[];
+  hasState(name: string): boolean;
+}
 
 const { jobs, pods } = resources;
 

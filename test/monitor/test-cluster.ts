@@ -1,5 +1,6 @@
 import { type ClusterView, Snapshot } from "../../src/monitor/objects/index.ts";
-import { type LastWords, lastWordsIn } from "../../src/monitor/objects/run-events.ts";
+import type { LastWords } from "../../src/monitor/objects/cluster-view.ts";
+import { lastWordsIn } from "../../src/monitor/objects/run-events.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
 
 /** A snapshot as checks see it. Remembers observed states between evaluations, as an evaluator does. */

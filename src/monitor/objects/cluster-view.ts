@@ -14,8 +14,6 @@ import {
   type Shape,
   type Time,
 } from "../../runtime/kube/index.ts";
-import type { PodFailure } from "./pod-failure.ts";
-import type { LastWords } from "./run-events.ts";
 
 /** Fields of a Node that show whether its kubelet is alive. */
 export interface Node extends KubeObject {
@@ -162,6 +160,38 @@ export interface ClusterView {
   unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number;
   /** Like `unchangedSince`, but for a dump returns `now`, not the earliest possible time. */
   seenSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number;
+}
+
+/** Why a pod or one of its containers failed. Small enough to keep after the pod is deleted. All strings are safe to print. */
+export interface PodFailure {
+  readonly pod: string;
+  /** Wall time in milliseconds, 0 if unknown. */
+  readonly atMs: number;
+  /** Set if Kubernetes has stopped or rejected the pod. That explains how its containers ended. */
+  readonly stopped: { readonly reason: string; readonly message: string } | undefined;
+  readonly container: ContainerFailure | undefined;
+}
+
+export interface ContainerFailure {
+  readonly name: string;
+  readonly atMs: number;
+  readonly exitCode: number;
+  /** The kubelet's reason, such as `OOMKilled`. */
+  readonly reason: string;
+  /** The end of what the container wrote. May contain secrets. */
+  readonly terminationMessage: string;
+  /** The container has started again since then. */
+  readonly previous: boolean;
+}
+
+/** What an event says about the end of a Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
+export interface LastWords {
+  /** `notCreated`: the Job got no pod. `killed`: a container failed a probe. */
+  readonly fate: "evicted" | "notStarted" | "notCreated" | "killed";
+  /** The pod, or the Job for `notCreated`. */
+  readonly about: string;
+  readonly reason: string;
+  readonly message: string;
 }
 
 /** Why an answer is unknown and may soon be known. */

@@ -4,9 +4,11 @@ export { annotationNames } from "./annotations.ts";
 export {
   type ClusterView,
   type Gap,
+  type LastWords,
   lookupResources,
   type Node,
   type ObjectReader,
+  type PodFailure,
   type Workload,
 } from "./cluster-view.ts";
 export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./container-exit.ts";
@@ -106,7 +108,7 @@ export {
   LOOKUP_AFTER_MS,
   SLOW_WORK_MS,
 } from "./pod-events.ts";
-export { failureOf, laterFailure, type PodFailure } from "./pod-failure.ts";
+export { failureOf, laterFailure } from "./pod-failure.ts";
 export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod-step.ts";
 export {
   byName,
@@ -135,15 +137,7 @@ export {
   rejectionOf,
   templateStep,
 } from "./rejected-pods.ts";
-export {
-  EVENTS_SETTLE_MS,
-  evictionsOf,
-  type LastWords,
-  lastWordsIn,
-  ROUTINE_REASONS,
-  stemOf,
-  stemOfEvent,
-} from "./run-events.ts";
+export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, stemOfEvent } from "./run-events.ts";
 export { namePrefixOf, seriesOf } from "./series.ts";
 export { Snapshot } from "./snapshot.ts";
 export { describeStep } from "./step-text.ts";

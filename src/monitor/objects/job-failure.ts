@@ -3,8 +3,7 @@ import type { Condition, DeepReadonly, Job, Pod } from "../../runtime/kube/index
 import { nameOf, type NextStep, quoted, type RawFinding, readEvents, shell } from "../findings/index.ts";
 import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "./container-exit.ts";
 import { isDeleting } from "./job.ts";
-import type { ContainerFailure, PodFailure } from "./pod-failure.ts";
-import type { LastWords } from "./run-events.ts";
+import type { ContainerFailure, LastWords, PodFailure } from "./cluster-view.ts";
 
 /** What is known about a failed Job. */
 export interface JobFailure {

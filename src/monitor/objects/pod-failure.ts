@@ -1,30 +1,9 @@
 import { compareText } from "../../runtime/base/index.ts";
 import type { ContainerStatus, DeepReadonly, Pod } from "../../runtime/kube/index.ts";
 import { quoted, sinceOf } from "../findings/index.ts";
+import type { ContainerFailure, PodFailure } from "./cluster-view.ts";
 import { conditionOf } from "./job.ts";
 import { endOf, isNativeSidecar } from "./pod.ts";
-
-/** Why a pod or one of its containers failed. Small enough to keep after the pod is deleted. All strings are safe to print. */
-export interface PodFailure {
-  readonly pod: string;
-  /** Wall time in milliseconds, 0 if unknown. */
-  readonly atMs: number;
-  /** Set if Kubernetes has stopped or rejected the pod. That explains how its containers ended. */
-  readonly stopped: { readonly reason: string; readonly message: string } | undefined;
-  readonly container: ContainerFailure | undefined;
-}
-
-export interface ContainerFailure {
-  readonly name: string;
-  readonly atMs: number;
-  readonly exitCode: number;
-  /** The kubelet's reason, such as `OOMKilled`. */
-  readonly reason: string;
-  /** The end of what the container wrote. May contain secrets. */
-  readonly terminationMessage: string;
-  /** The container has started again since then. */
-  readonly previous: boolean;
-}
 
 /** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
 export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {

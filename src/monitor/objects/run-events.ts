@@ -1,20 +1,11 @@
 import type { DeepReadonly, Event, Job } from "../../runtime/kube/index.ts";
 import { firstSeen, quoted } from "../findings/index.ts";
+import type { LastWords } from "./cluster-view.ts";
 import { explainsExit } from "./container-exit.ts";
 import { createdMs, finishedSince } from "./job.ts";
 import { gistOf, lastMs, latestFirst } from "./pod-events.ts";
 
 type Events = readonly DeepReadonly<Event>[];
-
-/** What an event says about the end of a Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
-export interface LastWords {
-  /** `notCreated`: the Job got no pod. `killed`: a container failed a probe. */
-  readonly fate: "evicted" | "notStarted" | "notCreated" | "killed";
-  /** The pod, or the Job for `notCreated`. */
-  readonly about: string;
-  readonly reason: string;
-  readonly message: string;
-}
 
 /** Events about a finished Job and its pods have arrived by then. */
 export const EVENTS_SETTLE_MS: number = 2 * 60_000;

@@ -1,3 +1,4 @@
+import type { Env, Transport } from "../base/index.ts";
 import type { DeepReadonly, KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Resource } from "./resource.ts";
 
@@ -164,4 +165,28 @@ export interface Writer {
   ): Promise<Live<T> | undefined>;
   /** Deletes the selected objects, and returns their metadata from before. If it rejects, some may have been deleted. */
   deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]>;
+}
+
+/** A connection to one API server. Close or dispose of it after use. */
+export interface Cluster extends AsyncDisposable {
+  /** URL of the API server, without credentials. */
+  readonly server: string;
+  /** Undefined in a pod, which has no kubeconfig. */
+  readonly contextName: string | undefined;
+  /** Namespace of the context or of the pod. Defaults to "default". */
+  readonly namespace: string;
+  /** Where its configuration comes from. `embedded` is the API server of `stalewatch/testing`. */
+  readonly source: "kubeconfig" | "pod" | "embedded";
+  /** @deprecated Use `source === "pod"`. */
+  readonly inCluster?: boolean;
+  readonly transport: Transport;
+  close(): Promise<void>;
+}
+
+export interface LoadClusterOptions {
+  /** Path of a kubeconfig. Defaults to the files in KUBECONFIG, the service account of the pod, or ~/.kube/config. */
+  kubeconfig?: string;
+  /** Defaults to the current context. */
+  context?: string;
+  env?: Partial<Env>;
 }

@@ -1,37 +1,7 @@
-import {
-  type Env,
-  resolveEnv,
-  StalewatchError,
-  type Transport,
-  withAliases,
-  withoutCredentials,
-} from "../base/index.ts";
+import { resolveEnv, StalewatchError, withAliases, withoutCredentials } from "../base/index.ts";
+import type { Cluster, LoadClusterOptions } from "./api.ts";
 import { CredentialPlugin } from "./credential-plugin.ts";
 import { Credentials } from "./credentials.ts";
-
-/** A connection to one API server. Close or dispose of it after use. */
-export interface Cluster extends AsyncDisposable {
-  /** URL of the API server, without credentials. */
-  readonly server: string;
-  /** Undefined in a pod, which has no kubeconfig. */
-  readonly contextName: string | undefined;
-  /** Namespace of the context or of the pod. Defaults to "default". */
-  readonly namespace: string;
-  /** Where its configuration comes from. `embedded` is the API server of `stalewatch/testing`. */
-  readonly source: "kubeconfig" | "pod" | "embedded";
-  /** @deprecated Use `source === "pod"`. */
-  readonly inCluster?: boolean;
-  readonly transport: Transport;
-  close(): Promise<void>;
-}
-
-export interface LoadClusterOptions {
-  /** Path of a kubeconfig. Defaults to the files in KUBECONFIG, the service account of the pod, or ~/.kube/config. */
-  kubeconfig?: string;
-  /** Defaults to the current context. */
-  context?: string;
-  env?: Partial<Env>;
-}
 
 /**
  * Loads the configuration of a cluster, like controller-runtime. Does not connect to it yet. Throws `KUBECONFIG_NOT_FOUND`,

@@ -2,6 +2,7 @@
 // Start with resources.ts (types), api.ts (what a client can do) and client.ts.
 export type {
   CallOptions,
+  Cluster,
   DeleteCollectionOptions,
   DeleteOptions,
   Draft,
@@ -10,6 +11,7 @@ export type {
   ListPage,
   Live,
   LiveReader,
+  LoadClusterOptions,
   Patch,
   PatchOptions,
   Scope,
@@ -21,7 +23,7 @@ export type {
 } from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient } from "./client.ts";
-export { type Cluster, loadCluster, type LoadClusterOptions } from "./cluster.ts";
+export { loadCluster } from "./cluster.ts";
 export { describeNotServed, type DiscoveredResource, findServed, isWatchable, whenServed } from "./discovery.ts";
 export {
   ApiError,

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { fileProblem, messageOf, oneLine, StalewatchError, yamlProblem } from "../base/index.ts";
-import type { Cluster, LoadClusterOptions } from "./cluster.ts";
+import type { Cluster, LoadClusterOptions } from "./api.ts";
 import type { PluginOptions } from "./credential-plugin.ts";
 
 export interface SelectedCluster extends Pick<Cluster, "server" | "contextName" | "namespace" | "source"> {

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
-import { type Cluster, loadCluster, type LoadClusterOptions } from "./cluster.ts";
+import type { Cluster, LoadClusterOptions } from "./api.ts";
+import { loadCluster } from "./cluster.ts";
 import { ApiError } from "./errors.ts";
 import { collectionPath } from "./requests.ts";
 import type { Resource } from "./resource.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { RequestListener } from "node:http";
 import { BoundedMap, messageOf, oneLine, withTimeout } from "../base/index.ts";
 import { defineResource, isForbidden, type KubeObject, type Resource, type Writer } from "../kube/index.ts";
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 import { createApp, sendError } from "./express.ts";
 
 /** Creates reviews in the API server. */

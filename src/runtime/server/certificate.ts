@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createSecureContext, type SecureContextOptions, type Server } from "node:tls";
 import { fileProblem, messageOf, StalewatchError, type Timer } from "../base/index.ts";
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 import { type KeyPair, selfSignedPair } from "./self-signed.ts";
 
 export interface CertificateOptions {

@@ -1,4 +1,4 @@
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 
 type Reason = "too many connections" | "too many pipelined requests" | "client reads too slowly";
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 
 /** A Prometheus pair, the kubelet and a person with curl need about five. */

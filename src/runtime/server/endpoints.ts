@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import type { Cluster } from "../kube/index.ts";
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 import { Authorizer, type Reviewer } from "./authorizer.ts";
 import { ServingCertificate } from "./certificate.ts";
 import { rejectForeignHosts } from "./hosts.ts";

@@ -2,7 +2,7 @@
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from "express";
 import helmet from "helmet";
 import { type Env, messageOf } from "../base/index.ts";
-import type { ErrorAnswer } from "../status/index.ts";
+import type { ErrorAnswer } from "./api.ts";
 
 /** Responses are data: browsers must not run, embed or cache them. */
 const securityHeaders: express.RequestHandler = helmet({

@@ -1,7 +1,7 @@
 import type { RequestListener } from "node:http";
 import type { Request, Response } from "express";
 import { endsWithin, formatDuration, messageOf, oneLine } from "../base/index.ts";
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 import { createApp, queryValues } from "./express.ts";
 
 export interface HealthCheck {

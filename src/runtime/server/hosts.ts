@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener } from "node:http";
 import { isIP } from "node:net";
-import type { AppEnv } from "./metrics-app.ts";
+import type { AppEnv } from "./api.ts";
 import { createApp, sendError } from "./express.ts";
 
 /**

@@ -5,5 +5,6 @@ export { defaultMetricsAddress, isSecured, Listeners, type ListenerUrls, type Me
 export { createApp, queryValues, sendError } from "./express.ts";
 export { type CheckResult, healthApp, type HealthCheck, type HealthChecks, standardChecks } from "./health-app.ts";
 export { isLoopback, Listener, type ListenerOptions, parseBindAddress } from "./listener.ts";
-export { type AppEnv, metricsApp } from "./metrics-app.ts";
+export type { AppEnv } from "./api.ts";
+export { metricsApp } from "./metrics-app.ts";
 export { Pages } from "./response-cache.ts";

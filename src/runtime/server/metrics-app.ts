@@ -1,14 +1,7 @@
 import type { RequestListener } from "node:http";
-import type { Env } from "../base/index.ts";
+import type { AppEnv, Page } from "./api.ts";
 import { createApp } from "./express.ts";
 import { Pages } from "./response-cache.ts";
-
-export interface Page {
-  readonly contentType: string;
-  readonly body: Buffer;
-}
-
-export type AppEnv = Pick<Env, "clock" | "log">;
 
 /** Both methods get the Accept header of a request. Headers with the same content type may share a page. */
 export interface MetricsSource {

@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { sleep } from "../base/index.ts";
-import type { AppEnv, Page } from "./metrics-app.ts";
+import type { AppEnv, Page } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 import { sendError } from "./express.ts";
 

@@ -245,8 +245,3 @@ export interface IntervalView {
   /** Time from when requeues were due until their reconciles started. Null before the first. */
   readonly latenessSeconds: { readonly mean: number; readonly max: number } | null;
 }
-
-/** Any error response. */
-export interface ErrorAnswer {
-  readonly error: { readonly code: string; readonly message: string };
-}

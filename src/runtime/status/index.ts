@@ -5,7 +5,6 @@ export type {
   CacheView,
   CronJobsAnswer,
   DelayView,
-  ErrorAnswer,
   JobsAnswer,
   LateRequeuesView,
   QueuesAnswer,

@@ -10,8 +10,7 @@ import {
   managersOf,
   united,
 } from "../storage/managed-fields.ts";
-import type { ServedResource } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import { copyJson, type Fields, isMap } from "../storage/values.ts";
 import { readBody, typedObject } from "./body.ts";
 import type { ServerRequest, Target } from "./request.ts";

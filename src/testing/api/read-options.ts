@@ -1,8 +1,7 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
 import { type FieldRequirement, parseFieldSelector, parseLabelSelector } from "../../runtime/kube/index.ts";
 import { badRequest, invalidOptions, StatusError } from "../errors.ts";
-import type { FieldCause, ServedResource } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import type { FieldCause, ServedResource, StoredObject } from "../storage/served-resource.ts";
 
 /** Options of a list or watch request. */
 export interface ReadOptions {

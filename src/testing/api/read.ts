@@ -1,13 +1,14 @@
 import { keyOf } from "../../runtime/kube/index.ts";
 import { badRequest, expired, notFound, StatusError, tooLargeVersion } from "../errors.ts";
-import type { ServedResource } from "../storage/served-resource.ts";
-import type { Store, StoredObject } from "../storage/store.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
+import type { Store } from "../storage/store.ts";
 import type { Replica } from "../watching/replica.ts";
 import type { WatchSetup, WatchStream } from "../watching/watch-stream.ts";
 import type { Codec, ListMeta } from "../wire/codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { invalidListVersion, type ReadOptions, type Selection, invalidVersion } from "./read-options.ts";
-import type { Backend, ServerRequest, ServerResponse, Target } from "./request.ts";
+import type { Backend } from "./backend.ts";
+import type { ServerRequest, ServerResponse, Target } from "./request.ts";
 
 /** Gets one object: from the store, or from the replica's cache if the request has a resourceVersion. */
 export async function readOne(

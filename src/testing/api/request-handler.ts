@@ -2,14 +2,14 @@ import { noSuchResource, StatusError } from "../errors.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
-import { review } from "./access.ts";
+import { review } from "./reviews.ts";
 import { discover } from "./discovery.ts";
 import { readOptions, selectionOf } from "./read-options.ts";
 import { list, readOne, watch } from "./read.ts";
+import type { Backend } from "./backend.ts";
 import {
   type ApiPath,
   requestedVerb,
-  type Backend,
   streamPieces,
   parseApiPath,
   type ServerRequest,

@@ -1,13 +1,6 @@
-import type { Clock, Random } from "../../runtime/base/index.ts";
 import { methodNotAllowed, noSuchResource } from "../errors.ts";
-import type { RequestFaults } from "../faults/request-faults.ts";
-import type { ObjectDeleter } from "../storage/object-deleter.ts";
-import type { ObjectWriter } from "../storage/object-writer.ts";
-import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
-import type { Store } from "../storage/store.ts";
+import type { ServedResource } from "../storage/served-resource.ts";
 import type { Replica } from "../watching/replica.ts";
-import type { WatchSetup, WatchStream } from "../watching/watch-stream.ts";
-import type { AccessRules } from "./access.ts";
 import { isWatch } from "./read-options.ts";
 
 /** An HTTP request, from a socket or the in-process transport. */
@@ -26,23 +19,6 @@ export interface ServerResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
-}
-
-/** The services that request handlers use. */
-export interface Backend {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly store: Store;
-  readonly resources: ResourceRegistry;
-  readonly writer: ObjectWriter;
-  readonly deleter: ObjectDeleter;
-  readonly access: AccessRules;
-  readonly faults: RequestFaults;
-  /** User names by bearer token. */
-  readonly users: ReadonlyMap<string, string>;
-  /** Records an event that no timer or request announces. */
-  noteActivity(): void;
-  openWatch(setup: WatchSetup): WatchStream;
 }
 
 export type Verb = "get" | "list" | "watch" | "create" | "update" | "patch" | "delete" | "deletecollection";

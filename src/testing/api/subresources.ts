@@ -1,12 +1,12 @@
 import { keyOf } from "../../runtime/kube/index.ts";
 import { invalid, methodNotAllowed, notFound } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";
-import { type ServedResource, servedResource } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import { type ServedResource, servedResource, type StoredObject } from "../storage/served-resource.ts";
 import { randomUid, timestamp } from "../storage/values.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
 import { readObject } from "./body.ts";
-import type { Backend, ServerRequest, ServerResponse, Target, Verb } from "./request.ts";
+import type { Backend } from "./backend.ts";
+import type { ServerRequest, ServerResponse, Target, Verb } from "./request.ts";
 import { optionsOf, patching, refOf, replacement } from "./write.ts";
 
 interface Subresource {

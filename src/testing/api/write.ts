@@ -3,8 +3,7 @@ import { badRequest, conflict, invalid, invalidOptions, notFound, StatusError } 
 import { changedFields } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
-import type { ServedResource } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import { copyJson } from "../storage/values.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { deleteOptionsShape } from "../wire/shapes.ts";
@@ -12,14 +11,8 @@ import { APPLY, applyTo, readApplied } from "./apply.ts";
 import { checkMetadata, mediaTypeOf, readBody, readObject } from "./body.ts";
 import { applyPatchBody } from "./patch.ts";
 import { selectionOf } from "./read-options.ts";
-import {
-  type ApiPath,
-  type Backend,
-  streamPieces,
-  type ServerRequest,
-  type ServerResponse,
-  type Target,
-} from "./request.ts";
+import type { Backend } from "./backend.ts";
+import { type ApiPath, streamPieces, type ServerRequest, type ServerResponse, type Target } from "./request.ts";
 
 /** Handles POST, PUT and PATCH of one object. */
 export function writeOne(backend: Backend, request: ServerRequest, target: Target): ServerResponse {

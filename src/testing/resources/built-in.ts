@@ -1,5 +1,9 @@
-import { type ServedResource, servedResource, type ResourceRules } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import {
+  type ResourceRules,
+  type ServedResource,
+  servedResource,
+  type StoredObject,
+} from "../storage/served-resource.ts";
 import { objectShapes } from "../wire/shapes.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, textOf } from "./fields.ts";
 import { cronJobRules, jobRules } from "./jobs.ts";

@@ -1,8 +1,7 @@
 import type { Fields } from "../storage/values.ts";
 import { isDeepStrictEqual } from "node:util";
 import { formatDuration } from "../../runtime/base/index.ts";
-import type { FieldCause, ResourceRules } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import type { FieldCause, ResourceRules, StoredObject } from "../storage/served-resource.ts";
 import { defaults, fieldsOf, immutable, itemsOf, mapAt, numberOf, required, textOf } from "./fields.ts";
 import { defaultPodSpec, validatePodSpec } from "./pods.ts";
 

@@ -1,6 +1,5 @@
 import type { Fields } from "../storage/values.ts";
-import type { FieldCause, ResourceRules } from "../storage/served-resource.ts";
-import type { StoredObject } from "../storage/store.ts";
+import type { FieldCause, ResourceRules, StoredObject } from "../storage/served-resource.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, numberOf, required, textOf } from "./fields.ts";
 
 const DEFAULT_GRACE_SECONDS = 30;

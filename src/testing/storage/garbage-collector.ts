@@ -2,8 +2,8 @@ import type { Clock } from "../../runtime/base/index.ts";
 import { keyOf, type OwnerReference } from "../../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
-import type { ServedResource, ResourceRegistry } from "./served-resource.ts";
-import type { Change, Store, StoredObject } from "./store.ts";
+import type { ResourceRegistry, ServedResource, StoredObject } from "./served-resource.ts";
+import type { Change, Store } from "./store.ts";
 
 interface Services {
   readonly clock: Clock;

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { partsOf, pathOfPart } from "./field-schema.ts";
-import type { ServedResource } from "./served-resource.ts";
-import type { StoredObject } from "./store.ts";
+import type { ServedResource, StoredObject } from "./served-resource.ts";
 import type { Fields } from "./values.ts";
 
 /** A set of fields in the format FieldsV1. The key "." represents a list item itself. */

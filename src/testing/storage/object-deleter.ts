@@ -1,8 +1,8 @@
 import type { Clock } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { notFound, preconditionFailed } from "../errors.ts";
-import type { ServedResource } from "./served-resource.ts";
-import type { Store, StoredMeta, StoredObject } from "./store.ts";
+import type { ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
+import type { Store } from "./store.ts";
 import { timestamp } from "./values.ts";
 
 export interface DeleteOptions {

@@ -3,8 +3,8 @@ import type { Clock, Random } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { alreadyExists, badRequest, conflict, invalid, notFound, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
-import type { FieldCause, ServedResource } from "./served-resource.ts";
-import type { Store, StoredMeta, StoredObject } from "./store.ts";
+import type { FieldCause, ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
+import type { Store } from "./store.ts";
 import { checkName, randomSuffix, randomUid, timestamp } from "./values.ts";
 
 export interface WriteOptions extends ManagedWrite {

@@ -1,6 +1,15 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
-import type { Shape } from "../../runtime/kube/index.ts";
-import type { StoredObject } from "./store.ts";
+import type { ObjectMeta, Shape } from "../../runtime/kube/index.ts";
+
+/** A stored object, without `apiVersion` and `kind`. Immutable once stored. */
+export interface StoredObject {
+  readonly metadata: StoredMeta;
+  readonly [field: string]: unknown;
+}
+
+export interface StoredMeta extends ObjectMeta {
+  managedFields?: object[];
+}
 
 /** One reason for a validation error, as in `Status.details.causes`. */
 export interface FieldCause {

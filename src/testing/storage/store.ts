@@ -1,6 +1,5 @@
 import type { Clock } from "../../runtime/base/index.ts";
-import type { ObjectMeta } from "../../runtime/kube/index.ts";
-import type { ServedResource } from "./served-resource.ts";
+import type { ServedResource, StoredObject } from "./served-resource.ts";
 
 export interface StoreOptions {
   clock: Clock;
@@ -149,16 +148,6 @@ export class Store {
     }
     return undone;
   }
-}
-
-/** A stored object, without `apiVersion` and `kind`. Immutable once stored. */
-export interface StoredObject {
-  readonly metadata: StoredMeta;
-  readonly [field: string]: unknown;
-}
-
-export interface StoredMeta extends ObjectMeta {
-  managedFields?: object[];
 }
 
 export type ChangeType = "ADDED" | "MODIFIED" | "DELETED";

@@ -1,6 +1,5 @@
 import type { Random } from "../../runtime/base/index.ts";
-import type { FieldCause } from "./served-resource.ts";
-import type { StoredMeta } from "./store.ts";
+import type { FieldCause, StoredMeta } from "./served-resource.ts";
 
 /** Untyped JSON. */
 export type Fields = Record<string, unknown>;

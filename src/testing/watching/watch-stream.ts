@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "../../runtime/base/index.ts";
 import type { Selection } from "../api/read-options.ts";
 import { type ApiStatus, connectionReset } from "../errors.ts";
-import type { ServedResource } from "../storage/served-resource.ts";
-import type { Change, ChangeType, Store, StoredObject } from "../storage/store.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
+import type { Change, ChangeType, Store } from "../storage/store.ts";
 import { ByteStream, bytesOf, type Chunk } from "../wire/byte-stream.ts";
 import type { Codec } from "../wire/codec.ts";
 import type { Replica } from "./replica.ts";

@@ -1,6 +1,6 @@
 import type { ApiStatus } from "../errors.ts";
-import type { ServedResource } from "../storage/served-resource.ts";
-import type { ChangeType, StoredObject } from "../storage/store.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
+import type { ChangeType } from "../storage/store.ts";
 
 export interface ListMeta {
   readonly resourceVersion: string;

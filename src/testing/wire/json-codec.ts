@@ -1,7 +1,7 @@
 import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import type { ApiStatus } from "../errors.ts";
-import type { Column, ServedResource } from "../storage/served-resource.ts";
-import type { ChangeType, StoredObject } from "../storage/store.ts";
+import type { Column, ServedResource, StoredObject } from "../storage/served-resource.ts";
+import type { ChangeType } from "../storage/store.ts";
 import { type Codec, INITIAL_EVENTS_END, ITEMS_PER_PIECE, type ListMeta } from "./codec.ts";
 
 const encoder = new TextEncoder();

@@ -1,8 +1,8 @@
 import { type Fields } from "../storage/values.ts";
 import type { Field, Shape } from "../../runtime/kube/index.ts";
 import type { ApiStatus } from "../errors.ts";
-import type { ServedResource } from "../storage/served-resource.ts";
-import type { ChangeType, StoredObject } from "../storage/store.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
+import type { ChangeType } from "../storage/store.ts";
 import { type Codec, INITIAL_EVENTS_END, ITEMS_PER_PIECE, type ListMeta } from "./codec.ts";
 import { ReverseWriter } from "./protobuf-writer.ts";
 import { listMetaShape, metadataOnlyShape, statusShape } from "./shapes.ts";

@@ -1,4 +1,4 @@
-import type { LoadNamespace } from "./load.ts";
+import type { LoadNamespace } from "./load-namespace.ts";
 import type { PodStep } from "../harness/index.ts";
 
 /** A Job that finishes or is deleted within three minutes. */

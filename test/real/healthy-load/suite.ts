@@ -3,7 +3,8 @@ import { clusterTools, describeReal, eventually, type Json, pause, RealCluster, 
 import { endOf } from "../jobs.ts";
 import { deployedPermissions, type Finding } from "../stuck-jobs/findings.ts";
 import { lives } from "./lives.ts";
-import { JOBS, load, LoadNamespace } from "./load.ts";
+import { LoadNamespace } from "./load-namespace.ts";
+import { JOBS, load } from "./load.ts";
 
 interface Answer {
   readonly objects: Readonly<Record<string, number>>;

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import type { TargetsAnswer } from "../../../src/runtime/status/index.ts";
 import { type Certificate, DelayingProxy, eventually, RealCluster, TcpProxy } from "../harness/index.ts";
 import { Changes, createWidgets } from "./changes.ts";
-import type { Fault } from "./faults.ts";
 import { ObservedSidecar } from "./observed-sidecar.ts";
 
 const USER = "system:serviceaccount:default:stalewatch";
@@ -134,4 +133,16 @@ export class FaultBed implements AsyncDisposable {
     await this.responses[Symbol.asyncDispose]();
     await this.cluster.stop();
   }
+}
+
+export interface Fault {
+  readonly name: string;
+  /** CI runs these, for 5 s each. */
+  readonly isQuick?: true;
+  /** Duration. Defaults to 20. */
+  readonly seconds?: number;
+  /** The sidecar connects through an HTTP proxy, or with a client certificate. By default, it uses a TCP proxy and a token. */
+  readonly connect?: "http" | "certificate";
+  readonly begin: (bed: FaultBed) => unknown;
+  readonly end: (bed: FaultBed) => unknown;
 }

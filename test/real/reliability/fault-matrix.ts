@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, pause, sampleOf } from "../harness/index.ts";
-import { FaultBed } from "./fault-bed.ts";
-import { type Fault, faults } from "./faults.ts";
+import { type Fault, FaultBed } from "./fault-bed.ts";
+import { faults } from "./faults.ts";
 import { printTable, type Table } from "./table.ts";
 
 const GOAL = { seconds: 30, logLines: 10 };

@@ -1,17 +1,5 @@
 import { createWidgets, deleteWidgets } from "./changes.ts";
-import type { FaultBed } from "./fault-bed.ts";
-
-export interface Fault {
-  readonly name: string;
-  /** CI runs these, for 5 s each. */
-  readonly isQuick?: true;
-  /** Duration. Defaults to 20. */
-  readonly seconds?: number;
-  /** The sidecar connects through an HTTP proxy, or with a client certificate. By default, it uses a TCP proxy and a token. */
-  readonly connect?: "http" | "certificate";
-  readonly begin: (bed: FaultBed) => unknown;
-  readonly end: (bed: FaultBed) => unknown;
-}
+import type { Fault } from "./fault-bed.ts";
 
 const HOUR = 3_600;
 
