@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { Agent, request } from "undici";
-import { fileProblem, messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import { isRecord, readBody } from "../../runtime/kube/index.ts";
+import { fileProblem, isRecord, messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
+import { readBody } from "../../runtime/kube/index.ts";
 import type { PrometheusConnection, Series } from "../../monitor/targets/index.ts";
 import { UsageError } from "../errors.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";

@@ -1,5 +1,4 @@
-import { messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import { isRecord } from "../../runtime/kube/index.ts";
+import { isRecord, messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
 import { UsageError } from "../errors.ts";
 
 /** 50,000 findings are smaller. */

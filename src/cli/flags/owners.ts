@@ -1,4 +1,4 @@
-import { omitUndefined } from "../../runtime/base/index.ts";
+import { isRecord, omitUndefined } from "../../runtime/base/index.ts";
 import {
   captfOwners,
   genericOwner,
@@ -6,7 +6,7 @@ import {
   type OwnerRules,
   type OwnerSchedule,
 } from "../../monitor/objects/index.ts";
-import { isRecord, isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
+import { isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
 import type { Flag, ParseContext } from "./definition.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 

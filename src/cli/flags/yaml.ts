@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { type Alias, isSeq, LineCounter, type Node, parseDocument, visit } from "yaml";
-import { fileProblem, messageOf, oneLine, StalewatchError, yamlProblem } from "../../runtime/base/index.ts";
-import { isRecord, type Json } from "../../runtime/kube/index.ts";
+import {
+  fileProblem,
+  isRecord,
+  type Json,
+  messageOf,
+  oneLine,
+  StalewatchError,
+  yamlProblem,
+} from "../../runtime/base/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
 
 /** Much more than any configuration needs. The parser uses a kilobyte for each level of nesting. */

@@ -1,4 +1,5 @@
-import { isRecord, JsonObjects, resources } from "../../runtime/kube/index.ts";
+import { isRecord } from "../../runtime/base/index.ts";
+import { JsonObjects, resources } from "../../runtime/kube/index.ts";
 import { annotationNames, type LastWords, type PodFailure } from "../objects/index.ts";
 import type { KeptFailure } from "./run-memory.ts";
 

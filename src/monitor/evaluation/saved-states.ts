@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, type Env, fileProblem, type Log, sleep } from "../../runtime/base/index.ts";
-import { isRecord } from "../../runtime/kube/index.ts";
+import { type Clock, type Env, fileProblem, isRecord, type Log, sleep } from "../../runtime/base/index.ts";
 import type { ObservedState, ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";

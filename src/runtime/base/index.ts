@@ -29,11 +29,13 @@ export {
   StalewatchError,
   yamlProblem,
 } from "./errors.ts";
+export { isRecord, type Json, parseJson } from "./json.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
 export {
   type Attributes,
   type Counter,
   type Family,
+  FieldsLog,
   type Gauge,
   type Histogram,
   type LabelValues,

@@ -109,3 +109,30 @@ export interface Log {
 }
 
 export const noopLog: Log = { debug() {}, info() {}, warn() {}, error() {} };
+
+/** Adds the same fields to every line. */
+export class FieldsLog implements Log {
+  readonly #log: Log;
+  readonly #fields: LogFields;
+
+  constructor(log: Log, fields: LogFields) {
+    this.#log = log;
+    this.#fields = fields;
+  }
+
+  debug(message: string, fields?: LogFields): void {
+    this.#log.debug(message, { ...this.#fields, ...fields });
+  }
+
+  info(message: string, fields?: LogFields): void {
+    this.#log.info(message, { ...this.#fields, ...fields });
+  }
+
+  warn(message: string, fields?: LogFields): void {
+    this.#log.warn(message, { ...this.#fields, ...fields });
+  }
+
+  error(message: string, fields?: LogFields): void {
+    this.#log.error(message, { ...this.#fields, ...fields });
+  }
+}

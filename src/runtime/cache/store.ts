@@ -1,9 +1,8 @@
-import { StalewatchError } from "../base/index.ts";
+import { isRecord, StalewatchError } from "../base/index.ts";
 import {
   compareVersions,
   controllerOf,
   type DeepReadonly,
-  isRecord,
   keyOf,
   type KubeObject,
   type ObjectRef,

@@ -1,6 +1,5 @@
-import { type Env, errorFields, isAbort, sleep } from "../base/index.ts";
+import { type Env, errorFields, FieldsLog, isAbort, sleep } from "../base/index.ts";
 import type { SweepContext } from "./api.ts";
-import { FieldsLog } from "./reconcile/tracing.ts";
 
 export interface SweeperOptions {
   readonly controller: string;

@@ -1,8 +1,7 @@
-import { requireKnownOptions, StalewatchError } from "../base/index.ts";
+import { isRecord, requireKnownOptions, StalewatchError } from "../base/index.ts";
 import type { DeleteCollectionOptions, ListOptions, Scope, WatchOptions } from "./api.ts";
 import { type Resource, resourceName } from "./resource.ts";
 import { parseFieldSelector } from "./selectors.ts";
-import { isRecord } from "./wire/json-reader.ts";
 
 type MethodName =
   | "cached"

@@ -1,4 +1,4 @@
-import { type Env, type ExchangeRequest, resolveEnv, type Transport } from "../base/index.ts";
+import { type Env, type ExchangeRequest, isRecord, resolveEnv, type Transport } from "../base/index.ts";
 import type {
   CallOptions,
   DeleteCollectionOptions,
@@ -43,7 +43,6 @@ import { readJson } from "./responses.ts";
 import { hideToken } from "./subresources.ts";
 import { watchEvents } from "./watch.ts";
 import { Codec } from "./wire/codec.ts";
-import { isRecord } from "./wire/json-reader.ts";
 import { ObjectDecoder } from "./wire/page-decoder.ts";
 
 export interface ClientOptions {

@@ -2,9 +2,8 @@ import type { Cluster } from "@kubernetes/client-node";
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { isatty } from "node:tty";
-import { type Env, omitUndefined, oneLine, type Timer } from "../base/index.ts";
+import { type Env, isRecord, omitUndefined, oneLine, type Timer } from "../base/index.ts";
 import { TransportFailure } from "./transport-failure.ts";
-import { isRecord } from "./wire/json-reader.ts";
 
 /** The `exec` section of a user in a kubeconfig. */
 export interface ExecConfig {

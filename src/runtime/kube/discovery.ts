@@ -1,8 +1,7 @@
-import { type Clock, messageOf, similarName, sleep } from "../base/index.ts";
+import { type Clock, isRecord, type Json, messageOf, similarName, sleep } from "../base/index.ts";
 import { isNotFound, isTransient } from "./errors.ts";
 import { withFallbacks } from "./fallback.ts";
 import { apiVersionOf, groupVersionOf, type Resource, resourceName } from "./resource.ts";
-import { isRecord, type Json } from "./wire/json-reader.ts";
 
 /** A resource type as the API server serves it. */
 export interface DiscoveredResource {

@@ -107,5 +107,4 @@ export {
 } from "./shape.ts";
 export { subresourceOf, type Subresources } from "./subresources.ts";
 export { JsonObjects } from "./wire/codec.ts";
-export { isRecord, type Json } from "./wire/json-reader.ts";
 export { readBody } from "./responses.ts";

@@ -1,9 +1,8 @@
-import { type ExchangeRequest, StalewatchError } from "../base/index.ts";
+import { type ExchangeRequest, isRecord, StalewatchError } from "../base/index.ts";
 import type { DeleteOptions, Live, Patch } from "./api.ts";
 import type { Subject } from "./errors.ts";
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "./objects.ts";
 import { apiVersionOf, type Resource, resourceName, typeMetaOf } from "./resource.ts";
-import { isRecord } from "./wire/json-reader.ts";
 import { PROTOBUF } from "./wire/protobuf-envelope.ts";
 
 /** A request to the API server, without the headers that are the same for all. */

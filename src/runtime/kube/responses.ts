@@ -1,7 +1,6 @@
-import { type ExchangeResponse, oneLine } from "../base/index.ts";
+import { type ExchangeResponse, isRecord, oneLine } from "../base/index.ts";
 import { type ApiError, invalidResponse, statusError, type Subject } from "./errors.ts";
 import type { Codec, Raw } from "./wire/codec.ts";
-import { isRecord } from "./wire/json-reader.ts";
 import { openUnknown, PROTOBUF } from "./wire/protobuf-envelope.ts";
 
 /** Longer error bodies are pages of a proxy. */

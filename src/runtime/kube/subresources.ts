@@ -1,7 +1,6 @@
-import { StalewatchError } from "../base/index.ts";
+import { isRecord, StalewatchError } from "../base/index.ts";
 import type { ObjectMeta, Time } from "./objects.ts";
 import { type Resource, resourceName } from "./resource.ts";
-import { isRecord } from "./wire/json-reader.ts";
 
 /** The response of each subresource. Only a scale is stored, so the others have no usable metadata. */
 export interface Subresources {

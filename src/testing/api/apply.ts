@@ -1,4 +1,4 @@
-import { pluralize } from "../../runtime/base/index.ts";
+import { isRecord, pluralize } from "../../runtime/base/index.ts";
 import { badRequest, invalidOptions, StatusError, unsupportedMediaType } from "../errors.ts";
 import { fromParts, partsOf, pathOfPart, TYPES_WITH_SCHEMA } from "../storage/field-schema.ts";
 import {
@@ -11,7 +11,7 @@ import {
   united,
 } from "../storage/managed-fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
-import { copyJson, type Fields, isMap } from "../storage/values.ts";
+import { copyJson, type Fields } from "../storage/values.ts";
 import { readBody, typedObject } from "./body.ts";
 import type { ServerRequest, Target } from "./request.ts";
 
@@ -30,7 +30,8 @@ export function readApplied(request: ServerRequest, { resource, path }: Target):
     throw invalidOptions("PatchOptions", [{ reason: "FieldValueRequired", message, field: "fieldManager" }]);
   }
   const body = readBody(request, undefined, (problem) => `the embedded API server applies only JSON: ${problem}`);
-  if (!isMap(body) || !body["apiVersion"] || !body["kind"]) throw badRequest("an apply requires apiVersion and kind");
+  if (!isRecord(body) || !body["apiVersion"] || !body["kind"])
+    throw badRequest("an apply requires apiVersion and kind");
   const fields: Fields = { metadata: {}, ...typedObject(body, resource) };
   if (resource.status) delete fields[path.subresource === "status" ? "spec" : "status"];
   const object = fields as StoredObject;

@@ -1,5 +1,5 @@
-import { type Fields, isMap } from "../storage/values.ts";
-import { messageOf } from "../../runtime/base/index.ts";
+import type { Fields } from "../storage/values.ts";
+import { isRecord, messageOf } from "../../runtime/base/index.ts";
 import type { Shape } from "../../runtime/kube/index.ts";
 import { badRequest, unsupportedMediaType } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
@@ -40,7 +40,7 @@ export function readObject(request: ServerRequest, resource: ServedResource): Fi
   const unrecognized = (problem: string): string =>
     `the object provided is unrecognized (must be of type ${resource.kind}): couldn't get version/kind; json parse error: ${problem}`;
   const body = readBody(request, resource.shape, unrecognized) ?? {};
-  if (!isMap(body)) throw badRequest(unrecognized("json: cannot unmarshal into an object"));
+  if (!isRecord(body)) throw badRequest(unrecognized("json: cannot unmarshal into an object"));
   return typedObject(body, resource);
 }
 
@@ -62,17 +62,17 @@ const MAPS = ["labels", "annotations"];
 /** List fields, with the check that every item must pass. */
 const LISTS: Readonly<Record<string, (item: unknown) => boolean>> = {
   finalizers: (item) => typeof item === "string",
-  ownerReferences: isMap,
+  ownerReferences: isRecord,
 };
 const TEXTS = ["name", "namespace", "generateName", "uid", "resourceVersion"];
 
 /** Throws 400 if a field of metadata does not fit its Go type. */
 export function checkMetadata(object: Fields): void {
   const metadata = object["metadata"] ?? {};
-  if (!isMap(metadata)) throw wrongType("metadata");
+  if (!isRecord(metadata)) throw wrongType("metadata");
   for (const field of MAPS) {
     const map = metadata[field] ?? {};
-    if (!isMap(map) || Object.values(map).some((value) => typeof value !== "string")) throw wrongType(field);
+    if (!isRecord(map) || Object.values(map).some((value) => typeof value !== "string")) throw wrongType(field);
   }
   for (const [field, fits] of Object.entries(LISTS)) {
     const list = metadata[field] ?? [];
@@ -100,5 +100,5 @@ function withoutNulls(value: Fields): Fields {
 }
 
 function withoutNullsAnywhere(value: unknown): void {
-  if (isMap(value)) withoutNulls(value);
+  if (isRecord(value)) withoutNulls(value);
 }

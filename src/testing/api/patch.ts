@@ -1,7 +1,8 @@
 import { applyPatch, type Operation, Pointer } from "rfc6902";
+import { isRecord } from "../../runtime/base/index.ts";
 import { badRequest, StatusError, unsupportedMediaType } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
-import { type Fields, isMap } from "../storage/values.ts";
+import type { Fields } from "../storage/values.ts";
 
 const MERGE = "application/merge-patch+json";
 const JSON_PATCH = "application/json-patch+json";
@@ -35,7 +36,7 @@ function mergePatch(target: Fields, patch: Fields): Fields {
   for (const [key, value] of Object.entries(patch)) {
     const old = merged[key];
     if (value === null) delete merged[key];
-    else merged[key] = isMap(value) ? mergePatch(isMap(old) ? old : {}, value) : value;
+    else merged[key] = isRecord(value) ? mergePatch(isRecord(old) ? old : {}, value) : value;
   }
   return merged;
 }
@@ -117,20 +118,20 @@ function mergeField(merged: Fields, key: string, value: unknown): void {
   const old = merged[key];
   if (value === null) delete merged[key];
   else if (Array.isArray(value)) merged[key] = mergeList(key, Array.isArray(old) ? old : [], value);
-  else if (!isMap(value)) merged[key] = value;
+  else if (!isRecord(value)) merged[key] = value;
   else if (value["$patch"] === "delete") delete merged[key];
-  else merged[key] = strategicMerge(isMap(old) ? old : {}, value);
+  else merged[key] = strategicMerge(isRecord(old) ? old : {}, value);
 }
 
 function mergeList(field: string, old: readonly unknown[], patch: readonly unknown[]): unknown[] {
   if (SETS.has(field)) return [...new Set([...old, ...patch])];
   const mergeKey = MERGE_KEYS[field];
-  const items = patch.filter(isMap);
+  const items = patch.filter(isRecord);
   if (!mergeKey || items.length < patch.length) return [...patch];
   if (items.some((item) => item["$patch"] === "replace")) {
     return items.filter((item) => item["$patch"] === undefined);
   }
-  const merged = old.filter(isMap);
+  const merged = old.filter(isRecord);
   for (const item of items) {
     const at = merged.findIndex((candidate) => candidate[mergeKey] === item[mergeKey]);
     if (item["$patch"] === "delete") {

@@ -1,9 +1,10 @@
 // Accessors for untyped JSON. They return an empty value if a field is missing or has another type.
-import { type Fields, isMap } from "../storage/values.ts";
+import { isRecord } from "../../runtime/base/index.ts";
+import type { Fields } from "../storage/values.ts";
 import type { FieldCause } from "../storage/served-resource.ts";
 
 export function fieldsOf(value: unknown): Fields {
-  return isMap(value) ? value : {};
+  return isRecord(value) ? value : {};
 }
 
 export function itemsOf(value: unknown): Fields[] {

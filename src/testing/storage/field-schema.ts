@@ -1,4 +1,4 @@
-import { isMap } from "./values.ts";
+import { isRecord } from "../../runtime/base/index.ts";
 
 /** The resource types whose lists and maps the tables below describe. */
 export const TYPES_WITH_SCHEMA: readonly string[] = [
@@ -84,7 +84,7 @@ export function pathOfPart(path: string, key: string): string {
 }
 
 function itemKey(item: unknown, keys: readonly string[]): string {
-  if (!isMap(item)) return `v:${JSON.stringify(item)}`;
+  if (!isRecord(item)) return `v:${JSON.stringify(item)}`;
   // The protocol of a port is the only key with a default.
   return `k:${JSON.stringify({ protocol: "TCP", ...item }, [...keys])}`;
 }

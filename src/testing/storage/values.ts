@@ -4,10 +4,6 @@ import type { FieldCause, StoredMeta } from "./served-resource.ts";
 /** Untyped JSON. */
 export type Fields = Record<string, unknown>;
 
-export function isMap(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Copies plain JSON. Leaves out undefined members, as JSON does. Much faster than structuredClone. */
 export function copyJson<T>(value: T): T {
   return copy(value) as T;

@@ -1,11 +1,9 @@
 import { setImmediate } from "node:timers/promises";
-import { messageOf, omitUndefined, oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, messageOf, omitUndefined, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import {
   compareVersions,
   type DeepReadonly,
   groupVersionOf,
-  isRecord,
-  type Json,
   JsonObjects,
   type KubeObject,
   type Resource,

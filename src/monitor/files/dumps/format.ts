@@ -1,4 +1,5 @@
-import { apiVersionOf, groupVersionOf, isRecord, type Resource, withFallbacks } from "../../../runtime/kube/index.ts";
+import { isRecord } from "../../../runtime/base/index.ts";
+import { apiVersionOf, groupVersionOf, type Resource, withFallbacks } from "../../../runtime/kube/index.ts";
 
 /** An object in a file, as parsed JSON or YAML. */
 export interface FileObject {

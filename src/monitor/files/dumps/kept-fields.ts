@@ -1,4 +1,5 @@
-import { type Field, isRecord, type Shape } from "../../../runtime/kube/index.ts";
+import { isRecord } from "../../../runtime/base/index.ts";
+import type { Field, Shape } from "../../../runtime/kube/index.ts";
 
 /** Receives the timestamps of an object. */
 export interface TimeListener {

@@ -12,8 +12,7 @@ import {
   seqTag,
   type YAMLException,
 } from "js-yaml";
-import { yamlProblem } from "../../../runtime/base/index.ts";
-import { isRecord } from "../../../runtime/kube/index.ts";
+import { isRecord, yamlProblem } from "../../../runtime/base/index.ts";
 import { type FileObject, MAX_OBJECT_LENGTH, type ParseProblem } from "./format.ts";
 
 type Parsed = FileObject | ParseProblem;

@@ -1,4 +1,5 @@
-import { groupVersionOf, isRecord, type Json } from "../../../runtime/kube/index.ts";
+import { isRecord, type Json } from "../../../runtime/base/index.ts";
+import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
 import { parseTargetMetrics, scopeOf, type TargetCacheStatus } from "../../targets/index.ts";
 import { itemTypeOf } from "../dumps/format.ts";

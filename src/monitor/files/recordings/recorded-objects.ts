@@ -1,9 +1,7 @@
-import { oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import {
   apiVersionOf,
   groupVersionOf,
-  isRecord,
-  type Json,
   JsonObjects,
   type Resource,
   resourceName,

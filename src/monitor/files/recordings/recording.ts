@@ -4,8 +4,15 @@ import { open } from "node:fs/promises";
 import type { Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
-import { type Clock, codesOf, fileProblem, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
-import { isRecord, type Json } from "../../../runtime/kube/index.ts";
+import {
+  type Clock,
+  codesOf,
+  fileProblem,
+  isRecord,
+  type Json,
+  oneLine,
+  StalewatchError,
+} from "../../../runtime/base/index.ts";
 import { decompressed } from "../dumps/bytes.ts";
 import { MAX_OBJECT_LENGTH } from "../dumps/format.ts";
 import { textPieces } from "../dumps/text.ts";

@@ -2,6 +2,7 @@ import {
   type Clock,
   type Env,
   errorTree,
+  FieldsLog,
   formatDuration,
   type SpanContext,
   StalewatchError,
@@ -25,7 +26,7 @@ import { type Interval, LagRequeue, Requeue } from "../requeue/intervals.ts";
 import type { FallbackReconcile, LostTriggerDetector } from "../requeue/lost-triggers.ts";
 import { ReconcileCalls, ReconcileReader } from "./api-calls.ts";
 import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
-import { FieldsLog, ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
+import { ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
 import { RecordingWriter } from "./writer.ts";
 
 export interface ReconcileRunnerOptions {

@@ -1,12 +1,4 @@
-import {
-  type Attributes,
-  BoundedMap,
-  type Log,
-  type LogFields,
-  type Span,
-  type SpanContext,
-  type Tracer,
-} from "../../base/index.ts";
+import { type Attributes, BoundedMap, type Span, type SpanContext, type Tracer } from "../../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -249,32 +241,5 @@ class ReconcileLinks {
     const resources = new Set(this.#unresolved.map(({ resource }) => resource));
     const responses = [...resources].flatMap((resource) => this.#writeSpans.responses(resource) ?? []);
     return responses.length > 0 ? Promise.all(responses) : undefined;
-  }
-}
-
-/** Adds the same fields to every line. */
-export class FieldsLog implements Log {
-  readonly #log: Log;
-  readonly #fields: LogFields;
-
-  constructor(log: Log, fields: LogFields) {
-    this.#log = log;
-    this.#fields = fields;
-  }
-
-  debug(message: string, fields?: LogFields): void {
-    this.#log.debug(message, { ...this.#fields, ...fields });
-  }
-
-  info(message: string, fields?: LogFields): void {
-    this.#log.info(message, { ...this.#fields, ...fields });
-  }
-
-  warn(message: string, fields?: LogFields): void {
-    this.#log.warn(message, { ...this.#fields, ...fields });
-  }
-
-  error(message: string, fields?: LogFields): void {
-    this.#log.error(message, { ...this.#fields, ...fields });
   }
 }

@@ -1,4 +1,4 @@
-import { immediateResult } from "../../base/index.ts";
+import { immediateResult, isRecord } from "../../base/index.ts";
 import {
   ApiError,
   type DeepReadonly,
@@ -6,7 +6,6 @@ import {
   type DeleteOptions,
   type Draft,
   isNotFound,
-  isRecord,
   keyOf,
   type KubeObject,
   type Live,

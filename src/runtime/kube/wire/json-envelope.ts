@@ -1,8 +1,7 @@
-import { messageOf } from "../../base/index.ts";
+import { isRecord, messageOf } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import type { Raw, RawEvent } from "./codec.ts";
 import { DecodeError, type Span, whyUndecodable } from "./frames.ts";
-import { isRecord } from "./json-reader.ts";
 import { EventLoopYielder, type PageDecoder } from "./page-decoder.ts";
 
 /** JSON.parse is the fastest parser, but it blocks the event loop for about 20 ms on a page of this size. */

@@ -1,8 +1,7 @@
+import { isRecord, type Json } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import { DecodeError } from "./frames.ts";
 import { EMPTY, type ObjectBuilder, type Plan, type PlannedField } from "./object-builder.ts";
-
-export type Json = Record<string, unknown>;
 
 /** Converts parsed JSON into projected objects. They equal those of the protobuf reader. */
 export class JsonReader {
@@ -139,10 +138,6 @@ function copyPath(from: Json, to: Json, [name = "", ...rest]: string[]): void {
   if (value === undefined) return;
   if (rest.length === 0) to[name] = value;
   else if (isRecord(value)) copyPath(value, (to[name] ??= {}) as Json, rest);
-}
-
-export function isRecord(value: unknown): value is Json {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function mismatch(field: PlannedField, wanted: string): DecodeError {
