@@ -52,6 +52,7 @@ export {
   type Tracer,
 } from "./telemetry.ts";
 export { compareText, formatDuration, parseDuration, pluralize, similarName } from "./text.ts";
+export { TokenBucket } from "./token-bucket.ts";
 export type { ExchangeRequest, ExchangeResponse, Transport } from "./transport.ts";
 export { callHandler, immediateResult, requireKnownOptions } from "./user-input.ts";
 export { version } from "./version.ts";

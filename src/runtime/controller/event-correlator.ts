@@ -1,4 +1,4 @@
-import { BoundedMap, type Clock, type Env } from "../base/index.ts";
+import { BoundedMap, type Env, TokenBucket } from "../base/index.ts";
 import {
   apiVersionOf,
   type DeepReadonly,
@@ -52,11 +52,10 @@ export class EventCorrelator {
   readonly #env: Env;
   readonly #events: BoundedMap<string, CountedEvent> = new BoundedMap(REMEMBERED);
   readonly #similar: BoundedMap<string, { messages: Set<string>; lastAt: number }> = new BoundedMap(REMEMBERED);
-  readonly #filter: SpamFilter;
+  readonly #buckets: BoundedMap<string, TokenBucket> = new BoundedMap(REMEMBERED);
 
   constructor(env: Env) {
     this.#env = env;
-    this.#filter = new SpamFilter(env.clock);
   }
 
   /** Counts an occurrence. Returns the Event to write, or undefined if the object has caused too many. */
@@ -72,7 +71,9 @@ export class EventCorrelator {
     event.lastAt = this.#env.clock.now();
     event.count += 1;
     this.#events.set(key, event);
-    return this.#filter.allows(object) ? event : undefined;
+    const bucket = this.#buckets.get(object) ?? new TokenBucket(REFILL_MS, BURST);
+    this.#buckets.set(object, bucket);
+    return bucket.tryTake(this.#env.clock.monotonic()) ? event : undefined;
   }
 
   #isOneTooMany(group: string, message: string): boolean {
@@ -108,25 +109,5 @@ export class EventCorrelator {
       count: 0,
       isCreated: false,
     };
-  }
-}
-
-/** A token bucket for each object. */
-class SpamFilter {
-  readonly #clock: Clock;
-  readonly #buckets: BoundedMap<string, { tokens: number; at: number }> = new BoundedMap(REMEMBERED);
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  /** Returns whether an Event of this object can be written now, and counts it. */
-  allows(object: string): boolean {
-    const now = this.#clock.monotonic();
-    const bucket = this.#buckets.get(object) ?? { tokens: BURST, at: now };
-    const tokens = Math.min(bucket.tokens + (now - bucket.at) / REFILL_MS, BURST);
-    const allowed = tokens >= 1;
-    this.#buckets.set(object, { tokens: allowed ? tokens - 1 : tokens, at: now });
-    return allowed;
   }
 }

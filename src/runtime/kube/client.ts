@@ -1,4 +1,4 @@
-import { type Env, type ExchangeRequest, isRecord, resolveEnv, type Transport } from "../base/index.ts";
+import { type Env, type ExchangeRequest, isRecord, resolveEnv, TokenBucket, type Transport } from "../base/index.ts";
 import type {
   CallOptions,
   DeleteCollectionOptions,
@@ -22,7 +22,7 @@ import { readServed } from "./fallback.ts";
 import { listPages } from "./list.ts";
 import type { KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Access } from "./permissions.ts";
-import { RequestExecutor, RequestThrottle } from "./request-executor.ts";
+import { RequestExecutor } from "./request-executor.ts";
 import {
   type ApiRequest,
   collectionPath,
@@ -91,7 +91,7 @@ export class KubeClient implements LiveReader, Writer {
     this.#pool = options.pool ?? "requests";
     this.#fieldManager = fieldManager;
     this.#watchIntervalMs = options.watchIntervalMs ?? 10;
-    const throttle = new RequestThrottle({ qps, burst, clock: this.#env.clock });
+    const throttle = qps > 0 ? new TokenBucket(1_000 / qps, Math.max(burst, 1)) : undefined;
     this.#executor = new RequestExecutor({ transport, env: this.#env, throttle, userAgent, codec: this.#codec });
   }
 

@@ -1,11 +1,11 @@
 import {
-  type Clock,
   type Counter,
   type Env,
   type ExchangeResponse,
   type Family,
   type Histogram,
   sleep,
+  type TokenBucket,
   type Transport,
 } from "../base/index.ts";
 import { ApiError, requestError } from "./errors.ts";
@@ -25,7 +25,8 @@ import type { Codec } from "./wire/codec.ts";
 export interface RequestExecutorOptions {
   readonly transport: Transport;
   readonly env: Env;
-  readonly throttle: RequestThrottle;
+  /** Undefined means no limit. */
+  readonly throttle: TokenBucket | undefined;
   readonly userAgent: string;
   readonly codec: Codec;
 }
@@ -38,7 +39,7 @@ const MAX_RETRY_DELAY_MS = 60_000;
 export class RequestExecutor {
   readonly #transport: Transport;
   readonly #env: Env;
-  readonly #throttle: RequestThrottle;
+  readonly #throttle: TokenBucket | undefined;
   readonly #userAgent: string;
   readonly #host: string;
   readonly #codec: Codec;
@@ -96,14 +97,18 @@ export class RequestExecutor {
   async open(request: ApiRequest): Promise<ExchangeResponse> {
     request.signal?.throwIfAborted();
     // Like client-go, does not throttle watches: they are few, and a cache is stale while its watch waits.
-    if (request.pool !== "watches") {
-      const waitedMs = await this.#throttle.wait(request.signal);
-      this.#waits.labels({ verb: request.method, host: this.#host }).observe(waitedMs / 1_000);
-    }
+    if (request.pool !== "watches") await this.#waitForToken(request);
     const response = await this.#exchange(request);
     this.#warnings.record(response.headers["warning"], request.subject);
     if (response.status >= 200 && response.status < 300) return response;
     throw await responseError(response, request.subject, this.#codec);
+  }
+
+  async #waitForToken({ method, signal }: ApiRequest): Promise<void> {
+    const { clock } = this.#env;
+    const delayMs = this.#throttle?.reserve(clock.monotonic()) ?? 0;
+    if (delayMs > 0) await sleep(clock, delayMs, signal);
+    this.#waits.labels({ verb: method, host: this.#host }).observe(delayMs / 1_000);
   }
 
   async #read<R>(
@@ -160,31 +165,4 @@ function retryDelay(error: unknown, request: ApiRequest, attempts: number): numb
   const isSafe = error.status === 429 || (error.status >= 500 && request.isIdempotent);
   const { retryAfterMs = Number.POSITIVE_INFINITY } = error;
   return isSafe && retryAfterMs <= (request.maxRetryDelayMs ?? MAX_RETRY_DELAY_MS) ? retryAfterMs : undefined;
-}
-
-/** A token bucket: allows `burst` requests immediately, then `qps` per second in order. 0 qps means no limit. */
-export class RequestThrottle {
-  readonly #clock: Clock;
-  readonly #msPerToken: number;
-  readonly #burst: number;
-  /** Monotonic time at which the bucket is full. Each token moves it forward by `#msPerToken`. */
-  #fullAt: number;
-
-  constructor(options: { qps: number; burst: number; clock: Clock }) {
-    this.#clock = options.clock;
-    this.#msPerToken = options.qps > 0 ? 1_000 / options.qps : 0;
-    this.#burst = Math.max(options.burst, 1);
-    this.#fullAt = options.clock.monotonic();
-  }
-
-  /** Takes a token. Resolves with the time waited in milliseconds, or rejects with the signal's reason. */
-  async wait(signal?: AbortSignal): Promise<number> {
-    if (this.#msPerToken === 0) return 0;
-    const now = this.#clock.monotonic();
-    this.#fullAt = Math.max(this.#fullAt, now) + this.#msPerToken;
-    const delayMs = this.#fullAt - this.#burst * this.#msPerToken - now;
-    if (delayMs <= 0) return 0;
-    await sleep(this.#clock, delayMs, signal);
-    return delayMs;
-  }
 }

@@ -1,4 +1,4 @@
-import { parseDuration, requireKnownOptions, StalewatchError } from "../../base/index.ts";
+import { parseDuration, requireKnownOptions, StalewatchError, TokenBucket } from "../../base/index.ts";
 
 /** Delays the retries of failed reconciles. Events and requeues are not limited. The default delays are those of controller-runtime. */
 export interface RateLimiterOptions {
@@ -16,10 +16,7 @@ export interface RateLimiterOptions {
 export class RateLimiter {
   readonly #baseMs: number;
   readonly #maxMs: number;
-  readonly #tokenMs: number;
-  readonly #burst: number;
-  /** Monotonic time at which the bucket is full again. */
-  #fullAt: number = Number.NEGATIVE_INFINITY;
+  readonly #bucket: TokenBucket;
 
   /** Throws `BAD_CONTROLLER` or `BAD_DURATION`. */
   constructor(controller: string, options: RateLimiterOptions = {}) {
@@ -29,8 +26,7 @@ export class RateLimiter {
     const { baseDelay = 5, maxDelay = 1_000_000, qps = Number.POSITIVE_INFINITY, burst = 100 } = options;
     this.#baseMs = typeof baseDelay === "string" ? parseDuration(baseDelay) : baseDelay;
     this.#maxMs = typeof maxDelay === "string" ? parseDuration(maxDelay) : maxDelay;
-    this.#tokenMs = 1_000 / qps;
-    this.#burst = burst;
+    this.#bucket = new TokenBucket(1_000 / qps, burst);
     const arePositive = [this.#baseMs, this.#maxMs, burst].every((value) => value > 0 && Number.isFinite(value));
     if (arePositive && qps > 0 && this.#maxMs >= this.#baseMs) return;
     throw new StalewatchError(
@@ -42,8 +38,6 @@ export class RateLimiter {
 
   /** Takes a token, and returns the delay in milliseconds for a key that has failed `failures` times before. */
   next(failures: number, now: number): number {
-    this.#fullAt = Math.max(this.#fullAt, now) + this.#tokenMs;
-    const untilToken = this.#fullAt - now - this.#burst * this.#tokenMs;
-    return Math.max(Math.min(this.#baseMs * 2 ** failures, this.#maxMs), untilToken);
+    return Math.max(Math.min(this.#baseMs * 2 ** failures, this.#maxMs), this.#bucket.reserve(now));
   }
 }
