@@ -1,9 +1,17 @@
 import { styleText } from "node:util";
-import { isAbort, pluralize, sleep, StalewatchError, systemClock, whenAborted } from "../runtime/base/index.ts";
+import {
+  exactDuration,
+  isAbort,
+  pluralize,
+  sleep,
+  StalewatchError,
+  systemClock,
+  whenAborted,
+} from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, JobsAnswer, SyncPeriodAnswer } from "../runtime/status/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
-import { exactText, type Recommendation } from "../runtime/tuning/index.ts";
+import type { Recommendation } from "../runtime/tuning/index.ts";
 import {
   countJobs,
   createStuckJob,
@@ -160,7 +168,7 @@ class Demo {
     await manager.whenListening();
     const depths: number[] = [];
     await this.#until("the queue to drain", () => Promise.resolve(noteDepth(manager, depths) === 0));
-    this.#say(`\nWaiting objects at ${exactText(seconds)}: ${chartOf(depths)}. The queue drains.`);
+    this.#say(`\nWaiting objects at ${exactDuration(seconds)}: ${chartOf(depths)}. The queue drains.`);
   }
 
   async #recommendedSeconds(): Promise<number> {

@@ -1,4 +1,5 @@
-import { durationText, type Values } from "../../runtime/tuning/index.ts";
+import { roundedDuration } from "../../runtime/base/index.ts";
+import type { Values } from "../../runtime/tuning/index.ts";
 import {
   duration,
   durationOrZero,
@@ -19,7 +20,7 @@ function inSeconds(milliseconds: ValueType<number>): ValueType<number> {
       if (Number(text) > 0) throw new Error(`add a unit, such as ${text}ms, ${text}s or ${text}m`);
       return milliseconds.parse(text.replace(/^(\d+)d/, (_, days) => `${days * 24}h`)) / 1_000;
     },
-    format: (value) => (value >= 172_800 ? `${Number((value / 86_400).toFixed(1))}d` : durationText(value)),
+    format: (value) => (value >= 172_800 ? `${Number((value / 86_400).toFixed(1))}d` : roundedDuration(value)),
   };
 }
 

@@ -1,5 +1,5 @@
-import { oneLine, pluralize } from "../../runtime/base/index.ts";
-import { durationText, exactText, type Inputs, type Recommendation, usualPeriod } from "../../runtime/tuning/index.ts";
+import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
+import { type Inputs, type Recommendation, usualPeriod } from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable } from "../output.ts";
@@ -36,16 +36,18 @@ function headline(answer: Recommendation): string {
   }
   const [shortest, longest] = rangeSeconds;
   const roundedUp = (seconds: number): string =>
-    durationText(usualPeriod(seconds, seconds <= recommendedSeconds ? Math.min(recommendedSeconds, longest) : longest));
-  const range = [...new Set([roundedUp(shortest), durationText(longest)])].join(" to ");
-  const before = today === null ? "unknown" : today === 0 ? "off" : exactText(today);
-  const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactText(recommendedSeconds)}`;
+    roundedDuration(
+      usualPeriod(seconds, seconds <= recommendedSeconds ? Math.min(recommendedSeconds, longest) : longest),
+    );
+  const range = [...new Set([roundedUp(shortest), roundedDuration(longest)])].join(" to ");
+  const before = today === null ? "unknown" : today === 0 ? "off" : exactDuration(today);
+  const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactDuration(recommendedSeconds)}`;
   return `--sync-period: ${advice}    (recommended: ${range}; minimum: ${roundedUp(shortestSafeSeconds ?? 0)})`;
 }
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {
   if (recommendedSeconds === null || mostObjects === null) return "";
-  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactText(recommendedSeconds)}.`;
+  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactDuration(recommendedSeconds)}.`;
   const workers = workersNeeded === null ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
   return `\n${wrapped(objects + workers)}`;
 }

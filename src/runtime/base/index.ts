@@ -4,6 +4,7 @@ export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
 export { BoundedMap, KeyedHeap, omitUndefined } from "./collections.ts";
 export { requireOneName, withAliases } from "./deprecated.ts";
+export { exactDuration, formatDuration, parseDuration, roundedDuration, spacedDuration } from "./duration.ts";
 export {
   type Clock,
   endsWithin,
@@ -51,7 +52,7 @@ export {
   type SpanOptions,
   type Tracer,
 } from "./telemetry.ts";
-export { compareText, formatDuration, parseDuration, pluralize, similarName } from "./text.ts";
+export { compareText, pluralize, similarName } from "./text.ts";
 export { TokenBucket } from "./token-bucket.ts";
 export type { ExchangeRequest, ExchangeResponse, Transport } from "./transport.ts";
 export { callHandler, immediateResult, requireKnownOptions } from "./user-input.ts";

@@ -1,16 +1,8 @@
 // tuning/: what the sync period of a controller should be (docs/sync-period.md).
 // Start with model.ts, then recommendation.ts.
-export {
-  durationText,
-  type Inputs,
-  inputsFrom,
-  type Measurement,
-  missingHistory,
-  type Values,
-  valuesOf,
-} from "./inputs.ts";
+export { type Inputs, inputsFrom, type Measurement, missingHistory, type Values, valuesOf } from "./inputs.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
 export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
-export { exactText, recommend, type Recommendation, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
+export { recommend, type Recommendation, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";

@@ -1,3 +1,4 @@
+import { roundedDuration } from "../base/index.ts";
 import type { Workload } from "./model.ts";
 
 /** Everything that a recommendation depends on. */
@@ -48,18 +49,8 @@ const MIN_RECONCILES = 100;
 export function missingHistory(seconds: number, reconciles: number, periodSeconds = 0): readonly string[] {
   if (seconds < 2 * periodSeconds) {
     return [
-      `Two sync periods of history (${durationText(2 * periodSeconds)}); there is ${durationText(seconds)}. Try again later.`,
+      `Two sync periods of history (${roundedDuration(2 * periodSeconds)}); there is ${roundedDuration(seconds)}. Try again later.`,
     ];
   }
   return reconciles < MIN_RECONCILES ? [`${MIN_RECONCILES} reconciles; there are ${reconciles}. Try again later.`] : [];
-}
-
-/** Formats a duration with one unit, so that Go and this library can parse it. */
-export function durationText(seconds: number): string {
-  if (seconds === 0) return "0";
-  const inUnit = (size: number, unit: string): string =>
-    `${Number((seconds / size).toPrecision(seconds / size < 100 ? 2 : 3))}${unit}`;
-  if (seconds >= 7_200 || seconds === 3_600) return inUnit(3_600, "h");
-  if (seconds >= 120 || seconds === 60) return inUnit(60, "m");
-  return seconds >= 1 ? inUnit(1, "s") : inUnit(0.001, "ms");
 }

@@ -1,5 +1,5 @@
-import { pluralize } from "../base/index.ts";
-import { durationText, type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
+import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
+import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
 import { type Settings, settingsOf } from "./known-controllers.ts";
 import {
   baseLoad,
@@ -155,12 +155,12 @@ function missingValues(values: Partial<Values>): readonly string[] {
 /** Returns why no number of workers meets the requirements. */
 function conflictIn(values: Values): string | undefined {
   const longest = longestSeconds(values);
-  const limit = `the period must not exceed ${durationText(longest)} (see --repair-within)`;
+  const limit = `the period must not exceed ${roundedDuration(longest)} (see --repair-within)`;
   if (values.reconcileSeconds > longest)
-    return `Faster reconciles. One takes ${durationText(values.reconcileSeconds)}, but ${limit}.`;
+    return `Faster reconciles. One takes ${roundedDuration(values.reconcileSeconds)}, but ${limit}.`;
   const budget = budgetSeconds(values);
   return budget > longest
-    ? `A larger --call-budget. This one needs a period of ${durationText(budget)}, but ${limit}.`
+    ? `A larger --call-budget. This one needs a period of ${roundedDuration(budget)}, but ${limit}.`
     : undefined;
 }
 
@@ -230,7 +230,7 @@ function bestPeriod({ values, settings, today, safe, longest, behavior }: Situat
     recommendedSeconds: period,
     rangeSeconds: [rounded(shortest) ?? 0, rounded(longest) ?? 0],
     mostObjects: mostObjects(values, period),
-    apply: period === today ? null : settings.period(exactText(period)),
+    apply: period === today ? null : settings.period(exactDuration(period)),
     reasons: [loadReason(values, period, today), benefitReason(values, period)],
   };
 }
@@ -240,12 +240,6 @@ function wholeUnits(seconds: number, least: number): number {
   return (
     [60, 1].map((unit) => Math.floor(seconds / unit) * unit).find((whole) => whole > 0 && whole >= least) ?? seconds
   );
-}
-
-/** Like `durationText`, but not rounded: for settings. */
-export function exactText(seconds: number): string {
-  if (seconds % 60 !== 0 || seconds === 0) return `${Number(seconds.toFixed(3))}s`;
-  return seconds % HOUR === 0 ? `${seconds / HOUR}h` : `${seconds / 60}m`;
 }
 
 /** No period is both safe and short enough. */
@@ -264,9 +258,9 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const lines = [
     workers && settings.workers(workers),
     capacity.qps && `--kube-api-qps=${capacity.qps}`,
-    period !== today && settings.period(exactText(period)),
+    period !== today && settings.period(exactDuration(period)),
   ];
-  const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${durationText(requeue)}.` : "";
+  const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
   return {
     decision: "add-workers",
     workers: workers ?? values.workers,
@@ -274,7 +268,7 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
     apply: lines.filter(Boolean).join("\n"),
     reasons: [
       noPeriodReason(values, safe, longest),
-      `With ${remedies.filter(Boolean).join(" and ")}, ${exactText(period)} is safe.${alternative}`,
+      `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(period)} is safe.${alternative}`,
     ],
   };
 }
@@ -284,21 +278,21 @@ function noPeriodReason(values: Values, safe: number, longest: number): string {
     const work = values.requeueAfterSeconds === undefined ? "Changes" : "Requeues and changes";
     return `${work} alone need ${percent(baseLoad(values))} of what the controller can do. Up to 70% is safe.`;
   }
-  const start = `The period would have to be at least ${durationText(safe)}`;
+  const start = `The period would have to be at least ${roundedDuration(safe)}`;
   return mustNotLengthen(values)
     ? `${start}, but drift in the external system would then last longer. If it may, set --repair-within.`
-    : `${start}, but above ${durationText(longest)} missed changes wait too long.`;
+    : `${start}, but above ${roundedDuration(longest)} missed changes wait too long.`;
 }
 
 function drainReason({ values, today, behavior }: Situation, measured: number | undefined): string {
   const { drainSeconds, drains } = behavior;
   if (drainSeconds === Infinity) return "The queue never becomes empty, even without resyncs.";
   const seen =
-    measured === undefined ? "" : `; measured: ${measured === Infinity ? "it never ends" : durationText(measured)}`;
-  const takes = `A resync takes ${durationText(drainSeconds)}${values.resync === "spread" ? " of work" : ""} by the model${seen}.`;
+    measured === undefined ? "" : `; measured: ${measured === Infinity ? "it never ends" : roundedDuration(measured)}`;
+  const takes = `A resync takes ${roundedDuration(drainSeconds)}${values.resync === "spread" ? " of work" : ""} by the model${seen}.`;
   if (today === undefined) return takes;
   if (drains) return `${takes} That is ${percent(drainSeconds / today)} of today's period.`;
-  return `${takes} At ${exactText(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has ended.`;
+  return `${takes} At ${exactDuration(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has ended.`;
 }
 
 function loadReason(values: Values, period: number, today: number | undefined): string {
@@ -307,17 +301,17 @@ function loadReason(values: Values, period: number, today: number | undefined): 
   const isThrottled = capacityFor(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
   const blocksChanges = values.resync === "batch" && !values.priorityQueue;
   return [
-    `At ${exactText(period)}, the ${values.workers === 1 ? "worker is" : "workers are"} busy ${percent(utilization)} of the time.`,
+    `At ${exactDuration(period)}, the ${values.workers === 1 ? "worker is" : "workers are"} busy ${percent(utilization)} of the time.`,
     needs &&
       needs.workers > values.workers &&
       !needs.qps &&
-      `With ${needs.workers} workers, ${exactText(today ?? 0)} would be safe.`,
-    blocksChanges && `At any period, a change during a resync waits up to ${durationText(drainSeconds)}.`,
+      `With ${needs.workers} workers, ${exactDuration(today ?? 0)} would be safe.`,
+    blocksChanges && `At any period, a change during a resync waits up to ${roundedDuration(drainSeconds)}.`,
     isThrottled
       ? "The client's rate limit sets the pace, so more workers do not help."
       : blocksChanges && "More workers shorten that.",
     values.callBudgetPerSecond !== undefined &&
-      `The call budget needs at least ${durationText(budgetSeconds(values))}.`,
+      `The call budget needs at least ${roundedDuration(budgetSeconds(values))}.`,
   ]
     .filter(Boolean)
     .join(" ");
@@ -328,14 +322,14 @@ function benefitReason(
   period: number,
 ): string {
   if (requeueAfterSeconds < period)
-    return `Requeues find a change whose event was lost within ${durationText(requeueAfterSeconds)}, so resyncs hardly matter.`;
-  const before = today && today !== period ? ` instead of ${durationText(today / 2)}` : "";
+    return `Requeues find a change whose event was lost within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter.`;
+  const before = today && today !== period ? ` instead of ${roundedDuration(today / 2)}` : "";
   const found =
     recoveredTriggers === undefined
       ? ""
-      : ` Resyncs found ${pluralize(recoveredTriggers, "such change")} in ${durationText(historySeconds)}.`;
+      : ` Resyncs found ${pluralize(recoveredTriggers, "such change")} in ${roundedDuration(historySeconds)}.`;
   const off = today === 0 ? " Today it waits forever, because resyncs are off." : "";
-  return `A change whose event was lost is found after ${durationText(period / 2)} on average${before}.${off || found}`;
+  return `A change whose event was lost is found after ${roundedDuration(period / 2)} on average${before}.${off || found}`;
 }
 
 function percent(share: number): string {
