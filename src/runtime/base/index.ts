@@ -31,6 +31,7 @@ export {
   yamlProblem,
 } from "./errors.ts";
 export { isRecord, type Json, parseJson } from "./json.ts";
+export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
 export {
   type Attributes,

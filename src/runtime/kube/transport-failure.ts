@@ -1,4 +1,4 @@
-import { codesOf, messageOf } from "../base/index.ts";
+import { messageOf, type NetworkErrorKind, networkErrorsOf } from "../base/index.ts";
 
 export type TransportReason =
   | "Unreachable"
@@ -25,62 +25,25 @@ export class TransportFailure extends Error {
 /** Converts an error of Node or undici. `server` is `https://host:port`. */
 export function describeFailure(thrown: unknown, server: string): TransportFailure {
   if (thrown instanceof TransportFailure) return thrown;
-  const known = codesOf(thrown)
-    .map((code) => FAILURES[code] ?? (/^ERR_(?:OSSL|SSL|CRYPTO)_/.test(code) ? CLIENT_CERTIFICATE : undefined))
-    .find((failure) => failure !== undefined);
-  if (!known) {
-    return new TransportFailure("ConnectionLost", `request to ${server} failed: ${messageOf(thrown)}`, "", thrown);
+  for (const { kind, problem } of networkErrorsOf(thrown)) {
+    const [reason, remedy = ""] = FAILURES[kind] ?? [];
+    if (reason && problem) return new TransportFailure(reason, `${server}: ${problem}`, remedy, thrown);
   }
-  const [reason, problem, remedy = ""] = known;
-  return new TransportFailure(reason, `${server}: ${problem}`, remedy, thrown);
+  return new TransportFailure("ConnectionLost", `request to ${server} failed: ${messageOf(thrown)}`, "", thrown);
 }
 
-type Failure = readonly [reason: TransportReason, problem: string, remedy?: string];
-
-const CHECK_NETWORK = "check the network and firewalls";
-const SET_CA = "set certificate-authority in the kubeconfig";
-const USE_HTTP = "use http:// in the address, or the port that uses TLS";
-
-const CLIENT_CERTIFICATE: Failure = [
-  "TlsClientCertificate",
-  "client certificate is invalid or was rejected",
-  "renew it in the kubeconfig",
-];
-
-/** By codes of Node (https://nodejs.org/api/errors.html, https://nodejs.org/api/tls.html#x509-certificate-error-codes) and undici. */
-const FAILURES: Readonly<Record<string, Failure>> = {
-  ECONNREFUSED: ["Unreachable", "connection refused", "check that the API server is running and the address is right"],
-  ENOTFOUND: ["Unreachable", "unknown host name", "check the address of the API server in the kubeconfig"],
-  EAI_AGAIN: ["Unreachable", "DNS lookup failed", "check the DNS of this machine"],
-  EHOSTUNREACH: ["Unreachable", "no route to host", CHECK_NETWORK],
-  ENETUNREACH: ["Unreachable", "no route to host", CHECK_NETWORK],
-  ETIMEDOUT: ["Unreachable", "connection timed out", CHECK_NETWORK],
-  UND_ERR_CONNECT_TIMEOUT: ["Unreachable", "connection timed out", CHECK_NETWORK],
-  ECONNRESET: ["ConnectionLost", "connection was reset"],
-  EPIPE: ["ConnectionLost", "connection was closed"],
-  UND_ERR_SOCKET: ["ConnectionLost", "connection was closed"],
-  UND_ERR_DESTROYED: ["ConnectionLost", "client is closed"],
-  UND_ERR_CLOSED: ["ConnectionLost", "client is closed"],
-  UND_ERR_HEADERS_TIMEOUT: ["Timeout", "no response in time"],
-  UND_ERR_BODY_TIMEOUT: ["Timeout", "response stopped before its end"],
-  DEPTH_ZERO_SELF_SIGNED_CERT: ["TlsUntrusted", "certificate is self-signed and not trusted", SET_CA],
-  SELF_SIGNED_CERT_IN_CHAIN: ["TlsUntrusted", "certificate is from an untrusted CA", SET_CA],
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: ["TlsUntrusted", "certificate is from an untrusted CA", SET_CA],
-  UNABLE_TO_GET_ISSUER_CERT: ["TlsUntrusted", "certificate is from an untrusted CA", SET_CA],
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: ["TlsUntrusted", "certificate is from an untrusted CA", SET_CA],
-  CERT_SIGNATURE_FAILURE: ["TlsUntrusted", "certificate is not signed by the trusted CA", SET_CA],
-  CERT_HAS_EXPIRED: ["TlsUntrusted", "certificate has expired", "renew it, or check the clock of this machine"],
-  CERT_NOT_YET_VALID: ["TlsUntrusted", "certificate is not valid yet", "check the clock of this machine"],
-  ERR_TLS_CERT_ALTNAME_INVALID: [
-    "TlsUntrusted",
-    "certificate is for another host name",
-    "use that name, or set tls-server-name",
-  ],
-  ERR_SSL_WRONG_VERSION_NUMBER: ["NotTls", "server does not use TLS", USE_HTTP],
-  ERR_SSL_PACKET_LENGTH_TOO_LONG: ["NotTls", "server does not use TLS", USE_HTTP],
-  ERR_OSSL_X509_KEY_VALUES_MISMATCH: [
-    "TlsClientCertificate",
-    "client certificate and key do not match",
-    "renew both in the kubeconfig",
-  ],
+const FAILURES: { readonly [kind in NetworkErrorKind]?: readonly [reason: TransportReason, remedy?: string] } = {
+  refused: ["Unreachable", "check that the API server is running and the address is right"],
+  unknown_host: ["Unreachable", "check the address of the API server in the kubeconfig"],
+  dns: ["Unreachable", "check the DNS of this machine"],
+  unreachable: ["Unreachable", "check the network and firewalls"],
+  lost: ["ConnectionLost"],
+  timeout: ["Timeout"],
+  untrusted: ["TlsUntrusted", "set certificate-authority in the kubeconfig"],
+  expired: ["TlsUntrusted", "renew it, or check the clock of this machine"],
+  not_yet_valid: ["TlsUntrusted", "check the clock of this machine"],
+  wrong_name: ["TlsUntrusted", "use that name, or set tls-server-name"],
+  not_tls: ["NotTls", "use http:// in the address, or the port that uses TLS"],
+  key_mismatch: ["TlsClientCertificate", "renew both in the kubeconfig"],
+  client_certificate: ["TlsClientCertificate", "renew it in the kubeconfig"],
 };

@@ -1,5 +1,5 @@
 import type { Dispatcher } from "undici";
-import { codesOf, messageOf, StalewatchError } from "../../../runtime/base/index.ts";
+import { messageOf, type NetworkErrorKind, networkErrorsOf, StalewatchError } from "../../../runtime/base/index.ts";
 
 /** Why a scrape failed. */
 export const SCRAPE_REASONS = [
@@ -78,56 +78,39 @@ function firstValue(header: string | string[] | undefined): string {
   return [header ?? ""].flat()[0] ?? "";
 }
 
-/**
- * Failures by error code of Node (https://nodejs.org/api/errors.html, https://nodejs.org/api/tls.html#x509-certificate-error-codes) and
- * undici. The first match counts.
- */
-const FAILURES: readonly (readonly [codes: RegExp, reason: ScrapeReason, what: string, remedy: string])[] = [
-  [/^ECONNREFUSED$/, "unreachable", "connection refused", "check that the target is running, and its port"],
-  [/^(?:ENOTFOUND|EAI_\w+)$/, "unreachable", "unknown host name", "check the host name and DNS"],
-  [
-    /^(?:EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|UND_ERR_CONNECT_TIMEOUT|EADDRNOTAVAIL)$/,
-    "unreachable",
-    "cannot connect",
-    "check the address and network policies",
-  ],
-  [
-    /^ERR_TLS_CERT_ALTNAME_INVALID$/,
-    "tls_name",
-    "the certificate is for another host name",
-    "use a host name from the certificate",
-  ],
-  [
-    /^(?:CERT_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|HOSTNAME_MISMATCH|INVALID_CA)/,
-    "tls_untrusted",
-    "the certificate is not trusted",
-    "set --target-ca-file; if the target has a self-signed certificate, set --target-insecure-skip-tls-verify",
-  ],
-  [
-    /^ERR_SSL_(?:WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$|^EPROTO$/,
-    "not_tls",
-    "the target does not use TLS",
-    "use http:// or another port",
-  ],
-  [
-    /^ERR_(?:OSSL|SSL|CRYPTO)_/,
-    "credentials",
-    "invalid or rejected certificate",
-    "check --target-ca-file, --target-cert-file and --target-key-file",
-  ],
-  [/^Z_/, "not_metrics", "invalid gzip data", "check the proxy in front of the target"],
-  [/^HPE_/, "not_metrics", "the response is not HTTP", "check the port, or use https://"],
+type Failure = readonly [reason: ScrapeReason, what: string, remedy: string];
+
+const UNKNOWN_HOST: Failure = ["unreachable", "unknown host name", "check the host name and DNS"];
+const UNTRUSTED: Failure = [
+  "tls_untrusted",
+  "the certificate is not trusted",
+  "set --target-ca-file; if the target has a self-signed certificate, set --target-insecure-skip-tls-verify",
 ];
+const CHECK_FILES = "check --target-ca-file, --target-cert-file and --target-key-file";
+const BAD_CERTIFICATE: Failure = ["credentials", "invalid or rejected certificate", CHECK_FILES];
+
+const FAILURES: { readonly [kind in NetworkErrorKind]?: Failure } = {
+  refused: ["unreachable", "connection refused", "check that the target is running, and its port"],
+  unknown_host: UNKNOWN_HOST,
+  dns: UNKNOWN_HOST,
+  unreachable: ["unreachable", "cannot connect", "check the address and network policies"],
+  untrusted: UNTRUSTED,
+  expired: UNTRUSTED,
+  not_yet_valid: UNTRUSTED,
+  wrong_name: ["tls_name", "the certificate is for another host name", "use a host name from the certificate"],
+  not_tls: ["not_tls", "the target does not use TLS", "use http:// or another port"],
+  key_mismatch: BAD_CERTIFICATE,
+  client_certificate: BAD_CERTIFICATE,
+  bad_gzip: ["not_metrics", "invalid gzip data", "check the proxy in front of the target"],
+  not_http: ["not_metrics", "the response is not HTTP", "check the port, or use https://"],
+};
 
 /** Explains why a scrape failed. `server` is `https://host:port`. */
 export function scrapeFailure(thrown: unknown, server: string): ScrapeError {
   if (thrown instanceof ScrapeError) return thrown;
-  for (const code of codesOf(thrown)) {
-    const found = FAILURES.find(([codes]) => codes.test(code));
-    if (found) {
-      const [, reason, what, remedy] = found;
-      return new ScrapeError(reason, `${server}: ${what}`, remedy, thrown);
-    }
+  for (const { kind } of networkErrorsOf(thrown)) {
+    const [reason, what, remedy = ""] = FAILURES[kind] ?? [];
+    if (reason) return new ScrapeError(reason, `${server}: ${what}`, remedy, thrown);
   }
   const what = `${server}: connection lost: ${messageOf(thrown)}`;
   return new ScrapeError("connection_lost", what, "check the log of the target", thrown);
