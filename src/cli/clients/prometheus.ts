@@ -1,11 +1,8 @@
-import { readFile } from "node:fs/promises";
-import { Agent, request } from "undici";
-import { fileProblem, isRecord, messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import { readBody } from "../../runtime/kube/index.ts";
-import type { PrometheusConnection, Series } from "../../monitor/targets/index.ts";
+import { HttpClient, type PrometheusConnection, readCredentials, type Series } from "../../monitor/targets/index.ts";
+import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
 import { UsageError } from "../errors.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
-import { addressOf, parseJson } from "./sidecar.ts";
+import { addressOf, type Answer, getAnswer } from "./query.ts";
 
 interface ConnectionSettings extends PrometheusSettings {
   readonly prometheus: string;
@@ -14,8 +11,6 @@ interface ConnectionSettings extends PrometheusSettings {
   readonly signal?: AbortSignal | undefined;
 }
 
-const MAX_RESPONSE_BYTES = 256 << 20;
-
 /** Throws `USAGE`. */
 export function prometheusUrl(address: string, path = ""): URL {
   return addressOf(address, path, { flag: "--prometheus", port: 9090 });
@@ -23,18 +18,19 @@ export function prometheusUrl(address: string, path = ""): URL {
 
 /** Follows no redirect. Rejects with `USAGE`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. */
 export async function connectPrometheus(settings: ConnectionSettings): Promise<PrometheusConnection> {
-  const { prometheus, prometheusTokenFile: tokenFile, prometheusCaFile: caFile } = settings;
-  const [token, ca] = await Promise.all([tokenFile, caFile].map(readIfSet));
-  if (token !== undefined && !/^[!-~]+$/.test(token))
-    throw new UsageError(`${oneLine(tokenFile ?? "")} does not contain a token`, "write only the token to it");
-  const dispatcher = new Agent({ connections: 1, allowH2: false, connect: ca === undefined ? {} : { ca } });
-  const send = (path: string, parameters: Record<string, string>): Promise<Answer> =>
-    get(
-      prometheusUrl(prometheus, `${path}?${new URLSearchParams(parameters).toString()}`),
-      dispatcher,
-      token,
-      settings,
-    );
+  const { prometheus, requestTimeoutMs = 30_000, signal } = settings;
+  const files = { tokenFile: settings.prometheusTokenFile, caFile: settings.prometheusCaFile };
+  const credentials = await readCredentials(files, (what, remedy) => new UsageError(what, remedy));
+  const client = new HttpClient();
+  const send = (path: string, parameters: Record<string, string>): Promise<Answer> => {
+    const url = prometheusUrl(prometheus, `${path}?${new URLSearchParams(parameters).toString()}`);
+    const limited = AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(signal ? [signal] : [])]);
+    return getAnswer(client, { url, credentials, signal: limited }).catch((error: unknown) => {
+      signal?.throwIfAborted();
+      const remedy = "check --prometheus, --prometheus-ca-file and, with tune, --request-timeout";
+      throw new StalewatchError("PROMETHEUS_UNREACHABLE", `cannot query ${url.origin}: ${messageOf(error)}`, remedy);
+    });
+  };
   return {
     query: async (query, atSeconds) =>
       resultOf(await send("query", { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) })),
@@ -44,14 +40,8 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
       const data = isRecord(answer) ? answer["data"] : undefined;
       return Array.isArray(data) ? data.filter(isRecord).map(({ target }) => labelsOf(target)) : [];
     },
-    [Symbol.asyncDispose]: () => dispatcher.destroy(),
+    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };
-}
-
-interface Answer {
-  readonly url: URL;
-  readonly status: number;
-  readonly text: string;
 }
 
 function resultOf({ url, status, text }: Answer): readonly Series[] {
@@ -75,34 +65,6 @@ function resultOf({ url, status, text }: Answer): readonly Series[] {
     `answers with ${what} (status ${status})`,
     "use the address of Prometheus itself, without /graph; behind a login, set --prometheus-token-file",
   );
-}
-
-async function get(
-  url: URL,
-  dispatcher: Agent,
-  token: string | undefined,
-  { requestTimeoutMs = 30_000, signal }: ConnectionSettings,
-): Promise<Answer> {
-  try {
-    const { statusCode, body } = await request(url, {
-      dispatcher,
-      headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
-      signal: AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(signal ? [signal] : [])]),
-    });
-    return { url, status: statusCode, text: (await readBody(body, MAX_RESPONSE_BYTES)).toString() };
-  } catch (error) {
-    signal?.throwIfAborted();
-    const remedy = "check --prometheus, --prometheus-ca-file and, with tune, --request-timeout";
-    throw new StalewatchError("PROMETHEUS_UNREACHABLE", `cannot query ${url.origin}: ${messageOf(error)}`, remedy);
-  }
-}
-
-async function readIfSet(path: string | undefined): Promise<string | undefined> {
-  try {
-    return path === undefined ? undefined : (await readFile(path, "utf8")).trim();
-  } catch (error) {
-    throw new UsageError(`cannot read ${oneLine(path ?? "")}: ${fileProblem(error)}`);
-  }
 }
 
 function labelsOf(labels: unknown): Series["labels"] {

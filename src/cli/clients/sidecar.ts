@@ -1,8 +1,6 @@
-import { isRecord, messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import { UsageError } from "../errors.ts";
-
-/** 50,000 findings are smaller. */
-const MAX_RESPONSE_BYTES = 256 << 20;
+import { HttpClient } from "../../monitor/targets/index.ts";
+import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
+import { addressOf, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
 
 interface SidecarQuery {
   /** Address of the status listener. May have a path, as behind a proxy. */
@@ -20,13 +18,16 @@ export async function querySidecar<T>(path: string, list: keyof T & string, quer
   const { requestTimeoutMs = 30_000, signal } = query;
   const url = addressOf(query.url, path, { flag: "--sidecar", port: 8083 });
   const timeout = AbortSignal.timeout(requestTimeoutMs);
+  await using client = new HttpClient();
   try {
-    const response = await fetch(url, {
-      redirect: "error",
+    const { status, text, isTooLarge } = await getAnswer(client, {
+      url,
+      headers: { accept: "*/*", "accept-encoding": "gzip" },
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
     });
-    const text = await bodyOf(response);
-    if (!response.ok) throw invalidResponse(url, `status ${response.status}: ${oneLine(text.slice(0, 200))}`);
+    if ([301, 302, 303, 307, 308].includes(status)) throw new Error("unexpected redirect");
+    if (isTooLarge) throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES >> 20} MiB`);
+    if (status >= 300) throw invalidResponse(url, `status ${status}: ${oneLine(text.slice(0, 200))}`);
     const answer = parseJson(text);
     if (isRecord(answer) && Array.isArray(answer[list])) return answer as T;
     throw invalidResponse(url, `no ${list} in the response`);
@@ -35,36 +36,6 @@ export async function querySidecar<T>(path: string, list: keyof T & string, quer
     const why = timeout.aborted ? `no answer within ${requestTimeoutMs / 1_000}s` : messageOf(error);
     const remedy = "check the address (--status-bind-address of the sidecar)";
     throw new StalewatchError("SIDECAR_UNREACHABLE", `cannot query ${url.origin}: ${why}`, remedy);
-  }
-}
-
-/** Returns the address of a path under /api/v1/. Throws `USAGE`. */
-export function addressOf(text: string, path: string, { flag, port }: { flag: string; port: number }): URL {
-  const base = URL.parse(text.endsWith("/") ? text : `${text}/`);
-  if (base && /^https?:$/.test(base.protocol) && base.username === "" && base.password === "") {
-    return new URL(`api/v1/${path}`, base);
-  }
-  // Does not quote credentials.
-  throw new UsageError(`invalid ${flag} ${oneLine(base?.host ?? text)}`, `use a URL such as http://127.0.0.1:${port}`);
-}
-
-async function bodyOf(response: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of response.body ?? []) {
-    size += chunk.length;
-    if (size > MAX_RESPONSE_BYTES) throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES >> 20} MiB`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
-}
-
-/** Returns undefined for any other text. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }
 

@@ -1,6 +1,7 @@
 // targets/: scrapes other processes, and evaluates their caches.
 // Start with targets.ts.
 export { currentTargets, type TargetGroup } from "./groups.ts";
+export { HttpClient, type HttpRequest, readCredentials } from "./http-client.ts";
 export { targetMetrics } from "./metrics.ts";
 export { type PodSelection, podTargets } from "./pod-targets.ts";
 export { type PrometheusConnection, prometheusTargets, type Series } from "./prometheus-targets.ts";

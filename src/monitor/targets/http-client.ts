@@ -1,0 +1,109 @@
+import { readFile } from "node:fs/promises";
+import { pipeline } from "node:stream";
+import { createGunzip } from "node:zlib";
+import { Agent, type Dispatcher, request } from "undici";
+import { fileProblem, omitUndefined, oneLine } from "../../runtime/base/index.ts";
+
+export interface CredentialFiles {
+  /** Bearer token. */
+  readonly tokenFile?: string | undefined;
+  /** CA certificates. Defaults to those of Node. */
+  readonly caFile?: string | undefined;
+  readonly certFile?: string | undefined;
+  readonly keyFile?: string | undefined;
+}
+
+type Credentials = Readonly<Partial<Record<"token" | "ca" | "cert" | "key", string>>>;
+
+/** Rejects with the result of `errorOf`. */
+export async function readCredentials(
+  { tokenFile, caFile, certFile, keyFile }: CredentialFiles,
+  errorOf: (what: string, remedy?: string, cause?: unknown) => Error,
+): Promise<Credentials> {
+  const read = (path: string): Promise<string> =>
+    readFile(path, "utf8").catch((error: unknown) => {
+      throw errorOf(`cannot read ${oneLine(path)}: ${fileProblem(error)}`, undefined, error);
+    });
+  const [token, ca, cert, key] = await Promise.all(
+    [tokenFile, caFile, certFile, keyFile].map(async (path) => (path === undefined ? path : (await read(path)).trim())),
+  );
+  if (token === undefined || /^[!-~]+$/.test(token)) return omitUndefined({ token, ca, cert, key });
+  throw errorOf(`${oneLine(tokenFile ?? "")} does not contain a token`, "write only the token to it");
+}
+
+interface ConnectOptions {
+  /** Name that the certificate must have. Defaults to the host of the URL. */
+  readonly servername?: string;
+  /** Defaults to true, unless NODE_TLS_REJECT_UNAUTHORIZED is 0. */
+  readonly rejectUnauthorized?: boolean;
+  /** Milliseconds for opening a connection. Defaults to 10 s. */
+  readonly timeout?: number;
+}
+
+export interface HttpRequest {
+  readonly url: URL;
+  readonly credentials?: Credentials;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The only limit on the time of the response. */
+  readonly signal: AbortSignal;
+}
+
+interface HttpResponse extends Pick<Dispatcher.ResponseData, "statusCode" | "headers"> {
+  /** Decompressed, if the server or a proxy has used gzip. */
+  readonly body: AsyncIterable<Uint8Array>;
+}
+
+/** Longer than the interval between scrapes, so that they share a connection. */
+const KEEP_ALIVE_MS = 90_000;
+
+/**
+ * The client for every server but the API server: targets, Prometheus and sidecars. Keeps one connection while the certificates stay the
+ * same. Follows no redirect, so that credentials go only where the user sends them.
+ */
+export class HttpClient implements AsyncDisposable {
+  readonly #connect: ConnectOptions;
+  #agent: Agent | undefined;
+  #agentCertificates = "";
+
+  constructor(connect: ConnectOptions = {}) {
+    this.#connect = connect;
+  }
+
+  /** Drops what `read` leaves of the body. Rejects with the error of Node, undici or `read`, or with the signal's reason. */
+  async get<T>(options: HttpRequest, read: (response: HttpResponse) => Promise<T>): Promise<T> {
+    const { url, signal, credentials: { token, ...certificates } = {} } = options;
+    const { statusCode, headers, body } = await request(url, {
+      dispatcher: this.#agentFor(certificates),
+      signal,
+      headersTimeout: 0,
+      bodyTimeout: 0,
+      headers: { "user-agent": "stalewatch", ...(token && { authorization: `Bearer ${token}` }), ...options.headers },
+    });
+    body.on("error", () => {}); // destroy() causes one
+    try {
+      const isGzip = headers["content-encoding"] === "gzip";
+      return await read({ statusCode, headers, body: isGzip ? pipeline(body, createGunzip(), () => {}) : body });
+    } finally {
+      body.destroy();
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#agent?.destroy();
+  }
+
+  #agentFor(certificates: Omit<Credentials, "token">): Agent {
+    const text = JSON.stringify(certificates);
+    if (this.#agent && this.#agentCertificates === text) return this.#agent;
+    void this.#agent?.close(); // waits for its requests
+    this.#agentCertificates = text;
+    this.#agent = new Agent({
+      connections: 1,
+      keepAliveTimeout: KEEP_ALIVE_MS,
+      keepAliveMaxTimeout: KEEP_ALIVE_MS,
+      allowH2: false,
+      connect: { ...this.#connect, ...certificates },
+    });
+    return this.#agent;
+  }
+}
