@@ -1,4 +1,5 @@
-import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef } from "../runtime/kube/index.ts";
+import { isRecord } from "../runtime/base/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef, refOf } from "../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
 import type { ResourceRef, ResourceRegistry, ServedResource, StoredObject } from "./storage/served-resource.ts";
@@ -125,18 +126,13 @@ function copyOf(object: StoredObject): KubeObject {
 
 /** A name without a namespace means the namespace `default`. */
 function refIn(served: ServedResource, ref: ObjectRef | string): ObjectRef {
-  const { name, namespace } = typeof ref === "string" ? split(ref) : ref;
+  const { name, namespace } = typeof ref === "string" ? refOf(ref) : ref;
   return served.namespaced ? { name, namespace: namespace ?? "default" } : { name };
 }
 
-function split(key: string): ObjectRef {
-  const slash = key.indexOf("/");
-  return slash < 0 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
-}
-
 function merge(target: unknown, patch: unknown): unknown {
-  if (typeof patch !== "object" || patch === null || Array.isArray(patch)) return patch;
-  const merged: Record<string, unknown> = typeof target === "object" && !Array.isArray(target) ? { ...target } : {};
+  if (!isRecord(patch)) return patch;
+  const merged: Record<string, unknown> = isRecord(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(patch)) {
     if (value === null) delete merged[key];
     else merged[key] = merge(merged[key], value);

@@ -1,4 +1,4 @@
-import { oneLine } from "../../runtime/base/index.ts";
+import { oneLine, parseJson } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   isFinishedPod,
@@ -185,11 +185,6 @@ export function holderPodNames(lease: DeepReadonly<Lease>): readonly string[] {
 function lockInfo({ metadata }: DeepReadonly<Lease>): { readonly Who?: string; readonly Created?: string } {
   const text = metadata.annotations?.[annotationNames.lockInfo];
   if (text === undefined) return {};
-  try {
-    const { Who, Created } = Object(JSON.parse(text)) as Record<string, unknown>;
-    return { ...(typeof Who === "string" ? { Who } : {}), ...(typeof Created === "string" ? { Created } : {}) };
-  } catch {
-    // The annotation is optional.
-    return {};
-  }
+  const { Who, Created } = Object(parseJson(text)) as Record<string, unknown>;
+  return { ...(typeof Who === "string" ? { Who } : {}), ...(typeof Created === "string" ? { Created } : {}) };
 }

@@ -2,7 +2,7 @@ import type { Cluster } from "@kubernetes/client-node";
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { isatty } from "node:tty";
-import { type Env, isRecord, omitUndefined, oneLine, type Timer } from "../base/index.ts";
+import { type Env, isRecord, omitUndefined, oneLine, parseJson, type Timer } from "../base/index.ts";
 import { TransportFailure } from "./transport-failure.ts";
 
 /** The `exec` section of a user in a kubeconfig. */
@@ -173,23 +173,19 @@ export class CredentialPlugin {
   }
 }
 
-/** Without a usable status, returns undefined. The error of `JSON.parse` would quote the output. */
+/** Without a usable status, returns undefined. */
 function statusIn(output: string): PluginCredential | undefined {
-  try {
-    const credential: unknown = JSON.parse(output);
-    const status = isRecord(credential) ? credential["status"] : undefined;
-    if (!isRecord(status)) return undefined;
-    const text = (name: string): string | undefined =>
-      typeof status[name] === "string" ? status[name].trim() : undefined;
-    return omitUndefined({
-      token: text("token"),
-      clientCertificateData: text("clientCertificateData"),
-      clientKeyData: text("clientKeyData"),
-      expirationTimestamp: text("expirationTimestamp"),
-    });
-  } catch {
-    return undefined;
-  }
+  const credential = parseJson(output);
+  const status = isRecord(credential) ? credential["status"] : undefined;
+  if (!isRecord(status)) return undefined;
+  const text = (name: string): string | undefined =>
+    typeof status[name] === "string" ? status[name].trim() : undefined;
+  return omitUndefined({
+    token: text("token"),
+    clientCertificateData: text("clientCertificateData"),
+    clientKeyData: text("clientKeyData"),
+    expirationTimestamp: text("expirationTimestamp"),
+  });
 }
 
 function kill(child: ChildProcess, isGroup: boolean): void {

@@ -70,12 +70,11 @@ function succeeds(target: Fields, operation: Operation): boolean {
 function lenient(target: Fields, operation: Operation): Operation {
   if (operation.op !== "replace") return operation;
   const { parent, value } = Pointer.fromJSON(operation.path).evaluate(target);
-  const isMap = typeof parent === "object" && parent !== null && !Array.isArray(parent);
-  return isMap && value === undefined ? { ...operation, op: "add" } : operation;
+  return isRecord(parent) && value === undefined ? { ...operation, op: "add" } : operation;
 }
 
 function asObject(value: unknown): Fields {
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Fields;
+  if (isRecord(value)) return value;
   throw badRequest("json: cannot unmarshal the patch into an object");
 }
 
