@@ -59,6 +59,7 @@ export {
   removeFinalizer,
   Requeue,
   resolveController,
+  type Runnable,
   setOwner,
   type Source,
   type SourceOptions,

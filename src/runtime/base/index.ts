@@ -33,6 +33,7 @@ export {
 export { isRecord, type Json, parseJson } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
+export { Supervisor } from "./supervisor.ts";
 export {
   type Attributes,
   type Counter,

@@ -5,6 +5,7 @@ import {
   parseDuration,
   resolveEnv,
   StalewatchError,
+  Supervisor,
   whenAborted,
   withTimeout,
 } from "../base/index.ts";
@@ -16,8 +17,9 @@ import { type LeaderElectionOptions, Leadership } from "./election/leadership.ts
 import { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
 import { WriteSpans } from "./reconcile/tracing.ts";
 import { uniqueIntervals } from "./requeue/intervals.ts";
+import { requireRunnable, type Runnable, Runnables } from "./runnables.ts";
 import type { ControllerHost, ControllerStatus, RunningController } from "./running-controller.ts";
-import { drainControllers, TaskGroup } from "./shutdown.ts";
+import { drainControllers } from "./shutdown.ts";
 
 /** The options of a `Manager` that concern its controllers. */
 export interface BaseManagerOptions {
@@ -77,7 +79,7 @@ export interface ControllerGroupStatus {
 /** Controllers that start and stop together. */
 interface Term {
   readonly env: Env;
-  readonly stop: AbortSignal;
+  readonly tasks: Supervisor;
   readonly lost?: AbortSignal;
   readonly catchUp?: CatchUp | undefined;
 }
@@ -110,7 +112,9 @@ export class ControllerGroup {
   readonly #gates: ReadonlyMap<string, boolean>;
   readonly #controllers: ManagedController[] = [];
   readonly #running: RunningController[] = [];
-  readonly #tasks: TaskGroup = new TaskGroup();
+  readonly #runnables: Runnables = new Runnables();
+  /** Those that run without the lease. Empty if there is no election. */
+  readonly #unelectedRunnables: Runnables = new Runnables();
   /** Runs a controller that is added later. */
   #runAdded: ((controller: ManagedController) => void) | undefined;
   #informers: InformerSet | undefined;
@@ -151,11 +155,22 @@ export class ControllerGroup {
     if (this.#options.independent !== true) {
       throw badManager("cannot add a controller later", "set the option independent");
     }
-    if (this.#state === "draining" || this.#state === "stopped") {
-      throw badManager("cannot add a controller to a Manager that stops", "create a new one");
-    }
+    this.#requireNotStopping("a controller");
     this.#addController(controller);
     this.#runAdded?.(controller);
+  }
+
+  /** Adds a background task, also to a running group. Throws `BAD_MANAGER`. */
+  addRunnable(runnable: Runnable): void {
+    requireRunnable(runnable);
+    this.#requireNotStopping(runnable.name);
+    (runnable.everyReplica && this.#options.leaderElection ? this.#unelectedRunnables : this.#runnables).add(runnable);
+  }
+
+  #requireNotStopping(what: string): void {
+    if (this.#state === "draining" || this.#state === "stopped") {
+      throw badManager(`cannot add ${what} to a Manager that stops`, "create a new one");
+    }
   }
 
   /** The shared caches. Empty before `run`. */
@@ -212,14 +227,18 @@ export class ControllerGroup {
       return running;
     };
     for (const controller of this.#controllers) attach(controller);
-    this.#runAdded = (controller) => this.#tasks.add(attach(controller).run(stop));
+    const tasks = new Supervisor(stop);
+    this.#runAdded = (controller) => {
+      const running = attach(controller);
+      tasks.start((signal) => running.run(signal));
+    };
     if (leadership) await leadership.observe(stop);
     const stopCaches = new AbortController();
     const caches = informers.run({ signal: stopCaches.signal });
     try {
       if (!independent && !(await this.#syncCaches(informers, stop, env))) return;
       if (leadership) await this.#runWithLease(leadership, env, stop);
-      else await this.#runControllers(this.#running, { env, stop });
+      else await this.#runControllers(this.#running, { env, tasks });
     } finally {
       stopCaches.abort(new DOMException("the controllers have stopped", "AbortError"));
       await caches;
@@ -250,55 +269,52 @@ export class ControllerGroup {
   async #runWithLease(leadership: Leadership, env: Env, stop: AbortSignal): Promise<void> {
     this.#state = "standby";
     // If one part fails, the process has to end, so the other part stops too.
-    const failed = new AbortController();
-    const ending = AbortSignal.any([stop, failed.signal]);
+    const parts = new Supervisor(stop);
     const unelected = this.#running.filter(({ everyReplica }) => everyReplica);
-    const parts = [leadership.run(ending, (signal, lost) => this.#lead(leadership, { env, stop: signal, lost }))];
-    if (unelected.length > 0) parts.push(this.#runUnelected(unelected, { env, stop: ending, lost: failed.signal }));
-    await Promise.all(parts.map((part) => part.catch((error: unknown) => failed.abort(error))));
-    failed.signal.throwIfAborted();
-  }
-
-  /** Leaves the state alone, because it describes the controllers that need the lease. */
-  async #runUnelected(controllers: readonly RunningController[], term: Term): Promise<void> {
-    const ended = Promise.all(controllers.map((controller) => controller.run(term.stop)));
-    try {
-      await Promise.race([ended, whenAborted(term.stop)]);
-    } finally {
-      await this.#drain(controllers, ended, term);
-    }
+    parts.start((ending) =>
+      leadership.run(ending, (signal, lost) => this.#lead(leadership, { env, tasks: new Supervisor(signal), lost })),
+    );
+    // Leaves the state alone, because it describes the controllers that need the lease.
+    parts.start((signal) =>
+      this.#runTerm(unelected, this.#unelectedRunnables, { env, tasks: new Supervisor(signal), lost: parts.failed }),
+    );
+    await parts.ended();
   }
 
   async #lead({ isFirstSinceObserved }: Leadership, term: Term): Promise<void> {
     this.#state = "catching-up";
     const elected = this.#running.filter(({ everyReplica }) => !everyReplica);
-    const catchUp = isFirstSinceObserved ? undefined : createCatchUp(term.env, term.stop);
+    const { signal } = term.tasks;
+    const catchUp = isFirstSinceObserved ? undefined : createCatchUp(term.env, signal);
     try {
       await catchUp?.(elected.flatMap(({ gatedCaches }) => gatedCaches));
     } catch (error) {
-      if (term.stop.aborted) return;
+      if (signal.aborted) return;
       throw error;
     }
-    // Holds the lease even if no controller needs it.
-    this.#tasks.add(whenAborted(term.stop));
     await this.#runControllers(elected, { ...term, catchUp });
   }
 
-  async #runControllers(controllers: readonly RunningController[], term: Term): Promise<void> {
+  #runControllers(controllers: readonly RunningController[], term: Term): Promise<void> {
     this.#state = "running";
-    this.#tasks.add(Promise.all(controllers.map((controller) => controller.run(term.stop, term.catchUp))));
-    const { ended } = this.#tasks;
-    try {
-      await Promise.race([ended, whenAborted(term.stop)]);
-    } finally {
-      this.#state = "draining";
-      await this.#drain(controllers, ended, term);
-    }
+    return this.#runTerm(controllers, this.#runnables, term, () => (this.#state = "draining"));
   }
 
-  #drain(controllers: readonly RunningController[], ended: Promise<unknown>, { env, lost }: Term): Promise<void> {
+  /** Lasts until the stop or a failure, even if there is nothing to run yet. */
+  async #runTerm(
+    controllers: readonly RunningController[],
+    runnables: Runnables,
+    { env, tasks, lost, catchUp }: Term,
+    onStop?: () => void,
+  ): Promise<void> {
+    for (const controller of controllers) tasks.start((signal) => controller.run(signal, catchUp));
+    runnables.start(tasks);
+    await whenAborted(tasks.signal);
+    onStop?.();
+    const ended = tasks.ended();
     const timeoutMs = this.#options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS;
-    return drainControllers({ controllers, ended, timeoutMs, lost, env });
+    await drainControllers({ controllers, runnables, ended, timeoutMs, lost, env });
+    await ended;
   }
 }
 

@@ -50,4 +50,5 @@ export {
 } from "./requeue/intervals.ts";
 export type { IntervalAccount } from "./requeue/tracker.ts";
 export type { ControllerStatus } from "./running-controller.ts";
+export type { Runnable } from "./runnables.ts";
 export { stopOnSignals } from "./shutdown.ts";

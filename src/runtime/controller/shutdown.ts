@@ -1,4 +1,5 @@
 import { endsWithin, type Env, formatDuration, StalewatchError } from "../base/index.ts";
+import type { Runnables } from "./runnables.ts";
 import type { RunningController } from "./running-controller.ts";
 
 /** Returns a signal that aborts on the first SIGTERM or SIGINT. A second one ends the process immediately, as Node does by default. */
@@ -19,7 +20,8 @@ const GRACE_MS = 2_000;
 
 export interface DrainOptions {
   readonly controllers: readonly RunningController[];
-  /** Settles when all workers have ended. */
+  readonly runnables: Runnables;
+  /** Settles when all workers and runnables have ended. */
   readonly ended: Promise<unknown>;
   readonly timeoutMs: number;
   /** Aborts if the lease is lost. Then no reconcile may continue. */
@@ -31,12 +33,13 @@ export interface DrainOptions {
  * Lets reconciles in progress finish, then aborts the signals of those that are left after `timeoutMs` or a lost lease. Rejects with
  * `DRAIN_TIMEOUT` if some still do not end.
  */
-export async function drainControllers({ controllers, ended, timeoutMs, lost, env }: DrainOptions): Promise<void> {
+export async function drainControllers(options: DrainOptions): Promise<void> {
+  const { controllers, runnables, ended, timeoutMs, lost, env } = options;
   const { clock, log } = env;
   for (const controller of controllers) controller.drain();
   const settled = Promise.allSettled([ended]);
   if (!(await endsWithin(settled, timeoutMs, clock, lost))) {
-    const running = runningReconciles(controllers);
+    const running = [...runningReconciles(controllers), ...runnables.running()].join(", ");
     const since = lost?.aborted
       ? `${formatDuration(GRACE_MS)} after the lease was lost`
       : `${formatDuration(timeoutMs)} after shutdown began`;
@@ -53,35 +56,11 @@ export async function drainControllers({ controllers, ended, timeoutMs, lost, en
   if (!(await endsWithin(flushed, GRACE_MS, clock))) log.warn("Some Events were not written before shutdown");
 }
 
-/** `orders (shop/a, shop/b), runner (sweep)`. */
-function runningReconciles(controllers: readonly RunningController[]): string {
-  const busy = controllers.flatMap((controller) => {
+/** Such as `orders (shop/a, shop/b)` and `runner (sweep)`. */
+function runningReconciles(controllers: readonly RunningController[]): readonly string[] {
+  return controllers.flatMap((controller) => {
     const { name, running, sweeping } = controller.status();
     const what = [...running.map(({ key }) => key), ...(sweeping ? ["sweep"] : [])];
     return what.length > 0 ? [`${name} (${what.join(", ")})`] : [];
   });
-  return busy.join(", ");
-}
-
-/** Waits for a group of tasks. You can add tasks while at least one is running. */
-export class TaskGroup {
-  readonly #ended: PromiseWithResolvers<void> = Promise.withResolvers<void>();
-  #running = 0;
-
-  constructor() {
-    this.#ended.promise.catch(() => {}); // handled by the caller of `ended`
-  }
-
-  /** Resolves when all tasks have resolved. Rejects when the first one rejects. */
-  get ended(): Promise<void> {
-    return this.#ended.promise;
-  }
-
-  add(task: Promise<unknown>): void {
-    this.#running += 1;
-    task.then(() => {
-      this.#running -= 1;
-      if (this.#running === 0) this.#ended.resolve();
-    }, this.#ended.reject);
-  }
 }

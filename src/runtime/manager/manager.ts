@@ -6,6 +6,7 @@ import {
   type ControllerGroupOptions,
   type ControllerGroupStatus,
   type ManagedController,
+  type Runnable,
 } from "../controller/index.ts";
 import type { ListenerUrls, MetricsSecurity } from "../server/index.ts";
 import { type Cluster, KubeClient, type LiveReader, loadCluster, type Writer } from "../kube/index.ts";
@@ -90,9 +91,13 @@ export class Manager implements AsyncDisposable {
     return withDeprecatedStatus(this.#group.status());
   }
 
+  /** Adds a background task, before `run` or during it. Throws `BAD_MANAGER` once the Manager stops. */
+  add(runnable: Runnable): void;
   /** @deprecated Pass the controller in `controllers`. Requires `independent`. */
-  add(controller: ManagedController): void {
-    this.#group.add(controller);
+  add(controller: ManagedController): void;
+  add(added: Runnable | ManagedController): void {
+    if (isController(added)) this.#group.add(added);
+    else this.#group.addRunnable(added);
   }
 
   /** @deprecated Use `status().caches`, or `cached` in a reconcile. */
@@ -145,6 +150,10 @@ export class Manager implements AsyncDisposable {
     await this.#group.run({ signal, client, electionClient, namespace, env });
     env.log?.info("Stopped controllers");
   }
+}
+
+function isController(added: Runnable | ManagedController): added is ManagedController {
+  return "attach" in Object(added) && !("run" in added);
 }
 
 const NO_LISTENERS: ListenerUrls = { metrics: undefined, health: undefined, status: undefined };

@@ -6,6 +6,7 @@ import {
   messageOf,
   noopLog,
   sleep,
+  Supervisor,
   whenAborted,
 } from "../../../runtime/base/index.ts";
 import {
@@ -49,13 +50,10 @@ export interface RecordOptions extends OwnerOptions {
 export async function record(options: RecordOptions, signal: AbortSignal): Promise<void> {
   const { namespaces, targets, path, env } = options;
   const file = await RecordingFile.create(path, env.clock);
-  const failed = new AbortController();
-  const stop = AbortSignal.any([signal, failed.signal]);
-  const parts: Promise<void>[] = [];
-  const start = (part: Promise<void>): void => void parts.push(part.catch((error: unknown) => failed.abort(error)));
+  const parts = new Supervisor(signal);
   const startType = (resource: Resource, namespace: string | undefined, onObject?: TypeOptions["onObject"]): void => {
     const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
-    start(recordType({ ...options, resource, scope, file, onObject }, stop));
+    parts.start((stop) => recordType({ ...options, resource, scope, file, onObject }, stop));
   };
   for (const resource of recordedTypes(options)) {
     for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
@@ -64,15 +62,13 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
         continue;
       }
       const discovery = discoveryFor(options, namespace, (found) => startType(found, namespace));
-      start(discovery.run({ signal: stop }));
+      parts.start((stop) => discovery.run({ signal: stop }));
       startType(resource, namespace, (job) => discovery.observe(job as DeepReadonly<Job>));
     }
   }
-  for (const target of targets) start(recordTarget(target, file, options, stop));
-  await whenAborted(stop);
-  await Promise.all(parts);
-  await file.close();
-  failed.signal.throwIfAborted();
+  for (const target of targets) parts.start((stop) => recordTarget(target, file, options, stop));
+  await whenAborted(parts.signal);
+  await parts.ended().finally(() => file.close());
 }
 
 function discoveryFor(
