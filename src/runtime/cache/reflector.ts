@@ -1,4 +1,4 @@
-import { Backoff, type BackoffOptions, type Env, messageOf } from "../base/index.ts";
+import { type BackoffOptions, type Env, messageOf } from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
@@ -12,18 +12,12 @@ import {
 import type { InformerState, RelistRequest } from "./api.ts";
 import type { Delta, DeltaQueue } from "./delta-queue.ts";
 import { type CompleteList, IdleTimer, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
-import { type CacheCounters, reasonOf, type RelistReason, type RestartReason } from "./metrics.ts";
+import { type CacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
 import type { ObjectValidator } from "./object-validator.ts";
 import { requestedDelay, Retries } from "./retries.ts";
 import type { Store } from "./store.ts";
-import { StuckVersion } from "./stuck-version.ts";
 import { WatchLog } from "./watch-log.ts";
-
-/** Between lists that do not help, because no watch after them has an event. */
-const LIST_BACKOFF: BackoffOptions = { baseMs: 800, maxMs: 30_000, factor: 2, jitter: 1, resetAfterMs: 120_000 };
-
-/** A watch that ends sooner is not restarted immediately. */
-const SHORT_WATCH_MS = 1_000;
+import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
 /** The API server sends about one bookmark per minute. After three missing ones, the connection is considered dead. */
 const MAX_IDLE_MS = 200_000;
@@ -40,57 +34,93 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly deltas: DeltaQueue<T>;
 }
 
+/** What the reflector is doing. In each state, `version` is the last resourceVersion received. */
+type State<T extends KubeObject> = Listing | Watching<T> | Checking | BackingOff;
+
+/** Replaces the contents of the cache. Leads to `Watching`. */
+interface Listing {
+  readonly name: "listing";
+  readonly version: string;
+  readonly reason: RelistReason | "first";
+}
+
+/** Follows the changes until the watch ends. Leads to any state: see `#restart`. */
+interface Watching<T extends KubeObject> {
+  readonly name: "watching";
+  readonly version: string;
+  /** The rest of a WatchList. Without it, a new watch starts. */
+  readonly stream?: CompleteList<T>["watch"];
+  /** An earlier watch has skipped a damaged event, so a list must follow this one. */
+  readonly hasSkipped?: boolean;
+}
+
+/**
+ * Reads the version of the API server. Leads to `Listing` if it is older, otherwise to `Watching`. A watch does not show such a
+ * regression, because the API server silently accepts a version from the future.
+ */
+interface Checking {
+  readonly name: "checking";
+  readonly version: string;
+  /** The status still shows this state. */
+  readonly after: "watching" | "backing-off";
+}
+
+/** Never leads directly to `Watching`: meanwhile, the API server may be restored, or a replica with an older state may take over. */
+interface BackingOff {
+  readonly name: "backing-off";
+  readonly delayMs: number;
+  readonly next: Listing | Checking;
+}
+
+/** How far a running watch has come. */
+interface Progress {
+  version: string;
+  hasSkipped: boolean;
+}
+
 /**
  * Lists and watches one resource type until the signal aborts, and pushes every change to the delta queue.
  *
- * A broken watch resumes from the last resourceVersion. It relists instead if `#listReason` is set, which happens for these reasons:
+ * A broken watch resumes from the last resourceVersion. These reasons lead to a list instead:
  *
- * - `expired`: the API server no longer has that version (`#watchFailed`).
- * - `rewind`: the API server returned an older version, for example after a restore of etcd (`#checkForRewind`, `relist`).
- * - `decode_error`: the watch skipped a damaged event (`#restart`).
- * - `watch_failed`: watches from this version keep failing, or end immediately (`StuckVersion`).
+ * - `expired`: the API server no longer has that version (`WatchRestarts`).
+ * - `watch_failed`: watches from this version keep failing, or end immediately (`WatchRestarts`).
+ * - `rewind`: the API server returned an older version, for example after a restore of etcd (`#check`, `relist`).
+ * - `decode_error`: the watch skipped a damaged event (`#push`).
  * - `verification`: a caller suspects that the cache is stale (`relist`).
- *
- * A watch does not show a resourceVersion regression, because the API server silently accepts a version from the future. Therefore a
- * consistent read checks the version after each delay, and after a watch without any event.
  */
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly #options: ReflectorOptions<T>;
   readonly #source: ListSource<T>;
   readonly #retries: Retries;
-  readonly #listBackoff: Backoff;
-  readonly #stuckVersion: StuckVersion = new StuckVersion();
+  readonly #restarts: WatchRestarts;
   readonly #log: WatchLog;
-  /** Ends the current list or watch. */
+  /** Only `run` changes it. */
+  #state: State<T> | { readonly name: "starting" | "stopped" } = { name: "starting" };
+  /** Ends the current step. */
   #attempt = new AbortController();
-  #state: InformerState = "starting";
+  /** A call of `relist` since the start of the last list. */
+  #request: RelistRequest | undefined;
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
-  /** The last resourceVersion received. */
-  #position = "";
-  /** Set while a list is due. */
-  #listReason: RelistReason | "first" | undefined = "first";
-  #mayHaveRewound = false;
+  // What the API server has shown so far, which holds in every state.
   #supportsWatchList = true;
   #sendsBookmarks = false;
-  #shortWatchesInARow = 0;
-  #hasEventSinceRelist = true;
-  /** Position at which an event did not identify its object. */
+  /** The version after which an event did not identify its object. */
   #damagedAt: string | undefined;
-  #hasSkippedEvent = false;
 
   constructor(options: ReflectorOptions<T>) {
     const { env } = options;
     this.#options = options;
     this.#source = { ...options, clock: env.clock };
     this.#retries = new Retries(options);
-    this.#listBackoff = new Backoff(LIST_BACKOFF, env);
+    this.#restarts = new WatchRestarts(this.#retries, env);
     this.#log = WatchLog.of(options.client, env);
   }
 
   get state(): InformerState {
-    return this.#state;
+    return this.#state.name === "checking" ? this.#state.after : this.#state.name;
   }
 
   get lastError(): string | undefined {
@@ -105,16 +135,16 @@ export class Reflector<T extends KubeObject> {
   async run(signal: AbortSignal): Promise<void> {
     const stop = (): void => this.#attempt.abort(signal.reason);
     signal.addEventListener("abort", stop, { once: true });
+    let next: State<T> = { name: "listing", version: "", reason: "first" };
     while (!signal.aborted) {
-      this.#attempt = new AbortController();
-      const delayMs = await this.#listAndWatch();
-      if (delayMs > 0) {
-        this.#state = "backing-off";
-        await this.#retries.wait(delayMs, signal);
-      }
+      // The rest of a WatchList is the same request as its list.
+      if (next.name !== "watching" || !next.stream) this.#attempt = new AbortController();
+      this.#state = next;
+      next = await this.#step(next);
+      if (signal.aborted || this.#request) next = await this.#interrupt(next);
     }
     signal.removeEventListener("abort", stop);
-    this.#state = "stopped";
+    this.#state = { name: "stopped" };
     this.#log.stopped(this, this.#options.resource);
   }
 
@@ -123,8 +153,8 @@ export class Reflector<T extends KubeObject> {
    * Returns false if the list cannot start now, for example because the API server is unavailable.
    */
   relist(reason: RelistRequest): boolean {
-    this.#listReason ??= reason;
-    if (this.#state !== "watching") return false;
+    this.#request ??= reason;
+    if (this.state !== "watching") return false;
     this.#attempt.abort();
     return true;
   }
@@ -134,38 +164,33 @@ export class Reflector<T extends KubeObject> {
     return readVersion(this.#source, signal);
   }
 
-  /** Lists if necessary and watches once. Returns the delay before the next call. */
-  async #listAndWatch(): Promise<number> {
-    const { signal } = this.#attempt;
-    let watch: CompleteList<T>["watch"];
-    try {
-      if (this.#listReason) watch = await this.#list(this.#listReason);
-      else if (this.#mayHaveRewound) await this.#checkForRewind();
-    } catch (thrown) {
-      if (signal.aborted) return 0;
-      this.#countListFailure(thrown);
-      const { labelSelector, fieldSelector } = this.#options.scope;
-      const isBadRequest = thrown instanceof ApiError && thrown.status === 400;
-      if (isBadRequest && (labelSelector || fieldSelector)) this.selectorRejected.resolve();
-      return this.#retries.delayAfter(thrown);
+  /** Does the work of a state, and returns the next one. */
+  #step(state: State<T>): Promise<State<T>> {
+    switch (state.name) {
+      case "listing":
+        return this.#list(state).catch((thrown: unknown) => this.#retry(state, thrown));
+      case "checking":
+        return this.#check(state).catch((thrown: unknown) => this.#retry(state, thrown));
+      case "watching":
+        return this.#watch(state);
+      default:
+        return this.#wait(state);
     }
-    if (!this.#listReason && !signal.aborted) return this.#watch(watch ?? this.#openWatch(this.#position));
-    await watch?.return?.();
-    return 0;
   }
 
-  async #list(reason: RelistReason | "first"): Promise<CompleteList<T>["watch"]> {
-    this.#state = "listing";
-    this.#listReason = undefined;
-    try {
-      const list =
-        (await this.#listByWatch()) ?? (await listPages(this.#source, this.#attempt.signal, () => this.#succeeded()));
-      await this.#replace(list, reason);
-      return list.watch;
-    } catch (thrown) {
-      this.#listReason = reason;
-      throw thrown;
-    }
+  /** Gives up the next watch for a requested list, or before the reflector stops. Does not shorten a delay. */
+  async #interrupt(next: State<T>): Promise<State<T>> {
+    if (next.name === "listing" || next.name === "backing-off") return next;
+    if (next.name === "watching") await next.stream?.return?.();
+    return this.#request ? { name: "listing", version: next.version, reason: this.#request } : next;
+  }
+
+  async #list(state: Listing): Promise<State<T>> {
+    this.#request = undefined;
+    const list =
+      (await this.#listByWatch()) ?? (await listPages(this.#source, this.#attempt.signal, () => this.#succeeded()));
+    await this.#replace(list, state);
+    return { name: "watching", version: list.version, stream: list.watch };
   }
 
   /** Returns undefined if a paged list is necessary. */
@@ -182,29 +207,39 @@ export class Reflector<T extends KubeObject> {
     }
   }
 
-  #replace({ draft, version }: CompleteList<T>, reason: RelistReason | "first"): Promise<void> {
+  #replace({ draft, version }: CompleteList<T>, { version: from, reason }: Listing): Promise<void> {
     const { counters, deltas, resource } = this.#options;
-    const rewind = compareVersions(version, this.#position) === -1;
+    const rewind = compareVersions(version, from) === -1;
     // A caller has reported the regression while this list was in progress.
-    if (rewind && this.#listReason === "rewind") this.#listReason = undefined;
+    if (rewind && this.#request === "rewind") this.#request = undefined;
     if (reason !== "first") {
       const actual = rewind ? "rewind" : reason;
       counters.relists[actual].inc();
-      this.#log.note("info", "Relisted", resource, { reason: actual, from: this.#position, to: version });
+      this.#log.note("info", "Relisted", resource, { reason: actual, from, to: version });
     }
-    this.#position = version;
-    this.#mayHaveRewound = false;
-    this.#hasSkippedEvent = false;
-    this.#stuckVersion.reset();
+    this.#restarts.listed();
     this.#succeeded();
     deltas.push([{ type: "REPLACED", draft, version, rewind }]);
     return deltas.drained();
   }
 
-  async #checkForRewind(): Promise<void> {
-    const version = await this.readVersion(this.#attempt.signal);
-    this.#mayHaveRewound = false;
-    if (compareVersions(version, this.#position) === -1) this.#listReason = "rewind";
+  async #check({ version }: Checking): Promise<State<T>> {
+    const isRewound = compareVersions(await this.readVersion(this.#attempt.signal), version) === -1;
+    return isRewound ? { name: "listing", version, reason: "rewind" } : { name: "watching", version };
+  }
+
+  #retry(state: Listing | Checking, thrown: unknown): State<T> {
+    if (this.#attempt.signal.aborted) return state;
+    this.#countListFailure(thrown);
+    const { labelSelector, fieldSelector } = this.#options.scope;
+    const isBadRequest = thrown instanceof ApiError && thrown.status === 400;
+    if (isBadRequest && (labelSelector || fieldSelector)) this.selectorRejected.resolve();
+    return delayed(state, this.#retries.delayAfter(thrown));
+  }
+
+  async #wait({ delayMs, next }: BackingOff): Promise<State<T>> {
+    await this.#retries.wait(delayMs, this.#attempt.signal);
+    return next.name === "checking" ? { ...next, after: "backing-off" } : next;
   }
 
   /** Starts a watch from a resourceVersion. "" requests all objects as initial events. */
@@ -221,13 +256,14 @@ export class Reflector<T extends KubeObject> {
     });
   }
 
-  /** Returns the delay before the next watch. */
-  async #watch(watch: AsyncIterable<readonly WatchEvent<T>[]>): Promise<number> {
-    const { deltas, env } = this.#options;
+  async #watch({ version, stream, hasSkipped = false }: Watching<T>): Promise<State<T>> {
+    const { counters, deltas, env } = this.#options;
     const { signal } = this.#attempt;
-    this.#state = "watching";
+    const watch = stream ?? this.#openWatch(version);
+    const progress: Progress = { version, hasSkipped };
     const startedAt = env.clock.monotonic();
-    let events = 0;
+    const elapsedMs = (): number => env.clock.monotonic() - startedAt;
+    let isSilent = true;
     let isIdle = false;
     const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => {
       isIdle = this.#sendsBookmarks;
@@ -236,85 +272,64 @@ export class Reflector<T extends KubeObject> {
     try {
       for await (const chunk of watch) {
         timer.reset();
-        events += chunk.length;
         if (chunk.length > 0) {
-          this.#hasEventSinceRelist = true;
+          isSilent = false;
+          this.#restarts.receivedEvents();
           this.#succeeded();
         }
-        if (!this.#push(chunk)) return this.#restart("decode_error");
+        if (!this.#push(chunk, progress)) {
+          counters.restarts.decode_error.inc();
+          return { name: "watching", ...progress };
+        }
         if (deltas.size > 0) await deltas.drained();
       }
     } catch (thrown) {
-      if (!signal.aborted) return this.#watchFailed(thrown, env.clock.monotonic() - startedAt);
+      if (!signal.aborted) {
+        this.#failed(thrown);
+        return this.#restart(progress, this.#restarts.afterFailure(progress.version, elapsedMs(), thrown), false);
+      }
     } finally {
       timer.stop();
     }
-    this.#mayHaveRewound ||= isIdle || events === 0;
-    if (isIdle) return this.#restart("idle_timeout");
-    if (signal.aborted) return this.#listReason ? this.#restart("relist") : 0;
-    return this.#ended(env.clock.monotonic() - startedAt, events);
+    if (isIdle) return this.#restart(progress, { reason: "idle_timeout" }, true);
+    if (!signal.aborted) {
+      return this.#restart(progress, this.#restarts.afterEnd(progress.version, elapsedMs(), isSilent), isSilent);
+    }
+    return this.#request ? this.#restart(progress, { reason: "relist" }, false) : { name: "watching", ...progress };
   }
 
-  /** Returns no delay, unless a short watch had no events or was not the first one in a row. */
-  #ended(durationMs: number, events: number): number {
-    const isShort = durationMs < SHORT_WATCH_MS;
-    this.#shortWatchesInARow = isShort ? this.#shortWatchesInARow + 1 : 0;
-    if (isShort && events === 0 && this.#stuckVersion.failed(this.#position, durationMs)) {
-      return this.#restart("ended_early", this.#listInstead("watch_failed"));
-    }
-    if (isShort && (events === 0 || this.#shortWatchesInARow > 1)) {
-      return this.#restart("ended_early", this.#retries.delayAfter());
-    }
-    return this.#restart("ended");
+  /** Returns the state after a watch. `wasSilent`: it has stopped sending or never began, as a watch from a future version does. */
+  #restart({ version, hasSkipped }: Progress, { reason, delayMs = 0, relist }: Restart, wasSilent: boolean): State<T> {
+    this.#options.counters.restarts[reason].inc();
+    const listReason = this.#request ?? relist ?? (hasSkipped ? "decode_error" : undefined);
+    if (listReason) return delayed({ name: "listing", version, reason: listReason }, delayMs);
+    if (wasSilent || delayMs > 0) return delayed({ name: "checking", version, after: "watching" }, delayMs);
+    return { name: "watching", version };
   }
 
   /**
    * Pushes events to the delta queue. Returns false if an event does not identify an object: the next watch requests it again. If
    * it is still damaged, it is skipped so that it does not block the other events, and a relist follows the watch.
    */
-  #push(events: readonly WatchEvent<T>[]): boolean {
+  #push(events: readonly WatchEvent<T>[], progress: Progress): boolean {
     const valid: Delta<T>[] = [];
     let isComplete = true;
     for (const received of events) {
       const event = this.#options.validator.validate(received);
       if (!event) {
-        isComplete = this.#damagedAt === this.#position;
-        this.#damagedAt = this.#position;
+        isComplete = this.#damagedAt === progress.version;
+        this.#damagedAt = progress.version;
         if (!isComplete) break;
-        this.#hasSkippedEvent = true;
+        progress.hasSkipped = true;
         continue;
       }
       valid.push(event);
       const version = event.type === "BOOKMARK" ? event.resourceVersion : event.object?.metadata.resourceVersion;
-      if (version) this.#position = version;
+      if (version) progress.version = version;
       if (event.type === "BOOKMARK") this.#sendsBookmarks = true;
     }
     this.#options.deltas.push(valid);
     return isComplete;
-  }
-
-  #watchFailed(thrown: unknown, durationMs: number): number {
-    const reason = reasonOf(thrown);
-    this.#failed(thrown);
-    if (reason === "expired") return this.#restart(reason, this.#listInstead("expired"));
-    const isStuck = this.#stuckVersion.failed(this.#position, durationMs, thrown);
-    return this.#restart(reason, isStuck ? this.#listInstead("watch_failed") : this.#retries.delayAfter(thrown));
-  }
-
-  /** Returns no delay, because the API server is available: it has just answered. Waits only if the last such list did not help. */
-  #listInstead(reason: RelistReason): number {
-    this.#listReason ??= reason;
-    const delayMs = this.#hasEventSinceRelist ? 0 : this.#listBackoff.next();
-    this.#hasEventSinceRelist = false;
-    return delayMs;
-  }
-
-  #restart(reason: RestartReason, delayMs = 0): number {
-    // During a delay, the API server may be restored from a backup, or a replica with an older state may take over.
-    this.#mayHaveRewound ||= delayMs > 0;
-    if (this.#hasSkippedEvent && reason !== "decode_error") this.#listReason ??= "decode_error";
-    this.#options.counters.restarts[reason].inc();
-    return delayMs;
   }
 
   #countListFailure(thrown: unknown): void {
@@ -334,6 +349,10 @@ export class Reflector<T extends KubeObject> {
     this.#lastContactAt = this.#options.env.clock.now();
     this.#retries.succeeded();
   }
+}
+
+function delayed(next: Listing | Checking, delayMs: number): Listing | Checking | BackingOff {
+  return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
 }
 
 /** Returns true if the API server rejects the parameters of WatchList, or if a proxy drops the end bookmark. */
