@@ -3,6 +3,7 @@ import { isComparableVersion } from "../../runtime/kube/index.ts";
 import { type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
 import type { ReadSource } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
+import { step, trustIn, type VersionState } from "./version-state.ts";
 
 export const LAG_STATES = [
   /** The lag is at most the budget. */
@@ -74,33 +75,18 @@ export interface CacheLagOptions {
 export class CacheLag {
   readonly #options: CacheLagOptions;
   #observation: VersionObservation = { version: "", sentAt: 0, receivedAt: 0 };
-  #isCovered = false;
-  #version: bigint | undefined;
-  #changedAt = 0;
-  #lists: number | undefined;
-  /** Regressions of the head table that have been taken into account. */
-  #rewinds: number;
-  /** The cache may contain changes that a restore has removed. */
-  #isRewound = false;
-  /** The cache has noticed a restore before the head table. */
-  #isAheadOfHead = false;
-  /** When the version decreased. The next read shows whether the API server was restored. */
-  #decreasedAt: number | undefined;
-  /** A version above everything that the API server is known to have. */
-  #excess: { readonly version: bigint; readonly receivedAt: number } | undefined;
+  #state: VersionState;
 
   constructor(options: CacheLagOptions) {
     this.#options = options;
-    this.#rewinds = options.head.table.rewinds;
+    this.#state = { name: "unlisted", rewinds: options.head.table.rewinds };
   }
 
   observe(observation: VersionObservation): void {
-    const { version, lists } = observation;
-    const isListed = !this.#isCovered || lists !== this.#observation.lists;
+    const isListed = this.#state.name === "unlisted" || observation.lists !== this.#observation.lists;
     this.#observation = observation;
-    if (isListed && !hasNeverSynced(observation) && isComparableVersion(version)) {
-      this.#isCovered = true;
-      this.#options.head.cover((newest) => this.#parse(version, newest));
+    if (isListed && isComparableVersion(observation.version)) {
+      this.#options.head.cover((newest) => this.#parse(observation.version, newest));
     }
     this.#update();
   }
@@ -108,42 +94,41 @@ export class CacheLag {
   /** Returns the lag at the last observation. Later reads of the API server make its bounds tighter. */
   status(): LagStatus {
     const { head, clock, scope } = this.#options;
-    const { sentAt, receivedAt } = this.#observation;
+    const { version: observed, sentAt, receivedAt } = this.#observation;
     this.#update();
     const view = head.table.view();
     const headVersion = head.table.lastEvent?.version ?? (view && String(view.position));
     const common = { headVersion, observedAt: clock.now() - (clock.monotonic() - receivedAt) };
     if (hasNeverSynced(this.#observation)) return { ...common, state: "never_synced" };
-    const message = this.#doubt();
-    if (message !== undefined || !view || this.#version === undefined) return { ...common, state: "unknown", message };
-    if (this.#isRewound) return { ...common, state: "rewind" };
-    const { confirmedBy, ...bounds } = lagBounds(view, { version: this.#version, sentAt, receivedAt, scope });
+    const unknown = (message?: string): LagStatus => ({ ...common, state: "unknown", message });
+    if (!isComparableVersion(observed)) return unknown(`resourceVersion "${observed}" is not a number`);
+    if (head.doubt !== undefined) return unknown(head.doubt);
+    if (this.#state.name !== "followed") return unknown("the API server has not responded yet");
+    const { version, changedAt } = this.#state;
+    const trust = trustIn(this.#state, head.table);
+    if (trust === "decreased")
+      return unknown("the resourceVersion decreased: etcd may have been restored from a backup");
+    if (trust === "impossible") {
+      return unknown(`resourceVersion ${version} is newer than the API server's: does the target use another cluster?`);
+    }
+    if (!view) return unknown();
+    if (trust === "rewound") return { ...common, state: "rewind" };
+    const { confirmedBy, ...bounds } = lagBounds(view, { version, sentAt, receivedAt, scope });
     return {
       ...common,
       ...bounds,
-      ...this.#stateOf(bounds),
+      ...this.#stateOf(bounds, receivedAt - changedAt),
       confirmedBy: confirmedBy?.source,
       confirmedAgoMs: confirmedBy && Math.max(0, receivedAt - confirmedBy.sentAt),
     };
   }
 
-  /** Returns why the lag cannot be determined now. */
-  #doubt(): string | undefined {
-    const { head } = this.#options;
-    const { version } = this.#observation;
-    if (!isComparableVersion(version)) return `resourceVersion "${version}" is not a number`;
-    if (head.doubt !== undefined) return head.doubt;
-    if (this.#version === undefined) return "the API server has not responded yet";
-    if (this.#decreasedAt !== undefined)
-      return "the resourceVersion decreased: etcd may have been restored from a backup";
-    if (this.#isRewound || !this.#isImpossible()) return undefined;
-    return `resourceVersion ${this.#version} is newer than the API server's: does the target use another cluster?`;
-  }
-
-  #stateOf({ lowerBoundMs, upperBoundMs }: Omit<LagBounds, "confirmedBy">): Pick<LagStatus, "state" | "message"> {
+  #stateOf(
+    { lowerBoundMs, upperBoundMs }: Omit<LagBounds, "confirmedBy">,
+    unchangedMs: number,
+  ): Pick<LagStatus, "state" | "message"> {
     const { lagBudgetMs = LAG_BUDGET_MS, noticeDelayMs = 0 } = this.#options;
     const stalledAfterMs = Math.max(STALLED_AFTER_MS - noticeDelayMs, STALLED_AFTER_MS / 2);
-    const unchangedMs = this.#observation.receivedAt - this.#changedAt;
     if (Math.min(lowerBoundMs, unchangedMs) >= stalledAfterMs) return { state: "stalled" };
     if (lowerBoundMs > lagBudgetMs) return { state: "lagging" };
     if (upperBoundMs !== undefined && upperBoundMs <= lagBudgetMs) return { state: "fresh" };
@@ -159,62 +144,11 @@ export class CacheLag {
       : `the lag may be up to ${upper}: set --probe-interval at least 3s below --lag-budget`;
   }
 
-  /** Follows the sequence of versions. Has no effect if neither the cache nor the head table has changed. */
   #update(): void {
-    const { version: observed, lists, receivedAt } = this.#observation;
-    const { head } = this.#options;
-    const { newest } = head.table;
-    if (hasNeverSynced(this.#observation) || !isComparableVersion(observed) || newest === 0n) return;
-    const version = this.#parse(observed, newest);
-    this.#followHead(this.#version ?? version);
-    if (this.#version !== undefined && version < this.#version) this.#decreased();
-    if (lists !== this.#lists) {
-      this.#lists = lists;
-      this.#isRewound = false;
-      this.#excess = undefined;
-      this.#isAheadOfHead ||= head.doubt !== undefined;
-    }
-    if (version !== this.#version) this.#changedAt = receivedAt;
-    this.#version = version;
-    this.#followExcess(version, newest);
-    this.#isRewound ||= this.#options.isRelistable === true && this.#isImpossible();
-  }
-
-  #followExcess(version: bigint, newest: bigint): void {
-    const { version: excess = 0n } = this.#excess ?? {};
-    if (excess <= newest || version < excess) this.#excess = undefined;
-    if (version > newest) this.#excess ??= { version, receivedAt: this.#observation.receivedAt };
-  }
-
-  /** Takes regressions of the head table into account. */
-  #followHead(version: bigint): void {
+    if (!isComparableVersion(this.#observation.version)) return;
     const { head, isRelistable = false } = this.#options;
-    const { rewinds, lastReadAt } = head.table;
-    if (this.#decreasedAt !== undefined && lastReadAt >= this.#decreasedAt) this.#decreasedAt = undefined;
-    if (rewinds !== this.#rewinds) {
-      this.#rewinds = rewinds;
-      // A version below the start of the new history does not prove that the cache has none of the removed changes.
-      const isAffected = isRelistable || version > (head.table.view()?.start ?? version);
-      this.#isRewound ||= isAffected && !this.#isAheadOfHead;
-      this.#isAheadOfHead = false;
-    } else if (head.doubt === undefined && this.#decreasedAt === undefined) {
-      this.#isAheadOfHead = false;
-    }
-  }
-
-  /** A cache goes back only after a restore, or if a target is not a single process. */
-  #decreased(): void {
-    if (!this.#isRewound) {
-      this.#decreasedAt = this.#observation.receivedAt;
-      this.#isAheadOfHead = true;
-      this.#options.head.probe();
-    }
-    this.#isRewound = false;
-  }
-
-  /** Returns true if a read that was sent after the observation returned a lower version. */
-  #isImpossible(): boolean {
-    return this.#excess !== undefined && this.#options.head.table.lastReadAt >= this.#excess.receivedAt;
+    const version = this.#parse(this.#observation.version, head.table.newest);
+    this.#state = step(this.#state, { ...this.#observation, version }, head, isRelistable);
   }
 
   #parse(version: string, newest: bigint): bigint {

@@ -1,0 +1,110 @@
+import type { HeadTable } from "./head-table.ts";
+import type { HeadWatch } from "./head-watch.ts";
+
+type Head = Pick<HeadWatch, "table" | "doubt" | "probe">;
+
+/** What the versions of a cache have shown so far. `rewinds` counts the regressions of the head table that it includes. */
+export type VersionState =
+  /** The cache has no version yet. */
+  | { readonly name: "unlisted"; readonly rewinds: number }
+  /** The cache has a version, but the head table has none. */
+  | { readonly name: "waiting"; readonly rewinds: number }
+  | Followed;
+
+interface Followed {
+  readonly name: "followed";
+  readonly rewinds: number;
+  readonly version: bigint;
+  readonly changedAt: number;
+  readonly lists?: number | undefined;
+  /** The cache may contain changes that a restore has removed. Ends with a list, or when the version decreases. */
+  readonly isRewound: boolean;
+  readonly restore: Restore;
+  /** The first version above everything that the API server is known to have. */
+  readonly excess?: Observed | undefined;
+}
+
+/** A restore that the cache may have followed before the head table. The regression of the table then does not affect the cache. */
+type Restore =
+  | { readonly name: "none" }
+  /** The head table may still find one, because it is in doubt. */
+  | { readonly name: "possible" }
+  /** The version decreased. The first read that is sent after `at` shows whether the API server was restored. */
+  | { readonly name: "suspected"; readonly at: number }
+  /** An earlier read has shown the suspected restore, so that the next regression is another one. */
+  | { readonly name: "found"; readonly at: number };
+
+interface Observed {
+  readonly version: bigint;
+  readonly lists?: number;
+  readonly receivedAt: number;
+}
+
+const NONE: Restore = { name: "none" };
+const POSSIBLE: Restore = { name: "possible" };
+
+/** Returns the next state. It is an equal one if neither the cache nor the head table has changed. */
+export function step(state: VersionState, observed: Observed, head: Head, isRelistable: boolean): VersionState {
+  const { version, lists, receivedAt } = observed;
+  if (head.table.newest === 0n) return state.name === "unlisted" ? { ...state, name: "waiting" } : state;
+  let next: Followed =
+    state.name === "followed"
+      ? state
+      : { ...state, name: "followed", version, changedAt: receivedAt, isRewound: false, restore: NONE };
+  next = afterRead(next, head.table.lastReadAt);
+  if (head.table.rewinds !== next.rewinds) next = afterRegression(next, head.table, isRelistable);
+  else if (next.restore.name === "possible" && head.doubt === undefined) next = { ...next, restore: NONE };
+  if (version < next.version) next = afterDecrease(next, receivedAt, head);
+  if (lists !== next.lists) next = afterList(next, lists, head);
+  next = afterVersion(next, observed, head.table.newest);
+  return isRelistable && isImpossible(next, head.table) ? { ...next, isRewound: true } : next;
+}
+
+/** Returns whether the version of the cache can be compared with the head table, or why not. */
+export function trustIn(state: Followed, table: HeadTable): "trusted" | "decreased" | "rewound" | "impossible" {
+  if ("at" in state.restore) return "decreased";
+  if (state.isRewound) return "rewound";
+  return isImpossible(state, table) ? "impossible" : "trusted";
+}
+
+function afterRead(state: Followed, sentAt: number): Followed {
+  const { restore } = state;
+  if (!("at" in restore) || sentAt < restore.at) return state;
+  return { ...state, restore: restore.name === "suspected" ? POSSIBLE : NONE };
+}
+
+function afterRegression(state: Followed, table: HeadTable, isRelistable: boolean): Followed {
+  const { restore, version } = state;
+  const next = { ...state, rewinds: table.rewinds };
+  if (restore.name === "possible") return { ...next, restore: NONE };
+  if (restore.name === "suspected") return { ...next, restore: { ...restore, name: "found" } };
+  // A version below the start of the new history does not prove that the cache has none of the removed changes.
+  const isAffected = isRelistable || version > (table.view()?.start ?? version);
+  return isAffected ? { ...next, isRewound: true } : next;
+}
+
+/** A cache goes back only after a restore, or if a target is not a single process. */
+function afterDecrease(state: Followed, at: number, head: Head): Followed {
+  if (state.isRewound) return { ...state, isRewound: false };
+  head.probe();
+  return { ...state, restore: { name: "suspected", at } };
+}
+
+function afterList(state: Followed, lists: number | undefined, head: Head): Followed {
+  const next = { ...state, lists, isRewound: false, excess: undefined };
+  if (head.doubt === undefined) return next;
+  return { ...next, restore: "at" in state.restore ? { ...state.restore, name: "suspected" } : POSSIBLE };
+}
+
+function afterVersion(state: Followed, observed: Observed, newest: bigint): Followed {
+  const { version, receivedAt } = observed;
+  const changedAt = version === state.version ? state.changedAt : receivedAt;
+  const isStillAbove = state.excess && state.excess.version > newest && version >= state.excess.version;
+  const excess = isStillAbove ? state.excess : observed;
+  return { ...state, version, changedAt, excess: version > newest ? excess : undefined };
+}
+
+/** Returns true if a read that was sent after the observation returned a lower version. */
+function isImpossible({ excess }: Followed, table: HeadTable): boolean {
+  return excess !== undefined && table.lastReadAt >= excess.receivedAt;
+}
