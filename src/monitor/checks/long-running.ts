@@ -82,12 +82,12 @@ function historyOf(job: DeepReadonly<Job>, cluster: ClusterView): History | unde
   const owner = controllerOf(job);
   if (!owner) return undefined;
   const runs = cluster.jobsOf(owner.uid);
-  if (last?.runs !== runs) last = { runs, history: historyIn(runs) };
-  return last.history;
+  if (!histories.has(runs)) histories.set(runs, historyIn(runs));
+  return histories.get(runs);
 }
 
-/** Each evaluation of a healthy Job asks twice about the same list. */
-let last: { readonly runs: readonly DeepReadonly<Job>[]; readonly history: History | undefined } | undefined;
+/** Each evaluation of a healthy Job asks twice about the same list. An entry lives only as long as its list. */
+const histories: WeakMap<readonly DeepReadonly<Job>[], History | undefined> = new WeakMap();
 
 function historyIn(runs: readonly DeepReadonly<Job>[]): History | undefined {
   const durations = runs
