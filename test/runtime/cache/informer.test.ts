@@ -164,7 +164,7 @@ test("does not call a removed handler, even if it removed itself", async () => {
   expect(rig.events).toHaveLength(2);
 });
 
-const thrownAt: unknown = expect.stringMatching(/^test\/cache\/informer\.test\.ts:\d+:\d+$/);
+const thrownAt: unknown = expect.stringMatching(/^test\/runtime\/cache\/informer\.test\.ts:\d+:\d+$/);
 
 test("counts and logs exceptions of a handler, and calls the others", async () => {
   await using rig = new Rig();
