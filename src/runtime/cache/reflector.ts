@@ -104,7 +104,7 @@ export class Reflector<T extends KubeObject> {
   #request: RelistRequest | undefined;
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
-  // What the API server has shown so far, which holds in every state.
+  // Facts about the API server, which hold in every state.
   #supportsWatchList = true;
   #sendsBookmarks = false;
   /** The version after which an event did not identify its object. */
