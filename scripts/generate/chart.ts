@@ -6,7 +6,6 @@ import { parse, stringify } from "yaml";
 import { version } from "../../src/runtime/base/index.ts";
 import { type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
-import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
 
 const CHART = "charts/stalewatch";
 const HEADER = "# Generated: npm run generate. Changes made here are lost.\n";
@@ -31,10 +30,6 @@ const namespace = {
 export const chartFiles: Readonly<Record<string, () => string>> = {
   [`${CHART}/Chart.yaml`]: () => HEADER + stringify(chart),
   [`${CHART}/values.schema.json`]: () => `${JSON.stringify(valuesSchema(), undefined, 2)}\n`,
-  [`${CHART}/generated/rules.yaml`]: () => HEADER + stringify(ruleFile(), { lineWidth: 0 }),
-  ...Object.fromEntries(
-    Object.entries(dashboardFiles()).map(([name, text]) => [`${CHART}/generated/${name}`, () => text]),
-  ),
   "deploy/stalewatch.yaml": () => HEADER + stringify(namespace) + render(),
   "deploy/servicemonitor.yaml": () =>
     HEADER + render("--set=monitoring.enabled=true", "--show-only=templates/servicemonitor.yaml"),
