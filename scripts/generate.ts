@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { renderFlagsPage } from "../src/cli/index.ts";
 import { dashboardFiles, operatorRules, ruleFile } from "../src/monitor/mixin/index.ts";
-import { recordingFiles } from "../test/field/recordings.ts";
+import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
@@ -30,7 +30,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ...Object.fromEntries(
     entryPoints.map((entry) => [`etc/${entry.replace("/", "-")}.api.md`, () => apiModel(entry).report]),
   ),
-  ...Object.fromEntries(Object.entries(recordingFiles()).map(([path, text]) => [path, () => text])),
+  ...Object.fromEntries(Object.entries(recordingFiles(DOCUMENTED)).map(([path, text]) => [path, () => text])),
   "docs/architecture.md": () => architectureDoc(read("docs/architecture.md") ?? ""),
   ...chartFiles,
 };

@@ -67,7 +67,8 @@ const INTRODUCTION = `# Field cases
 These tests are based on public reports of stuck Jobs, stale caches, expensive resyncs, lost leaders and wrong alerts. This page is generated from the
 cases in \`test/field\`: run \`npm run generate\`. \`npm run field-cases\` replays the cases and prints the table.
 
-Most reports have a recording in \`test/field/recordings\`. It is constructed from the report, with made-up names, and does not come from a cluster.
+Most reports have a recording, which \`npm run field-cases\` writes to \`test/field/recordings\`. A clone has those of A08 and A38.
+A recording is constructed from the report, with made-up names, and does not come from a cluster.
 Next to it is a constructed recording of a similar healthy cluster. Replay one of them:
 
 \`\`\`sh

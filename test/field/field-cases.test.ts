@@ -3,8 +3,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { groupsOf } from "../../src/monitor/findings/index.ts";
 import { replayRecording } from "../../src/monitor/files/index.ts";
+import { folderOf } from "../monitor/files/files.ts";
 import { fieldCases } from "./field-cases.ts";
 import { outcomeOf } from "./outcome.ts";
+import { recordingOf } from "./recordings.ts";
 import { msAt } from "./time.ts";
 import { unrecordedCases } from "./unrecorded-cases.ts";
 
@@ -23,7 +25,8 @@ describe("field cases", () => {
     ["A04", 5, "webhook mpod.operator.example.com"],
     ["A45", 12, "node worker-7"],
   ])("%s has one group of %i findings", async (id, members, cause) => {
-    const path = join(import.meta.dirname, "recordings", `${id}.ndjson`);
+    const [text = ""] = fieldCases.filter((fieldCase) => fieldCase.id === id).map(recordingOf);
+    const path = join(folderOf({ "case.ndjson": text }), "case.ndjson");
     const options = { stepMs: 10_000, until: msAt(15 * 60) };
     const { answer } = await replayRecording(path, options);
     expect(groupsOf(answer.final)).toMatchObject([{ cause, members }]);

@@ -6,6 +6,7 @@ import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { folderOf } from "../monitor/files/files.ts";
 import type { ExpectedFinding } from "./field-case.ts";
 import { fieldCases } from "./field-cases.ts";
+import { recordingOf } from "./recordings.ts";
 
 interface Header {
   readonly id: string;
@@ -38,8 +39,9 @@ async function replayed(path: string, { owners, thresholds }: Header, until: str
 }
 
 describe("stalewatch replay", () => {
-  it.each(fieldCases.map(({ id, url }) => [id, url]))("prints the expected findings of %s", async (id, url) => {
-    const path = join(import.meta.dirname, "recordings", `${id}.ndjson`);
+  it.each(fieldCases)("prints the expected findings of $id", async (fieldCase) => {
+    const { id, url } = fieldCase;
+    const path = join(folderOf({ "case.ndjson": recordingOf(fieldCase) }), "case.ndjson");
     const header = headerIn(path);
     expect(header).toMatchObject({ id, url });
     const last = header.expected.at(-1);

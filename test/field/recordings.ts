@@ -6,17 +6,25 @@ import { iso } from "./time.ts";
 
 const FOLDER = "test/field/recordings";
 
-/** Returns the recordings of all cases by path. The first line of each describes the case. */
-export function recordingFiles(): Readonly<Record<string, string>> {
+/** Only the cases that docs/field-cases.md replays have a recording in Git. */
+export const DOCUMENTED: readonly FieldCase[] = fieldCases.filter(({ id }) => id === "A08" || id === "A38");
+
+/** Returns the recordings of the cases by path. */
+export function recordingFiles(cases: readonly FieldCase[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    fieldCases.flatMap((fieldCase) => [
-      [`${FOLDER}/${fieldCase.id}.ndjson`, textOf(linesOf(fieldCase, false), { case: headerOf(fieldCase) })],
+    cases.flatMap((fieldCase) => [
+      [`${FOLDER}/${fieldCase.id}.ndjson`, recordingOf(fieldCase)],
       [
         `${FOLDER}/${fieldCase.id}.healthy.ndjson`,
         textOf(linesOf(fieldCase, true), { case: healthyHeaderOf(fieldCase) }),
       ],
     ]),
   );
+}
+
+/** The first line describes the case. */
+export function recordingOf(fieldCase: FieldCase): string {
+  return textOf(linesOf(fieldCase, false), { case: headerOf(fieldCase) });
 }
 
 function headerOf(fieldCase: FieldCase): object {
