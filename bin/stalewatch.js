@@ -19,7 +19,6 @@ if (!isClone && !builtIn("node:fs").existsSync(bundle)) {
 }
 if (process.argv[2] !== "version") configureV8(process.argv[2]);
 module.enableCompileCache?.(); // halves the startup time
-if (isClone) module.registerHooks({ resolve: fromSource });
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));
 
@@ -38,9 +37,4 @@ function configureV8(command) {
   setFlagsFromString("--heap-growing-percent=20");
   // After the first lists, V8 would treat everything that the same code creates as long-lived.
   setFlagsFromString("--no-allocation-site-pretenuring");
-}
-
-/** Resolves "stalewatch", which the example imports as users do, to the source instead of dist. */
-function fromSource(specifier, context, next) {
-  return next(specifier, { ...context, conditions: ["stalewatch-source", ...context.conditions] });
 }

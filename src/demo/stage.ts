@@ -1,9 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { jobRunner } from "../../examples/job-runner/job-runner.ts";
 import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
-import { Controller } from "../runtime/controller/index.ts";
+import { Controller, type ManagedController } from "../runtime/controller/index.ts";
 import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../runtime/kube/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
@@ -12,7 +11,7 @@ import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/in
 import { ExternalController } from "./external-controller.ts";
 
 const NAMESPACE = "shop";
-/** Name of the example controller, as a target. */
+/** Name of the controller of TerraformRuns, as a target. */
 const RUNNER = "job-runner";
 /** Name of the external controller, as a target and as its cache. */
 export const EXTERNAL = "billing";
@@ -99,7 +98,7 @@ const SHORT_TIMES = {
   targetIntervalMs: 500,
 };
 
-/** Runs the example controller. Like in a cluster, the sidecar knows it only through its metrics. */
+/** Runs the controller of TerraformRuns. Like in a cluster, the sidecar knows it only through its metrics. */
 async function startRunner(
   cluster: Cluster,
   log: Log,
@@ -164,7 +163,6 @@ export function pushImage({ cluster }: Stage, name: string): void {
   cluster.objects.patch(resources.jobs, { namespace: NAMESPACE, name }, { metadata });
 }
 
-/** The custom resource of examples/job-runner. */
 const terraformRuns = defineResource({
   group: "example.com",
   version: "v1",
@@ -172,15 +170,23 @@ const terraformRuns = defineResource({
   resource: "terraformruns",
 });
 
+/** Creates one Job per run. Nothing but the cache tells it that the Job exists. */
+function jobRunner(): ManagedController {
+  const containers = [{ name: "main", image: "registry.example.com/terraform:v1" }];
+  return new Controller(RUNNER, {
+    for: terraformRuns,
+    owns: [resources.jobs],
+    async reconcile({ object: run, cached, write }) {
+      if (cached(resources.jobs).ownedBy(run).length > 0) return;
+      const spec = { template: { spec: { restartPolicy: "Never", containers } } };
+      await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
+      await write.patchStatus(run, { phase: "Applying" });
+    },
+  });
+}
+
 export function createTerraformRuns({ cluster }: Stage, names: readonly string[]): void {
-  // A run needs an owner.
-  const environment = { name: "environment", namespace: NAMESPACE };
-  const { uid } = cluster.objects.create(resources.configMaps, { metadata: environment }).metadata;
-  const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: environment.name, uid }];
-  for (const name of names) {
-    const metadata = { name, namespace: NAMESPACE, ownerReferences };
-    cluster.objects.create(terraformRuns, { metadata, spec: { image: "registry.example.com/terraform:v1" } });
-  }
+  for (const name of names) cluster.objects.create(terraformRuns, { metadata: { name, namespace: NAMESPACE } });
 }
 
 /** Returns how many Jobs belong to TerraformRuns. */
