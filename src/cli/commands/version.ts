@@ -8,7 +8,7 @@ export const command: Command<OutputSettings> = {
   flags: outputFlags,
   examples: ["stalewatch version -o json"],
   async run(settings, { terminal }) {
-    const info = { version, node: process.version, commit: commit() };
+    const info = { version, node: process.version, commit: await commit() };
     await print(terminal, settings, info, () => {
       return `stalewatch ${info.version}, Node ${info.node.slice(1)}, commit ${info.commit}\n`;
     });
@@ -17,19 +17,10 @@ export const command: Command<OutputSettings> = {
 };
 
 /** The build writes dist/commit. In a clone, Git knows the commit. */
-function commit(): string {
-  return read("../../commit") || checkedOutCommit() || "unknown";
-}
-
-function checkedOutCommit(): string {
-  const head = read("../../../.git/HEAD");
-  if (!head.startsWith("ref: ")) return head;
-  const ref = head.slice("ref: ".length);
-  const packed = read("../../../.git/packed-refs").split("\n");
-  return read(`../../../.git/${ref}`) || (packed.find((line) => line.endsWith(` ${ref}`))?.split(" ")[0] ?? "");
-}
-
-function read(path: string): string {
-  const url = new URL(path, import.meta.url);
-  return existsSync(url) ? readFileSync(url, "utf8").trim() : "";
+async function commit(): Promise<string> {
+  const built = new URL("../../commit", import.meta.url);
+  if (existsSync(built)) return readFileSync(built, "utf8").trim() || "unknown";
+  const { spawnSync } = await import("node:child_process");
+  const { status, stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: import.meta.dirname, encoding: "utf8" });
+  return status === 0 ? stdout.trim() : "unknown";
 }
