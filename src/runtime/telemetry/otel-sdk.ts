@@ -125,20 +125,24 @@ export function processResource(serviceName: string): Resource {
   return defaultResource().merge(resourceFromAttributes(attributes)).merge(detectResources({ detectors }));
 }
 
-interface Exporter {
-  export(items: never, done: (result: { code: number; error?: Error }) => void): void;
+interface Exporter<Items> {
+  export(items: Items, done: (result: { code: number; error?: Error }) => void): void;
+  forceFlush(): Promise<void>;
+  shutdown(): Promise<void>;
 }
 
 /** Hides failures from the SDK and calls `failed` instead. The SDK would log them as JSON, without the endpoint. */
-function reporting<E extends Exporter>(exporter: E, failed: ExportOptions["failed"]): E {
-  const send = exporter.export.bind(exporter);
-  exporter.export = (items, done) => {
-    send(items, ({ code, error }) => {
-      if (code !== SUCCESS) failed(error);
-      done({ code: SUCCESS });
-    });
+function reporting<Items>(exporter: Exporter<Items>, failed: ExportOptions["failed"]): Exporter<Items> {
+  return {
+    export(items, done) {
+      exporter.export(items, ({ code, error }) => {
+        if (code !== SUCCESS) failed(error);
+        done({ code: SUCCESS });
+      });
+    },
+    forceFlush: () => exporter.forceFlush(),
+    shutdown: () => exporter.shutdown(),
   };
-  return exporter;
 }
 
 const SUCCESS = 0;

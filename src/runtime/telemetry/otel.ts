@@ -152,12 +152,20 @@ function problemOf(error: unknown): string {
 /** Logs the warnings and errors of the SDK, such as invalid settings. Numbers in them may change all the time. */
 function sdkLogger(warn: Warn): DiagLogger {
   const log = (message: string): void => {
-    // The SDK writes exceptions as JSON, with their stack.
-    const [, text = message] = /"message":"([^"]+)"/.exec(message) ?? [];
-    const problem = withoutCredentials(oneLine(text)).slice(0, 500);
+    const problem = withoutCredentials(oneLine(withoutStack(message))).slice(0, 500);
     warn(problem.replaceAll(/\d+/g, "0"), "OpenTelemetry problem", { problem });
   };
   return { error: log, warn: log, info: ignore, debug: ignore, verbose: ignore };
+}
+
+/** The SDK writes an exception as JSON, with its stack. */
+function withoutStack(text: string): string {
+  try {
+    const { message } = JSON.parse(text) as { message?: unknown };
+    return typeof message === "string" ? message : text;
+  } catch {
+    return text;
+  }
 }
 
 function ignore(): void {}
