@@ -2,17 +2,15 @@ import { resolveEnv, StalewatchError, withAliases, withoutCredentials } from "..
 import type { Cluster, LoadClusterOptions } from "./api.ts";
 import { CredentialPlugin } from "./credential-plugin.ts";
 import { Credentials } from "./credentials.ts";
+import { selectCluster } from "./select-cluster.ts";
 
 /**
  * Loads the configuration of a cluster, like controller-runtime. Does not connect to it yet. Throws `KUBECONFIG_NOT_FOUND`,
  * `KUBECONFIG_UNREADABLE`, `KUBECONFIG_INVALID`, `KUBECONFIG_NO_CONTEXT` or `KUBECONFIG_UNKNOWN_CONTEXT`.
  */
 export async function loadCluster(options: LoadClusterOptions = {}): Promise<Cluster> {
-  // These modules load Kubernetes' client and an HTTP client. Commands that need no cluster should not pay for them.
-  const [{ selectCluster }, { UndiciTransport }] = await Promise.all([
-    import("./kubeconfig.ts"),
-    import("./transport.ts"),
-  ]);
+  // The transport loads an HTTP client. Commands that need no cluster should not pay for it.
+  const { UndiciTransport } = await import("./transport.ts");
   const { config, plugin, server, proxy, ...selected } = await selectCluster(options);
   const env = resolveEnv(options.env);
   const transport = new UndiciTransport({

@@ -1,4 +1,3 @@
-import type { KubeConfig } from "@kubernetes/client-node";
 import { createHash } from "node:crypto";
 import type { RequestOptions } from "node:https";
 import { type Clock, messageOf, omitUndefined } from "../base/index.ts";
@@ -11,6 +10,11 @@ export interface TlsOptions {
   key?: string | Buffer;
   servername?: string;
   rejectUnauthorized?: boolean;
+}
+
+/** A `KubeConfig` of client-node, or the service account of the pod. */
+export interface CredentialSource {
+  applyToHTTPSOptions(options: RequestOptions): Promise<void>;
 }
 
 export interface CurrentCredentials {
@@ -32,7 +36,7 @@ const MAX_MESSAGE_LENGTH = 300;
  * regularly, and soon after a 401 response.
  */
 export class Credentials {
-  readonly #config: KubeConfig;
+  readonly #config: CredentialSource;
   readonly #plugin: CredentialPlugin | undefined;
   readonly #clock: Clock;
   #current: Promise<CurrentCredentials> | undefined;
@@ -40,7 +44,7 @@ export class Credentials {
   #isRejected = false;
 
   /** The config must not contain `plugin`, because client-node would run it without limits. */
-  constructor(config: KubeConfig, plugin: CredentialPlugin | undefined, clock: Clock) {
+  constructor(config: CredentialSource, plugin: CredentialPlugin | undefined, clock: Clock) {
     this.#config = config;
     this.#plugin = plugin;
     this.#clock = clock;

@@ -1,51 +1,24 @@
 import { KubeConfig, type User } from "@kubernetes/client-node";
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { homedir } from "node:os";
-import { delimiter, dirname, join, resolve } from "node:path";
+import { delimiter, dirname, resolve } from "node:path";
 import { fileProblem, messageOf, oneLine, StalewatchError, yamlProblem } from "../base/index.ts";
-import type { Cluster, LoadClusterOptions } from "./api.ts";
+import type { Cluster } from "./api.ts";
 import type { PluginOptions } from "./credential-plugin.ts";
+import type { CredentialSource } from "./credentials.ts";
 
 export interface SelectedCluster extends Pick<Cluster, "server" | "contextName" | "namespace" | "source"> {
   /** Contains only this cluster and its user, without `plugin`. */
-  readonly config: KubeConfig;
-  readonly plugin: PluginOptions | undefined;
-  readonly proxy: string | undefined;
+  readonly config: CredentialSource;
+  readonly plugin?: PluginOptions | undefined;
+  readonly proxy?: string | undefined;
 }
 
-export async function selectCluster(options: LoadClusterOptions): Promise<SelectedCluster> {
-  const files = kubeconfigFiles(options.kubeconfig);
-  if (files === "in-cluster") {
-    const config = new KubeConfig();
-    config.loadFromCluster();
-    return {
-      ...selectContext(config, "service account", undefined),
-      contextName: undefined,
-      source: "pod",
-    };
-  }
+export async function kubeconfigCluster(
+  files: readonly string[],
+  context: string | undefined,
+): Promise<SelectedCluster> {
   const config = merge(await Promise.all(files.map((file) => loadFile(file))));
-  return selectContext(config, `kubeconfig ${files.join(delimiter)}`, options.context);
-}
-
-const SERVICE_ACCOUNT_TOKEN = "/var/run/secrets/kubernetes.io/serviceaccount/token";
-
-function kubeconfigFiles(kubeconfig: string | undefined): readonly string[] | "in-cluster" {
-  if (kubeconfig) return [kubeconfig];
-  // Like kubectl, ignores missing files in KUBECONFIG.
-  const listed = (process.env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
-  const existing = listed.filter((file) => existsSync(file));
-  if (existing.length > 0) return existing;
-  if (listed.length > 0) throw notFound(`KUBECONFIG is ${listed.join(", ")}, which does not exist`);
-  if (process.env["KUBERNETES_SERVICE_HOST"] && existsSync(SERVICE_ACCOUNT_TOKEN)) return "in-cluster";
-  const defaultFile = join(homedir(), ".kube", "config");
-  if (existsSync(defaultFile)) return [defaultFile];
-  throw notFound(`no kubeconfig found: KUBECONFIG is not set and ${defaultFile} does not exist`);
-}
-
-function notFound(message: string): StalewatchError {
-  return new StalewatchError("KUBECONFIG_NOT_FOUND", message, "set --kubeconfig");
+  return selectContext(config, `kubeconfig ${files.join(delimiter)}`, context);
 }
 
 async function loadFile(file: string): Promise<KubeConfig> {
