@@ -1,27 +1,13 @@
 // Creates dist/ for the package: the library as JavaScript with declarations, and the commands as a bundle, which starts faster and uses
 // less memory. Development needs no build: Node strips the types.
 import { spawnSync } from "node:child_process";
-import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix } from "node:path";
-import { build, type Plugin } from "vite";
+import { build } from "vite";
 import manifest from "../package.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..");
 const dist = join(root, "dist");
-
-// These packages have no side effects, but do not declare it.
-const treeshake = {
-  moduleSideEffects: [{ test: /node_modules\/(@kubernetes\/client-node|stream-json|yaml)\//, sideEffects: false }],
-};
-
-/** The gRPC exporters load grpc-js in a way that the bundler does not follow. */
-const includeGrpc: Plugin = {
-  name: "include-grpc",
-  transform: {
-    filter: { id: /otlp-grpc-exporter-base/ },
-    handler: (code) => code.replaceAll('__require("@grpc/grpc-js")', 'require("@grpc/grpc-js")'),
-  },
-};
 
 rmSync(dist, { recursive: true, force: true });
 const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", "tsconfig.build.json"], {
@@ -29,7 +15,6 @@ const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", 
   stdio: "inherit",
 });
 if (status !== 0) process.exit(status ?? 1);
-await bundlePackages();
 await bundleCommands();
 await guardEntryPoints();
 // What `stalewatch version` tells; where there is no checkout to ask, as in an image's build, COMMIT may say it.
@@ -37,44 +22,10 @@ const { stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding
 const commit = process.env["COMMIT"] || (stdout ?? "").trim();
 writeFileSync(join(dist, "commit"), `${commit}\n`);
 
-/**
- * Copies the used parts of development dependencies into the library's files that import them. Users would otherwise install 62 MB of
- * client-node to read a kubeconfig.
- */
-async function bundlePackages(): Promise<void> {
-  const bundled = new RegExp(`(?:from |import\\()"(?:${Object.keys(manifest.devDependencies).join("|")})["/]`);
-  const files = globSync("**/*.js", { cwd: dist }).filter((file) =>
-    bundled.test(readFileSync(join(dist, file), "utf8")),
-  );
-  await build({
-    root,
-    configFile: false,
-    logLevel: "warn",
-    ssr: { noExternal: true },
-    plugins: [includeGrpc],
-    build: {
-      ssr: true,
-      outDir: dist,
-      emptyOutDir: false,
-      target: "es2024",
-      minify: false,
-      license: { fileName: "licenses.md" },
-      rolldownOptions: {
-        input: Object.fromEntries(files.map((file) => [file, join(dist, file)])),
-        // An application's own SDK must find the same OpenTelemetry API.
-        external: (id, importer) => id in manifest.dependencies || (id.startsWith(".") && importer?.startsWith(dist)),
-        makeAbsoluteExternalsRelative: false,
-        treeshake,
-        output: { entryFileNames: "[name]", chunkFileNames: "packages/[name].js", comments: false },
-      },
-    },
-  });
-}
-
 /** Makes each entry point check the version of Node before it runs anything else. */
 async function guardEntryPoints(): Promise<void> {
   // Node parses all imported files before it runs the check, and versions before 20.10 cannot parse an import of JSON.
-  writeFileSync(join(dist, "base/version.js"), `export const version = ${JSON.stringify(manifest.version)};\n`);
+  writeFileSync(join(dist, "runtime/base/version.js"), `export const version = ${JSON.stringify(manifest.version)};\n`);
   await build({
     root,
     configFile: false,
@@ -112,7 +63,8 @@ async function bundleCommands(): Promise<void> {
     root,
     configFile: false,
     logLevel: "warn",
-    ssr: { noExternal: true, resolve: { conditions: ["stalewatch-source", "node"] } },
+    // As ES modules, the gRPC exporters load grpc-js in a way that no bundler follows. Their CommonJS files require it.
+    ssr: { noExternal: true, resolve: { conditions: ["node", "require"] } },
     build: {
       ssr: "src/cli/main.ts",
       outDir: join(dist, "cli"),
@@ -120,7 +72,6 @@ async function bundleCommands(): Promise<void> {
       minify: false, // for readable stack traces
       license: { fileName: "licenses.md" },
       rolldownOptions: {
-        treeshake,
         output: {
           // An ES module that imports a module of Node calls all its getters, which load fetch and Web Crypto.
           format: "cjs",
@@ -133,18 +84,5 @@ async function bundleCommands(): Promise<void> {
         },
       },
     },
-    plugins: [
-      includeGrpc,
-      {
-        // express and undici load these parts at their start, which takes 6 MB. A call of a missing function throws a TypeError.
-        name: "leave-out-unused",
-        load: {
-          // Parsers of request bodies, which no listener accepts, and the web APIs that Node has too.
-          filter: { id: /node_modules\/(body-parser|undici\/lib\/web)\// },
-          // undici creates a CacheStorage at its start.
-          handler: () => ({ code: "exports.CacheStorage = class {};", moduleType: "js" }),
-        },
-      },
-    ],
   });
 }

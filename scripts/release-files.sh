@@ -12,7 +12,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$out"
 
-cp -r charts/stalewatch "$work"
+cp -rL charts/stalewatch "$work"
 sed "s|^  repository: stalewatch\$|  repository: $image|" charts/stalewatch/values.yaml >"$work/stalewatch/values.yaml"
 helm package "$work/stalewatch" --version "$version" --app-version "$version" --destination "$work"
 mv "$work/stalewatch-$version.tgz" "$out/stalewatch-chart-$version.tgz"
@@ -24,5 +24,5 @@ for file in "$work/rendered.yaml" "$out/stalewatch.yaml"; do
 done
 
 npm pack --pack-destination "$out"
-# Includes development dependencies, because the bundles contain some of them.
+# Includes development dependencies, because the bundled commands contain some of them.
 npm sbom --sbom-format spdx --package-lock-only >"$out/stalewatch-$version.spdx.json"

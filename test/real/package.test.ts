@@ -1,6 +1,10 @@
-import { readFile } from "node:fs/promises";
+import { once } from "node:events";
+import { cp, mkdtemp, readFile, rm } from "node:fs/promises";
+import { createServer } from "node:http2";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { requireTool } from "./harness/index.ts";
 import { InstalledPackage, root, run } from "./installed-package.ts";
 
@@ -34,13 +38,43 @@ describe("the npm package", () => {
     expect(stdout).toContain("alert: StalewatchJobStuck");
   });
 
-  test("installs fewer than 90 packages and 40 MB, and no framework for commands", async () => {
+  test("installs fewer than 200 packages and 150 MB", async () => {
     const packages = (await run("npm", ["ls", "--all", "--parseable"], folder)).stdout.trim().split("\n").slice(1);
     const megabytes = Number.parseInt((await run("du", ["-sm", "node_modules"], folder)).stdout);
     console.log(`npm install stalewatch: ${packages.length} packages, ${megabytes} MB`);
-    expect(packages.filter((path) => /commander|yargs/.test(path))).toEqual([]);
-    expect(packages.length).toBeLessThan(90);
-    expect(megabytes).toBeLessThan(40);
+    expect(packages.length).toBeLessThan(200);
+    expect(megabytes).toBeLessThan(150);
+  });
+
+  test("installs in an application with an older OpenTelemetry API", async () => {
+    await using application = await InstalledPackage.create("@opentelemetry/api@1.9.0");
+    const { stdout } = await run("npm", ["ls", "@opentelemetry/api"], application.folder);
+    expect(stdout).toContain("@opentelemetry/api@1.9.0");
+  }, 300_000);
+
+  test("exports with grpc from the commands, which need no other package", async () => {
+    const paths = new Set<string>();
+    const collector = createServer((request, response) => {
+      paths.add(request.url);
+      response.end();
+    });
+    await once(collector.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void collector.close());
+    // As in the image, no node_modules is above the bundle.
+    const alone = await mkdtemp(join(tmpdir(), "stalewatch-bundle-"));
+    onTestFinished(() => rm(alone, { recursive: true }));
+    for (const part of ["bin", "dist/cli", "package.json"])
+      await cp(join(folder, "node_modules/stalewatch", part), join(alone, part), { recursive: true });
+    const variables = [
+      `OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+      "OTEL_EXPORTER_OTLP_PROTOCOL=grpc",
+      "OTEL_METRICS_EXPORTER=otlp",
+    ];
+    await run("env", [...variables, process.execPath, "bin/stalewatch.js", "demo", "--for", "5s"], alone);
+    expect([...paths].toSorted()).toEqual([
+      "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export",
+      "/opentelemetry.proto.collector.trace.v1.TraceService/Export",
+    ]);
   });
 
   test.each(["grpc", "http/protobuf", "http/json"])("exports traces and metrics with %s", async (protocol) => {
