@@ -1,5 +1,6 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { Server as TlsServer } from "node:tls";
 import type { AppEnv } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 
@@ -31,6 +32,8 @@ export class Connections {
   readonly #handler: RequestListener;
   readonly #clock: AppEnv["clock"];
   readonly #closed: ClosedConnections;
+  /** The bytes that contain the request which is being parsed. */
+  #received: Buffer | undefined;
 
   constructor(listener: string, handler: RequestListener, env: AppEnv) {
     this.#handler = handler;
@@ -41,6 +44,9 @@ export class Connections {
   /** Handles all requests to the server. */
   serve(server: Server): void {
     server.on("connection", (socket) => this.#add(socket));
+    server.on(server instanceof TlsServer ? "secureConnection" : "connection", (socket: Socket) => {
+      socket.prependListener("data", (chunk: Buffer) => (this.#received = chunk));
+    });
     server.on("request", (request, response) => this.#onRequest(request, response));
     // Without this listener, Node answers such requests itself, however many there are.
     server.on("checkExpectation", (request, response) => this.#onRequest(request, response));
@@ -67,9 +73,13 @@ export class Connections {
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     const id = idOf(request.socket);
     const connection = this.#connections.get(id);
-    if (!connection) return stopParsing(request.socket);
+    if (!connection) return;
     connection.socket = request.socket;
-    if (connection.next) return this.#close(id, "too many pipelined requests");
+    if (connection.next) {
+      // Closing does not stop Node from parsing the rest of these bytes, which takes 30 ms for 1,600 requests. Zeros are no requests.
+      this.#received?.fill(0);
+      return this.#close(id, "too many pipelined requests");
+    }
     const start = (): void => this.#answer(id, connection, request, response);
     if (connection.isAnswering) connection.next = start;
     else start();
@@ -93,14 +103,6 @@ export class Connections {
     });
     this.#handler(request, response);
   }
-}
-
-/**
- * Node parses all requests that a closed connection has received, which takes 25 ms for 1,600 of them. With another result of this
- * undocumented method, it stops. A Node without the method would only be slower.
- */
-function stopParsing({ parser }: Socket & { parser?: { onIncoming: () => number } | null }): void {
-  if (parser) parser.onIncoming = () => 2;
 }
 
 /** Identifies a connection: its TCP socket and its TLS socket have the same addresses. */

@@ -116,6 +116,15 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     expect(served.rendered).toEqual(["one 1", "two 2"]);
   });
 
+  it("gets both answers if it sends the second request while the first answer waits to be read", async () => {
+    const served = await serve({ address, size: 8 * MIB });
+    const client = await served.connect("metrics");
+    client.send({ path: "/metrics", headers: TOKEN });
+    await client.answering();
+    client.send({ path: "/unknown", headers: { ...TOKEN, connection: "close" } });
+    expect((await client.read()).match(/HTTP\/1.1 \d+/g)).toEqual(["HTTP/1.1 200", "HTTP/1.1 404"]);
+  });
+
   it("that pipelines 1,600 requests is disconnected, and causes at most one page", async () => {
     const served = await serve({ address });
     const client = await served.connect("metrics");
