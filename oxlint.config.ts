@@ -37,12 +37,18 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
   return { files: [`src/${folder}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
 }
 
+const outsideLibrary = {
+  regex: "^\\.\\.?/(cli|demo|monitor|testing|examples)/",
+  message: "the entry points of the library import only from runtime/",
+};
+
 const layerRules: OxlintOverride[] = [
   ...folders.map((folder, level) =>
     layerRule(folder, [...folders.slice(level + 1), ...(folder === "demo" ? ["testing"] : [])]),
   ),
   // The embedded API server stands beside the stack.
   layerRule("testing", ["runtime/kube", "runtime/base"]),
+  { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },
 ];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({

@@ -1,0 +1,55 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import config from "../oxlint.config.ts";
+
+const RESTRICTED = "eslint(no-restricted-imports)";
+const CIRCLE = "import(no-cycle)";
+
+const value = (path: string): string => `export { value } from "${path}";`;
+const type = (path: string): string => `import type { Value } from "${path}";\nexport type Values = Value[];`;
+const lazy = (path: string): string => `export const value = import("${path}");`;
+
+/** Files with one import each, and the rule that rejects it. */
+const cases: readonly (readonly [what: string, file: string, source: string, rule?: string])[] = [
+  ["the library imports a lower layer", "src/runtime/manager/a.ts", value("../cache/index.ts")],
+  ["the library imports a higher layer", "src/runtime/kube/a.ts", value("../cache/index.ts"), RESTRICTED],
+  ["the monitor imports the library", "src/monitor/lag/a.ts", value("../../runtime/cache/index.ts")],
+  ["the library imports the monitor", "src/runtime/manager/b.ts", value("../../monitor/lag/index.ts"), RESTRICTED],
+  ["the library imports its types", "src/runtime/manager/c.ts", type("../../monitor/lag/index.ts"), RESTRICTED],
+  ["the library imports it later", "src/runtime/manager/d.ts", lazy("../../monitor/lag/index.ts"), RESTRICTED],
+  ["an entry point imports the library", "src/a.ts", value("./runtime/cache/index.ts")],
+  ["an entry point imports the monitor", "src/b.ts", value("./monitor/lag/index.ts"), RESTRICTED],
+  ["an entry point imports an example", "src/c.ts", value("../examples/cronjob/index.ts"), RESTRICTED],
+  ["a command imports the monitor", "src/cli/a.ts", value("../monitor/lag/index.ts")],
+  ["a command imports an example", "src/cli/b.ts", value("../../examples/cronjob/index.ts"), RESTRICTED],
+  ["the library imports an inner file", "src/runtime/manager/e.ts", value("../cache/informer.ts"), RESTRICTED],
+  ["the monitor imports an inner file", "src/monitor/lag/b.ts", value("../../runtime/cache/informer.ts"), RESTRICTED],
+  ["a file imports a circle", "src/runtime/base/a.ts", value("./b.ts")],
+  ["a circle starts", "src/runtime/base/b.ts", value("./c.ts"), CIRCLE],
+  ["a circle ends", "src/runtime/base/c.ts", value("./b.ts"), CIRCLE],
+  ["a circle of types starts", "src/runtime/base/d.ts", type("./e.ts"), CIRCLE],
+  ["a circle of types ends", "src/runtime/base/e.ts", type("./d.ts"), CIRCLE],
+];
+
+let diagnostics: readonly { readonly filename: string; readonly code: string }[];
+
+beforeAll(() => {
+  const cwd = mkdtempSync(join(tmpdir(), "stalewatch-layers-"));
+  for (const [, file, source] of cases) {
+    mkdirSync(dirname(join(cwd, file)), { recursive: true });
+    writeFileSync(join(cwd, file), source);
+  }
+  writeFileSync(join(cwd, ".oxlintrc.json"), JSON.stringify({ ...config, options: { typeAware: false } }));
+  const oxlint = join(import.meta.dirname, "../node_modules/oxlint/bin/oxlint");
+  const { stdout } = spawnSync(process.execPath, [oxlint, "--format=json", "src"], { cwd, encoding: "utf8" });
+  ({ diagnostics } = JSON.parse(stdout) as { diagnostics: typeof diagnostics });
+  return () => rmSync(cwd, { recursive: true });
+});
+
+test.each(cases)("the linter's verdict if %s", (_what, file, _source, rule?: string) => {
+  const broken = diagnostics.filter(({ filename }) => filename === file).map(({ code }) => code);
+  expect(broken).toEqual(rule ? [rule] : []);
+});
