@@ -1,6 +1,6 @@
 import { Gauge, Registry } from "prom-client";
-import type { LabelValues, MetricDefinition } from "../../src/runtime/base/index.ts";
-import { ExpositionParser, type Sample } from "../../src/monitor/targets/index.ts";
+import type { LabelValues, MetricDefinition, Sample } from "../../src/runtime/base/index.ts";
+import { ExpositionParser } from "../../src/monitor/targets/index.ts";
 import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
 import { catalog } from "../../src/monitor/sidecar/index.ts";
 import { median } from "../benchmark.ts";

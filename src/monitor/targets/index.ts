@@ -8,13 +8,7 @@ export { type PrometheusConnection, prometheusTargets, type Series } from "./pro
 export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 export { ScrapeError } from "./scrape/errors.ts";
-export {
-  type ExpositionLimits,
-  ExpositionParser,
-  type MetricsSource,
-  type Sample,
-  type Scrape,
-} from "./scrape/parser.ts";
+export { type ExpositionLimits, ExpositionParser, type MetricsSource, type Scrape } from "./scrape/parser.ts";
 export { scopeOf, type TargetCacheStatus } from "./target-caches.ts";
 export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./target-metrics.ts";
 export { Targets, type TargetStatus } from "./targets.ts";

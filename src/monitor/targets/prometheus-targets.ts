@@ -1,6 +1,6 @@
-import { type Clock, oneLine } from "../../runtime/base/index.ts";
+import { type Clock, oneLine, type Sample } from "../../runtime/base/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
-import type { Sample, Scrape, ScrapeTimes } from "./scrape/parser.ts";
+import type { Scrape, ScrapeTimes } from "./scrape/parser.ts";
 import { limitMembers, sourceOf, type TargetGroup } from "./groups.ts";
 import { STORE_VERSIONS, type Target, WANTED_NAMES, WHO_EXPORTS_VERSIONS } from "./target-metrics.ts";
 

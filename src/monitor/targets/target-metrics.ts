@@ -1,7 +1,7 @@
-import { type Clock, pluralize, withTimeout } from "../../runtime/base/index.ts";
+import { type Clock, pluralize, withTimeout, type Sample } from "../../runtime/base/index.ts";
 import type { CacheScope } from "../lag/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
-import type { Scrape, MetricsSource, Sample } from "./scrape/parser.ts";
+import type { Scrape, MetricsSource } from "./scrape/parser.ts";
 
 /** Another process that exports the versions of its caches. */
 export interface Target {

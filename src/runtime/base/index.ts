@@ -30,6 +30,7 @@ export {
   StalewatchError,
   yamlProblem,
 } from "./errors.ts";
+export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { isRecord, type Json, parseJson } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";

@@ -10,20 +10,16 @@ import {
   type MetricData,
   type MetricProducer,
 } from "@opentelemetry/sdk-metrics";
-import type { Clock } from "../base/index.ts";
-import { ExpositionParser, type Sample } from "../../monitor/targets/index.ts";
+import { type Clock, parseSeries, type Sample, TYPE_LINE } from "../base/index.ts";
 import { hrTime } from "./otel-tracer.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
 
-/** The text comes from this process. */
-const unlimited = { maxBytes: Infinity, maxLineBytes: Infinity, maxSamples: Infinity, maxKeptBytes: Infinity };
-
-/** Takes about a millisecond to parse. Reconciles continue in between. */
-const CHUNK_BYTES = 32 * 1024;
+/** Take about a millisecond to parse. Reconciles continue in between. */
+const LINES_PER_TURN = 256;
 
 /**
  * Passes the metrics of /metrics to the OpenTelemetry SDK. Reads them from the same text, so that names, labels and values are equal,
- * attached registries are included, and recording a metric costs nothing extra.
+ * attached registries, which offer only text, are included, and recording a metric costs nothing extra.
  */
 export class ScrapeProducer implements MetricProducer {
   readonly #meter: PrometheusMeter;
@@ -37,13 +33,7 @@ export class ScrapeProducer implements MetricProducer {
   }
 
   async collect(): Promise<CollectionResult> {
-    const { body } = await this.#meter.scrape();
-    const parser = new ExpositionParser(() => true, unlimited);
-    for (let start = 0; start < body.length; start += CHUNK_BYTES) {
-      parser.push(body.subarray(start, start + CHUNK_BYTES));
-      await setImmediate();
-    }
-    const { samples, types } = parser.end();
+    const { samples, types } = await parse((await this.#meter.scrape()).body);
     const times = { startTime: this.#startTime, endTime: hrTime(this.#clock.now()) };
     const scopeMetrics = [{ scope: { name: "stalewatch" }, metrics: metricsOf(samples, types, times) }];
     return { resourceMetrics: { resource: emptyResource(), scopeMetrics }, errors: [] };
@@ -52,6 +42,24 @@ export class ScrapeProducer implements MetricProducer {
 
 type Types = ReadonlyMap<string, string>;
 type Times = Pick<DataPoint<number>, "startTime" | "endTime">;
+
+async function parse(page: Buffer): Promise<{ samples: Sample[]; types: Types }> {
+  const samples: Sample[] = [];
+  const types = new Map<string, string>();
+  for (let start = 0, lines = 1; start < page.length; lines += 1) {
+    const newline = page.indexOf("\n", start);
+    const end = newline < 0 ? page.length : newline;
+    const line = page.toString("utf8", start, end).trimStart();
+    start = end + 1;
+    const [, family, type] = TYPE_LINE.exec(line) ?? [];
+    if (family && type) types.set(family, type);
+    const name = /^[\w:]+(?=[\s{])/.exec(line)?.[0];
+    const series = name && parseSeries(line.slice(name.length));
+    if (series) samples.push({ name, labels: series.labels, value: series.value });
+    if (lines % LINES_PER_TURN === 0) await setImmediate();
+  }
+  return { samples, types };
+}
 
 /** Converts samples as https://opentelemetry.io/docs/specs/otel/compatibility/prometheus_and_openmetrics/ describes. */
 function metricsOf(samples: readonly Sample[], types: Types, times: Times): MetricData[] {
