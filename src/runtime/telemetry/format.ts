@@ -1,5 +1,5 @@
-import { Registry } from "prom-client";
-import { oneLine } from "../base/index.ts";
+import { type Metric, type MetricValueWithName, Registry } from "prom-client";
+import type { Exemplar } from "./series.ts";
 
 /** The Prometheus text format, or OpenMetrics 1.0, which also supports exemplars. */
 export type Format = "text" | "openmetrics";
@@ -37,10 +37,28 @@ export function negotiateFormat(accept: string | undefined): Format {
   return openmetrics > 0 && openmetrics >= text ? "openmetrics" : "text";
 }
 
-/** The HELP and TYPE lines of a family. OpenMetrics names a counter without `_total`. */
-export function headerText(format: Format, { name, type }: { name: string; type: string }, help: string): string {
-  const shown = format === "openmetrics" && type === "counter" ? counterName(name) : name;
-  return `# HELP ${shown} ${help.replaceAll("\\", "\\\\").replaceAll("\n", "\\n")}\n# TYPE ${shown} ${type}\n`;
+export type SampleValue = MetricValueWithName<string> & { readonly exemplar?: Exemplar | null | undefined };
+
+/** A family as prom-client returns it from `getMetricsAsJSON`. */
+export interface FamilyValues {
+  readonly name: string;
+  readonly help: string;
+  readonly type: string;
+  readonly values: readonly SampleValue[];
+}
+
+/** A registry writes one format, and `metrics()` renames its counters for good in OpenMetrics. So empty ones do the writing. */
+const writers: Readonly<Record<Format, Registry>> = {
+  text: new Registry(),
+  openmetrics: new Registry(Registry.OPENMETRICS_CONTENT_TYPE),
+};
+
+/** The text of a family. OpenMetrics names a counter without `_total`. */
+export async function familyText(family: FamilyValues, format: Format): Promise<string> {
+  const name = format === "openmetrics" && family.type === "counter" ? counterName(family.name) : family.name;
+  const values = family.type === "histogram" ? family.values.map(withGoBound) : family.values;
+  const metric = { get: async (): Promise<FamilyValues> => ({ ...family, name, values }) };
+  return `${await writers[format].getMetricsAsString(metric as Metric)}\n`;
 }
 
 /** The name of a counter without `_total`. */
@@ -48,42 +66,19 @@ export function counterName(name: string): string {
   return name.replace(/_total$/, "");
 }
 
-/**
- * Formats a sample's value as both formats require: the shortest decimal that parses to the same number, `+Inf`, `-Inf` or `NaN`
- * (https://prometheus.io/docs/instrumenting/exposition_formats/).
- */
-export function valueText(value: number): string {
-  if (value === Number.POSITIVE_INFINITY) return "+Inf";
-  if (value === Number.NEGATIVE_INFINITY) return "-Inf";
-  return `${value}`;
+/** Writes `le` as Go clients do, as the last label. */
+function withGoBound(sample: SampleValue): SampleValue {
+  const { le, ...labels } = sample.labels;
+  if (le === undefined) return sample;
+  labels["le"] = boundText(le);
+  return { ...sample, labels };
 }
 
 /**
  * Formats a bucket's upper bound as Go clients do, so that `sum by (le)` can add our series to those of Go programs. Go uses an
  * exponent of at least two digits below 1e-4 ("1e-05"), where JavaScript prints "0.00001" and "1e-7".
  */
-export function boundText(bound: number): string {
-  if (bound === Number.POSITIVE_INFINITY) return "+Inf";
-  const text = Math.abs(bound) < 1e-4 && bound !== 0 ? bound.toExponential() : `${bound}`;
-  return text.replace(/e([+-])(\d)$/, "e$10$2");
-}
-
-/** ASCII letters, digits and other characters that need no escapes. */
-const PLAIN = /^[ !#-[\]-~]*$/;
-
-/**
- * Both formats allow every character in a label. But people read /metrics on a terminal, so characters that it obeys or hides become text,
- * such as `\x1b`.
- */
-function escapeLabel(value: string): string {
-  if (PLAIN.test(value)) return value;
-  const visible = value.split("\n").map(oneLine).join("\n");
-  return visible.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
-}
-
-/** `a="b",c="d"`: the text between the braces of a sample. */
-export function labelText(labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels)
-    .map(([label, value]) => `${label}="${escapeLabel(value)}"`)
-    .join(",");
+function boundText(bound: number | string): string {
+  if (typeof bound === "string" || bound === 0 || Math.abs(bound) >= 1e-4) return `${bound}`;
+  return bound.toExponential().replace(/e-(\d)$/, "e-0$1");
 }

@@ -1,148 +1,74 @@
 import type { Clock, Counter, Gauge, Histogram, SpanContext } from "../base/index.ts";
-import { boundText, counterName, type Format, labelText, valueText } from "./format.ts";
 
 export type LabelSet = Readonly<Record<string, string>>;
 
+/** Links a value to its trace. The names are those of prom-client. */
+export interface Exemplar {
+  readonly labelSet: LabelSet;
+  readonly value: number;
+  /** Seconds since the Unix epoch. */
+  readonly timestamp: number;
+}
+
+/** Holds one exported series, in prom-client or in a table. */
+export interface Slot {
+  /** Takes an increase of a counter, the value of a gauge or an observation of a histogram. */
+  record(value: number, exemplar: Exemplar | undefined): void;
+  remove(): void;
+}
+
 /** Shared by all series of a family. */
 export interface SeriesContext {
-  readonly name: string;
-  readonly bounds: readonly number[];
-  readonly boundTexts: readonly string[];
   readonly clock: Clock;
-  /** Called with the problem if a caller records an invalid value. */
+  /** Called with the problem if a caller records an invalid value or label. */
   readonly report: (problem: string) => void;
 }
 
-export function seriesContext(
-  definition: { name: string; buckets?: readonly number[] },
-  rest: Pick<SeriesContext, "clock" | "report">,
-): SeriesContext {
-  const bounds = definition.buckets ?? [];
-  return { name: definition.name, bounds, boundTexts: [...bounds.map(boundText), "+Inf"], ...rest };
-}
+/** What callers hold of one series. Reports invalid values instead of throwing. Without a slot, it is not exported. */
+export class Series implements Counter, Gauge, Histogram {
+  readonly #context: SeriesContext;
+  #slot: Slot | undefined;
+  #gauge = 0;
 
-/** One series of a family. Recording only updates numbers. A scrape formats the lines and caches them until the next change. */
-export abstract class Series {
-  protected readonly labels: string;
-  protected readonly context: SeriesContext;
-  readonly #lines: { [F in Format]?: string | undefined } = {};
-
-  constructor(labels: LabelSet, context: SeriesContext) {
-    this.labels = labelText(labels);
-    this.context = context;
+  constructor(context: SeriesContext, slot?: Slot) {
+    this.#context = context;
+    this.#slot = slot;
   }
-
-  /** All lines, each with a newline. */
-  lines(format: Format): string {
-    return (this.#lines[format] ??= this.format(format));
-  }
-
-  /** True if `lines` was called since the last change. */
-  isCached(format: Format): boolean {
-    return this.#lines[format] !== undefined;
-  }
-
-  protected abstract format(format: Format): string;
-
-  protected changed(): void {
-    this.#lines.text = undefined;
-    this.#lines.openmetrics = undefined;
-  }
-}
-
-export class CounterSeries extends Series implements Counter {
-  #value = 0;
-  #exemplar: string | undefined;
 
   inc(by = 1, span?: SpanContext): void {
-    if (!(by >= 0)) return this.context.report(`cannot add ${by} to a counter`);
-    this.#value += by;
-    if (span) this.#exemplar = exemplarText(span, by, this.context.clock) ?? this.#exemplar;
-    this.changed();
+    if (by < 0 || !Number.isFinite(by)) return this.#context.report(`cannot add ${by} to a counter`);
+    this.#record(by, span);
   }
-
-  protected override format(format: Format): string {
-    const { name } = this.context;
-    if (format === "text") return lineOf(name, this.labels, this.#value);
-    return lineOf(`${counterName(name)}_total`, this.labels, this.#value, this.#exemplar);
-  }
-}
-
-export class GaugeSeries extends Series implements Gauge {
-  #value = 0;
 
   set(value: number): void {
-    if (Number.isNaN(value)) return this.context.report("cannot set a gauge to NaN");
-    if (value === this.#value) return;
-    this.#value = value;
-    this.changed();
+    if (Number.isNaN(value)) return this.#context.report("cannot set a gauge to NaN");
+    if (value === this.#gauge) return;
+    this.#gauge = value;
+    this.#record(value);
   }
 
   add(by: number): void {
-    this.set(this.#value + by);
+    this.set(this.#gauge + by);
   }
-
-  protected override format(): string {
-    return lineOf(this.context.name, this.labels, this.#value);
-  }
-}
-
-/**
- * A histogram is exported from its first observation on, as Go clients do. Otherwise empty buckets would be most of a scrape.
- */
-export class HistogramSeries extends Series implements Histogram {
-  /** Observations per bucket, not cumulative. The last bucket is +Inf. */
-  readonly #counts: Float64Array = new Float64Array(this.context.boundTexts.length);
-  #exemplars: (string | undefined)[] | undefined;
-  #total = 0;
-  #sum = 0;
 
   observe(value: number, span?: SpanContext): void {
-    if (!Number.isFinite(value)) return this.context.report(`cannot observe ${value}`);
-    const bucket = this.#bucketOf(value);
-    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + 1;
-    this.#total += 1;
-    this.#sum += value;
-    this.changed();
-    const exemplar = span && exemplarText(span, value, this.context.clock);
-    if (exemplar) (this.#exemplars ??= [])[bucket] = exemplar;
+    if (!Number.isFinite(value)) return this.#context.report(`cannot observe ${value}`);
+    this.#record(value, span);
   }
 
-  protected override format(format: Format): string {
-    if (this.#total === 0) return "";
-    const { name, boundTexts } = this.context;
-    const start = this.labels && `${this.labels},`;
-    const exemplars = format === "openmetrics" ? this.#exemplars : undefined;
-    let text = "";
-    let count = 0;
-    for (const [at, le] of boundTexts.entries()) {
-      count += this.#counts[at] ?? 0;
-      text += lineOf(`${name}_bucket`, `${start}le="${le}"`, count, exemplars?.[at]);
-    }
-    return text + lineOf(`${name}_sum`, this.labels, this.#sum) + lineOf(`${name}_count`, this.labels, count);
+  /** Callers may still hold this series after its removal. From now on, they change nothing. */
+  remove(): void {
+    this.#slot?.remove();
+    this.#slot = undefined;
   }
 
-  /** The index of the first bound that is not below `value`. */
-  #bucketOf(value: number): number {
-    const { bounds } = this.context;
-    let low = 0;
-    let high = bounds.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (value <= (bounds[middle] ?? Number.POSITIVE_INFINITY)) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+  #record(value: number, span?: SpanContext): void {
+    this.#slot?.record(value, span && exemplarOf(span, value, this.#context.clock));
   }
-}
-
-function lineOf(name: string, labels: string, value: number, exemplar?: string): string {
-  return `${name}${labels && `{${labels}}`} ${valueText(value)}${exemplar ? ` # ${exemplar}` : ""}\n`;
 }
 
 /** Undefined if the trace is not sampled, because it is not stored anywhere. */
-function exemplarText(span: SpanContext, value: number, clock: Clock): string | undefined {
+function exemplarOf(span: SpanContext, value: number, clock: Clock): Exemplar | undefined {
   if ((span.traceFlags & 1) === 0) return undefined;
-  const labels = labelText({ trace_id: span.traceId, span_id: span.spanId });
-  return `{${labels}} ${valueText(value)} ${clock.now() / 1000}`;
+  return { labelSet: { trace_id: span.traceId, span_id: span.spanId }, value, timestamp: clock.now() / 1_000 };
 }

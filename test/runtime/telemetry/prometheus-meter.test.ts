@@ -118,6 +118,22 @@ describe("PrometheusMeter formats", () => {
     expect(await page(meter)).not.toContain("trace_id");
   });
 
+  it.each<MetricDefinition<"name">>([
+    { ...stuck, name: "test_runs_total", type: "counter" },
+    { name: "test_runs_total", type: "counter", help: "Total.", labels: stuck.labels, stability: "ALPHA" },
+  ])("keeps the last increase as the exemplar of a counter (perObject: $perObject)", async (definition) => {
+    const { meter } = meterWith();
+    const counter = meter.counter(definition).labels({ name: "a" });
+    counter.inc(4);
+    await page(meter, OPENMETRICS);
+    counter.inc(2, sampled);
+    counter.inc();
+    expect(samples(await page(meter, OPENMETRICS), "test_runs")).toEqual([
+      `test_runs_total{name="a"} 7 # {trace_id="${sampled.traceId}",span_id="${sampled.spanId}"} 2 1767323045`,
+    ]);
+    expect(samples(await page(meter), "test_runs")).toEqual(['test_runs_total{name="a"} 7']);
+  });
+
   it("formats bucket bounds as Go clients do", async () => {
     const { meter } = meterWith();
     meter.histogram(seconds).labels({ controller: "jobs" }).observe(2);
@@ -183,6 +199,31 @@ describe("PrometheusMeter families", () => {
     expect(samples(await page(meter), "test_seconds")).toEqual([]);
     expect(samples(await page(meter), "test_depth")).toEqual(['test_depth{controller="jobs"} 7']);
     expect(warnings).toHaveLength(3);
+  });
+
+  it("logs what prom-client rejects instead of throwing", async () => {
+    const { meter, warnings } = meterWith();
+    for (const name of ["test_valid", "test-invalid"])
+      meter
+        .gauge({ ...depth, name })
+        .labels({ controller: "jobs" })
+        .set(1);
+    meter
+      .histogram(seconds)
+      .labels({ controller: "jobs" })
+      .observe(1, { ...sampled, traceId: "a".repeat(200) });
+    const text = await page(meter);
+    expect(text).toContain('test_valid{controller="jobs"} 1\n');
+    expect(text).not.toContain("test-invalid");
+    expect(warnings.map(({ metric }) => metric)).toEqual(["test-invalid", "test_seconds"]);
+  });
+
+  it("exports a gauge without labels only once it is used", async () => {
+    const { meter } = meterWith();
+    const family = meter.gauge({ ...depth, labels: {} });
+    expect(samples(await page(meter), "test_depth")).toEqual([]);
+    family.labels({});
+    expect(samples(await page(meter), "test_depth")).toEqual(["test_depth 0"]);
   });
 
   it("no longer exports a removed series, even if a caller updates it", async () => {

@@ -1,0 +1,194 @@
+import * as client from "prom-client";
+import {
+  type Clock,
+  type Counter,
+  type Family,
+  type Gauge,
+  type Histogram,
+  type Log,
+  messageOf,
+  type Meter,
+  type MetricDefinition,
+  StalewatchError,
+} from "../base/index.ts";
+import { seriesDropped } from "./catalog.ts";
+import { SeriesFamily } from "./families.ts";
+import type { FamilyValues, SampleValue } from "./format.ts";
+import { SeriesTable } from "./series-table.ts";
+import type { Exemplar, LabelSet, Slot } from "./series.ts";
+
+interface RegistryMeterOptions {
+  readonly registry: client.Registry;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Maximum number of series of a per-object family. */
+  readonly maxSeries: number;
+}
+
+/** The state of a counter or gauge. */
+interface Sum {
+  readonly labels: LabelSet;
+  value: number;
+  exemplar?: Exemplar;
+}
+
+/**
+ * Records metrics in a registry of prom-client, and per-object series in tables. Recording never throws. Callers that use the same
+ * metric name share its series.
+ */
+export class RegistryMeter implements Meter {
+  readonly #options: RegistryMeterOptions;
+  readonly #families: Map<string, SeriesFamily> = new Map();
+  readonly #tables: SeriesTable[] = [];
+  readonly #collectors: Set<() => void> = new Set();
+  readonly #reported: Set<string> = new Set();
+  /** prom-client gives an exemplar the time of the system, and the total of a counter instead of its increase. These replace its own. */
+  readonly #exemplars: WeakMap<LabelSet, Exemplar> = new WeakMap();
+
+  constructor(options: RegistryMeterOptions) {
+    this.#options = options;
+  }
+
+  counter<L extends string>(definition: MetricDefinition<L>): Family<L, Counter> {
+    return this.#family(definition, "counter");
+  }
+
+  gauge<L extends string>(definition: MetricDefinition<L>): Family<L, Gauge> {
+    return this.#family(definition, "gauge");
+  }
+
+  histogram<L extends string>(definition: MetricDefinition<L>): Family<L, Histogram> {
+    return this.#family(definition, "histogram");
+  }
+
+  onCollect(update: () => void): () => void {
+    const own = (): void => update();
+    this.#collectors.add(own);
+    return () => void this.#collectors.delete(own);
+  }
+
+  /** Updates the gauges that are computed on demand, and returns all metrics. */
+  protected async collect(): Promise<{ families: FamilyValues[]; tables: readonly SeriesTable[] }> {
+    for (const update of this.#collectors) this.#attempt("collect", update);
+    const families: FamilyValues[] = await this.#options.registry.getMetricsAsJSON();
+    const withExemplar = (sample: SampleValue): SampleValue =>
+      sample.exemplar ? { ...sample, exemplar: this.#exemplars.get(sample.exemplar.labelSet) } : sample;
+    return {
+      families: families.map(({ name, help, type, values }) => ({
+        name,
+        help,
+        type,
+        values: values.map(withExemplar),
+      })),
+      tables: this.#tables,
+    };
+  }
+
+  /** Throws `METRIC_CONFLICT` if the name is used with another type. */
+  #family(definition: MetricDefinition, type: MetricDefinition["type"]): SeriesFamily {
+    const known = this.#families.get(definition.name);
+    if (known?.definition.type === type) return known;
+    if (known || definition.type !== type) {
+      const is = (known?.definition ?? definition).type;
+      throw new StalewatchError(
+        "METRIC_CONFLICT",
+        `metric ${definition.name} is a ${is}, not a ${type}`,
+        "rename one of them",
+      );
+    }
+    const { clock, maxSeries } = this.#options;
+    const dropped = definition.perObject && this.counter(seriesDropped).labels({ family: definition.name });
+    const family = new SeriesFamily({
+      definition,
+      clock,
+      report: (problem) => this.#report(definition.name, problem),
+      add: this.#store(definition),
+      limit: dropped && { max: maxSeries, dropped: () => dropped.inc() },
+    });
+    if (type === "counter") family.fill();
+    this.#families.set(definition.name, family);
+    return family;
+  }
+
+  /** Creates the place for the values of a family. One that prom-client rejects, such as for its name, is not exported. */
+  #store(definition: MetricDefinition): (labels: LabelSet) => Slot | undefined {
+    const { name, type, stability, perObject, labels, buckets = [] } = definition;
+    const help = `[${stability}] ${definition.help}`;
+    if (perObject && type !== "histogram") {
+      const table = new SeriesTable({ name, help, type });
+      this.#tables.push(table);
+      return (values) => table.add(values);
+    }
+    // With `registers`, prom-client would allow exemplars only in a registry for OpenMetrics.
+    const config = { name, help, labelNames: Object.keys(labels), registers: [], enableExemplars: type !== "gauge" };
+    const add = this.#attempt(name, () =>
+      type === "histogram" ? this.#histogram({ ...config, buckets: [...buckets] }) : this.#numbers(type, config),
+    );
+    return add ?? (() => undefined);
+  }
+
+  /** A histogram is exported from its first observation on. Otherwise empty buckets would be most of a scrape. */
+  #histogram(config: client.HistogramConfiguration<string>): (labels: LabelSet) => Slot {
+    const histogram = new client.Histogram(config);
+    histogram.remove({});
+    this.#options.registry.registerMetric(histogram);
+    return (labels) => ({
+      record: (value, exemplar) =>
+        this.#attempt(config.name, () => histogram.observe(this.#data(labels, value, exemplar))),
+      remove: () => histogram.remove(labels),
+    });
+  }
+
+  /** prom-client looks up the labels for each change, which is too slow for every reconcile. So it gets the sums when it collects. */
+  #numbers(
+    type: "counter" | "gauge",
+    config: Omit<client.GaugeConfiguration<string>, "collect">,
+  ): (labels: LabelSet) => Slot {
+    const all = new Set<Sum>();
+    const collect = (): void => {
+      metric.reset();
+      // prom-client starts a family without labels at 0, before anything is known.
+      metric.remove({});
+      for (const { labels, value, exemplar } of all) {
+        this.#attempt(config.name, () =>
+          metric instanceof client.Gauge ? metric.set(labels, value) : metric.inc(this.#data(labels, value, exemplar)),
+        );
+      }
+    };
+    const metric = new (type === "counter" ? client.Counter : client.Gauge)({ ...config, collect });
+    this.#options.registry.registerMetric(metric);
+    return (labels) => {
+      const sum: Sum = { labels, value: 0 };
+      all.add(sum);
+      return {
+        record(value, exemplar) {
+          sum.value = type === "counter" ? sum.value + value : value;
+          if (exemplar) sum.exemplar = exemplar;
+        },
+        remove: () => void all.delete(sum),
+      };
+    };
+  }
+
+  #data(labels: LabelSet, value: number, exemplar: Exemplar | undefined): client.ObserveDataWithExemplar<string> {
+    if (!exemplar) return { labels, value };
+    this.#exemplars.set(exemplar.labelSet, exemplar);
+    return { labels, value, exemplarLabels: exemplar.labelSet };
+  }
+
+  #attempt<T>(metric: string, action: () => T): T | undefined {
+    try {
+      return action();
+    } catch (error) {
+      this.#report(metric, messageOf(error));
+      return undefined;
+    }
+  }
+
+  /** Logs the first problem of each metric. */
+  #report(metric: string, problem: string): void {
+    if (this.#reported.has(metric)) return;
+    this.#reported.add(metric);
+    this.#options.log.warn("Invalid metric value", { metric, problem });
+  }
+}
