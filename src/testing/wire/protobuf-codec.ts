@@ -1,19 +1,26 @@
+import protobuf, { type Writer } from "protobufjs/minimal.js";
 import { type Fields } from "../storage/values.ts";
 import type { Field, Shape } from "../../runtime/kube/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { ChangeType } from "../storage/store.ts";
 import { type Codec, INITIAL_EVENTS_END, ITEMS_PER_PIECE, type ListMeta } from "./codec.ts";
-import { ReverseWriter } from "./protobuf-writer.ts";
 import { listMetaShape, metadataOnlyShape, statusShape } from "./shapes.ts";
 
 /** Every encoded object starts with "k8s" and a zero byte. */
 const MAGIC = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 const EMPTY = new Uint8Array();
+/** The empty contentEncoding and contentType that end an Unknown message. */
+const UNKNOWN_TAIL = encode((writer) => startField(startField(writer, 3).string(""), 4).string(""));
+
+interface TypeMeta {
+  readonly kind: string;
+  readonly apiVersion: string;
+}
 
 interface Form {
   shapeOf(resource: ServedResource): Shape<unknown>;
-  nameOf(resource: ServedResource, list: boolean): { kind: string; apiVersion: string };
+  nameOf(resource: ServedResource, list: boolean): TypeMeta;
 }
 
 const wholeForm: Form = {
@@ -35,7 +42,6 @@ class ProtobufCodec implements Codec {
   readonly contentType = "application/vnd.kubernetes.protobuf";
   readonly streamContentType = "application/vnd.kubernetes.protobuf;stream=watch";
   readonly #form: Form;
-  readonly #writer: ReverseWriter = new ReverseWriter();
   #last: { type: ChangeType; object: StoredObject; bytes: Uint8Array } | undefined;
 
   constructor(form: Form) {
@@ -43,26 +49,27 @@ class ProtobufCodec implements Codec {
   }
 
   object(resource: ServedResource, object: StoredObject): Uint8Array {
-    return this.#write(() => this.#object(resource, object));
+    return unknown(this.#form.nameOf(resource, false), this.#form.shapeOf(resource), object);
   }
 
   /** The total length comes first, so this encodes all items before it returns the head. Empty pieces let the event loop run. */
   *list(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): Iterable<Uint8Array> {
-    const pieces: Uint8Array[] = [];
+    const shape = this.#form.shapeOf(resource);
+    const pieces = [encode((writer) => writeMessage(writer, 1, listMetaShape, meta))];
     for (let from = 0; from < items.length; from += ITEMS_PER_PIECE) {
       const piece = items.slice(from, from + ITEMS_PER_PIECE);
-      pieces.push(this.#write(() => this.#items(resource, piece)));
+      pieces.push(encode((writer) => piece.forEach((item) => writeMessage(writer, 2, shape, item))));
       if (from + ITEMS_PER_PIECE < items.length) yield EMPTY;
     }
     const size = pieces.reduce((sum, piece) => sum + piece.length, 0);
-    yield this.#write(() => this.#listHead(resource, meta, size));
+    yield unknownHead(this.#form.nameOf(resource, true), size);
     yield* pieces;
-    yield this.#write(() => this.#unknownTail());
+    yield UNKNOWN_TAIL;
   }
 
   event(resource: ServedResource, type: ChangeType, object: StoredObject): Uint8Array {
     if (this.#last?.object === object && this.#last.type === type) return this.#last.bytes;
-    const bytes = this.#frame(type, () => this.#object(resource, object));
+    const bytes = frame(type, this.object(resource, object));
     this.#last = { type, object, bytes };
     return bytes;
   }
@@ -70,95 +77,66 @@ class ProtobufCodec implements Codec {
   bookmark(resource: ServedResource, resourceVersion: string, initialEventsEnd: boolean): Uint8Array {
     const annotations = initialEventsEnd ? { [INITIAL_EVENTS_END]: "true" } : {};
     const metadata = { resourceVersion, annotations } as unknown as StoredObject["metadata"];
-    return this.#frame("BOOKMARK", () => this.#object(resource, { metadata }));
+    return frame("BOOKMARK", this.object(resource, { metadata }));
   }
 
   errorEvent(status: ApiStatus): Uint8Array {
-    return this.#frame("ERROR", () => this.#status(status));
+    return frame("ERROR", this.status(status));
   }
 
   status(status: ApiStatus): Uint8Array {
-    return this.#write(() => this.#status(status));
-  }
-
-  #write(fill: () => void): Uint8Array {
-    this.#writer.reset();
-    fill();
-    return this.#writer.bytes();
-  }
-
-  /** Encodes a WatchEvent message after its length. */
-  #frame(type: string, fill: () => void): Uint8Array {
-    const writer = this.#writer;
-    const event = this.#write(() => {
-      fill();
-      writer.close(1, 0);
-      writer.close(2, 0);
-      writer.string(1, type);
-    });
-    const frame = new Uint8Array(event.length + 4);
-    new DataView(frame.buffer).setUint32(0, event.length);
-    frame.set(event, 4);
-    return frame;
-  }
-
-  #object(resource: ServedResource, object: StoredObject): void {
-    this.#unknown(this.#form.nameOf(resource, false), () =>
-      writeFields(this.#writer, this.#form.shapeOf(resource), object),
-    );
-  }
-
-  #status(status: ApiStatus): void {
-    this.#unknown({ kind: "Status", apiVersion: "v1" }, () =>
-      writeFields(this.#writer, statusShape, status as unknown as Record<string, unknown>),
-    );
-  }
-
-  #items(resource: ServedResource, items: readonly StoredObject[]): void {
-    const shape = this.#form.shapeOf(resource);
-    for (let index = items.length - 1; index >= 0; index -= 1) {
-      const mark = this.#writer.length;
-      writeFields(this.#writer, shape, items[index] as StoredObject);
-      this.#writer.close(2, mark);
-    }
-  }
-
-  /** Encodes the part of a list before its items, which have `size` bytes. */
-  #listHead(resource: ServedResource, meta: ListMeta, size: number): void {
-    const writer = this.#writer;
-    writeFields(writer, listMetaShape, meta as unknown as Record<string, unknown>);
-    writer.close(1, 0);
-    writer.varint(writer.length + size);
-    writer.tag(2, 2);
-    this.#typeMeta(this.#form.nameOf(resource, true));
-    writer.rawBytes(MAGIC);
-  }
-
-  /** Encodes an Unknown message, last field first. */
-  #unknown(name: { kind: string; apiVersion: string }, fill: () => void): void {
-    this.#unknownTail();
-    const mark = this.#writer.length;
-    fill();
-    this.#writer.close(2, mark);
-    this.#typeMeta(name);
-    this.#writer.rawBytes(MAGIC);
-  }
-
-  #unknownTail(): void {
-    this.#writer.string(4, "");
-    this.#writer.string(3, "");
-  }
-
-  #typeMeta({ kind, apiVersion }: { kind: string; apiVersion: string }): void {
-    const mark = this.#writer.length;
-    this.#writer.string(2, kind);
-    this.#writer.string(1, apiVersion);
-    this.#writer.close(1, mark);
+    return unknown({ kind: "Status", apiVersion: "v1" }, statusShape, status);
   }
 }
 
 export const protobufCodec: Codec = new ProtobufCodec(wholeForm);
 export const protobufMetadataCodec: Codec = new ProtobufCodec(metadataForm);
+
+function encode(fill: (writer: Writer) => void): Uint8Array {
+  const writer = protobuf.Writer.create();
+  fill(writer);
+  return writer.finish();
+}
+
+/** Writes the tag of a string or a message (https://protobuf.dev/programming-guides/encoding/). */
+function startField(writer: Writer, number: number): Writer {
+  return writer.uint32(number * 8 + 2);
+}
+
+function writeInteger(writer: Writer, number: number, value: number): Writer {
+  return writer.uint32(number * 8).int64(value);
+}
+
+/** Writes a message whose fields 1 and 2 are strings. */
+function writePair(writer: Writer, number: number, first: string, second: string): void {
+  startField(startField(startField(writer, number).fork(), 1).string(first), 2)
+    .string(second)
+    .ldelim();
+}
+
+/** Encodes a WatchEvent message after its length. */
+function frame(type: string, object: Uint8Array): Uint8Array {
+  const bytes = encode((writer) => {
+    startField(writer.fixed32(0), 1).string(type);
+    startField(startField(writer, 2).fork(), 1).bytes(object).ldelim();
+  });
+  new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, bytes.length - 4);
+  return bytes;
+}
+
+function unknown(name: TypeMeta, shape: Shape<unknown>, object: object): Uint8Array {
+  const raw = encode((writer) => writeFields(writer, shape, object as Fields));
+  return Buffer.concat([unknownHead(name, raw.length), raw, UNKNOWN_TAIL]);
+}
+
+/** Encodes the part of an Unknown message before its object, which has `size` bytes. */
+function unknownHead({ apiVersion, kind }: TypeMeta, size: number): Uint8Array {
+  const head = encode((writer) => {
+    writePair(writer, 1, apiVersion, kind);
+    startField(writer, 2).uint32(size);
+  });
+  return Buffer.concat([MAGIC, head]);
+}
 
 /** Times that are not pointers in Go. The API server sends them empty if they are not set. */
 const TIMES_BY_VALUE = new Set([
@@ -175,61 +153,43 @@ const TIMES_BY_VALUE = new Set([
 const STRUCTS_BY_VALUE = new Set(["metadata", "spec", "status", "involvedObject", "source", "template", "jobTemplate"]);
 
 /** Encodes fields as gogo/protobuf does for k8s.io/api: plain fields always, pointers only if they are set. */
-function writeFields(writer: ReverseWriter, shape: Shape<unknown>, object: Fields): void {
-  for (let index = shape.fields.length - 1; index >= 0; index -= 1) {
-    const field = shape.fields[index] as Field;
+function writeFields(writer: Writer, shape: Shape<unknown>, object: Fields): void {
+  for (const field of shape.fields) {
     const value = object[field.name];
-    if (field.repeated) writeAll(writer, field, Array.isArray(value) ? value : []);
+    if (field.repeated) for (const item of Array.isArray(value) ? value : []) writeValue(writer, field, item);
     else if (value !== undefined && value !== null) writeValue(writer, field, value);
     else if (field.type === "message" ? STRUCTS_BY_VALUE.has(field.name) : !field.pointer) writeUnset(writer, field);
   }
 }
 
-function writeAll(writer: ReverseWriter, field: Field, values: readonly unknown[]): void {
-  for (let index = values.length - 1; index >= 0; index -= 1) writeValue(writer, field, values[index]);
+function writeMessage(writer: Writer, number: number, shape: Shape<unknown>, object: object): void {
+  writeFields(startField(writer, number).fork(), shape, object as Fields);
+  writer.ldelim();
 }
 
-function writeValue(writer: ReverseWriter, field: Field, value: unknown): void {
-  const mark = writer.length;
-  switch (field.type) {
-    case "string":
-      return writer.string(field.number, value as string);
-    case "int":
-      return writer.integer(field.number, value as number);
-    case "bool":
-      return writer.integer(field.number, value === true ? 1 : 0);
-    case "map":
-      return writeMap(writer, field, value as Readonly<Record<string, string>>);
-    case "message":
-      writeFields(writer, field.shape as Shape<unknown>, value as Fields);
-      return writer.close(field.number, mark);
-    default:
-      writeTime(writer, value as string);
-      return writer.close(field.number, mark);
-  }
+function writeValue(writer: Writer, { type, number, shape }: Field, value: unknown): void {
+  if (type === "string") startField(writer, number).string(value as string);
+  else if (type === "int") writeInteger(writer, number, value as number);
+  else if (type === "bool") writeInteger(writer, number, value === true ? 1 : 0);
+  else if (type === "map") writeMap(writer, number, value as Readonly<Record<string, string>>);
+  else if (type === "message") writeMessage(writer, number, shape as Shape<unknown>, value as object);
+  else writeTime(writer, number, value as string);
 }
 
-function writeUnset(writer: ReverseWriter, field: Field): void {
-  if (field.type === "string") writer.string(field.number, "");
-  else if (field.type === "int" || field.type === "bool") writer.integer(field.number, 0);
+function writeUnset(writer: Writer, field: Field): void {
+  if (field.type === "int" || field.type === "bool") writeInteger(writer, field.number, 0);
   else if (field.type === "message") writeValue(writer, field, {});
-  else if (TIMES_BY_VALUE.has(field.name)) writer.close(field.number, writer.length);
+  else if (field.type === "string" || TIMES_BY_VALUE.has(field.name)) startField(writer, field.number).string("");
 }
 
 /** Encodes a map as messages of key and value, sorted by key. */
-function writeMap(writer: ReverseWriter, field: Field, map: Readonly<Record<string, string>>): void {
-  for (const key of Object.keys(map).sort().reverse()) {
-    const mark = writer.length;
-    writer.string(2, map[key] ?? "");
-    writer.string(1, key);
-    writer.close(field.number, mark);
-  }
+function writeMap(writer: Writer, number: number, map: Readonly<Record<string, string>>): void {
+  for (const key of Object.keys(map).sort()) writePair(writer, number, key, map[key] ?? "");
 }
 
 /** Encodes seconds and nanoseconds. */
-function writeTime(writer: ReverseWriter, text: string): void {
-  const milliseconds = Date.parse(text);
+function writeTime(writer: Writer, number: number, text: string): void {
   const fraction = /\.(\d{1,9})/.exec(text)?.[1] ?? "";
-  writer.integer(2, Number(fraction.padEnd(9, "0")));
-  writer.integer(1, Math.floor(milliseconds / 1_000));
+  writeInteger(startField(writer, number).fork(), 1, Math.floor(Date.parse(text) / 1_000));
+  writeInteger(writer, 2, Number(fraction.padEnd(9, "0"))).ldelim();
 }
