@@ -2,13 +2,13 @@ import { diag, type DiagLogger, DiagLogLevel, ProxyTracer, trace, type Tracer as
 import {
   BoundedMap,
   type Clock,
+  endsWithin,
   type Log,
   type LogFields,
   messageOf,
   noopLog,
   noopTracer,
   oneLine,
-  sleep,
   systemClock,
   type Tracer,
   withoutCredentials,
@@ -107,13 +107,8 @@ async function startExports(
 }
 
 async function finish({ running, failed }: Export, timeoutMs: number, clock: Clock): Promise<void> {
-  const done = new AbortController();
-  const timeout = sleep(clock, timeoutMs, done.signal).then(
-    () => failed(new Error("timed out at shutdown")),
-    () => {},
-  );
-  await Promise.race([running.shutdown().catch(failed), timeout]);
-  done.abort();
+  const ended = await endsWithin(running.shutdown().catch(failed), timeoutMs, clock);
+  if (!ended) failed(new Error("timed out at shutdown"));
 }
 
 /** An exporter without a collector fails every few seconds. */
