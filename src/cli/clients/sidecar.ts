@@ -18,9 +18,8 @@ export async function querySidecar<T>(path: string, list: keyof T & string, quer
   const { requestTimeoutMs = 30_000, signal } = query;
   const url = addressOf(query.url, path, { flag: "--sidecar", port: 8083 });
   const timeout = AbortSignal.timeout(requestTimeoutMs);
-  await using client = new HttpClient();
   try {
-    const { status, text, isTooLarge } = await getAnswer(client, {
+    const { status, text, isTooLarge } = await getAnswer(new HttpClient("global"), {
       url,
       headers: { accept: "*/*", "accept-encoding": "gzip" },
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { Agent, type Dispatcher, request } from "undici";
+import { Agent, type Dispatcher, getGlobalDispatcher, request } from "undici";
 import { fileProblem, omitUndefined, oneLine } from "../../runtime/base/index.ts";
 
 export interface CredentialFiles {
@@ -61,11 +61,12 @@ const KEEP_ALIVE_MS = 90_000;
  * same. Follows no redirect, so that credentials go only where the user sends them.
  */
 export class HttpClient implements AsyncDisposable {
-  readonly #connect: ConnectOptions;
+  readonly #connect: ConnectOptions | "global";
   #agent: Agent | undefined;
   #agentCertificates = "";
 
-  constructor(connect: ConnectOptions = {}) {
+  /** "global" shares the connections of `fetch`, and so its proxy (NODE_USE_ENV_PROXY). It cannot use certificate files. */
+  constructor(connect: ConnectOptions | "global" = {}) {
     this.#connect = connect;
   }
 
@@ -92,7 +93,8 @@ export class HttpClient implements AsyncDisposable {
     await this.#agent?.destroy();
   }
 
-  #agentFor(certificates: Omit<Credentials, "token">): Agent {
+  #agentFor(certificates: Omit<Credentials, "token">): Dispatcher {
+    if (this.#connect === "global") return getGlobalDispatcher();
     const text = JSON.stringify(certificates);
     if (this.#agent && this.#agentCertificates === text) return this.#agent;
     void this.#agent?.close(); // waits for its requests
