@@ -1,5 +1,5 @@
 // files/: dumps and recordings.
-// Start with dumps/read-dump.ts or recordings/recording.ts.
+// Start with dumps/read-dump.ts or recordings/format.ts.
 export { Dump, type Note } from "./dumps/dump.ts";
 export { evaluateDump } from "./dumps/evaluate-dump.ts";
 export { CREATE_DUMP, dumpName, type DumpProgress, readDump } from "./dumps/read-dump.ts";

@@ -101,23 +101,23 @@ export {
   /** @deprecated Use `CronJob["spec"]`. */ type CronJobSpec,
   /** @deprecated Use `CronJob["status"]`. */ type CronJobStatus,
   /** @deprecated Use `CronJob["status"]["active"]`. */ type ObjectReference,
-} from "../kube/resources/cronjob.ts";
+} from "../kube/built-in/cronjob.ts";
 export {
   /** @deprecated Use the object type of `resources.events`. */ type Event,
   /** @deprecated Use the object type of `resources.events`. */ type EventSeries,
-} from "../kube/resources/event.ts";
+} from "../kube/built-in/event.ts";
 export {
   /** @deprecated Use `Job["spec"]`. */ type JobSpec,
   /** @deprecated Use `Job["status"]`. */ type JobStatus,
-} from "../kube/resources/job.ts";
-export { /** @deprecated Use `Lease["spec"]`. */ type LeaseSpec } from "../kube/resources/lease.ts";
+} from "../kube/built-in/job.ts";
+export { /** @deprecated Use `Lease["spec"]`. */ type LeaseSpec } from "../kube/built-in/lease.ts";
 export {
   /** @deprecated Use the types of the fields of `Pod["status"]`. */ type ContainerState,
   /** @deprecated Use `Pod["status"]["containerStatuses"]`. */ type ContainerStatus,
   /** @deprecated Use `Pod["spec"]["containers"]`. */ type PodContainer,
   /** @deprecated Use `Pod["spec"]`. */ type PodSpec,
   /** @deprecated Use `Pod["status"]`. */ type PodStatus,
-} from "../kube/resources/pod.ts";
+} from "../kube/built-in/pod.ts";
 export {
   /** @deprecated Use `Shape<T>["fields"][number]`. */ type Field,
   /** @deprecated Use `ReturnType<typeof fields.string>`. */ type FieldSpec,

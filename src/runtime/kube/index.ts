@@ -69,13 +69,13 @@ export {
   resourceName,
   type ResourceOptions,
 } from "./resource.ts";
-export { type ConfigMap, isFinishedJob, isFinishedPod, resources } from "./resources/built-in.ts";
-export type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./resources/core.ts";
-export type { CronJob, ObjectReference } from "./resources/cronjob.ts";
-export type { Event } from "./resources/event.ts";
-export { type Job, JOB_NAME_LABEL, type JobStatus } from "./resources/job.ts";
-export type { Lease, LeaseSpec } from "./resources/lease.ts";
-export type { ContainerStatus, Pod, PodStatus } from "./resources/pod.ts";
+export { type ConfigMap, isFinishedJob, isFinishedPod, resources } from "./built-in/resources.ts";
+export type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./built-in/core.ts";
+export type { CronJob, ObjectReference } from "./built-in/cronjob.ts";
+export type { Event } from "./built-in/event.ts";
+export { type Job, JOB_NAME_LABEL, type JobStatus } from "./built-in/job.ts";
+export type { Lease, LeaseSpec } from "./built-in/lease.ts";
+export type { ContainerStatus, Pod, PodStatus } from "./built-in/pod.ts";
 export type {
   DaemonSet,
   Deployment,
@@ -84,7 +84,7 @@ export type {
   FullPod,
   ReplicaSet,
   StatefulSet,
-} from "./resources/workloads.ts";
+} from "./built-in/workloads.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {

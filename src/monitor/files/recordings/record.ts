@@ -29,7 +29,7 @@ import {
 import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../targets/index.ts";
 import { annotationNames, type OwnerOptions, ownerResource, type OwnerRules } from "../../objects/index.ts";
 import { OwnerDiscovery, recordedTypes } from "../../evaluation/index.ts";
-import { RecordingFile } from "./recording.ts";
+import { RecordingFile } from "./format.ts";
 
 export interface RecordOptions extends OwnerOptions {
   readonly client: ListerWatcher & Pick<KubeClient, "discover" | "review">;

@@ -3,7 +3,7 @@ import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
 import { parseTargetMetrics, scopeOf, type TargetCacheStatus } from "../../targets/index.ts";
 import { itemTypeOf } from "../dumps/format.ts";
-import type { RecordedLine, RecordedSample } from "./recording.ts";
+import type { RecordedLine, RecordedSample } from "./format.ts";
 
 interface Head {
   readonly group: string;

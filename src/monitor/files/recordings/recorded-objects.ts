@@ -11,7 +11,7 @@ import { itemTypeOf, TypeIndex } from "../dumps/format.ts";
 import { OwnerCandidates } from "../dumps/owner-candidates.ts";
 import type { Change, UnreadParts } from "../../evaluation/index.ts";
 import type { OwnerRules, Snapshot } from "../../objects/index.ts";
-import { type RecordedLine, readRecording } from "./recording.ts";
+import { type RecordedLine, readRecording } from "./format.ts";
 
 /** After other failures, a watch resumes without a gap. */
 const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthorized"]);

@@ -6,7 +6,7 @@ import type { Finding, ThresholdRules } from "../../findings/index.ts";
 import { type OwnerOptions, Snapshot } from "../../objects/index.ts";
 import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedObjects, recordedOwners } from "./recorded-objects.ts";
-import { type RecordedLine, readRecording } from "./recording.ts";
+import { type RecordedLine, readRecording } from "./format.ts";
 
 export interface ReplayOptions extends Partial<OwnerOptions> {
   /** Between events, due objects are evaluated at multiples of this many milliseconds after the start. */
