@@ -186,25 +186,25 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "C12",
     url: "https://github.com/crossplane/upjet/issues/116",
     problem: "With one worker and a poll interval of a minute, new objects wait longer the more objects exist.",
-    related: { file: "test/runtime/tuning/tune.test.ts", name: "C12" },
+    related: { file: "test/cli/tune.test.ts", name: "C12" },
   },
   {
     id: "C13",
     url: "https://github.com/crossplane-contrib/provider-kubernetes/issues/32",
     problem: "300 claims take half an hour.",
-    related: { file: "test/runtime/tuning/tune.test.ts", name: "C13" },
+    related: { file: "test/cli/tune.test.ts", name: "C13" },
   },
   {
     id: "C15",
     url: "https://github.com/open-policy-agent/kube-mgmt/pull/45",
     problem: "The sync period is too short, so the controller never finishes a resync.",
-    related: { file: "test/runtime/tuning/tune.test.ts", name: "C15" },
+    related: { file: "test/cli/tune.test.ts", name: "C15" },
   },
   {
     id: "C16",
     url: "https://github.com/kubernetes-sigs/cluster-api/issues/8052",
     problem: "600 clusters with a sync period of ten minutes cause a constant load.",
-    related: { file: "test/runtime/tuning/tune.test.ts", name: "C16" },
+    related: { file: "test/cli/tune.test.ts", name: "C16" },
   },
   {
     id: "C18",
@@ -216,7 +216,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "C19",
     url: "https://github.com/crossplane-contrib/provider-terraform/issues/73",
     problem: "With one worker, ten seconds per object and a poll interval of a minute, 20 objects are too many.",
-    related: { file: "test/runtime/tuning/tune.test.ts", name: "C19" },
+    related: { file: "test/cli/tune.test.ts", name: "C19" },
   },
   {
     id: "D03",

@@ -5,7 +5,7 @@ import { Manager } from "../../../src/runtime/manager/index.ts";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { startSidecar } from "../../monitor/sidecar/rig.ts";
+import { startSidecar } from "./rig.ts";
 
 let cluster: EmbeddedCluster;
 beforeEach(async () => {

@@ -1,14 +1,14 @@
 import type { RequestListener } from "node:http";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { sleep } from "../../../src/runtime/base/index.ts";
-import { main } from "../../../src/cli/index.ts";
-import { Controller, Manager, resources } from "../../../src/index.ts";
-import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
-import { folderOf } from "../../monitor/files/files.ts";
-import { certificate, LoopbackServer } from "../kube/loopback-server.ts";
+import { sleep } from "../../src/runtime/base/index.ts";
+import { main } from "../../src/cli/index.ts";
+import { Controller, Manager, resources } from "../../src/index.ts";
+import { EmbeddedCluster } from "../../src/testing/index.ts";
+import type { Recommendation } from "../../src/runtime/tuning/index.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+import { folderOf } from "../monitor/files/files.ts";
+import { certificate, LoopbackServer } from "../runtime/kube/loopback-server.ts";
 
 async function tune(args: string): Promise<{ code: number; text: string }> {
   const terminal = memoryTerminal();
