@@ -22,8 +22,8 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
   const forbidden = [...folders, "testing", "examples"].filter((other) => other !== folder && !allowed.includes(other));
   const upwards = { regex: importOf(folder, forbidden), message: "import only from lower layers (layers.json)" };
   const inside = {
-    // Any file but index.ts. The linter's regular expressions have no lookahead.
-    regex: importOf(folder, allowed, "([^i]|i[^n]|in[^d]|ind[^e]|inde[^x]|index[^.])"),
+    // Any file but an index.ts. The linter's regular expressions have no lookahead.
+    regex: importOf(folder, allowed, ".*([^x]|[^e]x|[^d]ex|[^n]dex|[^i]ndex|[^/]index)\\.ts$"),
     message: "import another folder through its index.ts",
   };
   const secrets = {

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix } from "node:path";
-import { build } from "vite";
+import { build, type Plugin } from "vite";
 import manifest from "../package.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..");
@@ -16,11 +16,27 @@ const { status } = spawnSync(join(root, "node_modules/.bin/tsc"), ["--project", 
 });
 if (status !== 0) process.exit(status ?? 1);
 await bundleCommands();
+await writePageAssets();
 await guardEntryPoints();
 // What `stalewatch version` tells; where there is no checkout to ask, as in an image's build, COMMIT may say it.
 const { stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" });
 const commit = process.env["COMMIT"] || (stdout ?? "").trim();
 writeFileSync(join(dist, "commit"), `${commit}\n`);
+
+/** A clone bundles the status page at its first request. Returns the code that takes the place of such a page-assets.ts. */
+async function builtPageAssets(file: string): Promise<string> {
+  const { pageAssets } = (await import(file)) as { pageAssets: () => Promise<unknown> };
+  return `export const pageAssets = async () => (${JSON.stringify(await pageAssets())});\n`;
+}
+
+async function writePageAssets(): Promise<void> {
+  const folder = "runtime/status";
+  writeFileSync(
+    join(dist, folder, "page-assets.js"),
+    await builtPageAssets(join(root, "src", folder, "page-assets.ts")),
+  );
+  for (const suffix of ["js", "d.ts"]) rmSync(join(dist, folder, `bundle-page.${suffix}`));
+}
 
 /** Makes each entry point check the version of Node before it runs anything else. */
 async function guardEntryPoints(): Promise<void> {
@@ -59,7 +75,12 @@ async function guardEntryPoints(): Promise<void> {
 
 /** Writes dist/cli/, with the licenses of all bundled packages. */
 async function bundleCommands(): Promise<void> {
+  const pageAssets: Plugin = {
+    name: "page-assets",
+    load: { filter: { id: /\/src\/\w+\/status\/page-assets\.ts$/ }, handler: builtPageAssets },
+  };
   await build({
+    plugins: [pageAssets],
     root,
     configFile: false,
     logLevel: "warn",

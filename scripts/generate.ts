@@ -11,7 +11,6 @@ import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
 import { metricsDoc } from "./generate/metrics-doc.ts";
-import { pageAssets } from "./generate/page-assets.ts";
 import { referencePages } from "./generate/reference-doc.ts";
 import { checksDoc } from "./generate/checks-doc.ts";
 
@@ -20,7 +19,6 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.rules.yaml": () => yaml(ruleFile()),
   "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
-  "src/runtime/status/page/assets.json": pageAssets,
   "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
   "docs/field-cases.md": fieldCasesDoc,
   "docs/metrics.md": metricsDoc,

@@ -1,5 +1,5 @@
 import { oneLine } from "../runtime/base/index.ts";
-import type { JobsAnswer } from "../runtime/status/index.ts";
+import type { JobsAnswer } from "../monitor/status/index.ts";
 import { type Unread, unreadIn, UnreadParts } from "../monitor/evaluation/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";

@@ -8,7 +8,8 @@ import {
   systemClock,
   whenAborted,
 } from "../runtime/base/index.ts";
-import type { CachesAnswer, CacheView, JobsAnswer, SyncPeriodAnswer } from "../runtime/status/index.ts";
+import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
+import type { JobsAnswer } from "../monitor/status/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
 import type { Recommendation } from "../runtime/tuning/index.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { CronJobsAnswer } from "../../src/runtime/status/index.ts";
+import type { CronJobsAnswer } from "../../src/monitor/status/index.ts";
 import { jsonList, type WireObject } from "../monitor/files/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

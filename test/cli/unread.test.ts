@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/runtime/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { KubeClient, type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { defineInterval } from "../../src/runtime/controller/index.ts";
 import { type ControllerSources, statusApp } from "../../src/runtime/status/index.ts";
 import { Listener } from "../../src/runtime/server/index.ts";
-import { testEnv } from "../runtime/server/env.ts";
+import { statusOf, testEnv } from "../runtime/server/env.ts";
 
 it("answers /api/v1/intervals with its own field names", async () => {
   const env = testEnv();
@@ -27,8 +27,7 @@ it("answers /api/v1/intervals with its own field names", async () => {
       },
     ],
   };
-  const { signal } = new AbortController();
-  const handler = statusApp({ controllers, process: { scope: "", metrics: { unreadMs: 0 } }, signal }, env);
+  const handler = statusApp(statusOf(controllers, env), env);
   const listener = await Listener.open({ name: "test", setBy: "--test", address: "127.0.0.1:0", handler });
   try {
     const answer = await fetch(`${listener?.url}/api/v1/intervals?limit=1`, { headers: { connection: "close" } });

@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { CacheView, JobsAnswer } from "../../src/runtime/status/index.ts";
+import type { CacheView } from "../../src/runtime/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import type { Diagnosis } from "../../src/monitor/doctor/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, run } from "../real/chart/tools.ts";
 import {

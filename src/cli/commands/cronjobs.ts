@@ -1,5 +1,5 @@
 import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
-import type { CronJobsAnswer } from "../../runtime/status/index.ts";
+import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import { cronJobsIn } from "../../monitor/cronjobs/index.ts";
 import { listCluster, unreadOfCronJobs, UnreadParts } from "../../monitor/evaluation/index.ts";
 import { resources } from "../../runtime/kube/index.ts";

@@ -1,5 +1,5 @@
 import { omitUndefined, StalewatchError, systemClock, version } from "../../runtime/base/index.ts";
-import type { JobsAnswer } from "../../runtime/status/index.ts";
+import type { JobsAnswer } from "../../monitor/status/index.ts";
 import {
   CREATE_DUMP,
   type Dump,

@@ -1,9 +1,9 @@
 import { formatDuration, isAbort, resolveEnv, sleep, systemClock, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import type { CachesAnswer, CacheView } from "../../runtime/status/index.ts";
+import type { CachesAnswer, CacheView, ControllerSources } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
 import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
-import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
+import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../../monitor/parts/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
@@ -114,22 +114,24 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     version,
   };
   const monitor = new ClusterMonitor(options, env);
+  const { sources } = monitor.part(CachesPart);
   return await monitor.runDuring(async () => {
-    await wait(monitor, settings.forMs, terminal, stop);
-    for (const [type, problem] of monitor.problems()) warn(terminal, `cannot cache ${type}: ${problem}`);
-    for (const { name, up, message, remedy, caches } of monitor.targets()) {
+    await wait(sources, settings.forMs, terminal, stop);
+    for (const [type, problem] of monitor.part(WatchedResources).problems())
+      warn(terminal, `cannot cache ${type}: ${problem}`);
+    for (const { name, up, message, remedy, caches } of monitor.part(TargetsPart).targets()) {
       if (up && caches === 0) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
       if (up === false) warn(terminal, `cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
     }
-    const caches = monitor.caches();
+    const caches = sources.caches();
     if (settings.forMs < CONFIRMED_AFTER_MS && caches.some(isUnconfirmed)) {
       warn(terminal, "some caches are idle: use --for 90s to get an upper bound of their lag");
     }
     return {
       at: new Date(env.clock.now()).toISOString(),
       caches,
-      delays: monitor.delays(),
-      lateRequeues: monitor.lateRequeues(),
+      delays: sources.delays(),
+      lateRequeues: sources.lateRequeues(),
     };
   });
 }
@@ -141,12 +143,12 @@ function isUnconfirmed({ target, state, lagLowerBoundSeconds, lagUpperBoundSecon
 const PROGRESS_INTERVAL_MS = 500;
 
 /** Waits until the time is up or the user interrupts the command. */
-async function wait(monitor: ClusterMonitor, forMs: number, terminal: Terminal, signal: AbortSignal): Promise<void> {
+async function wait(sources: ControllerSources, forMs: number, terminal: Terminal, signal: AbortSignal): Promise<void> {
   const end = systemClock.monotonic() + forMs;
   if (!terminal.interactive) terminal.err(`Measuring for ${formatDuration(forMs)}\n`);
   try {
     for (let leftMs = forMs; leftMs > 0; leftMs = end - systemClock.monotonic()) {
-      const caches = monitor.caches();
+      const caches = sources.caches();
       const known = caches.filter(({ state }) => state !== "unknown" && state !== "never_synced").length;
       const left = formatDuration(Math.ceil(leftMs / 1_000) * 1_000);
       showProgress(terminal, `Measuring for ${left}: ${known} of ${caches.length} caches known`);

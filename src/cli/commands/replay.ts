@@ -1,5 +1,6 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import { type CacheView, targetCacheView } from "../../runtime/status/index.ts";
+import type { CacheView } from "../../runtime/status/index.ts";
+import { targetCacheView } from "../../monitor/status/index.ts";
 import { type ReplayAnswer, replayRecording } from "../../monitor/files/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";

@@ -1,5 +1,5 @@
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
-import type { CronJobsAnswer } from "../../runtime/status/index.ts";
+import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import type { CronJobStatus } from "../../monitor/cronjobs/index.ts";
 import { renderTable } from "../output.ts";
 import { type Style, styled, type Terminal } from "../terminal.ts";

@@ -1,5 +1,5 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
-import type { JobsAnswer } from "../../runtime/status/index.ts";
+import type { JobsAnswer } from "../../monitor/status/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { renderTable } from "../output.ts";
 import { type Style, styled, type Terminal } from "../terminal.ts";

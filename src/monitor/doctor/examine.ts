@@ -18,7 +18,8 @@ import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis,
 import { currentTargets, parseTargetMetrics, scrapeTarget, type Target } from "../targets/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { examineVersion } from "./kubernetes-version.ts";
-import { examineServiceMonitors, type MonitorOptions } from "../sidecar/index.ts";
+import { examineServiceMonitors } from "../sidecar/index.ts";
+import type { MonitorOptions } from "../parts/index.ts";
 
 /** Result of one check of `stalewatch doctor`. */
 export interface Diagnosis {

@@ -1,15 +1,23 @@
-import { type Env, resolveEnv } from "../../runtime/base/index.ts";
-import { healthApp, Listeners, type ListenerUrls, metricsApp, reviewLimits } from "../../runtime/server/index.ts";
-import { statusApp } from "../../runtime/status/index.ts";
-import { KubeClient, resourceName, resources } from "../../runtime/kube/index.ts";
-import { PrometheusMeter, startOpenTelemetry } from "../../runtime/telemetry/index.ts";
-import { catalog } from "./catalog.ts";
-import { healthChecks } from "./health.ts";
-import { ClusterMonitor } from "./monitor.ts";
-import { defaults, type SidecarOptions } from "./options.ts";
+import type { Env } from "../../runtime/base/index.ts";
+import { KubeClient } from "../../runtime/kube/index.ts";
+import { runProcess, type Workload } from "../../runtime/process/index.ts";
+import type { ListenerUrls, MetricsSecurity } from "../../runtime/server/index.ts";
+import { PrometheusMeter } from "../../runtime/telemetry/index.ts";
+import { catalog, ClusterMonitor, defaults, type MonitorOptions, sections } from "../parts/index.ts";
+import { monitorLayout, pageAssets } from "../status/index.ts";
 import { serviceMonitorNotes } from "./service-monitors.ts";
 
-const FLUSH_TIMEOUT_MS = 5_000;
+export interface SidecarOptions extends MonitorOptions, MetricsSecurity {
+  /** Addresses to listen on, such as ":8444" or "127.0.0.1:0". "0" disables the listener. */
+  readonly metricsBindAddress: string;
+  readonly healthProbeBindAddress: string;
+  readonly statusBindAddress: string;
+  /** Maximum number of per-object series per metric. */
+  readonly maxSeries?: number;
+  /** Exports traces of reconciles that changed nothing, too. Defaults to false. */
+  readonly traceNoop?: boolean;
+  readonly env?: Pick<Partial<Env>, "clock" | "random" | "log">;
+}
 
 /**
  * The process behind `stalewatch run`: monitors a cluster, and serves metrics, health checks and the API.
@@ -39,57 +47,53 @@ export class Sidecar {
    * errors of `Listeners.open`, and internal errors.
    */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    const { version, traceNoop = false, env: given = {} } = this.#options;
-    const otel = await startOpenTelemetry({ version, keepNoop: traceNoop, ...given, meter: this.#meter });
-    const env = resolveEnv({ ...given, meter: this.#meter, tracer: otel.tracer });
+    const settings = this.#options;
+    const { cluster, version, traceNoop = false, env = {} } = settings;
+    const client = { transport: cluster.transport, userAgent: `stalewatch/${version}` };
+    const tracing = { version, keepNoop: traceNoop };
     try {
-      await this.#serve(env, signal);
+      await runProcess(
+        {
+          settings,
+          nameOf: flagOf,
+          client,
+          metrics: this.#meter,
+          tracing,
+          env,
+          signal,
+          onListening: this.#urls.resolve,
+        },
+        (resolved) => this.#workload(new KubeClient({ ...client, env: resolved }), resolved, signal),
+      );
     } catch (error) {
       this.#urls.reject(error);
       throw error;
-    } finally {
-      await otel.stop(FLUSH_TIMEOUT_MS);
     }
   }
 
-  async #serve(env: Env, signal: AbortSignal): Promise<void> {
-    const { cluster, namespaces = [], watchResources = [], strictReadiness: strict = false } = this.#options;
+  #workload(client: KubeClient, env: Env, signal: AbortSignal): Workload {
     const monitor = new ClusterMonitor(this.#options, env);
-    const types = new Set([resources.jobs, resources.pods, ...watchResources].map(resourceName));
-    const checks = healthChecks({ monitor, types, strict, clock: env.clock, signal });
-    const { metricsBindAddress, healthProbeBindAddress, statusBindAddress, version } = this.#options;
-    const client = { transport: cluster.transport, userAgent: `stalewatch/${version}`, env };
-    const process = {
-      scope: namespaces.join(", ") || "All namespaces",
-      lagBudgetSeconds: (this.#options.lagBudgetMs ?? defaults.lagBudgetMs) / 1_000,
-      metrics: this.#meter,
-      scrapeNotes: serviceMonitorNotes(new KubeClient(client), env.clock, signal),
-    };
-    const listeners = await Listeners.open({
-      listeners: {
-        metrics: { address: metricsBindAddress, setBy: "--metrics-bind-address", app: metricsApp(this.#meter, env) },
-        health: { address: healthProbeBindAddress, setBy: "--health-probe-bind-address", app: healthApp(checks, env) },
-        status: {
-          address: statusBindAddress,
-          setBy: "--status-bind-address",
-          app: statusApp({ controllers: monitor, cluster: monitor, process, signal }, env),
-        },
+    const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
+    return {
+      parts: monitor.parts,
+      page: { layout: monitorLayout(sections), assets: pageAssets },
+      process: {
+        scope: namespaces.join(", ") || "All namespaces",
+        lagBudgetSeconds: lagBudgetMs / 1_000,
+        scrapeNotes: serviceMonitorNotes(client, env.clock, signal),
       },
-      security: this.#options,
-      certDirSetBy: "--metrics-cert-dir",
-      // A client of its own: scrapes do not wait for the rate limit of other requests.
-      reviewer: new KubeClient({ ...client, ...reviewLimits }),
-      env,
-    });
-    this.#urls.resolve(listeners.urls);
-    try {
-      env.log.info("Watching cluster", {
-        server: cluster.server,
-        namespaces: namespaces.length > 0 ? namespaces : "all",
-      });
-      await monitor.run({ signal });
-    } finally {
-      await listeners.close();
-    }
+      run() {
+        env.log.info("Watching cluster", {
+          server: cluster.server,
+          namespaces: namespaces.length > 0 ? namespaces : "all",
+        });
+        return monitor.run({ signal });
+      },
+    };
   }
+}
+
+/** `metricsCertDir` is set by `--metrics-cert-dir`. */
+function flagOf(option: string): string {
+  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

@@ -1,24 +1,13 @@
 import type { InformerStatus } from "../cache/index.ts";
 import type { ControllerGroup } from "../controller/index.ts";
-import { type CheckResult, type HealthCheck, type HealthChecks, standardChecks } from "../server/index.ts";
+import type { CheckResult, HealthCheck, HealthChecks } from "../server/index.ts";
 import { resourceName } from "../kube/index.ts";
-import type { ManagerCheck, ManagerOptions } from "./manager.ts";
+import type { ManagerCheck, ManagerOptions } from "./options.ts";
 
-interface HealthOptions {
-  readonly options: Pick<ManagerOptions, "healthz" | "readyz">;
-  readonly group: ControllerGroup;
-  /** Aborted on shutdown. */
-  readonly signal: AbortSignal;
-}
-
-/** The checks of a Manager, followed by the user's. A replica on standby is ready. */
-export function healthChecks({ options, group, signal }: HealthOptions): HealthChecks {
-  const { healthz, readyz } = standardChecks(signal);
+/** The check of a Manager, followed by the user's. A replica on standby is ready. */
+export function healthChecks(options: ManagerOptions, group: ControllerGroup): HealthChecks {
   const informerSync: HealthCheck = { name: "informer-sync", check: () => checkCaches(group) };
-  return {
-    healthz: [...healthz, ...ownChecks(options.healthz)],
-    readyz: [...readyz, informerSync, ...ownChecks(options.readyz)],
-  };
+  return { healthz: ownChecks(options.healthz), readyz: [informerSync, ...ownChecks(options.readyz)] };
 }
 
 function checkCaches(group: ControllerGroup): CheckResult {

@@ -1,48 +1,16 @@
 import { type Env, type Log, noopLog, requireKnownOptions, StalewatchError } from "../base/index.ts";
 import type { Informer } from "../cache/index.ts";
 import {
-  type BaseManagerOptions,
   ControllerGroup,
-  type ControllerGroupOptions,
   type ControllerGroupStatus,
   type ManagedController,
   type Runnable,
 } from "../controller/index.ts";
-import type { ListenerUrls, MetricsSecurity } from "../server/index.ts";
-import { type Cluster, KubeClient, type LiveReader, loadCluster, type Writer } from "../kube/index.ts";
-import type { AttachedRegistry } from "../telemetry/index.ts";
+import type { ListenerUrls } from "../server/index.ts";
+import { type Cluster, KubeClient, loadCluster } from "../kube/index.ts";
 import { type DeprecatedOption, withDeprecatedStatus, withoutDeprecated, withSource } from "./deprecated.ts";
 import { guardTelemetry } from "./guard.ts";
-
-export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
-  /** Defaults to the cluster of the kubeconfig, or of the pod. */
-  cluster?: Cluster;
-  /** Address of `/metrics`. Defaults to ":8443" in a pod, otherwise to "127.0.0.1:8443". "0" turns it off. */
-  metricsBindAddress?: string;
-  /** Address of `/healthz` and `/readyz`. Defaults to ":8081". "0" turns them off. */
-  healthProbeBindAddress?: string;
-  /** Address of the status page and the API under `/api/v1/`. Defaults to "0", which turns it off. */
-  statusBindAddress?: string;
-  /** Your own Prometheus registries, such as `register` of any version of prom-client. `/metrics` includes their metrics. */
-  registries?: readonly AttachedRegistry[];
-  /** Called for each request to `/healthz`, by name. A check that throws makes the kubelet restart the container. */
-  healthz?: Readonly<Record<string, ManagerCheck>>;
-  /** Called for each request to `/readyz`, by name. While a check throws, Services send no requests to the pod. */
-  readyz?: Readonly<Record<string, ManagerCheck>>;
-  /** Your own logger, meter or tracer, instead of the defaults. Tests also replace the clock. */
-  env?: Partial<Env>;
-  /** @deprecated Use `cluster`. With a client, the Manager has no listeners, and no telemetry other than `env`. */
-  client?: LiveReader & Writer;
-  /** @deprecated Run all controllers of a process in one Manager, so that they share their caches. */
-  cacheName?: string;
-  /** @deprecated Use the `namespaces` of a controller, or one Manager per controller. */
-  independent?: boolean;
-  /** @deprecated Wait for the resource type before you call `run`. */
-  startWhen?: NonNullable<ControllerGroupOptions["startWhen"]>;
-}
-
-/** Fails by throwing or rejecting. */
-export type ManagerCheck = () => void | Promise<void>;
+import type { ManagerOptions } from "./options.ts";
 
 export type ManagerStatus = ControllerGroupStatus;
 

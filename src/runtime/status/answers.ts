@@ -1,6 +1,3 @@
-import type { CronJobList } from "../../monitor/cronjobs/index.ts";
-import type { Finding, FindingGroup, JobCounts } from "../../monitor/findings/index.ts";
-import type { Unread } from "../../monitor/evaluation/index.ts";
 import type { Recommendation } from "../tuning/index.ts";
 
 // The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
@@ -83,100 +80,10 @@ interface DelayBoundsView {
   readonly upperBoundSeconds: number;
 }
 
-/** `/api/v1/targets`. */
-export interface TargetsAnswer {
-  readonly at: string;
-  readonly targets: readonly TargetView[];
-}
-
-/** Another process whose caches Stalewatch evaluates. */
-export interface TargetView {
-  readonly name: string;
-  /** Without credentials and query. */
-  readonly address: string;
-  /** Whether the last scrape succeeded. Null before the first. */
-  readonly up: boolean | null;
-  /** The problem with the scrape or with the caches. */
-  readonly message: string | null;
-  readonly remedy: string | null;
-  readonly lastScrapeAt: string | null;
-  readonly lastSuccessAt: string | null;
-  readonly scrapeSeconds: number | null;
-  /** Null if the process does not use leader election. */
-  readonly leader: boolean | null;
-  readonly processStartedAt: string | null;
-  /** Number of times that another process responded than before. */
-  readonly restarts: number;
-  readonly caches: number;
-  /** Totals, including those from before a restart of the target. */
-  readonly staleSyncSkips: readonly {
-    readonly controller: string;
-    readonly group: string;
-    readonly resource: string;
-    readonly total: number;
-  }[];
-  /** Like `reconciles`, since the start of the target. */
-  readonly queues: readonly TargetQueueView[];
-  readonly reconciles: readonly {
-    readonly controller: string;
-    /** Number of reconciles by result: success, error, requeue, requeue_after. */
-    readonly results: Readonly<Record<string, number>>;
-    readonly duration: DurationView;
-  }[];
-  /** Problems with single metrics of the target. */
-  readonly notes: readonly string[];
-}
-
-interface TargetQueueView {
-  readonly name: string;
-  readonly depth: number;
-  readonly adds: number;
-  readonly retries: number;
-  readonly unfinishedSeconds: number;
-  readonly longestRunningSeconds: number;
-  readonly queueDuration: DurationView;
-  readonly workDuration: DurationView;
-}
-
-/** The number of measurements and their sum. */
-interface DurationView {
-  readonly count: number;
-  readonly seconds: number;
-}
-
-/** `/api/v1/jobs` and `stalewatch jobs -o json`. */
-export interface JobsAnswer extends JobCounts {
-  /** As of when the objects were evaluated. */
-  readonly at: string;
-  /** What `at` comes from. Only for dumps. */
-  readonly atSource?: string;
-  /** As of when objects in the oldest file were evaluated. Only for dumps. */
-  readonly oldestAt?: string;
-  /** Number of evaluated objects by resource. */
-  readonly objects: Readonly<Record<string, number>>;
-  /** By severity, then by age. Includes pending findings with `?all`. */
-  readonly findings: readonly Finding[];
-  /** Causes that several findings share, the most frequent first. */
-  readonly groups: readonly FindingGroup[];
-  /** What Stalewatch could not read, and how to fix it. */
-  readonly notes: readonly string[];
-  /** The parts of the input that this answer lacks. */
-  readonly unread: readonly Unread[];
-  /** Only from a sidecar that does not watch all namespaces. */
-  readonly namespaces?: readonly string[];
-}
-
 /** `/api/v1/sync-period`. */
 export interface SyncPeriodAnswer {
   readonly at: string;
   readonly controllers: readonly Recommendation[];
-}
-
-/** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
-export interface CronJobsAnswer extends CronJobList, Pick<JobsAnswer, "unread" | "namespaces"> {
-  readonly at: string;
-  /** What Stalewatch could not read, and how to fix it. */
-  readonly notes: readonly string[];
 }
 
 /** `/api/v1/queues`. */

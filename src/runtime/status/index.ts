@@ -1,31 +1,15 @@
 // status/: the HTTP API and the status page.
-// Start with status-app.ts.
-export type {
-  CachesAnswer,
-  CacheView,
-  CronJobsAnswer,
-  DelayView,
-  JobsAnswer,
-  LateRequeuesView,
-  QueuesAnswer,
-  RequeuesAnswer,
-  SyncPeriodAnswer,
-  TargetsAnswer,
-  TargetView,
-} from "./answers.ts";
+// Start with status-app.ts, then page/layout.ts.
+export type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, SyncPeriodAnswer } from "./answers.ts";
+export { type ControllerSources, controllerStatus, workSources } from "./controller-status.ts";
+export { pageAssets } from "./page-assets.ts";
+export { managerLayout } from "./page/manager-layout.ts";
 export {
-  type ClusterSources,
-  type ControllerSources,
-  type QueueSource,
-  type RequeuesSource,
+  type PageAssets,
+  type Routes,
   statusApp,
+  type StatusPart,
+  type StatusSources,
+  type Undated,
 } from "./status-app.ts";
-export {
-  cacheView,
-  delayView,
-  lateRequeuesViews,
-  queueSource,
-  requeuesSource,
-  targetCacheView,
-  targetView,
-} from "./views.ts";
+export { cacheView, type LagView, type QueueSource, type RequeuesSource, timestamp, unknownLag } from "./views.ts";

@@ -1,14 +1,57 @@
+import type { Clock } from "../base/index.ts";
 import type { InformerStatus } from "../cache/index.ts";
-import type { ControllerStatus } from "../controller/index.ts";
-import type { DelayAnswer } from "../../monitor/controllers/index.ts";
-import type { LagStatus } from "../../monitor/lag/index.ts";
-import type { TargetCacheStatus, TargetStatus } from "../../monitor/targets/index.ts";
-import type { CacheView, DelayView, LateRequeuesView, TargetView } from "./answers.ts";
-import type { QueueSource, RequeuesSource } from "./status-app.ts";
+import type { ControllerStatus, IntervalAccount } from "../controller/index.ts";
+import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView, WaitingView } from "./answers.ts";
 
 // The JSON of the API. Unknown values are null.
 
-export function cacheView(status: InformerStatus, lag: LagStatus): CacheView {
+/** The queue of a controller. Times are monotonic milliseconds. */
+export interface QueueSource {
+  readonly controller: string;
+  depths(): Iterable<{ readonly priority: number; readonly depth: number }>;
+  processing(): Iterable<{ readonly key: string; readonly since: number }>;
+  waiting(): Iterable<Waiting>;
+}
+
+/** The requeues of a controller. */
+export interface RequeuesSource {
+  readonly controller: string;
+  readonly accounts: readonly IntervalAccount[];
+  readonly recoveredTriggers: RequeuesView["recoveredTriggers"];
+  waiting(): Iterable<Waiting>;
+}
+
+/** A key that waits for a retry or requeue. Times are monotonic milliseconds. */
+interface Waiting {
+  readonly key: string;
+  readonly interval?: string | undefined;
+  readonly since: number;
+  readonly dueAt: number;
+}
+
+export type LagView = Omit<
+  CacheView,
+  "target" | "name" | "group" | "version" | "resource" | "storeResourceVersion" | "informer"
+>;
+
+/** The lag of a cache that nothing measures. */
+export function unknownLag(message: string, now: number): LagView {
+  return {
+    headResourceVersion: null,
+    state: "unknown",
+    lagLowerBoundSeconds: null,
+    lagUpperBoundSeconds: null,
+    unsyncedSeconds: null,
+    eventsBehind: null,
+    observedAt: timestamp(now),
+    confirmedBy: null,
+    confirmedSecondsAgo: null,
+    message,
+    history: [],
+  };
+}
+
+export function cacheView(status: InformerStatus, lag: LagView): CacheView {
   const { name, resource, state, synced, objects, storeVersion, lastError, lastContactAt } = status;
   return {
     target: "self",
@@ -17,75 +60,8 @@ export function cacheView(status: InformerStatus, lag: LagStatus): CacheView {
     version: resource.version,
     resource: resource.resource,
     storeResourceVersion: storeVersion,
-    ...lagView(lag),
+    ...lag,
     informer: { state, synced, objects, lastError: lastError ?? null, lastContactAt: timestamp(lastContactAt) },
-  };
-}
-
-export function targetCacheView({ lag, storeVersion, ...cache }: TargetCacheStatus): CacheView {
-  return { ...cache, storeResourceVersion: storeVersion, ...lagView(lag) };
-}
-
-type LagView = Pick<
-  CacheView,
-  | "headResourceVersion"
-  | "state"
-  | "lagLowerBoundSeconds"
-  | "lagUpperBoundSeconds"
-  | "unsyncedSeconds"
-  | "eventsBehind"
-  | "observedAt"
-  | "confirmedBy"
-  | "confirmedSecondsAgo"
-  | "message"
-  | "history"
->;
-
-function lagView(lag: LagStatus): LagView {
-  return {
-    headResourceVersion: lag.headVersion ?? null,
-    state: lag.state,
-    lagLowerBoundSeconds: seconds(lag.lowerBoundMs),
-    lagUpperBoundSeconds: seconds(lag.upperBoundMs),
-    unsyncedSeconds: seconds(lag.unsyncedMs),
-    eventsBehind: lag.eventsBehind ?? null,
-    observedAt: timestamp(lag.observedAt),
-    confirmedBy: lag.confirmedBy ?? null,
-    confirmedSecondsAgo: seconds(lag.confirmedAgoMs),
-    message: lag.message ?? null,
-    history: [],
-  };
-}
-
-export function delayView({ delay, resource: type, count, p50, p90, p99 }: DelayAnswer): DelayView {
-  const { group, version, resource } = type;
-  const percentiles = { p50: boundsView(p50), p90: boundsView(p90), p99: boundsView(p99) };
-  return { delay, group, version, resource, count, percentiles };
-}
-
-function boundsView({ lowerBoundMs, upperBoundMs }: DelayAnswer["p50"]): DelayView["percentiles"]["p50"] {
-  return { lowerBoundSeconds: lowerBoundMs / 1_000, upperBoundSeconds: upperBoundMs / 1_000 };
-}
-
-export function targetView(status: TargetStatus): TargetView {
-  const { name, address, up, message, remedy, restarts, skips, caches, metrics, notes } = status;
-  return {
-    name,
-    address,
-    up: up ?? null,
-    message: message ?? null,
-    remedy: remedy || null,
-    lastScrapeAt: timestamp(status.lastScrapeAt),
-    lastSuccessAt: timestamp(status.lastSuccessAt),
-    scrapeSeconds: seconds(status.scrapeMs),
-    leader: metrics?.isLeader ?? null,
-    processStartedAt: timestamp(metrics?.startedAt === undefined ? undefined : metrics.startedAt * 1_000),
-    restarts,
-    caches,
-    staleSyncSkips: skips,
-    queues: metrics?.queues ?? [],
-    reconciles: metrics?.reconciles ?? [],
-    notes,
   };
 }
 
@@ -129,12 +105,73 @@ function* waitingKeys({ waiting }: ControllerStatus): ReturnType<QueueSource["wa
   }
 }
 
-function seconds(ms: number | undefined): number | null {
-  return ms === undefined ? null : ms / 1_000;
-}
-
 /** Returns null for a time that no Date can hold: a target can claim to have started at any time. */
-function timestamp(ms: number | undefined): string | null {
+export function timestamp(ms: number | undefined): string | null {
   const date = new Date(ms ?? Number.NaN);
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
+}
+
+export function queueView(source: QueueSource, clock: Clock, limit: number, waitingLimit: number = limit): QueueView {
+  const now = clock.monotonic();
+  const depthByPriority = [...source.depths()].sort((a, b) => b.priority - a.priority);
+  const processing = [...source.processing()].sort((a, b) => a.since - b.since);
+  const waiting = [...source.waiting()];
+  return {
+    controller: source.controller,
+    totals: {
+      depth: depthByPriority.reduce((sum, { depth }) => sum + depth, 0),
+      processing: processing.length,
+      waiting: waiting.length,
+    },
+    depthByPriority,
+    processing: processing
+      .slice(0, limit)
+      .map(({ key, since }) => ({ key, since: wallTime(since, clock), ageSeconds: seconds(now - since) })),
+    waiting: waitingLimit > 0 ? waitingViews(waiting, clock, waitingLimit) : [],
+  };
+}
+
+export function requeuesView(source: RequeuesSource, clock: Clock, limit: number): RequeuesView {
+  const waiting = [...source.waiting()];
+  return {
+    controller: source.controller,
+    intervals: source.accounts.map(intervalView),
+    recoveredTriggers: source.recoveredTriggers,
+    totals: { waiting: waiting.length },
+    waiting: waitingViews(waiting, clock, limit),
+  };
+}
+
+function intervalView({ interval, lateness, ...account }: IntervalAccount): IntervalView {
+  const { requested, fired, superseded, dropped, recoveredTriggers } = account;
+  const waiting = requested - fired - superseded - dropped;
+  return {
+    name: interval.name,
+    type: interval.type,
+    seconds: interval.ms / 1_000,
+    source: interval.source,
+    requeues: { requested, fired, superseded, dropped, waiting, recoveredTriggers },
+    latenessSeconds: fired === 0 ? null : { mean: seconds(lateness.mean), max: seconds(lateness.max) },
+  };
+}
+
+function waitingViews(waiting: Iterable<Waiting>, clock: Clock, limit: number): readonly WaitingView[] {
+  const now = clock.monotonic();
+  const soonest = [...waiting].sort((a, b) => a.dueAt - b.dueAt).slice(0, limit);
+  return soonest.map(({ key, interval, since, dueAt }) => ({
+    key,
+    interval: interval ?? null,
+    since: wallTime(since, clock),
+    dueAt: wallTime(dueAt, clock),
+    dueInSeconds: seconds(dueAt - now),
+  }));
+}
+
+/** Converts a monotonic time to RFC 3339. */
+function wallTime(at: number, clock: Clock): string {
+  return new Date(Math.round(at + clock.now() - clock.monotonic())).toISOString();
+}
+
+function seconds(ms: number): number {
+  return Math.round(ms) / 1_000;
 }

@@ -5,9 +5,10 @@ import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { noopLog, sleep } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
-import type { CachesAnswer, JobsAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
+import type { CachesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
 import { EventStream } from "../../../src/runtime/status/page/event-stream.ts";
-import type { PageState } from "../../../src/runtime/status/page/state.ts";
+import type { JobsPage } from "../../../src/monitor/status/problems.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager } from "../../../src/runtime/manager/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
@@ -59,9 +60,9 @@ async function request({ urls }: Rig, path: string, headers: Record<string, stri
   return response;
 }
 
-async function* eventsOf(sidecar: Rig, query = ""): AsyncGenerator<Partial<PageState>, undefined> {
+async function* eventsOf(sidecar: Rig, query = ""): AsyncGenerator<Partial<JobsPage["state"]>, undefined> {
   for await (const line of createInterface(await request(sidecar, `/api/v1/events${query}`))) {
-    if (line.startsWith("data: ")) yield JSON.parse(line.slice("data: ".length)) as Partial<PageState>;
+    if (line.startsWith("data: ")) yield JSON.parse(line.slice("data: ".length)) as Partial<JobsPage["state"]>;
   }
 }
 

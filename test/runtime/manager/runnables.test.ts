@@ -36,6 +36,13 @@ function task(name: string, more: Partial<Runnable> = {}): Runnable {
   return { name, run, ...more };
 }
 
+async function replica(identity: string) {
+  const runnables = [task(`${identity} elected`), task(`${identity} always`, { everyReplica: true })];
+  const started = start(runnables, { leaderElection: { lease: { name: "maps" }, identity } });
+  await cluster.settle({ advance: 5_000 });
+  return started;
+}
+
 describe("a runnable", () => {
   test("starts after the caches have synced, also if it is added later, and the shutdown waits for it", async () => {
     const synced: Runnable = {
@@ -52,14 +59,6 @@ describe("a runnable", () => {
   });
 
   test("runs only on the leader, unless it is for every replica", async () => {
-    const replica = async (identity: string) => {
-      const leaderElection = { lease: { name: "maps" }, identity };
-      const started = start([task(`${identity} elected`), task(`${identity} always`, { everyReplica: true })], {
-        leaderElection,
-      });
-      await cluster.settle({ advance: 5_000 });
-      return started;
-    };
     const [a, b] = [await replica("a"), await replica("b")];
     expect(events.splice(0).toSorted()).toEqual(["start a always", "start a elected", "start b always"]);
     await a.stop();

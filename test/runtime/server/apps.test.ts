@@ -6,9 +6,7 @@ import { defineInterval } from "../../../src/runtime/controller/index.ts";
 import {
   type CachesAnswer,
   type CacheView,
-  type ClusterSources,
   type ControllerSources,
-  type JobsAnswer,
   type QueuesAnswer,
   type QueueSource,
   type RequeuesAnswer,
@@ -17,24 +15,13 @@ import {
 } from "../../../src/runtime/status/index.ts";
 import { healthApp, type HealthChecks, Listener, metricsApp } from "../../../src/runtime/server/index.ts";
 import { DriftCheck } from "../../../src/runtime/patterns/index.ts";
-import { testEnv } from "./env.ts";
+import { statusOf, testEnv } from "./env.ts";
 
 const open: Listener[] = [];
 
 afterEach(async () => {
   await Promise.all(open.splice(0).map((listener) => listener.close(0)));
 });
-
-type AllSources = ControllerSources & ClusterSources;
-
-function sourcesOf(all: AllSources): Parameters<typeof statusApp>[0] {
-  return {
-    controllers: all,
-    cluster: all,
-    process: { scope: "", metrics: { unreadMs: 0 } },
-    signal: new AbortController().signal,
-  };
-}
 
 async function serve(handler: RequestListener): Promise<string> {
   const listener = await Listener.open({
@@ -64,8 +51,6 @@ async function get(
   const body = Buffer.from(await answer.body.arrayBuffer());
   return { status: answer.statusCode, headers: answer.headers, body, text: body.toString() };
 }
-
-const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0, unknown: 0 };
 
 describe("every app", () => {
   const failing = {
@@ -228,17 +213,13 @@ describe("/healthz and /readyz", () => {
 });
 
 describe("/api/v1", () => {
-  const nothing: AllSources = {
+  const nothing: ControllerSources = {
     caches: () => [],
     delays: () => [],
-    targets: () => [],
     queues: () => [],
     requeues: () => [],
     lateRequeues: () => [],
     syncPeriods: () => [],
-    findings: () => ({ objects: {}, findings: [], notes: [], unread: [], isStarting: false }),
-    jobs: () => ({ objects: {}, healthy: 0, counts, findings: [], groups: [], notes: [], unread: [] }),
-    cronJobs: () => ({ observedSince: "2026-01-02T03:04:05Z", cronJobs: [], notes: [], unread: [] }),
   };
   const cache: CacheView = {
     target: "self",
@@ -277,7 +258,7 @@ describe("/api/v1", () => {
   };
 
   it("returns caches", async () => {
-    const app = statusApp(sourcesOf({ ...nothing, caches: () => [cache] }), testEnv());
+    const app = statusApp(statusOf({ ...nothing, caches: () => [cache] }), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/caches`);
     expect(answer.headers["content-type"]).toBe("application/json; charset=utf-8");
     expect(JSON.parse(answer.text) as CachesAnswer).toEqual({
@@ -293,34 +274,14 @@ describe("/api/v1", () => {
     ["?all", true],
     ["?all=true", true],
     ["?all=false", false],
-  ])("returns jobs for %j", async (query, all) => {
-    const sources: AllSources = {
-      ...nothing,
-      jobs: ({ all }) => ({
-        objects: { jobs: 3 },
-        healthy: all ? 2 : 3,
-        counts,
-        findings: [],
-        groups: [],
-        notes: ["a note"],
-        unread: [],
-      }),
-    };
-    const answer = await get(`${await serve(statusApp(sourcesOf(sources), testEnv()))}/api/v1/jobs${query}`);
-    expect(JSON.parse(answer.text) as JobsAnswer).toEqual({
-      at: "2026-01-02T03:04:05.000Z",
-      objects: { jobs: 3 },
-      healthy: all ? 2 : 3,
-      counts,
-      findings: [],
-      groups: [],
-      notes: ["a note"],
-      unread: [],
-    });
+  ])("passes %j to the route of a part", async (query, all) => {
+    const app = statusApp(statusOf(nothing, testEnv(), { jobs: (passed) => passed }), testEnv());
+    const answer = await get(`${await serve(app)}/api/v1/jobs${query}`);
+    expect(JSON.parse(answer.text)).toEqual({ at: "2026-01-02T03:04:05.000Z", limit: 500, all });
   });
 
   it("returns queues with ready, processed and waiting keys", async () => {
-    const app = statusApp(sourcesOf({ ...nothing, queues: () => [queue] }), testEnv());
+    const app = statusApp(statusOf({ ...nothing, queues: () => [queue] }), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/queues`);
     expect(JSON.parse(answer.text) as QueuesAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
@@ -358,7 +319,7 @@ describe("/api/v1", () => {
   });
 
   it("limits the lists, but not the totals", async () => {
-    const app = statusApp(sourcesOf({ ...nothing, queues: () => [queue] }), testEnv());
+    const app = statusApp(statusOf({ ...nothing, queues: () => [queue] }), testEnv());
     const answer = JSON.parse((await get(`${await serve(app)}/api/v1/queues?limit=1`)).text) as QueuesAnswer;
     expect(answer.controllers[0]?.totals).toEqual({ depth: 42, processing: 2, waiting: 2 });
     expect(answer.controllers[0]?.processing.map(({ key }) => key)).toEqual(["shop/a"]);
@@ -393,7 +354,7 @@ describe("/api/v1", () => {
   };
 
   it("returns the requeues of each controller by interval", async () => {
-    const app = statusApp(sourcesOf({ ...nothing, requeues: () => [requeues] }), testEnv());
+    const app = statusApp(statusOf({ ...nothing, requeues: () => [requeues] }), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/requeues?limit=1`);
     expect(JSON.parse(answer.text) as RequeuesAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
@@ -436,7 +397,7 @@ describe("/api/v1", () => {
   });
 
   it.each(["limit=-1", "limit=1.5", "limit=x", "limit=10001", "limit="])("rejects ?%s", async (query) => {
-    const url = await serve(statusApp(sourcesOf({ ...nothing, queues: () => [queue] }), testEnv()));
+    const url = await serve(statusApp(statusOf({ ...nothing, queues: () => [queue] }), testEnv()));
     for (const path of ["queues", "requeues"]) {
       const answer = await get(`${url}/api/v1/${path}?${query}`);
       expect(answer.status).toBe(400);

@@ -1,3 +1,11 @@
+import {
+  type ControllerSources,
+  controllerStatus,
+  managerLayout,
+  pageAssets,
+  type Routes,
+  type StatusSources,
+} from "../../../src/runtime/status/index.ts";
 import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
 import type { AppEnv } from "../../../src/runtime/server/index.ts";
 import { ManualClock } from "../telemetry/manual-clock.ts";
@@ -15,5 +23,19 @@ export function testEnv(): TestEnv {
     clock: new ManualClock(),
     log: { ...noopLog, info: keep, warn: keep, error: keep },
     lines,
+  };
+}
+
+/** The sources of a process with these controllers, and a part with these routes. */
+export function statusOf(
+  controllers: ControllerSources,
+  { clock }: ReturnType<typeof testEnv> = testEnv(),
+  routes: Routes = {},
+): StatusSources {
+  return {
+    parts: [controllerStatus(controllers, clock), { routes }],
+    page: { layout: managerLayout, assets: pageAssets },
+    process: { scope: "", metrics: { unreadMs: 0 } },
+    signal: new AbortController().signal,
   };
 }

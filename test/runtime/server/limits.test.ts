@@ -9,7 +9,7 @@ import {
   standardChecks,
 } from "../../../src/runtime/server/index.ts";
 import { statusApp } from "../../../src/runtime/status/index.ts";
-import { type TestEnv, testEnv } from "./env.ts";
+import { statusOf, type TestEnv, testEnv } from "./env.ts";
 import { RawClient } from "./raw-client.ts";
 
 const MIB = 1_024 * 1_024;
@@ -64,12 +64,7 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
     listeners: {
       metrics: listener(metrics),
       health: listener(healthApp(standardChecks(new AbortController().signal), env)),
-      status: listener(
-        statusApp(
-          { controllers, process: { scope: "", metrics: { unreadMs: 0 } }, signal: new AbortController().signal },
-          env,
-        ),
-      ),
+      status: listener(statusApp(statusOf(controllers, env), env)),
     },
     security: {},
     certDirSetBy: "--test",

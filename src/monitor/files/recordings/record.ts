@@ -68,7 +68,11 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
   }
   for (const target of targets) parts.start((stop) => recordTarget(target, file, options, stop));
   await whenAborted(parts.signal);
-  await parts.ended().finally(() => file.close());
+  try {
+    await parts.ended();
+  } finally {
+    await file.close();
+  }
 }
 
 function discoveryFor(

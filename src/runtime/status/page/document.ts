@@ -1,4 +1,5 @@
 import { clockText, html, icon } from "./html.ts";
+import type { Layout } from "./layout.ts";
 import { renderBanner, renderMain, renderTitle } from "./render.ts";
 import type { Page } from "./view.ts";
 
@@ -25,14 +26,14 @@ const KEYS = {
 };
 
 /** Renders the whole page. All addresses are relative, so that it also works under a path of a proxy. */
-export function renderDocument(page: Page): string {
+export function renderDocument(layout: Layout, page: Page): string {
   const { state, now } = page;
   const keys = Object.entries(KEYS).map(
     ([names, text]) => html`<dt>${names.split(" ").map((name) => html`<kbd>${name}</kbd> `)}</dt><dd>${text}</dd>`,
   );
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${renderTitle(page)}</title>
+<title>${renderTitle(layout, page)}</title>
 <link rel="icon" href="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 20 20'%3E%3Cpath fill='none' stroke='%23b4231a' stroke-width='2.4' stroke-linecap='round' d='M17.5 10A7.5 7.5 0 1 1 10 2.5M10 6v4.2l3 1.8'/%3E%3C/svg%3E">
 <link rel="stylesheet" href="page.css"><script type="module" src="page.js"></script></head>
 <body>${ICONS}
@@ -44,7 +45,7 @@ export function renderDocument(page: Page): string {
     <span id="live" class="status">${icon("calm", "calm")} As of ${clockText(state.at, now)} UTC</span><button class="button needs-js" id="pause" type="button">Pause</button></div>
   <div class="tools needs-js"><button class="button quiet only-icon" id="help-open" type="button" aria-label="Keyboard shortcuts"><kbd>?</kbd></button></div>
 </div></header>
-${renderBanner(page)}${renderMain(page)}
+${renderBanner(layout, page)}${renderMain(layout, page)}
 <div class="vh" id="announcement" role="status"></div>
 <dialog id="help" aria-labelledby="help-title"><h2 id="help-title">Keyboard</h2><dl>${keys}</dl>
   <label><input type="checkbox" id="keys" checked> Single-key shortcuts</label><button class="button" id="help-close" type="button">Close</button></dialog>

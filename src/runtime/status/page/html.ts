@@ -1,4 +1,4 @@
-import { oneLine } from "../../base/index.ts";
+import { oneLine, spacedDuration } from "../../base/index.ts";
 
 /** Markup that `html` has created. No other text becomes markup. */
 class Markup {
@@ -50,27 +50,8 @@ export function folded(id: string, summary: string, content: Content): Html {
   return html`<details class="also" id="${id}"><summary>${summary}</summary>${content}</details>`;
 }
 
-/** Such as "3 h 3 min". Below an hour, the seconds appear only if `isExact`. */
-export function durationText(seconds: number, isExact = true): string {
-  if (seconds < 10 && isExact) return `${Number(seconds.toFixed(1))}\u00a0s`;
-  const units = {
-    d: seconds / 86_400,
-    h: (seconds / 3_600) % 24,
-    min: (seconds / 60) % 60,
-    s: isExact || seconds < 60 ? seconds % 60 : 0,
-  };
-  const parts = Object.entries(units).map(([unit, count]) => (count >= 1 ? `${Math.floor(count)}\u00a0${unit}` : ""));
-  const first = parts.findIndex(Boolean);
-  return (
-    parts
-      .slice(first, first + 2)
-      .filter(Boolean)
-      .join("\u00a0") || "0\u00a0s"
-  );
-}
-
 export function ageText(time: string, now: number): string {
-  return durationText(Math.abs(now - Date.parse(time)) / 1_000, false);
+  return spacedDuration(Math.abs(now - Date.parse(time)) / 1_000, false);
 }
 
 /** The distance of a time from now. The script keeps it up to date. */

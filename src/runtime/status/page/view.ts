@@ -1,5 +1,5 @@
-import { type Content, html, type Html } from "./html.ts";
-import type { PageState, Problem } from "./state.ts";
+import { age, clockText, type Content, html, type Html, icon, type Tone } from "./html.ts";
+import type { PageState } from "./state.ts";
 
 /** The user's selection. It is part of the address, so that a link shows the same to everyone. */
 export interface View {
@@ -12,8 +12,8 @@ export interface View {
 }
 
 /** The input of every render function, on the server and in the browser. */
-export interface Page {
-  readonly state: PageState;
+export interface Page<S extends PageState = PageState> {
+  readonly state: S;
   readonly view: View;
   /** The server's wall time in milliseconds. */
   readonly now: number;
@@ -34,36 +34,38 @@ export function linkTo(view: View, change: Partial<View> = {}): string {
   return `#${new URLSearchParams(values).toString().replaceAll("%2F", "/")}`;
 }
 
-export function ownerIdOf({ object, owner, check }: Problem["finding"]): string {
-  return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
-}
-
-/** Finds the open problem by its own id, or by that of one of its owners. */
-export function openProblem({ state, view: { finding: id } }: Pick<Page, "state" | "view">): Problem | undefined {
-  const problems = id === "" ? [] : (state.findings?.problems ?? []);
-  return (
-    problems.find((problem) => problem.id === id) ??
-    problems.find(({ finding, members }) => ownerIdOf(finding) === id || members.some((member) => member.id === id))
-  );
-}
-
 export function matches({ view }: Page, ...texts: readonly (string | null | undefined)[]): boolean {
   return texts.join(" ").toLowerCase().includes(view.q.trim().toLowerCase());
 }
 
-interface Section {
+interface Heading {
   readonly id: string;
   readonly title: string;
   readonly note: string;
   /** Replaces missing content. */
   readonly empty: string;
+  /** A filter makes it the main list. */
+  readonly showsMatches?: boolean;
 }
 
 /** A list with its heading. A filter hides sections without a match, except for the one that the page is about. */
-export function section({ view }: Page, { id, title, note, empty }: Section, content: Content): Content {
-  const isMain = view.show === id || (view.q !== "" && id === "stuck");
+export function section({ view }: Page, { id, title, note, empty, showsMatches }: Heading, content: Content): Content {
+  const isMain = view.show === id || (view.q !== "" && showsMatches);
   if (view.q && !content && !isMain) return false;
   const heading: Html = isMain ? html`<h1 id="${id}" tabindex="-1">${title}</h1>` : html`<h2 id="${id}">${title}</h2>`;
   return html`<section id="${id}-section" aria-labelledby="${id}"><div class="head">${heading}<span class="soft">${note}</span></div>
     ${content || html`<p class="empty">${view.q ? `No match for "${view.q}" here.` : empty}</p>`}</section>`;
+}
+
+const TONES: Readonly<Record<Tone, string>> = {
+  critical: "Critical",
+  warning: "Warning",
+  calm: "Info",
+  ok: "All clear",
+};
+
+export function stateLine({ state, now, isOld }: Page, tone: Tone, since?: string | null): Html {
+  const times = since && html`for ${age(since, now)}, since ${clockText(since, now)} UTC`;
+  return html`<p class="state-line"><span class="state-line ${tone}">${icon(tone)} ${TONES[tone]}</span>
+    <span class="soft">${isOld ? `last seen at ${clockText(state.at, now)} UTC` : times}</span></p>`;
 }

@@ -1,12 +1,13 @@
 import morphdom from "morphdom";
 import { pluralize } from "../../../base/index.ts";
-import { answerOf } from "../answer.ts";
-import { headlineOf } from "../findings.ts";
 import { ageText, clockText, html, type Html, icon } from "../html.ts";
+import { answerOf, type FindingList, type Layout } from "../layout.ts";
 import { renderBanner, renderMain, renderTitle } from "../render.ts";
-import type { PageState, Problem } from "../state.ts";
-import { openProblem, type Page, parseView, type View } from "../view.ts";
+import type { PageState } from "../state.ts";
+import { type Page, parseView, type View } from "../view.ts";
 import { Connection } from "./connection.ts";
+
+type Entry = ReturnType<FindingList<PageState>["entries"]>[number];
 
 /** Returns an element that document.ts always renders. */
 export function part(id: string): HTMLElement {
@@ -25,14 +26,18 @@ export class Screen {
   #added: ReadonlySet<string> = new Set();
   #isPaused = false;
   #isOld = false;
+  readonly #layout: Layout;
+
+  constructor(layout: Layout) {
+    this.#layout = layout;
+  }
 
   update({ force }: { force: boolean }): void {
     const { state } = this.connection;
     if (!state || (this.#isPaused && this.#shown && !force)) return;
     const before = this.#shown;
-    const { added, moves } = changesBetween(before ?? state, state);
-    const held = { ...state, findings: (before ?? state).findings };
-    const waits = moves && !force && canWait(held, state);
+    const { added, moves, held } = changesBetween(this.#layout, before ?? state, state);
+    const waits = moves && !force && canWait(this.#layout, held, state);
     if (moves && !waits) this.#added = new Set(added.map(({ id }) => id));
     this.#shown = waits ? held : state;
     offer(waits, added);
@@ -43,11 +48,11 @@ export class Screen {
   /** Shows what the address selects. */
   navigate(): void {
     const state = this.#shown;
-    const closed = state && openProblem({ state, view: this.view });
+    const closed = state && this.#layout.findings?.opened({ state, view: this.view });
     this.view = parseView(location.hash);
     this.#draw();
     if (this.view.finding) return focusHeading();
-    const link = closed && document.getElementById(`open-${encodeURIComponent(closed.id.toWellFormed())}`);
+    const link = closed ? document.getElementById(`open-${encodeURIComponent(closed.toWellFormed())}`) : undefined;
     link?.closest("details")?.setAttribute("open", "");
     if (document.activeElement !== part("q")) link?.focus();
   }
@@ -78,27 +83,35 @@ export class Screen {
     const now = isOld || this.#isPaused ? Date.parse(state.at) : this.connection.now;
     const page: Page = { state, view: this.view, now, isOld, added: this.#added };
     const focused = document.activeElement;
-    replace("app", renderMain(page));
-    replace("banner", renderBanner({ ...page, now: this.connection.now }));
+    replace("app", renderMain(this.#layout, page));
+    replace("banner", renderBanner(this.#layout, { ...page, now: this.connection.now }));
     const live = isOld ? html`${icon("warning", "warning")} Offline` : html`${icon("live", "ok")} Live`;
     replace(
       "live",
       html`<span id="live" class="status">${this.#isPaused ? html`${icon("pause", "calm")} Paused at ${clockText(state.at, now)}` : live}</span>`,
     );
-    document.title = renderTitle(page);
+    document.title = renderTitle(this.#layout, page);
     if (focused !== document.activeElement) restoreFocus(focused);
   }
 }
 
-function changesBetween(before: PageState, after: PageState): { added: readonly Problem[]; moves: boolean } {
-  const [old = [], current = []] = [before.findings?.problems, after.findings?.problems];
-  const ids = new Set(old.map(({ id }) => id));
-  const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
-  return { added: current.filter(({ id }) => !ids.has(id)), moves };
+interface Changes {
+  readonly added: readonly Entry[];
+  readonly moves: boolean;
+  /** The new state with the old entries. */
+  readonly held: PageState;
 }
 
-function canWait(held: PageState, current: PageState): boolean {
-  const hidesProblem = answerOf(held).tone === "ok" && answerOf(current).tone !== "ok";
+function changesBetween({ findings }: Layout, before: PageState, after: PageState): Changes {
+  if (!findings) return { added: [], moves: false, held: after };
+  const [old, current] = [findings.entries(before), findings.entries(after)];
+  const ids = new Set(old.map(({ id }) => id));
+  const moves = old.length !== current.length || old.some(({ id }, index) => id !== current[index]?.id);
+  return { added: current.filter(({ id }) => !ids.has(id)), moves, held: findings.held(after, before) };
+}
+
+function canWait(layout: Layout, held: PageState, current: PageState): boolean {
+  const hidesProblem = answerOf(layout, held).tone === "ok" && answerOf(layout, current).tone !== "ok";
   return !hidesProblem && isReading();
 }
 
@@ -109,10 +122,10 @@ function isReading(): boolean {
   return Boolean(isSelecting || document.querySelector(`.detail, ${lists}:is(:hover, :has(:is(a, button):focus))`));
 }
 
-function offer(waits: boolean, added: readonly Problem[]): void {
+function offer(waits: boolean, added: readonly Entry[]): void {
   const [first] = added;
   const text = first ? pluralize(added.length, "new finding") : "Findings changed";
-  if (first && part("new").textContent !== text) announce(`New finding: ${headlineOf(first)}`);
+  if (first && part("new").textContent !== text) announce(`New finding: ${first.headline}`);
   part("new").textContent = waits ? text : "";
   part("new").hidden = !waits;
 }

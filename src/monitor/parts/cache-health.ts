@@ -1,6 +1,6 @@
 import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import type { WatchFailure } from "../../runtime/cache/index.ts";
-import { type CheckResult, type HealthCheck, type HealthChecks, standardChecks } from "../../runtime/server/index.ts";
+import type { CheckResult, HealthCheck } from "../../runtime/server/index.ts";
 import type { LagStatus } from "../lag/index.ts";
 
 export interface CacheHealth {
@@ -11,17 +11,14 @@ export interface CacheHealth {
 }
 
 interface HealthOptions {
-  readonly monitor: {
-    cachesOf(type: string): readonly CacheHealth[];
-    problems(): ReadonlyMap<string, string>;
-  };
+  readonly cachesOf: (type: string) => readonly CacheHealth[];
+  /** Why a type has no cache. */
+  readonly problems: () => ReadonlyMap<string, string>;
   /** Resource types that should have a cache, such as `jobs.v1.batch`. */
   readonly types: Iterable<string>;
   /** Fails readiness while a cache is stale. */
   readonly strict: boolean;
   readonly clock: Clock;
-  /** Aborted on shutdown. */
-  readonly signal: AbortSignal;
 }
 
 /** After this time, a cache that cannot be listed no longer fails readiness. */
@@ -31,24 +28,22 @@ const SYNC_TIMEOUT_MS = 120_000;
  * The sidecar is ready once its caches have synced, or failed to for two minutes. `/readyz?verbose` reports stale caches but does not
  * fail, unless `strict`: an unready sidecar takes the controller in the same pod out of service.
  */
-export function healthChecks(options: HealthOptions): HealthChecks {
-  const { types, clock, signal } = options;
+export function cacheChecks(options: HealthOptions): readonly HealthCheck[] {
+  const { types, clock } = options;
   const startedAt = clock.monotonic();
   const hasTimedOut = (): boolean => clock.monotonic() - startedAt >= SYNC_TIMEOUT_MS;
-  const { healthz, readyz } = standardChecks(signal);
-  const caches = Array.from(types, (type): HealthCheck => ({
+  return Array.from(types, (type): HealthCheck => ({
     name: `cache-${type}`,
     check: () => checkCaches(type, options, hasTimedOut()),
   }));
-  return { healthz, readyz: [...readyz, ...caches] };
 }
 
-function checkCaches(type: string, { monitor, strict }: HealthOptions, hasTimedOut: boolean): CheckResult {
-  const caches = monitor.cachesOf(type);
-  const problem = monitor.problems().get(type) ?? (caches.length === 0 ? "not started" : undefined);
+function checkCaches(type: string, options: HealthOptions, hasTimedOut: boolean): CheckResult {
+  const caches = options.cachesOf(type);
+  const problem = options.problems().get(type) ?? (caches.length === 0 ? "not started" : undefined);
   if (problem !== undefined) return { ok: hasTimedOut, reason: problem };
   const isSynced = caches.every(({ synced }) => synced);
-  const isStale = strict && caches.some(({ lag }) => STALE.has(lag.state));
+  const isStale = options.strict && caches.some(({ lag }) => STALE.has(lag.state));
   // The caches of several namespaces can have the same problem.
   const problems = new Set(caches.flatMap(problemOf));
   return { ok: !isStale && (isSynced || hasTimedOut), reason: [...problems].join("; ") || undefined };

@@ -1,7 +1,43 @@
-import { pluralize } from "../../base/index.ts";
-import { age, badge, type Content, durationText, folded, html, type Html, icon, type Tone } from "./html.ts";
-import type { PageCache, PageState, PageTarget } from "./state.ts";
-import { matches, type Page, section } from "./view.ts";
+import { pluralize, spacedDuration } from "../../../base/index.ts";
+import { badge, type Content, folded, html, type Html, type Tone } from "../html.ts";
+import { type Answer, runbook, type Section } from "../layout.ts";
+import type { PageCache, PageState } from "../state.ts";
+import { matches, type Page, section } from "../view.ts";
+
+export const cachesSection: Section = {
+  place: "wide",
+  render: renderCaches,
+  lists: (page) => ({ caches: () => renderCaches(page) }),
+  answers: (state) => staleCaches(state).map(cacheAnswer),
+  counters(state) {
+    const { caches, process } = state;
+    if (process.lagBudgetSeconds === undefined) return [];
+    const stale = staleCaches(state);
+    const unknown = caches.filter((cache) => cache.state !== "fresh").length - stale.length;
+    const note = `of ${caches.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
+    return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", note]];
+  },
+};
+
+/** Returns why the caches of this process that it cannot do without are not up to date. */
+export function ownCacheProblem(state: PageState, isNeeded: (resource: string) => boolean): string | undefined {
+  const needed = state.caches.filter(({ own, resource }) => own && isNeeded(resource));
+  if (needed.length === 0) return "Its caches have not started yet.";
+  for (const cache of needed) {
+    const { resource, own, upper, lower } = cache;
+    if (own?.lastError) return `It cannot update its cache of ${resource}: ${own.lastError}`;
+    if (!own?.synced) return `Its cache of ${resource} has not synced yet.`;
+    if ((upper ?? lower ?? 0) > (state.process.lagBudgetSeconds ?? 0))
+      return `The lag of its cache of ${resource} is ${lagText(cache)}.`;
+  }
+  return undefined;
+}
+
+function cacheAnswer(cache: StaleCache): Answer {
+  const { tone, resource, verb, why, message, alert } = cache;
+  const headline = `The cache of ${resource} in ${processOf(cache)} ${verb}`;
+  return { tone, headline, why: `${why} ${message ?? `The lag is ${lagText(cache)}.`}`, next: runbook(alert) };
+}
 
 interface StaleState {
   readonly tone: Tone;
@@ -40,10 +76,10 @@ const STALE_STATES: Readonly<Record<string, StaleState>> = {
   },
 };
 
-export type StaleCache = PageCache & StaleState;
+type StaleCache = PageCache & StaleState;
 
 /** Worst first. A cache of this process that has never synced usually lacks an optional permission, which the notes name. */
-export function staleCaches({ caches }: PageState): readonly StaleCache[] {
+function staleCaches({ caches }: PageState): readonly StaleCache[] {
   return Object.entries(STALE_STATES).flatMap(([state, meaning]) =>
     caches
       .filter((cache) => cache.state === state && cache.own?.synced !== false)
@@ -52,17 +88,17 @@ export function staleCaches({ caches }: PageState): readonly StaleCache[] {
   );
 }
 
-export function processOf({ target }: PageCache): string {
+function processOf({ target }: PageCache): string {
   return target === "self" ? "this process" : target;
 }
 
 /** Always both bounds. */
-export function lagText({ lower, upper }: PageCache): string {
+function lagText({ lower, upper }: PageCache): string {
   if (lower === null) return "unknown";
-  return upper === null ? `at least ${durationText(lower)}` : `${durationText(lower)} to ${durationText(upper)}`;
+  return upper === null ? `at least ${spacedDuration(lower)}` : `${spacedDuration(lower)} to ${spacedDuration(upper)}`;
 }
 
-export function cachesSection(page: Page): Content {
+function renderCaches(page: Page): Content {
   const { state } = page;
   const caches = state.caches.filter((cache) => matches(page, cache.target, cache.resource, cache.state));
   const stale = staleCaches({ ...state, caches });
@@ -70,7 +106,7 @@ export function cachesSection(page: Page): Content {
   const others = caches.filter(
     (cache) => cache.state !== "fresh" && staleCaches({ ...state, caches: [cache] }).length === 0,
   );
-  const worst = durationText(Math.max(0, ...fresh.map(({ upper }) => upper ?? 0)));
+  const worst = spacedDuration(Math.max(0, ...fresh.map(({ upper }) => upper ?? 0)));
   const content = [
     stale.length > 0 && staleTable(stale, state.process.lagBudgetSeconds ?? 0),
     fresh.length > 0 &&
@@ -111,7 +147,7 @@ function staleTable(caches: readonly StaleCache[], budget: number): Html {
   );
   return html`<table class="table"><thead><tr><th scope="col">Cache</th><th scope="col">State</th><th scope="col" class="num">Lag</th>
     <th scope="col" class="scale"><span class="vh">Lag on a scale</span><svg class="range" aria-hidden="true">
-      <text x="${onScale(budget)}%" y="15" text-anchor="middle">${durationText(budget)} budget</text><text x="100%" y="15" text-anchor="end">1 h</text></svg></th>
+      <text x="${onScale(budget)}%" y="15" text-anchor="middle">${spacedDuration(budget)} budget</text><text x="100%" y="15" text-anchor="end">1 h</text></svg></th>
     <th scope="col">Last 30 min</th></tr></thead><tbody>${rows}</tbody></table>`;
 }
 
@@ -139,31 +175,4 @@ function trend({ tone, history, lower, upper }: StaleCache, budget: number): Con
     .join("L");
   return html`<svg class="trend ${tone}" viewBox="0 0 60 32" preserveAspectRatio="none" aria-hidden="true">
     <path class="band" d="M${highs}L${lows}Z"/><path class="edge" d="M${highs}"/><line class="budget" x2="60" y1="${y(budget)}" y2="${y(budget)}"/></svg>`;
-}
-
-export function targetProblem({ message, remedy }: PageTarget): string {
-  return [message, remedy].filter(Boolean).join(": ");
-}
-
-export function targetsSection(page: Page): Content {
-  const targets = (page.state.targets ?? []).filter(({ name, message }) => matches(page, name, message));
-  const items = targets
-    .toSorted((a, b) => Number(a.up) - Number(b.up))
-    .map((target) => {
-      const { name, up, lastSuccessAt, caches, leader } = target;
-      const tone = up === null ? "calm" : up ? "ok" : "warning";
-      const text = {
-        calm: "not scraped yet",
-        ok: "up",
-        warning: html`down${lastSuccessAt && html` for ${age(lastSuccessAt, page.now)}`}`,
-      }[tone];
-      return html`<li>${icon(tone, tone)}<b>${name}</b><span class="nowrap ${up ? "soft" : tone}">${text}</span>
-      <span class="under">${targetProblem(target) || `${pluralize(caches, "cache")}${leader ? ", leader" : ""}`}</span></li>`;
-    });
-  const empty = "There is no target. Add a controller with --target to see the lag of its caches.";
-  return section(
-    page,
-    { id: "targets", title: "Targets", note: "Processes whose caches are measured", empty },
-    items.length > 0 && html`<ul class="notes">${items}</ul>`,
-  );
 }

@@ -1,25 +1,29 @@
-import { pluralize } from "../../base/index.ts";
 import {
   age,
   clockText,
   command,
   type Content,
-  durationText,
   folded,
   html,
   type Html,
   icon,
+  linkTo,
+  matches,
+  pluralize,
+  section,
+  spacedDuration,
+  stateLine,
   type Tone,
-} from "./html.ts";
-import type { Problem, ProblemList } from "./state.ts";
-import { linkTo, matches, type Page, section } from "./view.ts";
+  type View,
+} from "../../runtime/status/page/index.ts";
+import type { JobsPage as Page, Problem, ProblemList } from "./problems.ts";
 
 /** Rows of a list on the first page. A link leads to all of them. */
 const FIRST_ROWS = { stuck: 20, failed: 5 };
 
 /** Returns the problems of a list that match the filter. */
 function problemsIn(page: Page, list: ProblemList): readonly Problem[] {
-  return (page.state.findings?.problems ?? []).filter(({ finding, members, ...problem }) => {
+  return page.state.findings.problems.filter(({ finding, members, ...problem }) => {
     const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
     return (
       problem.list === list &&
@@ -57,21 +61,8 @@ export function whereOf(problem: Problem): string {
   return `${problem.size > 1 ? "" : `${problem.finding.object.kind} `}in ${namespacesOf(problem)}`;
 }
 
-const TONES: Readonly<Record<Tone, string>> = {
-  critical: "Critical",
-  warning: "Warning",
-  calm: "Info",
-  ok: "All clear",
-};
-
-export function stateLine({ state, now, isOld }: Page, tone: Tone, since?: string | null): Html {
-  const times = since && html`for ${age(since, now)}, since ${clockText(since, now)} UTC`;
-  return html`<p class="state-line"><span class="state-line ${tone}">${icon(tone)} ${TONES[tone]}</span>
-    <span class="soft">${isOld ? `last seen at ${clockText(state.at, now)} UTC` : times}</span></p>`;
-}
-
 /** Its id lets the focus return to it. */
-export function openLink({ view }: Page, { id }: Problem, text: string, classes = ""): Html {
+export function openLink(view: View, { id }: Problem, text: string, classes = ""): Html {
   return html`<a class="open ${classes}" id="open-${encodeURIComponent(id.toWellFormed())}" href="${linkTo(view, { finding: id })}">${text}</a>`;
 }
 
@@ -79,7 +70,7 @@ function row(page: Page, problem: Problem): Html {
   const { check, severity, message, since, next, silencedUntil } = problem.finding;
   const first = next[0]?.command;
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
-    <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page, problem, titleOf(problem))}
+    <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, titleOf(problem))}
       <span class="where">${whereOf(problem)}${silencedUntil && ", silenced"}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
       <p class="what">${message}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
@@ -98,19 +89,19 @@ function shortList(page: Page, list: "stuck" | "failed", problems: readonly Prob
 }
 
 /** `answered` is at the top of the page already. */
-export function stuckSection(page: Page, answered?: Problem): Content {
+export function stuckList(page: Page, answered?: Problem): Content {
   const problems = problemsIn(page, "stuck").filter((problem) => problem !== answered);
   if (problems.length === 0 && !page.view.show && !page.view.q) return false;
   const title = answered?.list === "stuck" ? "Also stuck" : "Stuck";
   const note = `${pluralize(problems.length, "cause")}, worst first`;
   return section(
     page,
-    { id: "stuck", title, note, empty: "Nothing is stuck." },
+    { id: "stuck", title, note, empty: "Nothing is stuck.", showsMatches: true },
     shortList(page, "stuck", problems, rows),
   );
 }
 
-export function queuedSection(page: Page): Content {
+export function queuedList(page: Page): Content {
   const note = "These objects wait by design and start by themselves";
   return section(
     page,
@@ -127,7 +118,7 @@ export function foldedProblems(page: Page): Content {
   });
 }
 
-export function failedSection(page: Page, answered?: Problem): Content {
+export function failedList(page: Page, answered?: Problem): Content {
   const problems = problemsIn(page, "failed").filter((problem) => problem !== answered);
   const empty = `No ${answered?.list === "failed" ? "other " : ""}Job has failed.`;
   return section(
@@ -140,7 +131,7 @@ export function failedSection(page: Page, answered?: Problem): Content {
 function failures(page: Page, problems: readonly Problem[]): Content {
   const items = problems.map((problem) => {
     const { since, message, terminationMessage, next } = problem.finding;
-    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page, problem, titleOf(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
+    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, titleOf(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
       <span class="under">${message}, in ${namespacesOf(problem)}</span>${terminationMessage && html`<code class="said">${terminationMessage}</code>`}</li>`;
   });
   return items.length > 0 && html`<ul class="notes">${items}</ul>`;
@@ -168,7 +159,7 @@ export function detail(page: Page, problem: Problem): Html {
 
 function explanation(page: Page, problem: Problem): Html {
   const { check, owner, message, terminationMessage, next, evidence, silencedUntil } = problem.finding;
-  const info = page.state.findings?.checks[check];
+  const info = page.state.findings.checks[check];
   const facts = {
     Namespace: namespacesOf(problem),
     Owner: `${owner.kind} ${owner.name}`,
@@ -207,7 +198,7 @@ function timeline({ now }: Page, problem: Problem): Html {
     const next = steps[index + 1];
     const label = html`<b>${STEPS[step]}</b><span>${clockText(at, now)}</span>`;
     if (next)
-      return html`<li><span class="dot done"></span><span class="took">${durationText((Date.parse(next.at) - Date.parse(at)) / 1_000)}</span>${label}</li>`;
+      return html`<li><span class="dot done"></span><span class="took">${spacedDuration((Date.parse(next.at) - Date.parse(at)) / 1_000)}</span>${label}</li>`;
     const took = state === "failed" ? html`failed ${age(since, now)} ago` : html`${state} for ${age(since, now)}`;
     return html`<li class="stuck">${icon(toneOf(problem), toneOf(problem))}<span class="took">${took}</span>${label}</li>`;
   });

@@ -1,13 +1,10 @@
 /// <reference lib="dom" />
 // The script of the status page: keys, buttons and the address. Without it, the page is still readable.
+import type { Layout } from "../layout.ts";
 import { linkTo, parseView, type View } from "../view.ts";
 import { announce, part, Screen } from "./screen.ts";
 
-// Alerts link with a query, because a login page would drop a fragment.
-if (location.search)
-  history.replaceState(null, "", location.pathname + linkTo(parseView(location.hash || location.search)));
-
-const screen = new Screen();
+let screen: Screen;
 const filter = part("q") as HTMLInputElement;
 const help = part("help") as HTMLDialogElement;
 
@@ -99,26 +96,33 @@ const KEYS: Readonly<Record<string, () => void>> = {
   },
 };
 
-addEventListener("hashchange", followAddress);
-addEventListener("click", ({ target }) => {
-  const button = (target as Element).closest("button");
-  BUTTONS[button?.id ?? ""]?.();
-  void copy(button);
-});
-addEventListener("keydown", (event) => {
-  const { key, target } = event;
-  if (event.ctrlKey || event.metaKey || event.altKey || help.open) return;
-  const whileTyping: typeof KEYS = { Enter: () => step(1) };
-  const shortcuts = (part("keys") as HTMLInputElement).checked ? KEYS : {};
-  const action = key === "Escape" ? goBack : (target === filter ? whileTyping : shortcuts)[key];
-  if (!action) return;
-  event.preventDefault();
-  action();
-});
-filter.addEventListener("input", () => {
-  history.replaceState(null, "", linkTo(screen.view, { q: filter.value, finding: "" }));
-  screen.navigate();
-});
-filter.value = screen.view.q;
-document.documentElement.classList.add("js");
-setInterval(() => screen.tick(), 1_000);
+/** Call it once. */
+export function startPage(layout: Layout): void {
+  // Alerts link with a query, because a login page would drop a fragment.
+  if (location.search)
+    history.replaceState(null, "", location.pathname + linkTo(parseView(location.hash || location.search)));
+  screen = new Screen(layout);
+  addEventListener("hashchange", followAddress);
+  addEventListener("click", ({ target }) => {
+    const button = (target as Element).closest("button");
+    BUTTONS[button?.id ?? ""]?.();
+    void copy(button);
+  });
+  addEventListener("keydown", (event) => {
+    const { key, target } = event;
+    if (event.ctrlKey || event.metaKey || event.altKey || help.open) return;
+    const whileTyping: typeof KEYS = { Enter: () => step(1) };
+    const shortcuts = (part("keys") as HTMLInputElement).checked ? KEYS : {};
+    const action = key === "Escape" ? goBack : (target === filter ? whileTyping : shortcuts)[key];
+    if (!action) return;
+    event.preventDefault();
+    action();
+  });
+  filter.addEventListener("input", () => {
+    history.replaceState(null, "", linkTo(screen.view, { q: filter.value, finding: "" }));
+    screen.navigate();
+  });
+  filter.value = screen.view.q;
+  document.documentElement.classList.add("js");
+  setInterval(() => screen.tick(), 1_000);
+}

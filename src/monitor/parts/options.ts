@@ -1,5 +1,3 @@
-import type { Env } from "../../runtime/base/index.ts";
-import type { MetricsSecurity } from "../../runtime/server/index.ts";
 import type { OwnerOptions } from "../objects/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
 import type { Cluster } from "../../runtime/kube/index.ts";
@@ -47,22 +45,10 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
   readonly stateDir?: string;
   /** Also measures the delays of objects that existed before the start, if they are younger than this. Defaults to 0. */
   readonly delayHistoryMs?: number;
-  /** Sent in the user agent and exported as `stalewatch_build_info`. */
-  readonly version: string;
-}
-
-export interface SidecarOptions extends MonitorOptions, MetricsSecurity {
-  /** Addresses to listen on, such as ":8444" or "127.0.0.1:0". "0" disables the listener. */
-  readonly metricsBindAddress: string;
-  readonly healthProbeBindAddress: string;
-  readonly statusBindAddress: string;
   /** If true, /readyz fails while a cache is stale. Defaults to false. */
   readonly strictReadiness?: boolean;
-  /** Maximum number of per-object series per metric. */
-  readonly maxSeries?: number;
-  /** Exports traces of reconciles that changed nothing, too. Defaults to false. */
-  readonly traceNoop?: boolean;
-  readonly env?: Pick<Partial<Env>, "clock" | "random" | "log">;
+  /** Sent in the user agent and exported as `stalewatch_build_info`. */
+  readonly version: string;
 }
 
 /** Values of unset options, here and on the command line. */
@@ -81,4 +67,9 @@ export const defaults: Readonly<
 /** The `name` label of the caches of a namespace. Several namespaces need several names, because their caches have the same types. */
 export function cacheName(namespaces: readonly string[], namespace: string | undefined): string {
   return namespaces.length > 1 && namespace !== undefined ? `stalewatch-${namespace}` : "stalewatch";
+}
+
+/** The field of an answer that says that it does not cover all namespaces. */
+export function scopeOf({ namespaces = [] }: MonitorOptions): Pick<MonitorOptions, "namespaces"> {
+  return namespaces.length > 0 ? { namespaces } : {};
 }

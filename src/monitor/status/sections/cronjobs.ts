@@ -1,12 +1,42 @@
-import { pluralize } from "../../base/index.ts";
-import type { CronJobStatus } from "../../../monitor/cronjobs/index.ts";
-import { age, badge, type Content, durationText, folded, html, type Html, UNKNOWN } from "./html.ts";
-import { matches, ownerIdOf, type Page, section } from "./view.ts";
+import {
+  age,
+  badge,
+  type Content,
+  folded,
+  html,
+  type Html,
+  matches,
+  type Page,
+  type PageState,
+  pluralize,
+  type Section,
+  section,
+  spacedDuration,
+  UNKNOWN,
+} from "../../../runtime/status/page/index.ts";
+import type { CronJobStatus } from "../../cronjobs/index.ts";
+import type { RankedSection } from "../layout.ts";
+import { type JobsState, ownerIdOf } from "../problems.ts";
 
+const MAX_CRONJOBS = 100;
 const FIRST_ROWS = 5;
 
-export function cronJobsSection(page: Page): Content {
-  const { total = 0, listed = [] } = page.state.cronJobs ?? {};
+export interface CronJobsState {
+  readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobStatus[] };
+}
+
+type CronJobsPage = Page<PageState & JobsState & CronJobsState>;
+
+export function cronJobsState(cronJobs: readonly CronJobStatus[]): CronJobsState {
+  return { cronJobs: { total: cronJobs.length, listed: cronJobs.slice(0, MAX_CRONJOBS) } };
+}
+
+const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", render: renderCronJobs };
+
+export const sections: readonly RankedSection[] = [[50, cronJobsSection]];
+
+function renderCronJobs(page: CronJobsPage): Content {
+  const { total, listed } = page.state.cronJobs;
   const all = listed.filter(({ namespace, name }) => matches(page, `${namespace}/${name}`));
   const bad = all.filter((cronJob) => problemOf(page, cronJob));
   const sorted = [...new Set([...bad, ...all])];
@@ -23,9 +53,12 @@ export function cronJobsSection(page: Page): Content {
   );
 }
 
-function problemOf({ state: { findings } }: Page, { namespace, name, state }: CronJobStatus): string | undefined {
+function problemOf(
+  { state: { findings } }: CronJobsPage,
+  { namespace, name, state }: CronJobStatus,
+): string | undefined {
   if (state === "invalid" || state === "missed" || state === "failed") return state;
-  const isStuck = findings?.problems.some(({ list, finding, members }) => {
+  const isStuck = findings.problems.some(({ list, finding, members }) => {
     return (
       list === "stuck" &&
       [ownerIdOf(finding), ...members.map(({ id }) => id)].some((id) => id.startsWith(`${namespace}/CronJob/${name}/`))
@@ -34,7 +67,7 @@ function problemOf({ state: { findings } }: Page, { namespace, name, state }: Cr
   return isStuck ? "stuck" : undefined;
 }
 
-function table(page: Page, cronJobs: readonly CronJobStatus[]): Html {
+function table(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
   const rows = cronJobs.map((cronJob) => {
     const {
       namespace,
@@ -50,7 +83,7 @@ function table(page: Page, cronJobs: readonly CronJobStatus[]): Html {
     return html`<tr><td><b>${name}</b> ${problem && badge("warning", problem)}<span class="under">in ${namespace}, ${schedule}</span></td>
       <td data-label="Last 10 runs">${runChart(cronJob)}</td>
       <td class="num" data-label="Last success">${lastSuccessAt ? html`${age(lastSuccessAt, page.now)} ago` : "none"}</td>
-      <td class="num" data-label="Usual duration">${usual === null ? UNKNOWN : durationText(usual)}</td>
+      <td class="num" data-label="Usual duration">${usual === null ? UNKNOWN : spacedDuration(usual)}</td>
       <td class="num line ${missedRuns === 0 && "nil soft"}" data-label="Missed">${missedRuns}</td>
       <td class="num line" data-label="Next run">${nextRunAt ? html`in ${age(nextRunAt, page.now)}` : state}</td></tr>`;
   });

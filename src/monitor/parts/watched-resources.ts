@@ -1,4 +1,4 @@
-import { type Counter, type Env, messageOf, sleep } from "../../runtime/base/index.ts";
+import { type Counter, messageOf, sleep } from "../../runtime/base/index.ts";
 import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../runtime/cache/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
 import { OBSERVED_GENERATION } from "../controllers/index.ts";
@@ -9,14 +9,14 @@ import {
   type DiscoveredResource,
   findServed,
   isWatchable,
-  type KubeClient,
   metadataOf,
   type Resource,
   resourceName,
   resources,
   withFallbacks,
 } from "../../runtime/kube/index.ts";
-import { cacheName, type MonitorOptions, type WatchedResource } from "./options.ts";
+import type { Monitor, MonitorPart, Task } from "./definition.ts";
+import { cacheName, type WatchedResource } from "./options.ts";
 
 /** Interval at which missing types are looked for: they may be installed later, or the API server may be unreachable. */
 const DISCOVERY_INTERVAL_MS = 30_000;
@@ -28,33 +28,28 @@ const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
   [resources.pods, resources.leases, ...optionalTypes().flatMap(withFallbacks)].map(resourceName),
 );
 
-export interface WatchedResourcesOptions extends Pick<
-  MonitorOptions,
-  "namespaces" | "watchResources" | "ownerRules" | "discoverOwners"
-> {
-  readonly client: KubeClient;
-  readonly env: Env;
-}
-
 /**
  * Caches the metadata of the types in `--watch-resource`. Types that the API server does not serve are logged once and counted as failed
  * lists, and cached as soon as they are served.
  */
-export class WatchedResources {
-  readonly #options: WatchedResourcesOptions;
+export class WatchedResources implements MonitorPart {
+  readonly tasks: readonly Task[];
+  readonly #monitor: Monitor;
   readonly #informers: InformerSet;
   readonly #missing: Map<string, WatchedResource>;
   readonly #problems: Map<string, string> = new Map();
   readonly #failures: Map<string, Readonly<Record<FailureReason, Counter>>>;
 
-  constructor(options: WatchedResourcesOptions) {
-    const { client, env, watchResources = [] } = options;
-    this.#options = options;
+  constructor(monitor: Monitor) {
+    const { client, env, options } = monitor;
+    const { watchResources = [] } = options;
+    this.#monitor = monitor;
     this.#informers = new InformerSet({ client, env });
     const types = watchResources.filter((type) => !EVALUATED.has(resourceName(type)));
     this.#missing = new Map(types.map((type) => [resourceName(type), type]));
     this.#failures = new Map(types.map((type) => [resourceName(type), listFailures(env.meter, type)]));
     for (const name of this.#missing.keys()) this.#problems.set(name, "not discovered yet");
+    this.tasks = [this.#informers, { run: ({ signal }) => this.#discover(signal) }];
   }
 
   informers(): Iterable<Informer> {
@@ -72,12 +67,8 @@ export class WatchedResources {
     return this.#failures.has(name) && !PARTLY_EVALUATED.has(name);
   }
 
-  async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    await Promise.all([this.#informers.run({ signal }), this.#discover(signal)]);
-  }
-
   async #discover(signal: AbortSignal): Promise<void> {
-    const { client, env } = this.#options;
+    const { client, env } = this.#monitor;
     while (this.#missing.size > 0 && !signal.aborted) {
       try {
         const served = await client.discover(signal);
@@ -99,7 +90,7 @@ export class WatchedResources {
     if (!isWatchable(found)) {
       return this.#fail(name, "rejected", `${name} does not support list and watch: remove it from --watch-resource`);
     }
-    const { namespaces = [] } = this.#options;
+    const { namespaces = [] } = this.#monitor.options;
     const suffix = this.#isEvaluated(found) ? ":metadata" : "";
     for (const namespace of found.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
       const scope = namespace === undefined ? {} : { namespace };
@@ -111,7 +102,7 @@ export class WatchedResources {
 
   /** The checks may have another cache of this type, which needs another name. */
   #isEvaluated(found: DiscoveredResource): boolean {
-    const { ownerRules = [], discoverOwners = false } = this.#options;
+    const { ownerRules = [], discoverOwners = false } = this.#monitor.options;
     if (PARTLY_EVALUATED.has(resourceName(found)) || (discoverOwners && !isBuiltIn(found.group))) return true;
     return ownerRules.some(({ resource }) => resourceName(resource) === resourceName(found));
   }
@@ -121,7 +112,7 @@ export class WatchedResources {
     this.#failures.get(name)?.[reason].inc();
     if (this.#problems.get(name) === problem) return;
     this.#problems.set(name, problem);
-    this.#options.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
+    this.#monitor.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
   }
 }
 

@@ -1,0 +1,61 @@
+import { whenAborted } from "../../runtime/base/index.ts";
+import type { ControllerStatus } from "../../runtime/controller/index.ts";
+import { resourceName, resources } from "../../runtime/kube/index.ts";
+import type { HealthCheck } from "../../runtime/server/index.ts";
+import {
+  cacheView,
+  type CacheView,
+  type ControllerSources,
+  controllerStatus,
+  type Routes,
+  workSources,
+} from "../../runtime/status/index.ts";
+import { publishSyncPeriods } from "../../runtime/tuning/index.ts";
+import { lagView } from "../status/index.ts";
+import { cacheChecks } from "./cache-health.ts";
+import type { Monitor, MonitorPart, Task } from "./definition.ts";
+import { DelaysPart } from "./delays.ts";
+import { JobsPart } from "./jobs.ts";
+import { LagHistory } from "./lag-history.ts";
+import { TargetsPart } from "./targets.ts";
+import { WatchedResources } from "./watched-resources.ts";
+
+/** Reports the caches of this process and of its targets, and the queues of this process. */
+export class CachesPart implements MonitorPart {
+  readonly sources: ControllerSources;
+  readonly routes: Routes;
+  readonly pageState: () => object;
+  readonly readyz: readonly HealthCheck[];
+  readonly tasks: readonly Task[];
+
+  constructor(monitor: Monitor) {
+    const { clock, meter } = monitor.env;
+    const controllers = (): readonly ControllerStatus[] => monitor.part(JobsPart).controllers();
+    const history = new LagHistory(() => currentCaches(monitor), clock);
+    this.sources = {
+      ...workSources(controllers, clock),
+      caches: () => history.caches(),
+      delays: () => monitor.part(DelaysPart).delays(),
+    };
+    ({ routes: this.routes, pageState: this.pageState } = controllerStatus(this.sources, clock));
+    const { watchResources = [], strictReadiness = false } = monitor.options;
+    this.readyz = cacheChecks({
+      types: new Set([resources.jobs, resources.pods, ...watchResources].map(resourceName)),
+      cachesOf: (type) =>
+        monitor
+          .informers()
+          .flatMap((informer) => (resourceName(informer.resource) === type ? monitor.healthOf(informer) : [])),
+      problems: () => monitor.part(WatchedResources).problems(),
+      strict: strictReadiness,
+      clock,
+    });
+    this.tasks = [history, { run: ({ signal }) => whenAborted(signal).then(publishSyncPeriods(meter, controllers)) }];
+  }
+}
+
+function currentCaches(monitor: Monitor): readonly CacheView[] {
+  const own = monitor
+    .informers()
+    .map((informer) => cacheView(informer.status(), lagView(monitor.healthOf(informer).lag)));
+  return [...own, ...monitor.part(TargetsPart).caches()];
+}

@@ -1,0 +1,52 @@
+import type { MetricDefinition } from "../../runtime/base/index.ts";
+import { type Resource, resources } from "../../runtime/kube/index.ts";
+import type { Routes, Undated } from "../../runtime/status/index.ts";
+import { cronJobMetrics, CronJobs } from "../cronjobs/index.ts";
+import { unreadOfCronJobs } from "../evaluation/index.ts";
+import {
+  type CronJobsAnswer,
+  cronJobsSections,
+  cronJobsState,
+  type CronJobsState,
+  type RankedSection,
+} from "../status/index.ts";
+import type { Monitor, MonitorPart, Task } from "./definition.ts";
+import { JobsPart } from "./jobs.ts";
+import { scopeOf } from "./options.ts";
+import { listProblem } from "./unread-caches.ts";
+
+/** Types that tell about runs of CronJobs. */
+const CRONJOB_TYPES: ReadonlySet<Resource> = new Set<Resource>([resources.cronJobs, resources.jobs]);
+
+/** Follows the runs of each CronJob. */
+export class CronJobsPart implements MonitorPart {
+  static readonly metrics: readonly MetricDefinition[] = cronJobMetrics;
+  static readonly sections: readonly RankedSection[] = cronJobsSections;
+
+  readonly routes: Routes = { cronjobs: () => this.#answer() };
+  readonly tasks: readonly Task[];
+  readonly #monitor: Monitor;
+  readonly #cronJobs: CronJobs;
+
+  constructor(monitor: Monitor) {
+    const { options, env } = monitor;
+    const jobs = monitor.part(JobsPart);
+    this.#monitor = monitor;
+    this.#cronJobs = new CronJobs({ informers: () => jobs.informers(), cronTimeZone: options.cronTimeZone, env });
+    this.tasks = [this.#cronJobs];
+  }
+
+  pageState(): CronJobsState {
+    return cronJobsState(this.#cronJobs.list().cronJobs);
+  }
+
+  #answer(): Undated<CronJobsAnswer> {
+    const jobs = this.#monitor.part(JobsPart);
+    const notes = jobs
+      .informers()
+      .filter(({ resource }) => CRONJOB_TYPES.has(resource))
+      .flatMap((informer) => listProblem(informer) ?? []);
+    const unread = unreadOfCronJobs(jobs.unread().list());
+    return { ...this.#cronJobs.list(), notes, unread, ...scopeOf(this.#monitor.options) };
+  }
+}

@@ -1,0 +1,40 @@
+import type { Env, MetricDefinition } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import type { KubeClient } from "../../runtime/kube/index.ts";
+import type { Part } from "../../runtime/process/index.ts";
+import type { HeadSet } from "../lag/index.ts";
+import type { RankedSection } from "../status/index.ts";
+import type { CacheHealth } from "./cache-health.ts";
+import type { defaults, MonitorOptions } from "./options.ts";
+
+/** Runs until the signal aborts. */
+export interface Task {
+  run(options: { readonly signal: AbortSignal }): Promise<void>;
+}
+
+/** One job of the monitor, with its routes, its state for the page and its health checks. */
+export interface MonitorPart extends Part {
+  readonly tasks: readonly Task[];
+  /** Its caches, whose lag the monitor measures. There may be more later. */
+  informers?(): Iterable<Informer>;
+}
+
+/** The class of a part. */
+export interface PartType<P extends MonitorPart = MonitorPart> {
+  readonly metrics?: readonly MetricDefinition[];
+  readonly sections?: readonly RankedSection[];
+  new (monitor: Monitor): P;
+}
+
+/** What the parts share. */
+export interface Monitor {
+  readonly options: MonitorOptions & typeof defaults;
+  readonly env: Env;
+  readonly client: KubeClient;
+  readonly heads: HeadSet;
+  /** The caches of all parts. */
+  informers(): readonly Informer[];
+  healthOf(informer: Informer): CacheHealth;
+  /** Returns the one instance of another part. */
+  part<P extends MonitorPart>(type: PartType<P>): P;
+}

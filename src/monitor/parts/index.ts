@@ -1,0 +1,7 @@
+// parts/: the jobs of the monitor. Each brings its metrics, routes and sections of the page.
+// Start with monitor.ts, which lists them.
+export { CachesPart } from "./caches.ts";
+export { catalog, ClusterMonitor, sections } from "./monitor.ts";
+export { defaults, type MonitorOptions, type WatchedResource } from "./options.ts";
+export { TargetsPart } from "./targets.ts";
+export { WatchedResources } from "./watched-resources.ts";

@@ -1,0 +1,141 @@
+import { type MetricDefinition, Supervisor } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import type { ControllerStatus } from "../../runtime/controller/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
+import type { Routes, Undated } from "../../runtime/status/index.ts";
+import {
+  asCacheOf,
+  FindingLog,
+  Findings,
+  jobsMetrics,
+  LookupReader,
+  type OwnerDiscovery,
+  requiredTypes,
+  SavedStates,
+  UnreadParts,
+} from "../evaluation/index.ts";
+import { countJobs, groupsOf, ObjectCounts, withoutTerminationMessage } from "../findings/index.ts";
+import { type JobsAnswer, jobsSections, type JobsState, pageFindings, type RankedSection } from "../status/index.ts";
+import type { Monitor, MonitorPart, Task } from "./definition.ts";
+import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "./evaluators.ts";
+import { scopeOf } from "./options.ts";
+import { addUnread, listProblem } from "./unread-caches.ts";
+
+/** Finds the Jobs that are stuck or have failed. */
+export class JobsPart implements MonitorPart {
+  static readonly metrics: readonly MetricDefinition[] = jobsMetrics;
+  static readonly sections: readonly RankedSection[] = jobsSections;
+
+  readonly routes: Routes = { jobs: ({ all }) => this.#answer(all) };
+  readonly tasks: readonly Task[];
+  readonly #monitor: Monitor;
+  readonly #findings: Findings;
+  readonly #lookups: LookupReader;
+  /** One per namespace, or one for all. */
+  readonly #evaluators: readonly JobsEvaluator[];
+
+  /** Throws `BAD_FEATURE_GATE`. */
+  constructor(monitor: Monitor) {
+    const { options, client, env } = monitor;
+    const { namespaces = [], stateDir: dir } = options;
+    this.#monitor = monitor;
+    const findings = (this.#findings = new Findings(env, options.thresholds));
+    const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
+    const findingLog = new FindingLog(env);
+    const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
+    this.#evaluators = jobsEvaluators(options, { client, findings, findingLog, lookups, savedStates, env });
+    const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
+    const evaluate: Task["run"] = async ({ signal }) => {
+      const groups = new Supervisor(signal);
+      for (const { group } of this.#evaluators)
+        groups.start((stop) => group.run({ signal: stop, client, env: readOnly }));
+      await groups.ended().finally(() => findingLog.end());
+    };
+    this.tasks = [{ run: evaluate }, ...this.#discoveries(), lookups, ...(savedStates ? [savedStates] : [])];
+  }
+
+  /** Caches that the checks read. */
+  informers(): readonly Informer[] {
+    return this.#evaluators.flatMap(({ group }) => informersOf(group));
+  }
+
+  controllers(): readonly ControllerStatus[] {
+    return this.#evaluators.flatMap(({ group }) => group.status().controllers);
+  }
+
+  /** Unlike the route, it visits no healthy Job and updates no ages. */
+  pageState(): JobsState {
+    const { objects, notes } = this.#coverage();
+    const unread = this.unread()
+      .list()
+      .filter(({ required }) => required);
+    return {
+      findings: pageFindings(this.#redacted(this.#findings.list(undefined))),
+      jobs: { objects, notes: notes.slice(0, 10), isStarting: this.#isStarting(), unread: unread.slice(0, 1) },
+    };
+  }
+
+  unread(): UnreadParts {
+    const { ownerRules = [], lagBudgetMs } = this.#monitor.options;
+    const unread = new UnreadParts(ownerRules);
+    const informers = this.#evaluators.flatMap(({ group }) => [...group.informers()]);
+    if (informers.length === 0) unread.addType(resources.jobs, undefined, "the caches have not started yet");
+    for (const informer of informers) {
+      // The cache of an optional type starts when the API server serves it.
+      const isExpected = requiredTypes.includes(informer.resource) || informer.status().state !== "starting";
+      if (isExpected) addUnread(unread, informer, this.#monitor.healthOf(informer), lagBudgetMs);
+    }
+    this.#lookups.addUnread(unread);
+    for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
+    return unread;
+  }
+
+  /** With `all`, also findings below their thresholds. */
+  #answer(all: boolean): Undated<JobsAnswer> {
+    const jobs = this.informers().map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
+    const findings = this.#redacted(this.#findings.list(this.#monitor.env.clock.now(), { all }));
+    const { objects, notes } = this.#coverage();
+    const unread = this.unread();
+    if (this.#isStarting() && unread.list().every(({ required }) => !required))
+      unread.addType(resources.jobs, undefined, "the sidecar has not evaluated all objects yet");
+    const counts = countJobs(jobs, findings, (job) => unread.hides(job));
+    return {
+      objects,
+      ...counts,
+      findings,
+      groups: groupsOf(findings),
+      notes,
+      unread: unread.list(),
+      ...scopeOf(this.#monitor.options),
+    };
+  }
+
+  #isStarting(): boolean {
+    return this.controllers().some(({ queue, reconciles, load }) => {
+      return queue.depth > 0 && Object.values(reconciles).reduce((sum, count) => sum + count) < load.objects;
+    });
+  }
+
+  #redacted(findings: JobsAnswer["findings"]): JobsAnswer["findings"] {
+    return this.#monitor.options.terminationMessages === false ? findings.map(withoutTerminationMessage) : findings;
+  }
+
+  /** Returns what the checks can and cannot read. */
+  #coverage(): Pick<JobsAnswer, "objects" | "notes"> {
+    const informers = this.informers();
+    const counts = new ObjectCounts();
+    for (const informer of informers) counts.add(informer.resource, informer.status().objects);
+    return {
+      objects: counts.byPlural(),
+      notes: [
+        ...informers.flatMap((informer) => listProblem(informer) ?? []),
+        ...this.#lookups.notes(),
+        ...this.#discoveries().flatMap((discovery) => discovery.notes()),
+      ],
+    };
+  }
+
+  #discoveries(): readonly OwnerDiscovery[] {
+    return this.#evaluators.flatMap(({ owners }) => owners ?? []);
+  }
+}

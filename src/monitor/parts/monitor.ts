@@ -1,0 +1,102 @@
+import { type Env, type MetricDefinition, omitUndefined, Supervisor } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import { KubeClient } from "../../runtime/kube/index.ts";
+import { libraryMetrics } from "../../runtime/telemetry/index.ts";
+import { headMetrics, HeadSet, lagMetrics, LocalCaches } from "../lag/index.ts";
+import type { RankedSection } from "../status/index.ts";
+import type { CacheHealth } from "./cache-health.ts";
+import { CachesPart } from "./caches.ts";
+import { CronJobsPart } from "./cronjobs.ts";
+import type { Monitor, MonitorPart, PartType } from "./definition.ts";
+import { DelaysPart } from "./delays.ts";
+import { JobsPart } from "./jobs.ts";
+import { defaults, type MonitorOptions } from "./options.ts";
+import { TargetsPart } from "./targets.ts";
+import { WatchedResources } from "./watched-resources.ts";
+
+/** To add a part with its metrics, routes and sections, add it here. */
+const PARTS: readonly PartType[] = [JobsPart, WatchedResources, TargetsPart, CachesPart, DelaysPart, CronJobsPart];
+
+/** All metric families. */
+export const catalog: readonly MetricDefinition[] = [
+  ...libraryMetrics,
+  ...headMetrics,
+  ...lagMetrics,
+  ...PARTS.flatMap(({ metrics = [] }) => metrics),
+];
+
+export const sections: readonly RankedSection[] = PARTS.flatMap((type) => type.sections ?? []);
+
+/** Waking up costs more than reading an event. Findings appear up to this much later. */
+const WATCH_INTERVAL_MS = 250;
+
+/**
+ * Watches a cluster: finds stuck Jobs, and measures the lag of caches. The sidecar runs it permanently, `stalewatch lag` for a while.
+ *
+ * Never writes to the cluster.
+ */
+export class ClusterMonitor implements Monitor {
+  readonly options: Monitor["options"];
+  readonly env: Env;
+  readonly client: KubeClient;
+  readonly heads: HeadSet;
+  readonly parts: readonly MonitorPart[];
+  readonly #instances: Map<PartType, MonitorPart> = new Map();
+  readonly #localCaches: LocalCaches;
+
+  /** Throws `BAD_FEATURE_GATE`. */
+  constructor(given: MonitorOptions, env: Env) {
+    const options = { ...defaults, ...given };
+    const { cluster, version, qps, burst, probeIntervalMs } = options;
+    this.options = options;
+    this.env = env;
+    this.client = new KubeClient({
+      transport: cluster.transport,
+      env,
+      userAgent: `stalewatch/${version}`,
+      watchIntervalMs: WATCH_INTERVAL_MS,
+      ...omitUndefined({ qps, burst }),
+    });
+    this.heads = new HeadSet({ client: this.client, probeIntervalMs, env });
+    this.#localCaches = new LocalCaches({ ...options, heads: this.heads, informers: () => this.informers(), env });
+    this.parts = PARTS.map((type) => this.part(type));
+  }
+
+  part<P extends MonitorPart>(type: PartType<P>): P {
+    if (!this.#instances.has(type)) this.#instances.set(type, new type(this));
+    return this.#instances.get(type) as P;
+  }
+
+  informers(): readonly Informer[] {
+    return this.parts.flatMap((part) => Array.from(part.informers?.() ?? []));
+  }
+
+  healthOf(informer: Informer): CacheHealth {
+    return {
+      synced: informer.hasSynced(),
+      failure: this.heads.log.failureOf(informer.resource),
+      lag: this.#localCaches.status(informer),
+    };
+  }
+
+  /** Runs until the signal aborts. If one task fails, stops the others and rejects. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    const supervisor = new Supervisor(signal);
+    for (const task of [...this.parts.flatMap(({ tasks }) => tasks), this.heads, this.#localCaches]) {
+      supervisor.start((stop) => task.run({ signal: stop }));
+    }
+    await supervisor.ended();
+  }
+
+  /** Runs until `task` has finished, and returns its result. */
+  async runDuring<T>(task: () => Promise<T>): Promise<T> {
+    const stop = new AbortController();
+    const running = this.run({ signal: stop.signal });
+    try {
+      return await Promise.race([task(), running.then(() => Promise.reject(new Error("the monitor has stopped")))]);
+    } finally {
+      stop.abort();
+      await running.catch(() => {}); // thrown by the race
+    }
+  }
+}

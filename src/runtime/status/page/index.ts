@@ -1,0 +1,21 @@
+// What sections of the page need. Unlike the index of status/, it also works in a browser.
+export { pluralize, spacedDuration } from "../../base/index.ts";
+export {
+  age,
+  badge,
+  clockText,
+  command,
+  type Content,
+  folded,
+  html,
+  type Html,
+  icon,
+  type Tone,
+  UNKNOWN,
+} from "./html.ts";
+export { type Answer, type FindingList, type Layout, runbook, type Section } from "./layout.ts";
+export { cachesSection, ownCacheProblem } from "./sections/caches.ts";
+export { lateRequeuesSection, queuesSection } from "./sections/queues.ts";
+export { syncPeriodSection } from "./sections/sync-period.ts";
+export type { PageState } from "./state.ts";
+export { linkTo, matches, type Page, section, stateLine, type View } from "./view.ts";

@@ -1,0 +1,83 @@
+import type { Content, Tone } from "./html.ts";
+import type { PageState } from "./state.ts";
+import type { Page, View } from "./view.ts";
+
+// A layout and its sections run on the server and in the browser, so they import only types from other code.
+
+/** The top of the page: the worst problem, why it happens, and what to type. */
+export interface Answer {
+  readonly tone: Tone;
+  readonly headline: string;
+  readonly why: string;
+  readonly next?: { readonly text: string; readonly command?: string | null | undefined } | undefined;
+  readonly since?: string | null;
+  /** Lets a section leave out what is at the top already. */
+  readonly id?: string;
+  /** A last line, such as a link to the details. */
+  readonly more?: (view: View) => Content;
+}
+
+/** `id` names the list that it leads to. */
+type Counter = readonly [id: string, name: string, count: number, tone: Tone, note: string];
+
+/** One topic of the page. `S` has the fields of the state that it reads. */
+export interface Section<S extends PageState = PageState> {
+  /** `top` is below the answer, the others are two columns below that. */
+  readonly place?: "top" | "wide" | "narrow";
+  render?(page: Page<S>, answer?: Answer): Content;
+  /** Its lists that `?show=` shows alone, by their ids. */
+  lists?(page: Page<S>): Readonly<Record<string, () => Content>>;
+  /** Its problems, worst first. */
+  answers?(state: S): readonly Answer[];
+  counters?(state: S): readonly Counter[];
+  /** Reasons why it is incomplete. */
+  notes?(state: S): readonly string[];
+}
+
+/** The list of findings that a user can open, filter and link to. */
+export interface FindingList<S extends PageState> {
+  entries(state: S): readonly { readonly id: string; readonly headline: string }[];
+  /** The id of the entry that the view has opened. */
+  opened(page: Pick<Page<S>, "state" | "view">): string | undefined;
+  /** Replaces the page while an entry is open. */
+  detail(page: Page<S>): Content;
+  /** Replaces the answer while there is a filter. */
+  matches(page: Page<S>): Content;
+  /** Why the entry of a link is missing. */
+  notListed(state: S): string;
+  title(state: S): string | undefined;
+  /** The new state with the old entries, while a user reads them. */
+  held(state: S, before: S): S;
+}
+
+/** The page of one kind of process. */
+export interface Layout<S extends PageState = PageState> {
+  /** How a sentence about the process begins. */
+  readonly name: string;
+  /** Of two problems with the same tone, that of the earlier section is the answer. */
+  readonly sections: readonly Section<S>[];
+  readonly findings?: FindingList<S>;
+  /** Restores a lost connection. */
+  readonly reconnect?: string;
+  /** Returns why this process may not show the cluster as it is now. */
+  ownProblem(state: S): string | undefined;
+  allClear(state: S): Pick<Answer, "headline" | "why">;
+}
+
+/** Never returns "all clear" while this process cannot see the cluster. */
+export function answerOf(layout: Layout, state: PageState): Answer {
+  const candidates = layout.sections.flatMap((section) => section.answers?.(state) ?? []);
+  const worst = candidates.find(({ tone }) => tone === "critical") ?? candidates[0];
+  if (worst) return worst;
+  if (layout.ownProblem(state) === undefined) return { tone: "ok", ...layout.allClear(state) };
+  return {
+    tone: "warning",
+    headline: "The state of the cluster is unknown",
+    why: "This process knows no problem, but it is not up to date.",
+    next: { text: "Check the connection and the permissions.", command: "stalewatch doctor" },
+  };
+}
+
+export function runbook(alert: string): Answer["next"] {
+  return { text: "Read how to confirm and fix it.", command: `stalewatch explain ${alert}` };
+}

@@ -1,0 +1,52 @@
+import { formatDuration } from "../../../base/index.ts";
+import type { Recommendation } from "../../../tuning/index.ts";
+import { command, type Content, html, type Html } from "../html.ts";
+import type { Section } from "../layout.ts";
+import { matches, type Page, section } from "../view.ts";
+
+/** Shows the advice for the controllers of this process that pass the filter. */
+export function syncPeriodSection(isShown: (advice: Recommendation) => boolean): Section {
+  return { place: "narrow", render: (page) => renderAdvice(page, page.state.syncPeriods.filter(isShown)) };
+}
+
+function renderAdvice(page: Page, syncPeriods: readonly Recommendation[]): Content {
+  const shown = syncPeriods.filter(({ controller }) => matches(page, controller));
+  const other = html`<p class="soft">Advice for another controller needs its history in Prometheus.</p>
+    <div class="after">${command("stalewatch tune CONTROLLER --prometheus URL")}</div>`;
+  return section(
+    page,
+    { id: "sync-period", title: "Sync period", note: "", empty: "" },
+    shown.length > 0 ? shown.map(advice) : !page.view.q && other,
+  );
+}
+
+function periodText(seconds: number | null): string {
+  return seconds === null ? "unknown" : seconds === 0 ? "off" : formatDuration(seconds * 1_000);
+}
+
+function advice(answer: Recommendation): Html {
+  const today = periodText(answer.syncPeriodSeconds);
+  const headline = {
+    change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(answer.recommendedSeconds)}</b>`,
+    keep: html`Keep <b>${today}</b>`,
+    "add-workers": html`Use <b>${answer.workers ?? "more"} workers</b>`,
+    "not-enough-data": html`<span class="soft">No advice yet</span>`,
+  }[answer.decision];
+  const lines = [...answer.reasons, ...answer.missing.map((text) => `Missing: ${text}`)];
+  return html`<div class="advice"><h3>${answer.controller}</h3><p class="pair">${headline}</p>${periodScale(answer)}
+    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(answer.apply, "line")}</div>`;
+}
+
+function periodScale({
+  rangeSeconds,
+  syncPeriodSeconds: today,
+  recommendedSeconds: recommended,
+}: Recommendation): Content {
+  if (!rangeSeconds || !today || !recommended) return false;
+  const [from, to] = rangeSeconds;
+  const [min, max] = [Math.min(from, today) / 2, Math.max(to, today) * 2];
+  const x = (seconds: number): string => `${Math.round((100 * Math.log(seconds / min)) / Math.log(max / min))}%`;
+  return html`<p class="soft">Recommended: ${periodText(from)} to ${periodText(to)}</p>
+    <svg class="scale" aria-hidden="true"><line class="track" x2="100%" y1="12" y2="12"/><line class="band" x1="${x(from)}" x2="${x(to)}" y1="12" y2="12"/>
+    <circle class="now" cx="${x(today)}" cy="12" r="5"/><circle class="pick" cx="${x(recommended)}" cy="12" r="6"/><text x="${x(today)}" y="36" text-anchor="middle">now</text></svg>`;
+}
