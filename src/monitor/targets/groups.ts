@@ -1,7 +1,7 @@
 import { type Clock, messageOf, StalewatchError, withTimeout } from "../../runtime/base/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { MetricsSource, Scrape } from "./scrape/parser.ts";
-import { MAX_SCRAPE_MS, type Target } from "./target-metrics.ts";
+import { MAX_SCRAPE_MS, type Target } from "./scraped-metrics.ts";
 
 /** Processes that change over time, such as the pods of a Service. Each one is a target, because each has its own caches. */
 export interface TargetGroup extends Pick<Target, "name" | "address"> {

@@ -10,5 +10,5 @@ export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.
 export { ScrapeError } from "./scrape/errors.ts";
 export { type ExpositionLimits, ExpositionParser, type MetricsSource, type Scrape } from "./scrape/parser.ts";
 export { scopeOf, type TargetCacheStatus } from "./target-caches.ts";
-export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./target-metrics.ts";
+export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
 export { Targets, type TargetStatus } from "./targets.ts";

@@ -5,7 +5,7 @@ import { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.
 import { ScrapeError } from "./scrape/errors.ts";
 import type { MetricsSource } from "./scrape/parser.ts";
 import { limitMembers, type TargetGroup } from "./groups.ts";
-import type { Target } from "./target-metrics.ts";
+import type { Target } from "./scraped-metrics.ts";
 
 /** Pods of one namespace, so that the users of other namespaces cannot add any. */
 export interface PodSelection {

@@ -2,7 +2,7 @@ import { type Clock, oneLine, type Sample } from "../../runtime/base/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { Scrape, ScrapeTimes } from "./scrape/parser.ts";
 import { limitMembers, sourceOf, type TargetGroup } from "./groups.ts";
-import { STORE_VERSIONS, type Target, WANTED_NAMES, WHO_EXPORTS_VERSIONS } from "./target-metrics.ts";
+import { STORE_VERSIONS, type Target, WANTED_NAMES, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -9,7 +9,7 @@ import {
   type Resource,
   resourceName,
 } from "../../runtime/kube/index.ts";
-import type { ExportedCache } from "./target-metrics.ts";
+import type { ExportedCache } from "./scraped-metrics.ts";
 
 /** The labels of an exported cache that name its resource type. */
 type ExportedType = Pick<ExportedCache, "group" | "version" | "resource">;

@@ -1,6 +1,6 @@
 import type { Meter } from "../../runtime/base/index.ts";
 import { targetStaleSyncSkipsTotal } from "./metrics.ts";
-import type { StaleSyncSkips, TargetMetrics } from "./target-metrics.ts";
+import type { StaleSyncSkips, TargetMetrics } from "./scraped-metrics.ts";
 
 type SkipLabels = Omit<StaleSyncSkips, "total">;
 

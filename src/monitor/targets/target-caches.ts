@@ -13,7 +13,7 @@ import {
 } from "../lag/index.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import type { ResourceTypes } from "./resource-types.ts";
-import type { ExportedCache } from "./target-metrics.ts";
+import type { ExportedCache } from "./scraped-metrics.ts";
 
 export interface TargetCachesOptions {
   readonly target: string;

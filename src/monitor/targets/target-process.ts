@@ -1,4 +1,4 @@
-import type { TargetMetrics } from "./target-metrics.ts";
+import type { TargetMetrics } from "./scraped-metrics.ts";
 
 export interface ProcessObservation {
   /** Identifies the process behind a scrape. */

@@ -13,7 +13,7 @@ import {
   type StaleSyncSkips,
   type Target,
   type TargetMetrics,
-} from "./target-metrics.ts";
+} from "./scraped-metrics.ts";
 import { TargetProcess } from "./target-process.ts";
 
 export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
