@@ -53,6 +53,16 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
+/** Like `sleep`, but an abort ends the wait without an error. Returns false if the signal has aborted. */
+export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<boolean> {
+  try {
+    await sleep(clock, delayMs, signal);
+  } catch (thrown) {
+    if (!signal.aborted) throw thrown;
+  }
+  return !signal.aborted;
+}
+
 /** Returns a number in [0, 1). The only source of randomness. */
 export type Random = () => number;
 

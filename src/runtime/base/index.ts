@@ -9,6 +9,7 @@ export {
   type Clock,
   endsWithin,
   type Env,
+  pause,
   type Random,
   resolveEnv,
   seededRandom,

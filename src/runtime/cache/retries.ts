@@ -1,4 +1,4 @@
-import { Backoff, type BackoffOptions, type Env, isAbort, sleep, type Timer } from "../base/index.ts";
+import { Backoff, type BackoffOptions, type Env, pause, type Timer } from "../base/index.ts";
 import { ApiError, type ListerWatcher } from "../kube/index.ts";
 
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
@@ -42,15 +42,8 @@ export class Retries {
 
   /** Resolves after the delay, or after an abort. */
   async wait(delayMs: number, signal: AbortSignal): Promise<void> {
-    if (delayMs === Number.POSITIVE_INFINITY) {
-      this.#hasTurn = await this.#turns.wait(signal);
-      return;
-    }
-    try {
-      await sleep(this.#env.clock, delayMs, signal);
-    } catch (thrown) {
-      if (!isAbort(thrown, signal)) throw thrown;
-    }
+    if (delayMs === Number.POSITIVE_INFINITY) this.#hasTurn = await this.#turns.wait(signal);
+    else await pause(this.#env.clock, delayMs, signal);
   }
 
   /** Call this when the API server has accepted a request. */

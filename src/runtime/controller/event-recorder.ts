@@ -1,4 +1,4 @@
-import { type Counter, type Env, messageOf, omitUndefined, resolveEnv, sleep, whenAborted } from "../base/index.ts";
+import { type Counter, type Env, messageOf, omitUndefined, pause, resolveEnv, whenAborted } from "../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -115,7 +115,7 @@ export class EventRecorder {
           if (signal.aborted && isTransient(error)) this.#dropBacklog();
           return;
         }
-        await sleep(this.#env.clock, retryInMs, signal).catch(() => {}); // aborted: the last try follows
+        await pause(this.#env.clock, retryInMs, signal); // after an abort, the last try follows
       }
     }
   }

@@ -1,4 +1,4 @@
-import { type Env, errorFields, FieldsLog, isAbort, sleep } from "../base/index.ts";
+import { type Env, errorFields, FieldsLog, pause } from "../base/index.ts";
 import type { SweepContext } from "./api.ts";
 
 export interface SweeperOptions {
@@ -26,22 +26,11 @@ export class Sweeper {
   /** Sweeps until `stop` is called, then resolves after the last sweep. `signal` aborts a sweep in progress. */
   async run(signal: AbortSignal): Promise<void> {
     const { periodMs, env } = this.#options;
-    while (await this.#sleep(periodMs * (0.9 + 0.2 * env.random()))) await this.#sweep(signal);
+    while (await pause(env.clock, periodMs * (0.9 + 0.2 * env.random()), this.#stop.signal)) await this.#sweep(signal);
   }
 
   stop(): void {
     this.#stop.abort();
-  }
-
-  /** Returns false if stopped. */
-  async #sleep(ms: number): Promise<boolean> {
-    const { signal } = this.#stop;
-    try {
-      await sleep(this.#options.env.clock, ms, signal);
-    } catch (error) {
-      if (!isAbort(error, signal)) throw error;
-    }
-    return !signal.aborted;
   }
 
   async #sweep(signal: AbortSignal): Promise<void> {

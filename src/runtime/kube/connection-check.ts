@@ -1,4 +1,4 @@
-import { type Clock, sleep, withTimeout } from "../base/index.ts";
+import { type Clock, pause, withTimeout } from "../base/index.ts";
 
 /** Together, a half-open connection is found within 15 s. */
 const INTERVAL_MS = 8_000;
@@ -57,7 +57,7 @@ export class ConnectionCheck {
         onInterruption(failedSince);
         failedSince = undefined;
       }
-      await sleep(clock, delayMs, this.#stop.signal).catch(() => {}); // stopped
+      await pause(clock, delayMs, this.#stop.signal);
     }
     // In the same turn as the last check for watches, so that `start` misses none.
     this.#isRunning = false;

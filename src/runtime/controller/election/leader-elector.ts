@@ -1,15 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import {
-  type Env,
-  type Gauge,
-  isAbort,
-  messageOf,
-  resolveEnv,
-  sleep,
-  StalewatchError,
-  withTimeout,
-} from "../../base/index.ts";
+import { type Env, type Gauge, messageOf, pause, resolveEnv, StalewatchError, withTimeout } from "../../base/index.ts";
 import type { DeepReadonly, Lease } from "../../kube/index.ts";
 import { masterStatus, slowpathTotal } from "../metrics.ts";
 import { type LeaseClient, LeaseLock, Stopwatch } from "./lease-lock.ts";
@@ -185,7 +176,7 @@ export class LeaderElector {
       const { holder } = this.#lock;
       if (holder !== logged && holder !== "") log.info("Waiting for lease", { lease: this.#leaseName, holder });
       logged = holder;
-      await ignoreAbort(sleep(clock, this.#periods.retryPeriodMs * (1 + JITTER * random()), signal), signal);
+      await pause(clock, this.#periods.retryPeriodMs * (1 + JITTER * random()), signal);
     }
     return false;
   }
@@ -193,7 +184,7 @@ export class LeaderElector {
   async #renewUntil(ended: AbortSignal): Promise<void> {
     const { clock } = this.#env;
     while (!ended.aborted) {
-      await ignoreAbort(sleep(clock, Math.min(this.#periods.retryPeriodMs, this.#remainingMs()), ended), ended);
+      await pause(clock, Math.min(this.#periods.retryPeriodMs, this.#remainingMs()), ended);
       if (!ended.aborted && this.mayWrite()) await this.#try((limited) => this.#lock.renew(limited), ended);
       if (ended.aborted) return;
       if (!this.mayWrite()) throw this.#lost("not renewed within the renew deadline");
@@ -263,13 +254,4 @@ function checkPeriods({ leaseDurationMs, renewDeadlineMs, retryPeriodMs }: Elect
 
 function noResponse(): Error {
   return new Error("no response in time");
-}
-
-/** Awaits `waiting`, and ignores its error if `signal` has aborted. */
-async function ignoreAbort(waiting: Promise<void>, signal: AbortSignal): Promise<void> {
-  try {
-    await waiting;
-  } catch (error) {
-    if (!isAbort(error, signal)) throw error;
-  }
 }
