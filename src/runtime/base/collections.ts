@@ -55,11 +55,6 @@ export class KeyedHeap<K> {
     return this.#positions.has(key);
   }
 
-  orderOf(key: K): number | undefined {
-    const at = this.#positions.get(key);
-    return at === undefined ? undefined : this.#entries[at]?.order;
-  }
-
   peek(): { key: K; order: number } | undefined {
     return this.#entries[0];
   }

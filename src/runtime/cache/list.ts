@@ -40,13 +40,8 @@ export async function listPages<T extends KubeObject>(
 ): Promise<CompleteList<T>> {
   const draft = source.store.draft();
   let version = "";
-  for await (const { items, opaque = [], undecodable = opaque, resourceVersion } of source.client.list(
-    source.resource,
-    {
-      ...source.scope,
-      signal,
-    },
-  )) {
+  const pages = source.client.list(source.resource, { ...source.scope, signal });
+  for await (const { items, opaque = [], undecodable = opaque, resourceVersion } of pages) {
     onPage();
     version = resourceVersion;
     for (const object of items) apply(source, { type: "ADDED", object }, draft);

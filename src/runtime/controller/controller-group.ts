@@ -232,7 +232,8 @@ export class ControllerGroup {
       const running = attach(controller);
       tasks.start((signal) => running.run(signal));
     };
-    if (leadership) await leadership.observe(stop);
+    // Must come before the caches are listed.
+    if (leadership) await leadership.elector.observe(stop);
     const stopCaches = new AbortController();
     const caches = informers.run({ signal: stopCaches.signal });
     try {
@@ -281,11 +282,11 @@ export class ControllerGroup {
     await parts.ended();
   }
 
-  async #lead({ isFirstSinceObserved }: Leadership, term: Term): Promise<void> {
+  async #lead({ elector }: Leadership, term: Term): Promise<void> {
     this.#state = "catching-up";
     const elected = this.#running.filter(({ everyReplica }) => !everyReplica);
     const { signal } = term.tasks;
-    const catchUp = isFirstSinceObserved ? undefined : createCatchUp(term.env, signal);
+    const catchUp = elector.isFirstSinceObserved ? undefined : createCatchUp(term.env, signal);
     try {
       await catchUp?.(elected.flatMap(({ gatedCaches }) => gatedCaches));
     } catch (error) {

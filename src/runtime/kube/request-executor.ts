@@ -37,12 +37,8 @@ const MAX_RETRY_DELAY_MS = 60_000;
 
 /** Sends requests to the API server: throttles and retries them, records metrics and converts failures into `ApiError`s. */
 export class RequestExecutor {
-  readonly #transport: Transport;
-  readonly #env: Env;
-  readonly #throttle: TokenBucket | undefined;
-  readonly #userAgent: string;
+  readonly #options: RequestExecutorOptions;
   readonly #host: string;
-  readonly #codec: Codec;
   readonly #warnings: WarningLog;
   readonly #requests: Family<"code" | "method" | "host", Counter>;
   readonly #retries: Family<"code" | "verb" | "host", Counter>;
@@ -52,11 +48,7 @@ export class RequestExecutor {
   readonly #responseSizes: Family<"verb" | "host", Histogram>;
 
   constructor(options: RequestExecutorOptions) {
-    this.#transport = options.transport;
-    this.#env = options.env;
-    this.#throttle = options.throttle;
-    this.#userAgent = options.userAgent;
-    this.#codec = options.codec;
+    this.#options = options;
     this.#warnings = new WarningLog(options.env);
     this.#host = options.transport.host ?? "none";
     const { meter } = options.env;
@@ -73,7 +65,7 @@ export class RequestExecutor {
    * `ApiError` or with the signal's reason.
    */
   async run<R>(request: ApiRequest, read: (response: ExchangeResponse) => Promise<R>): Promise<R> {
-    const startedAt = this.#env.clock.monotonic();
+    const startedAt = this.#options.env.clock.monotonic();
     try {
       for (let attempts = 1; ; attempts += 1) {
         try {
@@ -84,11 +76,11 @@ export class RequestExecutor {
           if (delayMs === undefined) throw error;
           const code = error instanceof ApiError && error.status ? String(error.status) : "<error>";
           this.#retries.labels({ code, verb: request.method, host: this.#host }).inc();
-          await sleep(this.#env.clock, delayMs, request.signal);
+          await sleep(this.#options.env.clock, delayMs, request.signal);
         }
       }
     } finally {
-      const seconds = (this.#env.clock.monotonic() - startedAt) / 1_000;
+      const seconds = (this.#options.env.clock.monotonic() - startedAt) / 1_000;
       this.#durations.labels({ verb: request.method, host: this.#host }).observe(seconds);
     }
   }
@@ -101,12 +93,12 @@ export class RequestExecutor {
     const response = await this.#exchange(request);
     this.#warnings.record(response.headers["warning"], request.subject);
     if (response.status >= 200 && response.status < 300) return response;
-    throw await responseError(response, request.subject, this.#codec);
+    throw await responseError(response, request.subject, this.#options.codec);
   }
 
   async #waitForToken({ method, signal }: ApiRequest): Promise<void> {
-    const { clock } = this.#env;
-    const delayMs = this.#throttle?.reserve(clock.monotonic()) ?? 0;
+    const { clock } = this.#options.env;
+    const delayMs = this.#options.throttle?.reserve(clock.monotonic()) ?? 0;
     if (delayMs > 0) await sleep(clock, delayMs, signal);
     this.#waits.labels({ verb: method, host: this.#host }).observe(delayMs / 1_000);
   }
@@ -130,12 +122,12 @@ export class RequestExecutor {
 
   async #exchange(request: ApiRequest): Promise<ExchangeResponse> {
     const { method, path, pool, idleTimeoutMs, readIntervalMs, body, signal, beforeSend } = request;
-    const headers: Record<string, string> = { accept: request.accept, "user-agent": this.#userAgent };
+    const headers: Record<string, string> = { accept: request.accept, "user-agent": this.#options.userAgent };
     if (request.contentType) headers["content-type"] = request.contentType;
     if (body) this.#requestSizes.labels({ verb: method, host: this.#host }).observe(Buffer.byteLength(body));
     let code = "<error>";
     try {
-      const response = await this.#transport.exchange({
+      const response = await this.#options.transport.exchange({
         method,
         path,
         headers,

@@ -45,7 +45,7 @@ export class UndiciTransport implements Transport {
     this.#check = new ConnectionCheck({
       clock: options.clock,
       ping: (signal) => this.#ping(signal),
-      hasWatches: () => [...this.#inProgress].some(({ pool }) => pool === "watches"),
+      hasWatches: () => this.#inProgress.values().some(({ options }) => options.pool === "watches"),
       onInterruption: (since) => this.#replaceConnections(since),
     });
     const port = options.server.port || (options.server.protocol === "https:" ? "443" : "80");
@@ -62,10 +62,10 @@ export class UndiciTransport implements Transport {
     const { headers, tls, fingerprint } = await untilAborted(this.#credentials.current(), request.signal);
     request.signal?.throwIfAborted();
     if (this.#closed) throw this.#closedError();
-    const exchange = new UndiciExchange(this.#server.origin, request, {
+    const exchange = new UndiciExchange(request, {
+      server: this.#server.origin,
       pool,
       clock: this.#clock,
-      readIntervalMs: request.readIntervalMs ?? 0,
       onSettled: () => this.#inProgress.delete(exchange),
     });
     this.#inProgress.add(exchange);
@@ -79,7 +79,7 @@ export class UndiciTransport implements Transport {
       bodyTimeout: request.idleTimeoutMs ?? 0,
     };
     this.#dispatcherFor(pool, tls, fingerprint).dispatch(options, exchange);
-    const response = await exchange.response;
+    const response = await exchange.response.promise;
     if (response.status === 401) this.#credentials.reject();
     return response;
   }
@@ -129,7 +129,8 @@ export class UndiciTransport implements Transport {
     this.#retirePools();
     for (const exchange of this.#inProgress) {
       // A write may have reached the API server, so it is not reported as lost before its own timeout.
-      if (exchange.method === "GET" && exchange.lastDataAt < silentSince) exchange.cancel(this.#halfOpenError());
+      if (exchange.request.method === "GET" && exchange.lastDataAt < silentSince)
+        exchange.cancel(this.#halfOpenError());
     }
   }
 
@@ -180,48 +181,30 @@ function pathUnder(server: URL, path: string): string {
 
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
+interface ExchangeOptions {
+  readonly server: string;
+  readonly pool: Pool;
+  readonly clock: Clock;
+  readonly onSettled: () => void;
+}
+
 /** Turns the callbacks of undici for one request into a promise of a response. */
 class UndiciExchange implements Dispatcher.DispatchHandler {
-  readonly response: Promise<ExchangeResponse>;
-  readonly method: ExchangeRequest["method"];
-  readonly pool: Pool;
+  readonly request: Omit<ExchangeRequest, "pool">;
+  readonly options: ExchangeOptions;
+  readonly response: PromiseWithResolvers<ExchangeResponse> = Promise.withResolvers();
   /** Monotonic time of the start or of the latest data. */
   lastDataAt: number;
-  readonly #clock: Clock;
-  readonly #settle: { resolve: (response: ExchangeResponse) => void; reject: (error: unknown) => void };
-  readonly #server: string;
-  readonly #signal: AbortSignal | undefined;
-  readonly #onSettled: () => void;
-  readonly #beforeSend: (() => void) | undefined;
-  readonly #readIntervalMs: number;
   /** Set if the signal, `beforeSend` or `close` ended the request. Replaces the error of undici. */
   #cancellation: { readonly error: unknown } | undefined;
   #controller: Dispatcher.DispatchController | undefined;
   #body: ResponseBody | undefined;
 
-  constructor(
-    server: string,
-    { method, signal, beforeSend }: Pick<ExchangeRequest, "method" | "signal" | "beforeSend">,
-    {
-      pool,
-      clock,
-      readIntervalMs,
-      onSettled,
-    }: { pool: Pool; clock: Clock; readIntervalMs: number; onSettled: () => void },
-  ) {
-    const { promise, resolve, reject } = Promise.withResolvers<ExchangeResponse>();
-    this.response = promise;
-    this.method = method;
-    this.pool = pool;
-    this.lastDataAt = clock.monotonic();
-    this.#clock = clock;
-    this.#settle = { resolve, reject };
-    this.#server = server;
-    this.#signal = signal;
-    this.#beforeSend = beforeSend;
-    this.#onSettled = onSettled;
-    this.#readIntervalMs = readIntervalMs;
-    signal?.addEventListener("abort", this.#abort, { once: true });
+  constructor(request: Omit<ExchangeRequest, "pool">, options: ExchangeOptions) {
+    this.request = request;
+    this.options = options;
+    this.lastDataAt = options.clock.monotonic();
+    request.signal?.addEventListener("abort", this.#abort, { once: true });
   }
 
   /** Runs when a connection is available, before anything is sent. An error cancels the request and keeps the connection. */
@@ -229,7 +212,7 @@ class UndiciExchange implements Dispatcher.DispatchHandler {
     this.#controller = controller;
     if (this.#cancellation) return controller.abort(this.#cancellation.error as Error);
     try {
-      this.#beforeSend?.();
+      this.request.beforeSend?.();
     } catch (error) {
       this.#cancellation = { error };
       throw error;
@@ -239,15 +222,15 @@ class UndiciExchange implements Dispatcher.DispatchHandler {
   onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: Headers): void {
     if (status < 200) return;
     this.#body = new ResponseBody(controller, {
-      clock: this.#clock,
-      readIntervalMs: this.#readIntervalMs,
+      clock: this.options.clock,
+      readIntervalMs: this.request.readIntervalMs ?? 0,
       failureOf: (error) => this.#failure(error),
     });
-    this.#settle.resolve({ status, headers: singleHeaders(headers), body: this.#body });
+    this.response.resolve({ status, headers: singleHeaders(headers), body: this.#body });
   }
 
   onResponseData(_controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    this.lastDataAt = this.#clock.monotonic();
+    this.lastDataAt = this.options.clock.monotonic();
     this.#body?.push(chunk);
   }
 
@@ -259,25 +242,25 @@ class UndiciExchange implements Dispatcher.DispatchHandler {
   onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
     this.#settled();
     if (this.#body) this.#body.finish({ error });
-    else this.#settle.reject(this.#failure(error));
+    else this.response.reject(this.#failure(error));
   }
 
   /** Fails the request with this error. undici cannot remove a request that still waits for a connection, so `onRequestStart` aborts it. */
   cancel(error: Error): void {
     this.#cancellation = { error };
     if (this.#controller) this.#controller.abort(error);
-    else this.#settle.reject(error);
+    else this.response.reject(error);
   }
 
-  readonly #abort = (): void => this.cancel(this.#signal?.reason as Error);
+  readonly #abort = (): void => this.cancel(this.request.signal?.reason as Error);
 
   #settled(): void {
-    this.#signal?.removeEventListener("abort", this.#abort);
-    this.#onSettled();
+    this.request.signal?.removeEventListener("abort", this.#abort);
+    this.options.onSettled();
   }
 
   #failure(error: unknown): unknown {
-    return this.#cancellation ? this.#cancellation.error : describeFailure(error, this.#server);
+    return this.#cancellation ? this.#cancellation.error : describeFailure(error, this.options.server);
   }
 }
 

@@ -41,7 +41,6 @@ test("behaves like a sorted list with one entry per key", () => {
         for (const key of ["a", "b", "c", "d", "e", "f", "g", "h"]) {
           const entry = list.find((other) => other.key === key);
           expect(heap.has(key)).toBe(entry !== undefined);
-          expect(heap.orderOf(key)).toBe(entry?.order);
         }
       }
     }),

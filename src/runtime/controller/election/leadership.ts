@@ -38,26 +38,16 @@ const FLUSH_MS = 1_000;
 export class Leadership {
   /** Sends writes only while the lease is held. */
   readonly client: LiveReader & Writer;
-  readonly #elector: LeaderElector;
+  readonly elector: LeaderElector;
   readonly #recorder: EventRecorder;
   readonly #env: Env;
 
   /** Throws `BAD_ELECTION_PERIODS`. */
   constructor(options: LeaderElectorOptions, client: LiveReader & Writer, env: Env) {
-    this.#elector = new LeaderElector({ ...options, env });
-    this.client = new LeaderClient(client, this.#elector);
+    this.elector = new LeaderElector({ ...options, env });
+    this.client = new LeaderClient(client, this.elector);
     this.#recorder = new EventRecorder({ client, component: "leader-election", env });
     this.#env = env;
-  }
-
-  /** Call this before the caches are listed. */
-  observe(signal: AbortSignal): Promise<void> {
-    return this.#elector.observe(signal);
-  }
-
-  /** Whether the caches contain the writes of all earlier leaders, because the lease has had no holder since `observe`. */
-  get isFirstSinceObserved(): boolean {
-    return this.#elector.isFirstSinceObserved;
   }
 
   /**
@@ -75,7 +65,7 @@ export class Leadership {
       await endsWithin(this.#recorder.flush(), FLUSH_MS, this.#env.clock);
     };
     try {
-      await this.#elector.run({ signal: stop, lead: leadWithEvents });
+      await this.elector.run({ signal: stop, lead: leadWithEvents });
     } finally {
       // After a lost lease, the elector does not wait for it.
       await Promise.allSettled([leading]);
@@ -84,7 +74,7 @@ export class Leadership {
   }
 
   #recordEvent(change: string): void {
-    const { lease, identity } = this.#elector;
+    const { lease, identity } = this.elector;
     if (!lease) return;
     const regarding = { resource: resources.leases, object: lease };
     this.#recorder.record(regarding, "Normal", "LeaderElection", `${identity} ${change}`);
