@@ -4,6 +4,18 @@ export function omitUndefined<T extends object>(options: T): { [K in keyof T]?: 
   return Object.fromEntries(entries) as { [K in keyof T]?: Exclude<T[K], undefined> };
 }
 
+/** Returns an object with a value for each of the keys. */
+export function recordOf<K extends string, V>(keys: readonly K[], valueOf: (key: K) => V): Record<K, V> {
+  return Object.fromEntries(keys.map((key) => [key, valueOf(key)])) as Record<K, V>;
+}
+
+/** Returns the value of a key in a map. Creates and stores it if it is missing. */
+export function getOrCreate<K, V>(map: Pick<BoundedMap<K, V>, "get" | "set">, key: K, create: () => NoInfer<V>): V {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
+}
+
 /** A map with a maximum size that removes the least recently used entry. */
 export class BoundedMap<K, V> {
   readonly #capacity: number;

@@ -2,7 +2,7 @@
 // Start with env.ts: all code gets time, randomness and telemetry from an Env.
 export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
-export { BoundedMap, KeyedHeap, omitUndefined } from "./collections.ts";
+export { BoundedMap, getOrCreate, KeyedHeap, omitUndefined, recordOf } from "./collections.ts";
 export { requireOneName, withAliases } from "./deprecated.ts";
 export { exactDuration, formatDuration, parseDuration, roundedDuration, spacedDuration } from "./duration.ts";
 export {

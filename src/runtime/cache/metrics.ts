@@ -1,4 +1,11 @@
-import { type Counter, type LabelValues, type Meter, type MetricDefinition, StalewatchError } from "../base/index.ts";
+import {
+  type Counter,
+  type LabelValues,
+  type Meter,
+  type MetricDefinition,
+  recordOf,
+  StalewatchError,
+} from "../base/index.ts";
 import {
   ApiError,
   invalidObjectsTotal,
@@ -161,10 +168,6 @@ export interface CacheCounters {
   readonly handlerErrors: Counter;
 }
 
-function by<V extends string>(values: readonly V[], series: (value: V) => Counter): Record<V, Counter> {
-  return Object.fromEntries(values.map((value) => [value, series(value)])) as Record<V, Counter>;
-}
-
 /** Counts exceptions of event handlers of a resource type. */
 export function handlerErrors(meter: Meter, { group, version, resource }: Pick<Resource, ResourceLabel>): Counter {
   return meter.counter(handlerErrorsTotal).labels({ group, version, resource });
@@ -176,7 +179,7 @@ export function listFailures(
   { group, version, resource }: Pick<Resource, ResourceLabel>,
 ): Readonly<Record<FailureReason, Counter>> {
   const family = meter.counter(listFailuresTotal);
-  return by(FAILURES, (reason) => family.labels({ group, version, resource, reason, purpose: "cache" }));
+  return recordOf(FAILURES, (reason) => family.labels({ group, version, resource, reason, purpose: "cache" }));
 }
 
 export function cacheCounters(meter: Meter, { group, version, resource }: Resource): CacheCounters {
@@ -186,11 +189,11 @@ export function cacheCounters(meter: Meter, { group, version, resource }: Resour
   const differences = meter.counter(relistDifferencesTotal);
   const defects = meter.counter(invalidObjectsTotal);
   return {
-    restarts: by(RESTARTS, (reason) => restarts.labels({ ...labels, reason, purpose: "cache" })),
+    restarts: recordOf(RESTARTS, (reason) => restarts.labels({ ...labels, reason, purpose: "cache" })),
     listFailures: listFailures(meter, { group, version, resource }),
-    relists: by(RELISTS, (reason) => relists.labels({ ...labels, reason })),
-    differences: by(CHANGES, (change) => differences.labels({ ...labels, change })),
-    defects: by(DEFECTS, (defect) => defects.labels({ ...labels, reason: defect })),
+    relists: recordOf(RELISTS, (reason) => relists.labels({ ...labels, reason })),
+    differences: recordOf(CHANGES, (change) => differences.labels({ ...labels, change })),
+    defects: recordOf(DEFECTS, (defect) => defects.labels({ ...labels, reason: defect })),
     handlerErrors: handlerErrors(meter, labels),
   };
 }
@@ -206,8 +209,8 @@ export function headCounters(meter: Meter, { group, version, resource }: Resourc
   const restarts = meter.counter(watchRestartsTotal);
   const failures = meter.counter(listFailuresTotal);
   return {
-    restarts: by(HEAD_RESTARTS, (reason) => restarts.labels({ ...labels, reason })),
-    listFailures: by(FAILURES, (reason) => failures.labels({ ...labels, reason })),
+    restarts: recordOf(HEAD_RESTARTS, (reason) => restarts.labels({ ...labels, reason })),
+    listFailures: recordOf(FAILURES, (reason) => failures.labels({ ...labels, reason })),
   };
 }
 

@@ -1,4 +1,4 @@
-import { Backoff, type BackoffOptions, type Env, pause, type Timer } from "../base/index.ts";
+import { Backoff, type BackoffOptions, type Env, getOrCreate, pause, type Timer } from "../base/index.ts";
 import { ApiError, type ListerWatcher } from "../kube/index.ts";
 
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
@@ -31,7 +31,7 @@ export class Retries {
   constructor({ client, env, backoff }: RetriesOptions) {
     this.#env = env;
     this.#backoff = new Backoff({ ...BACKOFF, ...backoff }, env);
-    this.#turns = turnsOf(client, env);
+    this.#turns = getOrCreate(turns, client, () => new Turns(env));
   }
 
   /** Returns the delay after a failure in milliseconds. Infinity means until its turn. */
@@ -108,11 +108,3 @@ class Turns {
 }
 
 const turns: WeakMap<ListerWatcher, Turns> = new WeakMap();
-
-function turnsOf(client: ListerWatcher, env: Env): Turns {
-  const known = turns.get(client);
-  if (known) return known;
-  const created = new Turns(env);
-  turns.set(client, created);
-  return created;
-}

@@ -1,4 +1,13 @@
-import { type Counter, type Env, messageOf, omitUndefined, pause, resolveEnv, whenAborted } from "../base/index.ts";
+import {
+  type Counter,
+  type Env,
+  messageOf,
+  omitUndefined,
+  pause,
+  recordOf,
+  resolveEnv,
+  whenAborted,
+} from "../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -11,7 +20,7 @@ import {
   type Writer,
 } from "../kube/index.ts";
 import { type CountedEvent, EventCorrelator, type EventType } from "./event-correlator.ts";
-import { type EventResult, eventsTotal } from "./metrics.ts";
+import { type EventResult, eventResults, eventsTotal } from "./metrics.ts";
 
 export interface EventRecorderOptions {
   client: Pick<Writer, "create" | "patch">;
@@ -50,14 +59,7 @@ export class EventRecorder {
     this.#env = resolveEnv(env);
     this.#correlator = new EventCorrelator(this.#env);
     const total = this.#env.meter.counter(eventsTotal);
-    const counter = (result: EventResult): Counter => total.labels({ controller: component, result });
-    this.#counters = {
-      created: counter("created"),
-      updated: counter("updated"),
-      rate_limited: counter("rate_limited"),
-      dropped: counter("dropped"),
-      failed: counter("failed"),
-    };
+    this.#counters = recordOf(eventResults, (result) => total.labels({ controller: component, result }));
   }
 
   /** Records an Event. `reason` is a short name in CamelCase, `message` a sentence. Never throws. */

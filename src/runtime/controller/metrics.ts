@@ -143,14 +143,16 @@ export const reconcilesTotal: MetricDefinition<"controller" | "result"> = {
   stability: "ALPHA",
 };
 
+export const eventResults = ["created", "updated", "rate_limited", "dropped", "failed"] as const;
+
 /** Result of recording a Kubernetes Event. */
-export type EventResult = "created" | "updated" | "rate_limited" | "dropped" | "failed";
+export type EventResult = (typeof eventResults)[number];
 
 export const eventsTotal: MetricDefinition<"controller" | "result"> = {
   name: "stalewatch_recorded_events_total",
   type: "counter",
   help: "Total Kubernetes Events that a controller recorded, by result.",
-  labels: { ...controllerLabel, result: ["created", "updated", "rate_limited", "dropped", "failed"] },
+  labels: { ...controllerLabel, result: eventResults },
   stability: "ALPHA",
 };
 

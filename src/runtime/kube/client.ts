@@ -1,4 +1,12 @@
-import { type Env, type ExchangeRequest, isRecord, resolveEnv, TokenBucket, type Transport } from "../base/index.ts";
+import {
+  type Env,
+  type ExchangeRequest,
+  getOrCreate,
+  isRecord,
+  resolveEnv,
+  TokenBucket,
+  type Transport,
+} from "../base/index.ts";
 import type {
   CallOptions,
   DeleteCollectionOptions,
@@ -268,11 +276,8 @@ export class KubeClient implements LiveReader, Writer {
   }
 
   #decoderFor<T extends KubeObject>(resource: Resource<T>): ObjectDecoder<T> {
-    const known = this.#decoders.get(resource);
-    if (known) return known as unknown as ObjectDecoder<T>;
-    const decoder = new ObjectDecoder(resource, this.#codec, this.#env);
-    this.#decoders.set(resource, decoder);
-    return decoder;
+    const decoder = getOrCreate(this.#decoders, resource, () => new ObjectDecoder(resource, this.#codec, this.#env));
+    return decoder as unknown as ObjectDecoder<T>;
   }
 }
 

@@ -1,5 +1,5 @@
 import { type Clock, isRecord, type Json, messageOf, similarName, sleep } from "../base/index.ts";
-import { isNotFound, isTransient } from "./errors.ts";
+import { ignoreNotFound, isTransient } from "./errors.ts";
 import { withFallbacks } from "./fallback.ts";
 import { apiVersionOf, groupVersionOf, type Resource, resourceName } from "./resource.ts";
 
@@ -117,10 +117,7 @@ export async function discoverAll(
 /** Discovers one version of one group. Returns nothing if the API server does not serve it. */
 export async function discoverVersion(apiVersion: string, read: Read): Promise<DiscoveredResource[]> {
   const { group, version } = groupVersionOf(apiVersion);
-  const list = await read(`${group ? "/apis" : "/api"}/${apiVersion}`).catch((thrown: unknown) => {
-    if (isNotFound(thrown)) return undefined;
-    throw thrown;
-  });
+  const list = await ignoreNotFound(() => read(`${group ? "/apis" : "/api"}/${apiVersion}`));
   const entries = recordsIn(list, "resources");
   const names = new Set(entries.map(({ name }) => name));
   return entries

@@ -185,3 +185,13 @@ export function requestError(thrown: unknown, subject: Subject, signal: AbortSig
     cause: thrown,
   });
 }
+
+/** Returns the result of a call, or undefined if the API server responds with NotFound. */
+export async function ignoreNotFound<R>(call: () => Promise<R>): Promise<R | undefined> {
+  try {
+    return await call();
+  } catch (error) {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  }
+}

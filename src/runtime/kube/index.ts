@@ -27,6 +27,7 @@ export { loadCluster } from "./cluster.ts";
 export { describeNotServed, type DiscoveredResource, findServed, isWatchable, whenServed } from "./discovery.ts";
 export {
   ApiError,
+  ignoreNotFound,
   isAlreadyExists,
   isConflict,
   isExpired,

@@ -1,5 +1,5 @@
 import { Agent, type Dispatcher, ProxyAgent } from "undici";
-import type { Clock, ExchangeRequest, ExchangeResponse, Transport } from "../base/index.ts";
+import { type Clock, type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../base/index.ts";
 import { ConnectionCheck } from "./connection-check.ts";
 import type { Credentials, TlsOptions } from "./credentials.ts";
 import { requestError } from "./errors.ts";
@@ -106,11 +106,7 @@ export class UndiciTransport implements Transport {
   #dispatcherFor(pool: Pool, tls: TlsOptions, fingerprint: string): Dispatcher {
     if (this.#fingerprint !== fingerprint) this.#retirePools();
     this.#fingerprint = fingerprint;
-    const known = this.#dispatchers.get(pool);
-    if (known) return known;
-    const dispatcher = this.#createDispatcher(pool, tls);
-    this.#dispatchers.set(pool, dispatcher);
-    return dispatcher;
+    return getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(pool, tls));
   }
 
   /** New requests use new connections. Requests in progress end first, and a watch may take minutes. */

@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from "../base/index.ts";
+import { type Clock, getOrCreate, systemClock } from "../base/index.ts";
 
 /** As in Kubernetes' own controllers: https://pkg.go.dev/k8s.io/kubernetes/pkg/controller#pkg-constants */
 const TIMEOUT_MS = 5 * 60_000;
@@ -133,11 +133,7 @@ export class Expectations {
   }
 
   #entry(key: string): Expected {
-    const known = this.#keys.get(key);
-    if (known) return known;
-    const expected = new Expected();
-    this.#keys.set(key, expected);
-    return expected;
+    return getOrCreate(this.#keys, key, () => new Expected());
   }
 
   #observe(key: string, uid: string, which: "deletions" | "finalizerRemovals"): void {

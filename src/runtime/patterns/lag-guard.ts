@@ -1,14 +1,13 @@
-import { type Counter, type Meter, type Span, StalewatchError } from "../base/index.ts";
+import { type Counter, type Meter, recordOf, type Span, StalewatchError } from "../base/index.ts";
 import type { Lister } from "../cache/index.ts";
 import { ActiveJobRequeue, LagRequeue, Requeue } from "../controller/index.ts";
 import {
   type DeepReadonly,
+  ignoreNotFound,
   isFinishedJob,
-  isNotFound,
   type Job,
   keyOf,
   type KubeObject,
-  type Lease,
   type LiveReader,
   type ObjectRef,
   type Resource,
@@ -17,7 +16,7 @@ import {
   type Writer,
 } from "../kube/index.ts";
 import { GuardedCleanup, patchIfUnchanged } from "./guarded-cleanup.ts";
-import { lagChecksTotal, type LagLookupResult, type LagSource } from "./metrics.ts";
+import { lagChecksTotal, type LagLookupResult, lagLookupResults, type LagSource, lagSources } from "./metrics.ts";
 import { confirmRunLease, readJob, type RunLeaseRules } from "./run-lease.ts";
 
 /** How a controller marks its objects and Jobs. Jobs and leases are in the object's namespace. */
@@ -180,7 +179,7 @@ export class LagGuard<T extends KubeObject> {
     leaseName: string,
     cachedJobs: readonly DeepReadonly<Job>[],
   ): Promise<Lookup> {
-    const lease = await readLease(live, refIn(object, leaseName));
+    const lease = await ignoreNotFound(() => live.get(resources.leases, refIn(object, leaseName)));
     if (!lease) return NO_REFERENCE;
     const { leaseRules } = this.#options.conventions;
     const { state, job } = await confirmRunLease(live, lease, { now: now(), rules: leaseRules });
@@ -211,12 +210,9 @@ export class LagGuard<T extends KubeObject> {
 /** Each series starts at 0. */
 function countersOf(controller: string, meter: Meter): LagCounters {
   const checks = meter.counter(lagChecksTotal);
-  const countersFor = (source: LagSource): LagCounters[LagSource] => ({
-    stale_cache: checks.labels({ controller, source, result: "stale_cache" }),
-    not_found: checks.labels({ controller, source, result: "not_found" }),
-    no_reference: checks.labels({ controller, source, result: "no_reference" }),
-  });
-  return { active_job: countersFor("active_job"), run_lease: countersFor("run_lease") };
+  return recordOf(lagSources, (source) =>
+    recordOf(lagLookupResults, (result) => checks.labels({ controller, source, result })),
+  );
 }
 
 function staleCache(source: LagSource, job: string): LagCheckResult<never> {
@@ -229,13 +225,4 @@ function refIn({ metadata: { namespace } }: DeepReadonly<KubeObject>, name: stri
 
 function hasLabels(object: DeepReadonly<KubeObject>, labels: Readonly<Record<string, string>>): boolean {
   return Object.entries(labels).every(([label, value]) => object.metadata.labels?.[label] === value);
-}
-
-async function readLease(live: Pick<LiveReader, "get">, ref: ObjectRef): Promise<Lease | undefined> {
-  try {
-    return await live.get(resources.leases, ref);
-  } catch (error) {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  }
 }

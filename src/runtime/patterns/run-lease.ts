@@ -1,9 +1,9 @@
 import { requireOneName, withAliases } from "../base/index.ts";
 import {
   type DeepReadonly,
+  ignoreNotFound,
   isFinishedJob,
   isFinishedPod,
-  isNotFound,
   type Job,
   JOB_NAME_LABEL,
   type Lease,
@@ -128,12 +128,7 @@ export async function confirmRunLease(
 /** Returns undefined if the Job does not exist. */
 export async function readJob(live: Pick<LiveReader, "get">, ref: ObjectRef): Promise<Job | undefined> {
   if (!isJobName(ref.name)) return undefined;
-  try {
-    return await live.get(resources.jobs, ref);
-  } catch (error) {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  }
+  return ignoreNotFound(() => live.get(resources.jobs, ref));
 }
 
 async function hasRunningPod(live: Pick<LiveReader, "list">, job: ObjectRef): Promise<boolean> {

@@ -1,4 +1,4 @@
-import { type Env, isAbort, messageOf, sleep } from "../../base/index.ts";
+import { type Env, getOrCreate, isAbort, messageOf, sleep } from "../../base/index.ts";
 import { resourceName } from "../../kube/index.ts";
 import type { CachedResource, SharedCache } from "../caches.ts";
 import { LagRequeue } from "../requeue/intervals.ts";
@@ -18,11 +18,8 @@ export type CatchUp = (caches: Iterable<CachedResource>) => Promise<unknown>;
 export function createCatchUp(env: Env, signal: AbortSignal): CatchUp {
   // Controllers share caches.
   const started = new Map<SharedCache, Promise<void>>();
-  const once = (cached: CachedResource): Promise<void> => {
-    const caughtUp = started.get(cached.cache) ?? catchUpOne(cached, env, signal);
-    started.set(cached.cache, caughtUp);
-    return caughtUp;
-  };
+  const once = (cached: CachedResource): Promise<void> =>
+    getOrCreate(started, cached.cache, () => catchUpOne(cached, env, signal));
   return (caches) => Promise.all([...caches].map(once));
 }
 

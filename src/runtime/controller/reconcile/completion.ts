@@ -1,4 +1,12 @@
-import { type Counter, type Gauge, type Histogram, messageOf, type Meter, type SpanContext } from "../../base/index.ts";
+import {
+  type Counter,
+  type Gauge,
+  type Histogram,
+  messageOf,
+  type Meter,
+  recordOf,
+  type SpanContext,
+} from "../../base/index.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
 import {
   activeWorkers,
@@ -49,13 +57,7 @@ function isPanic(error: unknown): boolean {
 
 /** Counts the reconciles of one controller, for metrics and for its status. */
 export class ReconcileMetrics {
-  readonly outcomes: Record<ReconcileOutcome, number> = {
-    changed: 0,
-    unchanged: 0,
-    skipped: 0,
-    error: 0,
-    terminal_error: 0,
-  };
+  readonly outcomes: Record<ReconcileOutcome, number> = recordOf(reconcileOutcomes, () => 0);
   readonly recoveredTriggers: Record<FallbackType, number> = { resync: 0, requeue: 0 };
   lastError: { readonly key: string; readonly message: string; readonly at: number } | undefined;
   readonly #results: Readonly<Record<ReconcileResult, Counter>>;
@@ -75,10 +77,10 @@ export class ReconcileMetrics {
     const outcomes = meter.counter(reconcilesTotal);
     const triggers = meter.counter(reconcileTriggers);
     const recovered = meter.counter(recoveredTriggers);
-    this.#results = countersFor(reconcileResults, (result) => results.labels({ controller, result }));
-    this.#outcomes = countersFor(reconcileOutcomes, (result) => outcomes.labels({ controller, result }));
-    this.#triggers = countersFor(triggerTypes, (trigger) => triggers.labels({ controller, trigger }));
-    this.#recoveredTriggers = countersFor(fallbackTypes, (trigger) => recovered.labels({ controller, trigger }));
+    this.#results = recordOf(reconcileResults, (result) => results.labels({ controller, result }));
+    this.#outcomes = recordOf(reconcileOutcomes, (result) => outcomes.labels({ controller, result }));
+    this.#triggers = recordOf(triggerTypes, (trigger) => triggers.labels({ controller, trigger }));
+    this.#recoveredTriggers = recordOf(fallbackTypes, (trigger) => recovered.labels({ controller, trigger }));
     this.#errors = meter.counter(reconcileErrors).labels(labels);
     this.#terminalErrors = meter.counter(terminalErrors).labels(labels);
     this.#panics = meter.counter(reconcilePanics).labels(labels);
@@ -126,8 +128,4 @@ export class ReconcileMetrics {
   ended(): void {
     this.#active.add(-1);
   }
-}
-
-function countersFor<V extends string>(values: readonly V[], counter: (value: V) => Counter): Record<V, Counter> {
-  return Object.fromEntries(values.map((value) => [value, counter(value)])) as Record<V, Counter>;
 }
