@@ -17,7 +17,7 @@ import {
   wordsAboutExit,
 } from "../objects/index.ts";
 import {
-  bySince,
+  bySinceAndPod,
   firstLines,
   nameOf,
   type RawFinding,
@@ -74,7 +74,7 @@ function crashingContainer(
       const status = pod.status.containerStatuses?.filter(isCrashing).toSorted(mostRestartsFirst)[0];
       return since && status && now < recoveredAt(status) ? { pod, status, ...since } : [];
     })
-    .toSorted((a, b) => bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
+    .toSorted(bySinceAndPod);
   const [first] = crashing;
   if (!first) return undefined;
   const exit = first.status.lastState?.terminated ?? {};

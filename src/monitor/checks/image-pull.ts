@@ -1,4 +1,4 @@
-import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
+import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import {
   type ClusterView,
@@ -9,7 +9,7 @@ import {
   waitingContainers,
   waitingLine,
 } from "../objects/index.ts";
-import { firstLines, type NextStep, readEvents, shell, warningAfter } from "../findings/index.ts";
+import { describeObject, firstLines, printObject, warningAfter } from "../findings/index.ts";
 
 /**
  * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
@@ -70,11 +70,8 @@ export const imagePull: Check<Job> = {
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
       next: [
-        ...(problem?.needsSecret ? [{ ...pullSecrets(first.pod), text: problem.remedy }] : []),
-        {
-          ...readEvents("Pod", first.pod),
-          text: problem && !problem.needsSecret ? problem.remedy : "Read the pull error.",
-        },
+        ...(problem?.needsSecret ? [printObject("pod", first.pod, problem.remedy, ".spec.imagePullSecrets")] : []),
+        describeObject("pod", first.pod, problem && !problem.needsSecret ? problem.remedy : "Read the pull error."),
       ],
       ...(first.image && { cause: `image ${first.image}` }),
     };
@@ -132,8 +129,4 @@ function errorInEvents({ pod, image }: WaitingContainer, cluster: ClusterView): 
     .filter(({ message }) => message?.startsWith(start))
     .sort(latestFirst);
   return latest?.message?.slice(start.length) ?? "";
-}
-
-function pullSecrets({ metadata: { namespace = "", name } }: DeepReadonly<Pod>): Omit<NextStep, "text"> {
-  return { command: shell`kubectl -n ${namespace} get pod ${name} -o jsonpath={.spec.imagePullSecrets}` };
 }

@@ -1,7 +1,7 @@
 import type { DeepReadonly, Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { type ClusterView, endOf, startedSince } from "../objects/index.ts";
-import { latestOf, nameOf, quoted, readEvents, shell, type Since, warningAfter } from "../findings/index.ts";
+import { latestOf, nameOf, printObject, quoted, readEvents, type Since, warningAfter } from "../findings/index.ts";
 
 export const indexesBlocked: Check<Job> = {
   id: "indexes-blocked",
@@ -31,7 +31,6 @@ export const indexesBlocked: Check<Job> = {
     const failed = countIndexes(failedIndexes);
     const remaining = completions - failed - countIndexes(completedIndexes);
     if (completionMode !== "Indexed" || failed === 0 || remaining <= 0 || active > 0) return undefined;
-    const { namespace = "", name } = job.metadata;
     return {
       reason: failed > maxFailedIndexes ? "MaxFailedIndexesExceeded" : "IndexesNotStarted",
       ...stoppedSince(job, cluster, now),
@@ -40,13 +39,7 @@ export const indexesBlocked: Check<Job> = {
         `${nameOf("Job", job)}: completedIndexes "${quoted(completedIndexes)}", failedIndexes "${quoted(failedIndexes)}"`,
         limitsLine(job),
       ],
-      next: [
-        {
-          text: "Compare the Job's limits with its status.",
-          command: shell`kubectl -n ${namespace} get job ${name} -o yaml`,
-        },
-        readEvents("Job", job),
-      ],
+      next: [printObject("job", job, "Compare the Job's limits with its status."), readEvents("Job", job)],
     };
   },
 };

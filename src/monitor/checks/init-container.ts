@@ -1,4 +1,4 @@
-import { compareText, oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import {
   type ContainerStatus,
   type DeepReadonly,
@@ -8,7 +8,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import {
-  bySince,
+  bySinceAndPod,
   firstLines,
   latestOf,
   nameOf,
@@ -54,7 +54,7 @@ export const initContainer: Check<Job> = {
     const blocked = cluster
       .podsOf(job.metadata.uid)
       .flatMap((pod) => blockedPod(pod) ?? [])
-      .toSorted((a, b) => bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
+      .toSorted(bySinceAndPod);
     const [first] = blocked;
     if (!first) return undefined;
     const { namespace = "" } = job.metadata;

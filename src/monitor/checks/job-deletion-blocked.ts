@@ -1,8 +1,8 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { firstLines, latestOf, nameOf, shell, sinceOf, warningAfter } from "../findings/index.ts";
-import { byName, graceEndOf, inGraceUntil, isTerminating, nodeCause, podSelectorOf } from "../objects/index.ts";
+import { firstLines, latestOf, nameOf, printObject, sinceOf, warningAfter } from "../findings/index.ts";
+import { byName, graceEndOf, inGraceUntil, isTerminating, listPods, nodeCause } from "../objects/index.ts";
 
 /** Keeps an object that was deleted with propagationPolicy Foreground until the garbage collector has deleted its dependents. */
 const FOREGROUND = "foregroundDeletion";
@@ -36,7 +36,7 @@ export const jobDeletionBlocked: Check<Job> = {
   kubectlReasons: ["Terminating"],
   startsAt: (job, cluster, now) => inGraceUntil(cluster.podsOf(job.metadata.uid), now),
   evaluate(job, cluster, now) {
-    const { finalizers = [], deletionTimestamp, namespace = "", name } = job.metadata;
+    const { finalizers = [], deletionTimestamp } = job.metadata;
     const pods = cluster.podsOf(job.metadata.uid).toSorted(byName);
     if (finalizers.length === 0 || inGraceUntil(pods, now) !== undefined) return undefined;
     const since = latestOf(
@@ -56,14 +56,8 @@ export const jobDeletionBlocked: Check<Job> = {
         ...firstLines(pods.map(podLine)),
       ],
       next: [
-        {
-          text: "Check which finalizers remain.",
-          command: shell`kubectl -n ${namespace} get job ${name} -o jsonpath={.metadata.finalizers}`,
-        },
-        {
-          text: "Check which pods remain.",
-          command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}`,
-        },
+        printObject("job", job, "Check which finalizers remain.", ".metadata.finalizers"),
+        listPods(job, "Check which pods remain."),
       ],
       ...(custom !== undefined ? { cause: `finalizer ${finalizer}` } : unfinished ? nodeCause(unfinished) : {}),
     };

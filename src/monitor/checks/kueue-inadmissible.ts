@@ -11,6 +11,7 @@ import {
   workloadFrom,
 } from "../objects/index.ts";
 import {
+  describeObject,
   nameOf,
   type NextStep,
   quoted,
@@ -65,13 +66,12 @@ export const kueueInadmissible: Check<Job> = {
     const obstacle = workload.spec.active === false ? deactivation(workload) : quotaObstacle(workload);
     if (!obstacle) return undefined;
     const { condition, step, ...text } = obstacle;
-    const { namespace = "", name } = workload.metadata;
     const changed = sinceOf(condition?.lastTransitionTime, `Workload condition ${condition?.type}`);
     return {
       ...text,
       ...(changed && changed.sinceMs > sinceMs ? changed : { sinceMs, sinceSource }),
       evidence: [`${nameOf("Workload", workload)}: ${condition ? conditionText(condition) : "spec.active false"}`],
-      next: [step, { text: "Check the Workload.", command: shell`kubectl -n ${namespace} describe workload ${name}` }],
+      next: [step, describeObject("workload", workload, "Check the Workload.")],
     };
   },
 };

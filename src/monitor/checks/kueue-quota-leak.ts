@@ -10,7 +10,16 @@ import {
 } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { type ClusterView, conditionOf, finishedSince, type Workload } from "../objects/index.ts";
-import { latestOf, nameOf, type RawFinding, shell, type Since, sinceOf, warningAfter } from "../findings/index.ts";
+import {
+  describeObject,
+  latestOf,
+  nameOf,
+  type RawFinding,
+  shell,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../findings/index.ts";
 
 export const kueueQuotaLeak: Check<Workload> = {
   id: "kueue-quota-leak",
@@ -65,7 +74,7 @@ function leakOf(
         : `${jobName}: not found with UID ${oneLine(owner.uid)}`,
     ],
     next: [
-      { text: "Check the Workload.", command: shell`kubectl -n ${namespace} describe workload ${name}` },
+      describeObject("workload", workload, "Check the Workload."),
       { text: "Delete it to release its quota.", command: shell`kubectl -n ${namespace} delete workload ${name}` },
     ],
     ...(clusterQueue ? { cause: `clusterqueue ${clusterQueue}` } : {}),

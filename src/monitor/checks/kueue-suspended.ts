@@ -1,7 +1,7 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { nameOf, readEvents, shell, sinceOf, warningAfter } from "../findings/index.ts";
+import { describeObject, nameOf, readEvents, sinceOf, warningAfter } from "../findings/index.ts";
 import { ADMISSION_GATE, conditionOf, kueueWaitOf, workloadFrom } from "../objects/index.ts";
 
 export const kueueSuspended: Check<Job> = {
@@ -32,7 +32,6 @@ export const kueueSuspended: Check<Job> = {
     if (!workload || held === "owner" || conditionOf(workload, "Finished")) return undefined;
     const since = sinceOf(conditionOf(workload, "Admitted")?.lastTransitionTime, "Workload condition Admitted");
     if (!since) return undefined;
-    const { namespace = "" } = job.metadata;
     const clusterQueue = oneLine(workload.status.admission?.clusterQueue ?? "");
     return {
       reason: "AdmittedNotStarted",
@@ -43,10 +42,7 @@ export const kueueSuspended: Check<Job> = {
         `${nameOf("Job", job)}: ${held === "pod" ? `a pod has the gate ${ADMISSION_GATE}` : "spec.suspend true"}`,
       ],
       next: [
-        {
-          text: "Check the Workload.",
-          command: shell`kubectl -n ${namespace} describe workload ${workload.metadata.name}`,
-        },
+        describeObject("workload", workload, "Check the Workload."),
         readEvents("Job", job),
         {
           text: "Read the log of Kueue.",

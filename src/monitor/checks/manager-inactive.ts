@@ -1,7 +1,7 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { nameOf, shell, sinceOf, warningAfter } from "../findings/index.ts";
+import { nameOf, printObject, sinceOf, warningAfter } from "../findings/index.ts";
 import { hasEmptyStatus, isManagedElsewhere } from "../objects/index.ts";
 
 export const managerInactive: Check<Job> = {
@@ -27,7 +27,6 @@ export const managerInactive: Check<Job> = {
     const since = sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp");
     if (!since || !isManagedElsewhere(job) || !hasEmptyStatus(job)) return undefined;
     if (cluster.podsOf(job.metadata.uid).length > 0) return undefined;
-    const { namespace = "", name } = job.metadata;
     const manager = oneLine(job.spec.managedBy ?? "");
     return {
       reason: "ManagerInactive",
@@ -35,10 +34,7 @@ export const managerInactive: Check<Job> = {
       message: `Controller ${manager} has never updated the Job's status`,
       evidence: [`${nameOf("Job", job)}: spec.managedBy ${manager}, status {}, 0 pods`],
       next: [
-        {
-          text: "Check the name of the controller.",
-          command: shell`kubectl -n ${namespace} get job ${name} -o jsonpath={.spec.managedBy}`,
-        },
+        printObject("job", job, "Check the name of the controller.", ".spec.managedBy"),
         { text: "Check that the controller runs.", command: "kubectl get deployments -A" },
       ],
       cause: `manager ${manager}`,

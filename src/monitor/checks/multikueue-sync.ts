@@ -1,7 +1,16 @@
 import type { DeepReadonly, Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { conditionOf, kueueWaitOf, MULTIKUEUE, type Workload, workloadFrom } from "../objects/index.ts";
-import { latestOf, nameOf, quoted, shell, type Since, sinceOf, warningAfter } from "../findings/index.ts";
+import {
+  describeObject,
+  latestOf,
+  nameOf,
+  printObject,
+  quoted,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../findings/index.ts";
 
 export const multikueueSync: Check<Job> = {
   id: "multikueue-sync",
@@ -34,7 +43,6 @@ export const multikueueSync: Check<Job> = {
     const workload = wait?.held === "job" ? wait.workload : undefined;
     const problem = workload && (unsyncedResult(job, workload) ?? pendingDispatch(job, workload));
     if (!problem) return undefined;
-    const { namespace = "", name } = job.metadata;
     return {
       ...problem,
       evidence: [
@@ -42,14 +50,8 @@ export const multikueueSync: Check<Job> = {
         `${nameOf("Workload", workload)}: ${(workload.status.conditions ?? []).map(({ type, status }) => `${quoted(type)}=${quoted(status)}`).join(", ")}`,
       ],
       next: [
-        {
-          text: "Read the messages of the Workload.",
-          command: shell`kubectl -n ${namespace} describe workload ${workload.metadata.name}`,
-        },
-        {
-          text: "Compare the Job with its copy in the worker cluster.",
-          command: shell`kubectl -n ${namespace} get job ${name} -o yaml`,
-        },
+        describeObject("workload", workload, "Read the messages of the Workload."),
+        printObject("job", job, "Compare the Job with its copy in the worker cluster."),
       ],
     };
   },

@@ -10,7 +10,7 @@ import {
   type OwnerRules,
   phaseOf,
 } from "../objects/index.ts";
-import { bySince, firstSeen, nameOf, quoted, shell, type Since, warningAfter } from "../findings/index.ts";
+import { bySince, firstSeen, nameOf, printObject, quoted, type Since, warningAfter } from "../findings/index.ts";
 
 /** An owner that has just become unready is not worth a lookup. */
 const WARNING_MS = 5 * 60_000;
@@ -50,13 +50,7 @@ export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
         sinceSource: rejection.sinceSource,
         message: `${nameOf("Job", oldJob)} already exists`,
         evidence: [quoted(rejection.text), `${nameOf("Job", oldJob)}: ${result}`],
-        next: [
-          {
-            text: "Check whether you still need the old Job.",
-            command: shell`kubectl -n ${namespace} get job ${rejection.job} -o yaml`,
-          },
-          ownerEvents(owner, rules),
-        ],
+        next: [printObject("job", oldJob, "Check whether you still need the old Job."), ownerEvents(owner, rules)],
       };
     },
   };

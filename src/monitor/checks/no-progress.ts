@@ -16,9 +16,9 @@ import {
   isFinishing,
   isManagedElsewhere,
   isUntouched,
+  listPods,
   LOOKUP_AFTER_MS,
   MAX_BACKOFF_MS,
-  podSelectorOf,
   type PodStep,
   SLOW_WORK_MS,
   startedSince,
@@ -32,7 +32,6 @@ import {
   nameOf,
   type RawFinding,
   readEvents,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -203,11 +202,10 @@ function lastStepOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]):
 }
 
 function unreadPods(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evidence"> {
-  const { namespace = "" } = job.metadata;
   return {
     reason: "PodsNotKnown",
     message: "Not all pods are ready, and why is not known: they could not be read by the Job's manual selector",
-    next: [{ text: "Check the pods.", command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}` }],
+    next: [listPods(job, "Check the pods.")],
     thresholds: warningAfter(SLOW_WORK_MS),
   };
 }

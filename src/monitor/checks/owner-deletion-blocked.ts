@@ -51,18 +51,15 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
       const finalizers = owner.metadata.finalizers?.filter((finalizer) => waitsForJob(finalizer, rules)) ?? [];
       const problem = deleted && finalizers.length > 0 ? problemOf(owner, deleted, rules, cluster) : undefined;
       if (!problem) return undefined;
-      const { reason, sinceMs, sinceSource, message, job } = problem;
+      const { job, ...finding } = problem;
       return {
-        reason,
-        sinceMs,
-        sinceSource,
-        message,
+        ...finding,
         evidence: [
           `${nameOf(rules.resource.kind, owner)}: deletionTimestamp ${quoted(deletionTimestamp)}, finalizers ${quoted(finalizers.join(", "))}`,
           ...waitLines(owner, rules),
         ],
         next: [ownerEvents(owner, rules), ...(job ? [readLog(job)] : [])],
-        ...(reason === "NamespaceTerminating" ? { cause: `namespace ${quoted(namespace)}` } : {}),
+        ...(finding.reason === "NamespaceTerminating" ? { cause: `namespace ${quoted(namespace)}` } : {}),
       };
     },
   };

@@ -60,11 +60,9 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
         conflictingConditions(owner, rules);
       if (!found) return undefined;
       const { generation = "not set" } = owner.metadata;
-      const { reason, sinceMs, sinceSource, status, fact, job } = found;
+      const { status, fact, job, ...finding } = found;
       return {
-        reason,
-        sinceMs,
-        sinceSource,
+        ...finding,
         message: `The status is ${quoted(status)}, but ${fact}`,
         evidence: [
           `${nameOf(rules.resource.kind, owner)}: ${quoted(status)}, generation ${generation}`,

@@ -1,7 +1,16 @@
-import { compareText, oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { bySince, firstLines, latestOf, nameOf, shell, type Since, sinceOf, warningAfter } from "../findings/index.ts";
+import {
+  bySinceAndPod,
+  firstLines,
+  latestOf,
+  nameOf,
+  shell,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../findings/index.ts";
 import { type ContainerExit, describeExit, hasEnded, isDeleting, podStart, stepsAfterExit } from "../objects/index.ts";
 
 export const sidecarNotExiting: Check<Job> = {
@@ -33,7 +42,7 @@ export const sidecarNotExiting: Check<Job> = {
     const pods = cluster
       .podsOf(job.metadata.uid)
       .flatMap((pod) => podWithSidecar(pod) ?? [])
-      .toSorted((a, b) => bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
+      .toSorted(bySinceAndPod);
     const [first] = pods;
     if (!first) return undefined;
     const { namespace = "" } = job.metadata;

@@ -19,6 +19,7 @@ import {
   criticalAfter,
   firstLines,
   nameOf,
+  printObject,
   quoted,
   type RawFinding,
   shell,
@@ -138,12 +139,10 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
   };
 }
 
-function stepsFor({ metadata: { namespace = "", name } }: DeepReadonly<CronJob>): RawFinding["next"] {
+function stepsFor(cronJob: DeepReadonly<CronJob>): RawFinding["next"] {
+  const { namespace = "", name } = cronJob.metadata;
   return [
-    {
-      text: "Compare status.active with the Jobs.",
-      command: shell`kubectl -n ${namespace} get cronjob ${name} -o jsonpath={.status}`,
-    },
+    printObject("cronjob", cronJob, "Compare status.active with the Jobs.", ".status"),
     {
       text: "Change the CronJob, so that its controller reconciles it.",
       command: shell`kubectl -n ${namespace} annotate cronjob ${name} reconcile=now --overwrite`,

@@ -17,6 +17,7 @@ import {
 import {
   criticalAfter,
   nameOf,
+  printObject,
   quoted,
   type RawFinding,
   rfc3339,
@@ -170,8 +171,8 @@ function leaseLine(lease: DeepReadonly<Lease>): string {
   return `${nameOf("Lease", lease)}: holder ${quoted(holderIdentity) || "none"}, acquireTime ${quoted(acquireTime) || "not set"}, renewTime ${quoted(renewTime) || "not set"}, leaseDurationSeconds ${leaseDurationSeconds ?? "not set"}`;
 }
 
-function readLease({ metadata: { namespace = "", name } }: DeepReadonly<Lease>): RawFinding["next"][number] {
-  return { text: "Read the lease.", command: shell`kubectl -n ${namespace} get lease ${name} -o yaml` };
+function readLease(lease: DeepReadonly<Lease>): RawFinding["next"][number] {
+  return printObject("lease", lease, "Read the lease.");
 }
 
 /** For owners whose conditions report a state lock that their own run cannot acquire. */

@@ -8,7 +8,7 @@ import {
   hasUnfinishedPods,
   isFinishing,
   isTerminating,
-  podSelectorOf,
+  listPods,
   unnoticedPods,
 } from "../objects/index.ts";
 import {
@@ -18,7 +18,6 @@ import {
   firstLines,
   latestOf,
   nameOf,
-  shell,
   type Since,
 } from "../findings/index.ts";
 
@@ -59,7 +58,6 @@ export const staleStatus: Check<Job> = {
       terminatingMismatch(job, cluster, now);
     if (!mismatch) return undefined;
     const { reason, sinceMs, sinceSource, message, pods = [] } = mismatch;
-    const { namespace = "" } = job.metadata;
     const { active = 0, succeeded = 0, failed = 0, terminating = 0 } = job.status;
     return {
       reason,
@@ -70,13 +68,7 @@ export const staleStatus: Check<Job> = {
         `${nameOf("Job", job)}: active ${active}, succeeded ${succeeded}, failed ${failed}, terminating ${terminating}`,
         ...firstLines(pods),
       ],
-      next: [
-        {
-          text: "Compare the pods with the Job's status.",
-          command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)}`,
-        },
-        ...controllerSteps,
-      ],
+      next: [listPods(job, "Compare the pods with the Job's status."), ...controllerSteps],
       cause: controllerCause.job,
       ...(job.spec.manualSelector && { pendingUntilMs: sinceMs + LOOKED_UP_PODS_MS }),
     };

@@ -1,7 +1,16 @@
 import { compareText } from "../../runtime/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { bySince, firstLines, nameOf, shell, type Since, sinceOf, warningAfter } from "../findings/index.ts";
+import {
+  bySince,
+  describeObject,
+  firstLines,
+  nameOf,
+  shell,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../findings/index.ts";
 import { finishedSince, isSuspended } from "../objects/index.ts";
 
 /** Kubernetes' defaults. */
@@ -57,10 +66,7 @@ export const tooManyJobs: Check<CronJob> = {
           : `More than ${max} finished Jobs exist, but the history limits are ${successful} successful and ${failed} failed ones`,
       evidence: firstLines(jobs.map(({ job }) => nameOf("Job", job))),
       next: [
-        {
-          text: "Check one of the Jobs.",
-          command: shell`kubectl -n ${namespace} describe job ${first.job.metadata.name}`,
-        },
+        describeObject("job", first.job, "Check one of the Jobs."),
         {
           text: "Suspend the CronJob.",
           command: shell`kubectl -n ${namespace} patch cronjob ${cronJob.metadata.name} -p ${'{"spec":{"suspend":true}}'}`,

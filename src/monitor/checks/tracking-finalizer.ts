@@ -5,6 +5,7 @@ import {
   firstLines,
   latestOf,
   nameOf,
+  printObject,
   type RawFinding,
   shell,
   type Since,
@@ -100,12 +101,10 @@ function podLine(pod: DeepReadonly<Pod>): string {
   return `${nameOf("Pod", pod)}: phase ${oneLine(pod.status.phase ?? "not set")}, ${deleted}, finalizers ${oneLine(finalizers.join(" "))}`;
 }
 
-function stepsFor({ metadata: { namespace = "", name } }: DeepReadonly<Pod>): RawFinding["next"] {
+function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
+  const { namespace = "", name } = pod.metadata;
   return [
-    {
-      text: "Check which finalizers the pod has.",
-      command: shell`kubectl -n ${namespace} get pod ${name} -o jsonpath={.metadata.finalizers}`,
-    },
+    printObject("pod", pod, "Check which finalizers the pod has.", ".metadata.finalizers"),
     {
       text: "Remove all of them, if there is no other one.",
       command: shell`kubectl -n ${namespace} patch pod ${name} --type=merge -p ${'{"metadata":{"finalizers":null}}'}`,

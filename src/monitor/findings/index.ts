@@ -12,14 +12,26 @@ export {
   withoutTerminationMessage,
 } from "./finding.ts";
 export { RootCauses } from "./root-causes.ts";
-export { afterSince, bySince, firstSeen, lastSeen, latestOf, rfc3339, type Since, sinceOf } from "./since.ts";
+export {
+  afterSince,
+  bySince,
+  bySinceAndPod,
+  firstSeen,
+  lastSeen,
+  latestOf,
+  rfc3339,
+  type Since,
+  sinceOf,
+} from "./since.ts";
 export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
 export {
   controllerCause,
   controllerSteps,
   DEFAULT_SCHEDULER,
+  describeObject,
   firstLines,
   nameOf,
+  printObject,
   quoted,
   readEvents,
   readLog,

@@ -1,5 +1,5 @@
 import { compareText } from "../../runtime/base/index.ts";
-import type { DeepReadonly, Event, Time } from "../../runtime/kube/index.ts";
+import type { DeepReadonly, Event, Pod, Time } from "../../runtime/kube/index.ts";
 
 /** When a state began, and what that time comes from: an API field, or "observed" if the API has no time for it. */
 export interface Since {
@@ -29,6 +29,11 @@ export function latestOf(...times: readonly (Since | undefined)[]): Since | unde
 /** Sorts the oldest first. Equal times are sorted by source, so that the result does not depend on the order of the input. */
 export function bySince(a: Since, b: Since): number {
   return a.sinceMs - b.sinceMs || compareText(b.sinceSource, a.sinceSource);
+}
+
+/** Sorts states of pods: the oldest first, then by name. */
+export function bySinceAndPod<T extends Since & { readonly pod: DeepReadonly<Pod> }>(a: T, b: T): number {
+  return bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name);
 }
 
 /** When an event was first seen. The two event APIs use different fields. */

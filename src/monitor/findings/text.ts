@@ -17,16 +17,26 @@ function shellWord(text: string): string {
   return /^[\w./:@=-]+$/.test(printable) ? printable : `'${printable.replaceAll("'", `'\\''`)}'`;
 }
 
-/** A step that shows the conditions and events of an object. */
-export function readEvents(
-  kind: string,
-  { metadata: { namespace = "", name } }: DeepReadonly<KubeObject>,
-  resource: string = kind.toLowerCase(),
+/** A step that runs `kubectl describe`. */
+export function describeObject(resource: string, { metadata }: DeepReadonly<KubeObject>, text: string): NextStep {
+  return { text, command: shell`kubectl -n ${metadata.namespace ?? ""} describe ${resource} ${metadata.name}` };
+}
+
+/** A step that prints an object as YAML, or only a field such as `.status`. */
+export function printObject(
+  resource: string,
+  object: DeepReadonly<KubeObject>,
+  text: string,
+  field?: string,
 ): NextStep {
-  return {
-    text: `Read the events of the ${kind}.`,
-    command: shell`kubectl -n ${namespace} describe ${resource} ${name}`,
-  };
+  const { namespace = "", name } = object.metadata;
+  const format = field === undefined ? "yaml" : `jsonpath={${field}}`;
+  return { text, command: `${shell`kubectl -n ${namespace} get ${resource} ${name}`} -o ${format}` };
+}
+
+/** A step that shows the conditions and events of an object. */
+export function readEvents(kind: string, object: DeepReadonly<KubeObject>, resource?: string): NextStep {
+  return describeObject(resource ?? kind.toLowerCase(), object, `Read the events of the ${kind}.`);
 }
 
 export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job>): NextStep {

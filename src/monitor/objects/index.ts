@@ -75,7 +75,7 @@ export {
   nodeClause,
   nodeOf,
 } from "./lingering-pods.ts";
-export { hasUnreadPods, isExplainedByStatus, podLabelOf, podSelectorOf } from "./manual-selector.ts";
+export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./manual-selector.ts";
 export { firstDue, longestRun, missedFrom, OVERDUE_AFTER_MS, overdueRun, type OverdueRun } from "./overdue-run.ts";
 export { isBuiltIn, MAX_DISCOVERED_TYPES, type OwnerType, ownerTypeOf, typeKey } from "./owners/owner-type.ts";
 export {
@@ -88,7 +88,6 @@ export {
   jobsOfOwner,
   ownerEvents,
   type OwnerObject,
-  ownerOfJob,
   type OwnerPhase,
   ownerResource,
   phaseOf,

@@ -1,7 +1,16 @@
-import { compareText, oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Pod } from "../../runtime/kube/index.ts";
 import { type ClusterView, lookupResources } from "./cluster-view.ts";
-import { bySince, latestOf, nameOf, type NextStep, shell, type Since, sinceOf } from "../findings/index.ts";
+import {
+  bySinceAndPod,
+  latestOf,
+  nameOf,
+  type NextStep,
+  printObject,
+  shell,
+  type Since,
+  sinceOf,
+} from "../findings/index.ts";
 import { isDeleting } from "./job.ts";
 
 /** A pod that should have terminated: its grace period is over, or its node is lost. */
@@ -16,7 +25,7 @@ export function lingeringPods(pods: readonly DeepReadonly<Pod>[], now: number): 
       const since = lingeringSince(pod);
       return since && !(isTerminating(pod) && since.sinceMs > now) ? { pod, ...since } : [];
     })
-    .toSorted((a, b) => bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
+    .toSorted(bySinceAndPod);
 }
 
 function lingeringSince(pod: DeepReadonly<Pod>): Since | undefined {
@@ -94,13 +103,9 @@ export function lingeringLine({ pod }: LingeringPod): string {
 }
 
 export function lingeringSteps({ pod }: LingeringPod): readonly NextStep[] {
-  const { namespace = "", name } = pod.metadata;
   const { nodeName } = pod.spec;
   return [
     ...(nodeName ? [{ text: "Check that the node is ready.", command: shell`kubectl describe node ${nodeName}` }] : []),
-    {
-      text: "Look for finalizers and conditions of the pod.",
-      command: shell`kubectl -n ${namespace} get pod ${name} -o yaml`,
-    },
+    printObject("pod", pod, "Look for finalizers and conditions of the pod."),
   ];
 }

@@ -3,6 +3,7 @@ import { compareText } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, JOB_NAME_LABEL } from "../../runtime/kube/index.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { conditionOf, isFinishing, isManagedElsewhere, isSuspended } from "./job.ts";
+import { type NextStep, shell } from "../findings/index.ts";
 
 /** Returns a label that all pods of the Job have, and its value. Undefined if its manual selector names none. */
 export function podLabelOf({ metadata, spec }: DeepReadonly<Job>): readonly [string, string] | undefined {
@@ -27,4 +28,9 @@ export function hasUnreadPods(job: DeepReadonly<Job>, cluster: ClusterView): boo
   if (!job.spec.manualSelector || isSuspended(job) || isManagedElsewhere(job)) return false;
   const { active = 0, terminating = 0 } = job.status;
   return active + terminating > 0 && !cluster.knowsPodsOf(job.metadata.uid);
+}
+
+/** A step that lists the pods of a Job. */
+export function listPods(job: DeepReadonly<Job>, text: string): NextStep {
+  return { text, command: shell`kubectl -n ${job.metadata.namespace ?? ""} get pods -l ${podSelectorOf(job)}` };
 }

@@ -1,7 +1,7 @@
 import { compareText } from "../../runtime/base/index.ts";
 import { type Condition, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../runtime/kube/index.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { bySince, latestOf, type Since, sinceOf } from "../findings/index.ts";
+import { bySinceAndPod, latestOf, type Since, sinceOf } from "../findings/index.ts";
 import { isDeleting } from "./job.ts";
 
 /** The Job controller removes this finalizer from a pod after it has counted the pod in the Job's status. */
@@ -105,7 +105,7 @@ export function unschedulablePods(job: DeepReadonly<Job>, cluster: ClusterView):
       if (condition?.status !== "False" || condition.reason !== "Unschedulable" || !since || isDeleting(pod)) return [];
       return { pod, condition, ...since };
     })
-    .toSorted((a, b) => bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
+    .toSorted(bySinceAndPod);
 }
 
 /**

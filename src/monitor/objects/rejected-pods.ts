@@ -6,6 +6,7 @@ import {
   lastSeen,
   latestOf,
   type NextStep,
+  printObject,
   quoted,
   type RawFinding,
   rfc3339,
@@ -146,11 +147,8 @@ export function quotaCause(namespace: string, quota: string): Pick<RawFinding, "
 }
 
 /** A step for pods that break a rule. The template of an existing Job cannot change. */
-export function templateStep({ metadata: { namespace = "", name } }: DeepReadonly<Job>, change: string): NextStep {
-  return {
-    text: `${change} in the pod template where the Job comes from, and create the Job again.`,
-    command: shell`kubectl -n ${namespace} get job ${name} -o yaml`,
-  };
+export function templateStep(job: DeepReadonly<Job>, change: string): NextStep {
+  return printObject("job", job, `${change} in the pod template where the Job comes from, and create the Job again.`);
 }
 
 /** A healthy Job has pods within a second or two, so its events are not worth a lookup before. */

@@ -4,6 +4,7 @@ import {
   firstLines,
   nameOf,
   type NextStep,
+  printObject,
   quoted,
   type RawFinding,
   readEvents,
@@ -67,19 +68,13 @@ function wordsInStatus({ pod, step, container }: PodStep): string {
 
 const TEXTS: Readonly<Record<StepName, (pod: DeepReadonly<Pod>, container: string) => StepText>> = {
   ungated(pod) {
-    const { namespace = "", name } = pod.metadata;
     const gates = quoted(pod.spec.schedulingGates?.map((gate) => gate.name).join(", "));
     // Without gates, it is the scheduler's turn.
     if (gates === "") return TEXTS.scheduled(pod, "");
     return {
       reason: "SchedulingGated",
       message: `The scheduling gate ${gates} has not been removed from the pod`,
-      next: [
-        {
-          text: "Check that the controller that owns the gate runs.",
-          command: shell`kubectl -n ${namespace} get pod ${name} -o jsonpath={.spec.schedulingGates}`,
-        },
-      ],
+      next: [printObject("pod", pod, "Check that the controller that owns the gate runs.", ".spec.schedulingGates")],
       cause: `scheduling gate ${gates}`,
     };
   },

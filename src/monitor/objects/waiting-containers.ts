@@ -1,6 +1,6 @@
 import { compareText, oneLine } from "../../runtime/base/index.ts";
 import type { ContainerStatus, DeepReadonly, Pod } from "../../runtime/kube/index.ts";
-import { bySince, latestOf, nameOf, quoted, type Since, sinceOf } from "../findings/index.ts";
+import { bySinceAndPod, latestOf, nameOf, quoted, type Since, sinceOf } from "../findings/index.ts";
 import { isDeleting } from "./job.ts";
 import { podStart } from "./pod.ts";
 
@@ -24,10 +24,7 @@ export function waitingContainers(
   return pods
     .filter((pod) => !isDeleting(pod))
     .flatMap((pod) => waitingIn(pod, reasons))
-    .toSorted(
-      (a, b) =>
-        bySince(a, b) || compareText(a.pod.metadata.name, b.pod.metadata.name) || compareText(a.container, b.container),
-    );
+    .toSorted((a, b) => bySinceAndPod(a, b) || compareText(a.container, b.container));
 }
 
 /** A line of evidence. */

@@ -158,17 +158,6 @@ function newestFirst({ metadata: a }: DeepReadonly<Job>, { metadata: b }: DeepRe
   return createdMs(b) - createdMs(a) || compareText(b.name, a.name);
 }
 
-/** Returns the owner that the labels of a Job name, so that a change of the Job can trigger an evaluation of its owner. */
-export function ownerOfJob(
-  job: DeepReadonly<Job>,
-  { resource, jobs: { kindLabel, nameLabel } }: OwnerRules,
-): { readonly namespace?: string; readonly name: string } | undefined {
-  const { labels, namespace } = job.metadata;
-  const name = nameLabel === undefined ? undefined : labels?.[nameLabel];
-  if (name === undefined || (kindLabel !== undefined && labels?.[kindLabel] !== resource.kind)) return undefined;
-  return { ...(resource.namespaced && namespace !== undefined ? { namespace } : {}), name };
-}
-
 /** Whether the Job's label, or a word in its name if the rules have no label, is one of these operations. */
 export function hasOp(job: DeepReadonly<Job>, ops: readonly string[], { jobs: { opLabel } }: OwnerRules): boolean {
   const { labels, name } = job.metadata;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { captfOwners, ownerOfJob, ownerResource } from "../../../../src/monitor/objects/index.ts";
+import { captfOwners, ownerResource } from "../../../../src/monitor/objects/index.ts";
 import { CREATED } from "../../builders.ts";
 import { CONFIGURATION, findingAt, jobOf, ownerObject, time, conditionAt } from "./scene.ts";
 
@@ -184,11 +184,6 @@ describe("owner-status with the rules captf", () => {
     });
     const running = { ...apply, status: { startTime: CREATED, active: 1 } };
     expect(findingAt(busy, { rules, jobs: [running] }, 9 * HOUR)).toBeUndefined();
-  });
-
-  it("finds the owner of a Job by its labels", () => {
-    expect(ownerOfJob(apply, rules)).toEqual({ namespace: "shop", name: "network" });
-    expect(ownerOfJob(failed, rules)).toBeUndefined();
   });
 
   it("finds Jobs of an owner with a long name by their owner references", () => {
