@@ -22,10 +22,9 @@ import {
 } from "../../runtime/kube/index.ts";
 import type { ObjectReader, OwnerRules } from "../objects/index.ts";
 import type { Findings } from "./open-findings.ts";
-import type { ThresholdRules } from "../findings/index.ts";
 import { CachedObjects } from "./cached-objects.ts";
 import { affectsOthers } from "./dependencies.ts";
-import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
+import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { SavedStates } from "./saved-states.ts";
 import { cachedScope, type EvaluatedType, evaluatedTypes, ownerType } from "./types.ts";
@@ -37,7 +36,7 @@ const NextThreshold: Interval<"NextThreshold"> = defineInterval({
   duration: "1m",
 });
 
-export interface EvaluationControllersOptions {
+export interface EvaluationControllersOptions extends CheckOptions {
   readonly findings: Findings;
   readonly lookups: LookupReader;
   readonly onEvaluated?: EvaluatorOptions["onEvaluated"];
@@ -49,9 +48,6 @@ export interface EvaluationControllersOptions {
   readonly namespace?: string;
   /** Concurrent reconciles per controller. Defaults to 2. */
   readonly concurrency?: number;
-  readonly thresholds?: ThresholdRules;
-  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
-  readonly cronTimeZone?: string | undefined;
   /** Custom resources that control Jobs. */
   readonly ownerRules?: readonly OwnerRules[];
   /** Called for each reconciled Job. */

@@ -12,13 +12,13 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import { type OwnerOptions, type OwnerRules, Snapshot } from "../objects/index.ts";
-import type { ThresholdRules } from "../findings/index.ts";
 import { type Unread, UnreadParts } from "./unread.ts";
 import type { Dependency } from "./dependencies.ts";
 import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import { type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
 import { OwnerDiscovery } from "./owner-discovery.ts";
 import { cachedScope, evaluatedTypes, optionalTypes, requiredTypes } from "./types.ts";
+import type { CheckOptions } from "./evaluator.ts";
 
 /** Lookups end after this part of the timeout: findings without details are better than none. */
 const LOOKUP_SHARE = 0.8;
@@ -34,10 +34,7 @@ export interface ListClusterOptions {
   readonly env?: Partial<Env>;
 }
 
-export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions {
-  readonly thresholds: ThresholdRules;
-  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
-  readonly cronTimeZone?: string | undefined;
+export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions, CheckOptions {
   /** Include pending findings. */
   readonly all: boolean;
 }
@@ -87,7 +84,7 @@ async function withinTimeout<T>(
 }
 
 async function evaluate(options: EvaluateClusterOptions, env: Env, signal: AbortSignal): Promise<ClusterEvaluation> {
-  const { cluster, userAgent, namespaces, thresholds, all } = options;
+  const { cluster, userAgent, namespaces, thresholds = [], all } = options;
   const client = new KubeClient({ transport: cluster.transport, env, userAgent });
   const lookUpUntil = env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
   const listed = new Snapshot();

@@ -44,13 +44,17 @@ import { RememberedEvents, type Warnings } from "./remembered-events.ts";
 import { RunMemory } from "./run-memory.ts";
 import type { EvaluatedType } from "./types.ts";
 
-export interface EvaluatorOptions {
+/** What users can set for the checks. */
+export interface CheckOptions {
+  readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
+}
+
+export interface EvaluatorOptions extends CheckOptions {
   /** Where checks read other objects. */
   readonly objects: ObjectReader;
   readonly findings: Findings;
-  readonly thresholds: ThresholdRules;
-  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
-  readonly cronTimeZone?: string | undefined;
   /** Called after each evaluation. Undefined means healthy or deleted. */
   readonly onEvaluated?: (before: Finding | undefined, after: Finding | undefined) => void;
   /** Returns what an earlier process observed about the object with this UID. Called at each evaluation of an object without known states. */

@@ -6,6 +6,7 @@ export { affectsOthers } from "./dependencies.ts";
 export { renamedCheck } from "./deprecated.ts";
 export { evaluateCluster, listCluster } from "./evaluate-cluster.ts";
 export { evaluateObject, type Evaluation } from "./evaluate-object.ts";
+export type { CheckOptions } from "./evaluator.ts";
 export { FindingLog } from "./finding-log.ts";
 export { asCacheOf, handleEvents, skipUndecodable } from "./followed-caches.ts";
 export { LookupReader } from "./lookups.ts";

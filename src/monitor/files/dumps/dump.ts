@@ -20,7 +20,7 @@ import {
   typeKey,
 } from "../../objects/index.ts";
 import { DumpTimes } from "./dump-times.ts";
-import { type FileObject, itemTypeOf, type ParseProblem, TypeIndex } from "./format.ts";
+import { type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
 import { keptFields } from "./kept-fields.ts";
 import { OwnerCandidates } from "./owner-candidates.ts";
 
@@ -143,7 +143,7 @@ export class Dump {
     this.times.addFile(name, modifiedMs);
   }
 
-  add(file: string, parsed: FileObject | ParseProblem): void {
+  add(file: string, parsed: Parsed): void {
     if ("problem" in parsed) {
       this.#addUnread(file, parsed.line, parsed.problem);
       return this.#notes.syntax.add(file, parsed.line, parsed.problem);

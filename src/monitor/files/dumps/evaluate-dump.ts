@@ -11,26 +11,20 @@ import {
 import type { Gap, ObjectReader } from "../../objects/index.ts";
 import {
   type AnswerOptions,
+  type CheckOptions,
   evaluatedTypes,
   type EvaluationAnswer,
   lacksPods,
   OfflineEvaluation,
   type Unread,
 } from "../../evaluation/index.ts";
-import type { ThresholdRules } from "../../findings/index.ts";
 import type { Dump } from "./dump.ts";
 import { podsWithoutJob } from "./pods-without-job.ts";
-
-interface EvaluateDumpOptions extends Omit<AnswerOptions, "now" | "isUnread"> {
-  readonly thresholds?: ThresholdRules;
-  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
-  readonly cronTimeZone?: string | undefined;
-}
 
 /** Evaluates each object of a dump once, as of when the dump was made. */
 export function evaluateDump(
   dump: Pick<Dump, "snapshot" | "ownerRules" | "times" | "unread">,
-  { thresholds = [], cronTimeZone, ...options }: EvaluateDumpOptions = {},
+  { thresholds = [], cronTimeZone, ...options }: CheckOptions & Omit<AnswerOptions, "now" | "isUnread"> = {},
 ): EvaluationAnswer & { readonly unread: readonly Unread[] } {
   const { snapshot, unread } = dump;
   const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>

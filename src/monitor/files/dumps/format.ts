@@ -11,11 +11,13 @@ export interface FileObject {
 }
 
 /** Text that cannot be parsed. The reader continues after it if possible. */
-export interface ParseProblem {
+interface ParseProblem {
   readonly line: number;
   /** Continues a sentence that starts with the name of the file. */
   readonly problem: string;
 }
+
+export type Parsed = FileObject | ParseProblem;
 
 /** Maximum length in characters. The API server accepts at most 3 MiB. */
 export const MAX_OBJECT_LENGTH: number = 16 << 20;

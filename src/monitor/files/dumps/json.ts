@@ -1,9 +1,7 @@
 import { Assembler } from "stream-json/core/assembler.js";
 import { jsonParser, type Token } from "stream-json/core/parser.js";
 import { messageOf } from "../../../runtime/base/index.ts";
-import { type FileObject, MAX_OBJECT_LENGTH, type ParseProblem } from "./format.ts";
-
-type Parsed = FileObject | ParseProblem;
+import { MAX_OBJECT_LENGTH, type Parsed } from "./format.ts";
 
 /**
  * Yields the objects of JSON text as soon as each is complete: single objects, consecutive objects, and the items of lists. Never holds a
@@ -46,13 +44,11 @@ class ObjectAssembler {
   #list: Record<string, unknown> = {};
   #startLine = 1;
   #length = 0;
-  #objects: Parsed[] = [];
+  readonly #objects: Parsed[] = [];
 
   /** Returns the objects that have been completed since the last call. */
   takeObjects(): readonly Parsed[] {
-    const objects = this.#objects;
-    this.#objects = [];
-    return objects;
+    return this.#objects.splice(0);
   }
 
   /** Adds the tokens that end in this piece of text. Throws if an object is too long. */

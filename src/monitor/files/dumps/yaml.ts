@@ -13,9 +13,7 @@ import {
   type YAMLException,
 } from "js-yaml";
 import { isRecord, yamlProblem } from "../../../runtime/base/index.ts";
-import { type FileObject, MAX_OBJECT_LENGTH, type ParseProblem } from "./format.ts";
-
-type Parsed = FileObject | ParseProblem;
+import { MAX_OBJECT_LENGTH, type Parsed } from "./format.ts";
 
 /**
  * Yields the objects of YAML text: documents, and the items of Lists one by one. A problem affects only its item or document.
@@ -52,13 +50,11 @@ class Splitter {
   #isList = false;
   /** Fields of the List so far. */
   #list: object = {};
-  #objects: Parsed[] = [];
+  readonly #objects: Parsed[] = [];
 
   /** Returns the objects that have been completed since the last call. */
   takeObjects(): readonly Parsed[] {
-    const objects = this.#objects;
-    this.#objects = [];
-    return objects;
+    return this.#objects.splice(0);
   }
 
   /** Adds a line including its "\n", or part of a line. */

@@ -55,9 +55,8 @@ export class RecordedCaches {
     list: Json,
     { sentAt = Number.NEGATIVE_INFINITY, namespace }: { sentAt?: number | undefined; namespace?: string },
   ): void {
-    const itemType = itemTypeOf(list);
-    if (!itemType) return;
-    const head = this.#head(itemType);
+    const head = this.#headOf(itemTypeOf(list) ?? {});
+    if (!head) return;
     const { table } = head;
     if (namespace !== undefined) head.isPartial = true;
     const [version, answeredAt] = [versionOf(list), this.#now];
@@ -68,10 +67,6 @@ export class RecordedCaches {
 
   #headOf({ apiVersion, kind }: Json): Head | undefined {
     if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
-    return this.#head({ apiVersion, kind });
-  }
-
-  #head({ apiVersion, kind }: { apiVersion: string; kind: string }): Head {
     const key = `${apiVersion} ${kind}`;
     const known = this.#heads.get(key);
     if (known) return known;

@@ -45,9 +45,7 @@ export class RecordedObjects {
       case "DELETED":
         return this.#delete(this.#decode(line.object));
       case "WATCH_ENDED":
-        // The API server does not serve the type, so no objects exist.
-        if (line.reason === "NotFound") this.#declare(line.apiVersion, line.kind);
-        else this.#noteEnd(line);
+        this.#noteEnd(line);
         return [];
       default:
         return [];
@@ -69,12 +67,10 @@ export class RecordedObjects {
 
   #noteEnd({ apiVersion, kind, reason }: RecordedLine & { type: "WATCH_ENDED" }): void {
     const resource = this.#types.find(apiVersion, kind)?.resource;
-    if (resource && !DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
-  }
-
-  #declare(apiVersion: string, kind: string): void {
-    const type = this.#types.find(apiVersion, kind);
-    if (type) this.#snapshot.declare(type.resource);
+    if (!resource) return;
+    // The API server does not serve the type, so no objects exist.
+    if (reason === "NotFound") this.#snapshot.declare(resource);
+    else if (!DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
   }
 
   /** Deletes objects that the list lacks, unless it contains objects without a name. */

@@ -1,21 +1,25 @@
 import { messageOf, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { TargetCacheStatus } from "../../targets/index.ts";
-import { evaluatedTypes, OfflineEvaluation, recordedTypes, type Unread, UnreadParts } from "../../evaluation/index.ts";
-import type { Finding, ThresholdRules } from "../../findings/index.ts";
+import {
+  type CheckOptions,
+  evaluatedTypes,
+  OfflineEvaluation,
+  recordedTypes,
+  type Unread,
+  UnreadParts,
+} from "../../evaluation/index.ts";
+import type { Finding } from "../../findings/index.ts";
 import { type OwnerOptions, Snapshot } from "../../objects/index.ts";
 import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedObjects, recordedOwners } from "./recorded-objects.ts";
 import { type RecordedLine, readRecording } from "./format.ts";
 
-export interface ReplayOptions extends Partial<OwnerOptions> {
+export interface ReplayOptions extends Partial<OwnerOptions>, CheckOptions {
   /** Between events, due objects are evaluated at multiples of this many milliseconds after the start. */
   readonly stepMs: number;
   /** Wall time in milliseconds at which the replay ends, even after the end of the recording. Defaults to its end. */
   readonly until?: number | undefined;
-  readonly thresholds?: ThresholdRules;
-  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
-  readonly cronTimeZone?: string | undefined;
 }
 
 /** Output of `stalewatch replay -o json`. */
