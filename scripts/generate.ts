@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
-import { renderFlagsPage } from "../src/cli/index.ts";
+import { renderFlagsPage } from "./generate/flags-doc.ts";
 import { dashboardFiles, operatorRules, ruleFile } from "../src/monitor/mixin/index.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";

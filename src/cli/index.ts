@@ -1,5 +1,4 @@
 // cli/: commands, flags and tables.
 // Start with main.ts and commands/.
 export { main } from "./main.ts";
-export { renderFlagsPage } from "./flags/run.ts";
 export type { Terminal } from "./terminal.ts";

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { declareFlags, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
-import { renderFlagsPage } from "../../src/cli/index.ts";
+import { renderFlagsPage } from "../../scripts/generate/flags-doc.ts";
 
 let folder: string;
 beforeAll(() => {

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { renderFlagsPage } from "../../src/cli/index.ts";
+import { renderFlagsPage } from "../../scripts/generate/flags-doc.ts";
 import { commands } from "../../src/cli/main.ts";
 import { folderOf } from "../monitor/files/files.ts";
 import { OLD_CHECKS, stalewatch } from "./commands.ts";

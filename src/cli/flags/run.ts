@@ -13,22 +13,18 @@ import {
   terminationMessagesFlag,
 } from "./common.ts";
 import {
-  defaultOf,
   duration,
   durationOrZero,
   flag,
   type Flags,
-  type FlagTable,
   integer,
   list,
-  nameOf,
   number,
   oneOf,
   text,
   toggle,
 } from "./definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "./prometheus.ts";
-import { variableOf } from "./settings.ts";
 import { targetFlags, type TargetSettings } from "./targets.ts";
 
 export interface LogSettings {
@@ -166,28 +162,4 @@ function parseResource(text: string): WatchedResource {
   const type = { group, version, resource };
   if (isSecret(type)) throw new Error(NEVER_READS_SECRETS);
   return type;
-}
-
-/** Generates docs/flags.md. */
-export function renderFlagsPage(): string {
-  const rows = Object.values(runFlags as FlagTable).map((flag) => {
-    const usage = flag.only === "file" ? `${nameOf(flag)}:` : flag.usage.replaceAll("|", String.raw`\|`);
-    const variable = variableOf(flag);
-    const cells = [
-      `\`${usage}\``,
-      variable === undefined ? "only in the file" : `\`${variable}\``,
-      flag.defaultHelp === undefined && defaultOf(flag) !== "" ? `\`${defaultOf(flag)}\`` : defaultOf(flag),
-      flag.repeatable ? `${flag.help}; repeatable` : flag.help,
-    ];
-    return `| ${cells.join(" | ")} |`;
-  });
-  return `# Flags of \`stalewatch run\`
-
-You can set each flag on the command line, with an environment variable, or in the YAML file of \`--config\`, whose keys are the flags without
-dashes. The command line overrides variables, and variables override the file. Separate several values with commas, or use a list in the file.
-
-| flag | variable | default | description |
-|---|---|---|---|
-${rows.join("\n")}
-`;
 }
