@@ -1,22 +1,19 @@
 import { HttpClient } from "../../monitor/targets/index.ts";
 import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
+import type { SidecarSettings } from "../flags/common.ts";
 import { addressOf, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
-
-interface SidecarQuery {
-  /** Address of the status listener. May have a path, as behind a proxy. */
-  readonly url: string;
-  /** Defaults to 30 s. */
-  readonly requestTimeoutMs?: number;
-  readonly signal?: AbortSignal;
-}
 
 /**
  * Queries the API of a running sidecar. `list` is a property that the answer must have; the command only prints the rest.
- * Rejects with `USAGE`, `SIDECAR_UNREACHABLE` or `SIDECAR_RESPONSE`.
+ * The address may have a path, as behind a proxy. Rejects with `USAGE`, `SIDECAR_UNREACHABLE` or `SIDECAR_RESPONSE`.
  */
-export async function querySidecar<T>(path: string, list: keyof T & string, query: SidecarQuery): Promise<T> {
-  const { requestTimeoutMs = 30_000, signal } = query;
-  const url = addressOf(query.url, path, { flag: "--sidecar", port: 8083 });
+export async function querySidecar<T>(
+  path: string,
+  list: keyof T & string,
+  { sidecar = "", requestTimeoutMs = 30_000 }: SidecarSettings,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  const url = addressOf(sidecar, path, { flag: "--sidecar", port: 8083 });
   const timeout = AbortSignal.timeout(requestTimeoutMs);
   try {
     const { status, text, isTooLarge } = await getAnswer(new HttpClient("global"), {

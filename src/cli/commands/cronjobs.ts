@@ -11,6 +11,7 @@ import {
   type ClusterSettings,
   cronFlags,
   type CronSettings,
+  namespacesOf,
   scopeFlags,
   type ScopeSettings,
   sidecarFlags,
@@ -20,7 +21,7 @@ import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
-import { fileFlags, type FileSettings, namespacesOf, readFiles } from "./jobs.ts";
+import { fileFlags, type FileSettings, readFiles } from "./jobs.ts";
 
 /** The source of the answer. */
 const types = [resources.cronJobs, resources.jobs] as const;
@@ -56,13 +57,9 @@ export const command: Command<CronJobsSettings> = {
 };
 
 async function findCronJobs(settings: CronJobsSettings, context: Context): Promise<CronJobsAnswer> {
-  const { sidecar: url, files, at } = settings;
-  if (url !== undefined) {
-    const sent = await querySidecar<SidecarAnswer<CronJobsAnswer>>("cronjobs", "cronJobs", {
-      ...settings,
-      ...context,
-      url,
-    });
+  const { sidecar, files, at } = settings;
+  if (sidecar !== undefined) {
+    const sent = await querySidecar<SidecarAnswer<CronJobsAnswer>>("cronjobs", "cronJobs", settings, context.signal);
     return { ...sent, unread: unreadBySidecar(sent, namespacesOf(settings)) };
   }
   if (files.length > 0) {

@@ -21,6 +21,7 @@ import {
   type CheckSettings,
   clusterFlags,
   type ClusterSettings,
+  namespacesOf,
   scopeFlags,
   type ScopeSettings,
   sidecarFlags,
@@ -104,7 +105,7 @@ async function findJobs(settings: JobsSettings, context: Context): Promise<JobsA
   if (settings.logs && (settings.sidecar !== undefined || settings.files.length > 0)) {
     throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
   }
-  if (settings.sidecar !== undefined) return await fromSidecar({ ...settings, url: settings.sidecar }, context);
+  if (settings.sidecar !== undefined) return await fromSidecar(settings, context);
   if (settings.files.length > 0) return await fromFiles(settings, context);
   if (settings.at !== undefined) throw new UsageError("--at requires --filename");
   return await fromCluster(settings, context);
@@ -128,19 +129,15 @@ async function fromCluster(settings: JobsSettings, { terminal, signal }: Context
   return settings.logs ? await withLogs(answer, { transport: cluster.transport, timeoutMs, signal }) : answer;
 }
 
-async function fromSidecar(settings: JobsSettings & { readonly url: string }, context: Context): Promise<JobsAnswer> {
+async function fromSidecar(settings: JobsSettings, { signal }: Context): Promise<JobsAnswer> {
   const path = settings.all ? "jobs?all" : "jobs";
-  const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(path, "findings", { ...settings, ...context });
+  const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(path, "findings", settings, signal);
   const namespaces = namespacesOf(settings);
   const unread = unreadBySidecar(sent, namespaces);
   const answer = { ...sent, ...countsBySidecar(sent, unread), unread };
   if (namespaces.length === 0) return answer;
   const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
   return { ...answer, findings, groups: groupsOf(findings) };
-}
-
-export function namespacesOf({ namespaces, allNamespaces }: ScopeSettings): readonly string[] {
-  return allNamespaces ? [] : namespaces;
 }
 
 async function fromFiles(settings: JobsSettings, context: Context): Promise<JobsAnswer> {

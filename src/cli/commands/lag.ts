@@ -6,7 +6,7 @@ import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
 import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../../monitor/parts/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
-import { scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
+import { namespacesOf, scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
 import { duration, flag, type Flags, type FlagTable, nameOf, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
@@ -70,11 +70,7 @@ export const command: Command<LagSettings> = {
     const answer =
       settings.sidecar === undefined
         ? await measure(settings, commandContext)
-        : await querySidecar<CachesAnswer>("caches", "caches", {
-            ...settings,
-            ...commandContext,
-            url: settings.sidecar,
-          });
+        : await querySidecar<CachesAnswer>("caches", "caches", settings, commandContext.signal);
     await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag(answer));
     return settings.exitCode && answer.caches.some(isStale) ? EXIT.found : EXIT.success;
   },
@@ -108,7 +104,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
   const options = {
     ...settings,
     cluster,
-    namespaces: settings.allNamespaces ? [] : settings.namespaces,
+    namespaces: namespacesOf(settings),
     targets: openTargets(settings, cluster),
     delayHistoryMs: DELAY_HISTORY_MS,
     version,

@@ -4,7 +4,7 @@ import { record } from "../../monitor/files/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
-import { clusterFlags, type ClusterSettings, scopeFlags, type ScopeSettings } from "../flags/common.ts";
+import { clusterFlags, type ClusterSettings, namespacesOf, scopeFlags, type ScopeSettings } from "../flags/common.ts";
 import { duration, flag, text } from "../flags/definition.ts";
 import { ownersFlag } from "../flags/owners.ts";
 import type { RunSettings } from "../flags/run.ts";
@@ -36,7 +36,7 @@ export const command: Command<RecordSettings> = {
     const options = {
       client: new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` }),
       ...settings.owners,
-      namespaces: settings.allNamespaces ? [] : settings.namespaces,
+      namespaces: namespacesOf(settings),
       targets: openTargets(settings, cluster),
       targetIntervalMs: settings.targetIntervalMs,
       path,

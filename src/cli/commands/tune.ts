@@ -1,4 +1,4 @@
-import { formatDuration, omitUndefined, oneLine, pluralize } from "../../runtime/base/index.ts";
+import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
 import type { Series } from "../../monitor/targets/index.ts";
 import { controllerNames, measureWithPrometheus, type Query } from "../../monitor/workload/index.ts";
@@ -66,11 +66,7 @@ async function measure(settings: TuneSettings, { argument, signal }: Context, qu
   // A measurement knows how much history it has.
   const { historySeconds: _, ...given } = flagged;
   if (sidecar !== undefined) {
-    const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", {
-      ...settings,
-      ...omitUndefined({ signal }),
-      url: sidecar,
-    });
+    const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", settings, signal);
     const found = controllers.find(({ controller }) => controller === argument);
     if (!found)
       throw unknownController(

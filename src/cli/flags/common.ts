@@ -28,6 +28,10 @@ export const scopeFlags: Flags<ScopeSettings> = {
   allNamespaces: toggle("-A, --all-namespaces", "include all namespaces, regardless of --namespace"),
 };
 
+export function namespacesOf({ namespaces, allNamespaces }: ScopeSettings): readonly string[] {
+  return allNamespaces ? [] : namespaces;
+}
+
 export interface CronSettings {
   readonly cronTimeZone?: string;
 }
