@@ -4,6 +4,7 @@ import type { Cluster } from "../../runtime/kube/index.ts";
 import { type Diagnosis, examine } from "../../monitor/doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
+import { pickFlags } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
@@ -13,40 +14,25 @@ import { styled, type Terminal } from "../terminal.ts";
 
 const TIMEOUT_MS = 30_000;
 
-type DoctorSettings = Pick<
-  RunSettings,
-  | "kubeconfig"
-  | "context"
-  | "namespaces"
-  | "watchResources"
-  | "config"
-  | "owners"
-  | "metricsBindAddress"
-  | "metricsSecure"
-  | "statusBindAddress"
-> &
+const sharedFlags = pickFlags(runFlags, [
+  "kubeconfig",
+  "context",
+  "namespaces",
+  "watchResources",
+  "config",
+  "owners",
+  "metricsBindAddress",
+  "metricsSecure",
+  "statusBindAddress",
+]);
+
+type DoctorSettings = Pick<RunSettings, keyof typeof sharedFlags> &
   TargetSettings &
   PrometheusSettings &
   OutputSettings;
 
-const { kubeconfig, context, namespaces, watchResources, config, owners } = runFlags;
-const { metricsBindAddress, metricsSecure, statusBindAddress } = runFlags;
-
 export const command: Command<DoctorSettings> = {
-  flags: {
-    kubeconfig,
-    context,
-    namespaces,
-    watchResources,
-    config,
-    owners,
-    metricsBindAddress,
-    metricsSecure,
-    statusBindAddress,
-    ...targetFlags,
-    ...prometheusFlags,
-    ...outputFlags,
-  },
+  flags: { ...sharedFlags, ...targetFlags, ...prometheusFlags, ...outputFlags },
   fileFlags: runFlags,
   examples: ["stalewatch doctor --namespace shop --watch-resource apps/v1/deployments"],
   async run(settings, { terminal, signal }) {

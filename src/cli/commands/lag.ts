@@ -7,7 +7,7 @@ import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../..
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { namespacesOf, scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
-import { duration, flag, type Flags, type FlagTable, nameOf, toggle } from "../flags/definition.ts";
+import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
@@ -28,25 +28,18 @@ type MonitorSettings = ScopeSettings &
 
 type LagSettings = MonitorSettings & SidecarSettings & OutputSettings & { readonly exitCode: boolean };
 
-const { kubeconfig, context, config, watchResources, probeIntervalMs, lagBudgetMs, qps, burst } = runFlags;
-
 /** A command that runs for seconds needs shorter intervals than `run`. */
 const INTERVAL_MS = 5_000;
 
 const monitorFlags: Flags<MonitorSettings> = {
   forMs: flag("--for DURATION", "how long to watch", duration, { default: 30_000 }),
   ...scopeFlags,
-  watchResources,
+  watchResources: runFlags.watchResources,
   ...targetFlags,
   ...prometheusFlags,
   targetIntervalMs: { ...targetFlags.targetIntervalMs, default: INTERVAL_MS },
-  probeIntervalMs: { ...probeIntervalMs, default: INTERVAL_MS },
-  lagBudgetMs,
-  qps,
-  burst,
-  kubeconfig,
-  context,
-  config,
+  probeIntervalMs: { ...runFlags.probeIntervalMs, default: INTERVAL_MS },
+  ...pickFlags(runFlags, ["lagBudgetMs", "qps", "burst", "kubeconfig", "context", "config"]),
 };
 
 export const command: Command<LagSettings> = {
@@ -65,12 +58,12 @@ export const command: Command<LagSettings> = {
     "stalewatch lag --prometheus http://localhost:9090 --for 2m",
     "stalewatch lag --sidecar http://127.0.0.1:8083 -o json",
   ],
-  async run(settings, commandContext) {
-    const { terminal } = commandContext;
+  async run(settings, context) {
+    const { terminal } = context;
     const answer =
       settings.sidecar === undefined
-        ? await measure(settings, commandContext)
-        : await querySidecar<CachesAnswer>("caches", "caches", settings, commandContext.signal);
+        ? await measure(settings, context)
+        : await querySidecar<CachesAnswer>("caches", "caches", settings, context.signal);
     await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag(answer));
     return settings.exitCode && answer.caches.some(isStale) ? EXIT.found : EXIT.success;
   },

@@ -41,6 +41,11 @@ export type Flags<S> = { readonly [K in keyof S]-?: Flag<Exclude<S[K], undefined
 /** Flags by the name of their property. */
 export type FlagTable = Readonly<Record<string, Flag<unknown>>>;
 
+/** Returns some flags of another command, in the order of `keys`. */
+export function pickFlags<F, K extends keyof F>(flags: F, keys: readonly K[]): Pick<F, K> {
+  return Object.fromEntries(keys.map((key) => [key, flags[key]])) as Pick<F, K>;
+}
+
 /** Converts between a value and its text. */
 export interface ValueType<T> {
   readonly parse: (text: string) => T;
