@@ -1,10 +1,9 @@
-import { isRecord } from "../runtime/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef, refOf } from "../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
 import type { ResourceRef, ResourceRegistry, ServedResource, StoredObject } from "./storage/served-resource.ts";
 import type { ChangeType, Store } from "./storage/store.ts";
-import { copyJson } from "./storage/values.ts";
+import { copyJson, type Fields, mergePatch } from "./storage/values.ts";
 
 /** Names a resource type and carries the TypeScript type of its objects. Every `Resource<T>` is one. */
 export type TypedResourceRef<T extends KubeObject> = ResourceRef & { readonly shape?: { readonly phantom?: T } };
@@ -99,7 +98,7 @@ export class ClusterObjects {
 
   /** Merges into spec, status and metadata; null deletes a field. Throws a `StatusError` with code 404 if the object does not exist. */
   patch<T extends KubeObject>(resource: TypedResourceRef<T>, ref: ObjectRef | string, patch: object): T {
-    return this.update<T>(resource, ref, (object) => merge(object, patch) as T);
+    return this.update<T>(resource, ref, (object) => mergePatch(object as Fields, patch as Fields) as T);
   }
 
   /**
@@ -128,14 +127,4 @@ function copyOf(object: StoredObject): KubeObject {
 function refIn(served: ServedResource, ref: ObjectRef | string): ObjectRef {
   const { name, namespace } = typeof ref === "string" ? refOf(ref) : ref;
   return served.namespaced ? { name, namespace: namespace ?? "default" } : { name };
-}
-
-function merge(target: unknown, patch: unknown): unknown {
-  if (!isRecord(patch)) return patch;
-  const merged: Record<string, unknown> = isRecord(target) ? { ...target } : {};
-  for (const [key, value] of Object.entries(patch)) {
-    if (value === null) delete merged[key];
-    else merged[key] = merge(merged[key], value);
-  }
-  return merged;
 }

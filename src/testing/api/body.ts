@@ -93,12 +93,8 @@ export function mediaTypeOf(request: ServerRequest): string {
 function withoutNulls(value: Fields): Fields {
   for (const [key, field] of Object.entries(value)) {
     if (field === null) delete value[key];
-    else if (Array.isArray(field)) for (const item of field) withoutNullsAnywhere(item);
-    else withoutNullsAnywhere(field);
+    else if (Array.isArray(field)) for (const item of field.filter(isRecord)) withoutNulls(item);
+    else if (isRecord(field)) withoutNulls(field);
   }
   return value;
-}
-
-function withoutNullsAnywhere(value: unknown): void {
-  if (isRecord(value)) withoutNulls(value);
 }

@@ -2,7 +2,7 @@ import { applyPatch, type Operation, Pointer } from "rfc6902";
 import { isRecord } from "../../runtime/base/index.ts";
 import { badRequest, StatusError, unsupportedMediaType } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
-import type { Fields } from "../storage/values.ts";
+import { type Fields, mergePatch } from "../storage/values.ts";
 
 const MERGE = "application/merge-patch+json";
 const JSON_PATCH = "application/json-patch+json";
@@ -28,17 +28,6 @@ export function applyPatchBody(resource: ServedResource, contentType: string, bo
 
 function offered(types: readonly string[]): string {
   return `the body of the request was in an unknown format - accepted media types include: ${types.join(", ")}`;
-}
-
-/** https://www.rfc-editor.org/rfc/rfc7386 */
-function mergePatch(target: Fields, patch: Fields): Fields {
-  const merged = { ...target };
-  for (const [key, value] of Object.entries(patch)) {
-    const old = merged[key];
-    if (value === null) delete merged[key];
-    else merged[key] = isRecord(value) ? mergePatch(isRecord(old) ? old : {}, value) : value;
-  }
-  return merged;
 }
 
 function applyOperations(target: Fields, body: unknown): Fields {

@@ -1,4 +1,4 @@
-import type { Random } from "../../runtime/base/index.ts";
+import { isRecord, type Random } from "../../runtime/base/index.ts";
 import type { FieldCause, StoredMeta } from "./served-resource.ts";
 
 /** Untyped JSON. */
@@ -18,6 +18,17 @@ function copy(value: unknown): unknown {
     if (member !== undefined) result[key] = copy(member);
   }
   return result;
+}
+
+/** https://www.rfc-editor.org/rfc/rfc7386 */
+export function mergePatch(target: Fields, patch: Fields): Fields {
+  const merged = { ...target };
+  for (const [key, value] of Object.entries(patch)) {
+    const old = merged[key];
+    if (value === null) delete merged[key];
+    else merged[key] = isRecord(value) ? mergePatch(isRecord(old) ? old : {}, value) : value;
+  }
+  return merged;
 }
 
 let lastSecond = Number.NaN;
