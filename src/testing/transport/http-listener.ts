@@ -1,5 +1,6 @@
+import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse as NodeResponse, type Server } from "node:http";
-import type { AddressInfo, Socket } from "node:net";
+import type { AddressInfo } from "node:net";
 import { stringify } from "yaml";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
 
@@ -9,15 +10,10 @@ type Handle = (request: Omit<ServerRequest, "replica">) => Promise<ServerRespons
 export class HttpListener {
   readonly url: string;
   readonly #server: Server;
-  readonly #sockets: Set<Socket> = new Set();
 
   private constructor(server: Server) {
     this.#server = server;
     this.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    server.on("connection", (socket) => {
-      this.#sockets.add(socket);
-      socket.once("close", () => this.#sockets.delete(socket));
-    });
   }
 
   /** Rejects if the port is in use. */
@@ -25,16 +21,13 @@ export class HttpListener {
     const server = createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
       answer(handle, request, response).catch((error: unknown) => response.destroy(error as Error));
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", reject);
-      server.listen(port, "127.0.0.1", resolve);
-    });
+    await once(server.listen(port, "127.0.0.1"), "listening");
     return new HttpListener(server);
   }
 
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const socket of this.#sockets) socket.destroy();
+    this.#server.closeAllConnections();
     await closed;
   }
 }
