@@ -8,6 +8,21 @@ export interface ListMeta {
   readonly remainingItemCount?: number;
 }
 
+export interface TypeMeta {
+  readonly kind: string;
+  readonly apiVersion: string;
+}
+
+/** The form of an encoded object: whole, or metadata only. */
+export type Form = "whole" | "metadata";
+
+const METADATA_TYPE: TypeMeta = { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1" };
+
+export function typeMetaOf(resource: ServedResource, form: Form, suffix: "" | "List" = ""): TypeMeta {
+  const { kind, apiVersion } = form === "whole" ? resource : METADATA_TYPE;
+  return { kind: kind + suffix, apiVersion };
+}
+
 /** Encodes responses in one media type and form: whole objects, metadata only, or tables. */
 export interface Codec {
   readonly contentType: string;

@@ -2,36 +2,17 @@ import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { Column, ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { ChangeType } from "../storage/store.ts";
-import { type Codec, INITIAL_EVENTS_END, ITEMS_PER_PIECE, type ListMeta } from "./codec.ts";
+import {
+  type Codec,
+  type Form,
+  INITIAL_EVENTS_END,
+  ITEMS_PER_PIECE,
+  type ListMeta,
+  type TypeMeta,
+  typeMetaOf,
+} from "./codec.ts";
 
 const encoder = new TextEncoder();
-
-/** The form of an encoded object: whole, or metadata only. */
-interface Form {
-  kindOf(resource: ServedResource): { kind: string; apiVersion: string };
-  listKindOf(resource: ServedResource): { kind: string; apiVersion: string };
-  /** Items of typed lists have no kind. Items of custom resources and metadata lists do. */
-  itemsHaveKind(resource: ServedResource): boolean;
-  /** An empty list is an empty or a nil slice in Go. */
-  readonly noItems: "[]" | "null";
-  project(object: StoredObject): object;
-}
-
-const wholeForm: Form = {
-  kindOf: ({ kind, apiVersion }) => ({ kind, apiVersion }),
-  listKindOf: ({ kind, apiVersion }) => ({ kind: `${kind}List`, apiVersion }),
-  itemsHaveKind: (resource) => resource.custom,
-  noItems: "[]",
-  project: (object) => object,
-};
-
-const metadataForm: Form = {
-  kindOf: () => ({ kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1" }),
-  listKindOf: () => ({ kind: "PartialObjectMetadataList", apiVersion: "meta.k8s.io/v1" }),
-  itemsHaveKind: () => true,
-  noItems: "null",
-  project: ({ metadata }) => ({ metadata }),
-};
 
 /** Encodes JSON as kube-apiserver does. Watch events are separated by newlines. */
 class JsonCodec implements Codec {
@@ -50,10 +31,11 @@ class JsonCodec implements Codec {
   }
 
   *list(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): Iterable<Uint8Array> {
-    const head = withTypeMeta(this.#form.listKindOf(resource), JSON.stringify({ metadata: meta }));
+    const head = withTypeMeta(typeMetaOf(resource, this.#form, "List"), JSON.stringify({ metadata: meta }));
     let text = `${head.slice(0, -1)},"items":`;
     if (items.length === 0) {
-      yield encoder.encode(`${text}${this.#form.noItems}}`);
+      // An empty list is an empty or a nil slice in Go.
+      yield encoder.encode(`${text}${this.#form === "whole" ? "[]" : "null"}}`);
       return;
     }
     for (let from = 0; from < items.length; from += ITEMS_PER_PIECE) {
@@ -76,7 +58,7 @@ class JsonCodec implements Codec {
 
   bookmark(resource: ServedResource, resourceVersion: string, initialEventsEnd: boolean): Uint8Array {
     const annotations = initialEventsEnd ? { annotations: { [INITIAL_EVENTS_END]: "true" } } : {};
-    const object = { ...this.#form.kindOf(resource), metadata: { resourceVersion, ...annotations } };
+    const object = { ...typeMetaOf(resource, this.#form), metadata: { resourceVersion, ...annotations } };
     return encoder.encode(`${JSON.stringify({ type: "BOOKMARK", object })}\n`);
   }
 
@@ -89,16 +71,18 @@ class JsonCodec implements Codec {
   }
 
   #text(resource: ServedResource, object: StoredObject): string {
-    return withTypeMeta(this.#form.kindOf(resource), JSON.stringify(this.#form.project(object)));
+    const sent = this.#form === "whole" ? object : { metadata: object.metadata };
+    return withTypeMeta(typeMetaOf(resource, this.#form), JSON.stringify(sent));
   }
 
+  /** Items of typed lists have no kind. Items of custom resources and metadata lists do. */
   #itemText(resource: ServedResource, object: StoredObject): string {
-    return this.#form.itemsHaveKind(resource) ? this.#text(resource, object) : JSON.stringify(object);
+    return resource.custom || this.#form === "metadata" ? this.#text(resource, object) : JSON.stringify(object);
   }
 }
 
 /** Adds `kind` and `apiVersion` to encoded JSON without copying the object. */
-function withTypeMeta(names: { kind: string; apiVersion: string }, text: string): string {
+function withTypeMeta(names: TypeMeta, text: string): string {
   const head = `{"kind":${JSON.stringify(names.kind)},"apiVersion":${JSON.stringify(names.apiVersion)}`;
   return text === "{}" ? `${head}}` : `${head},${text.slice(1)}`;
 }
@@ -107,8 +91,8 @@ function statusText(status: ApiStatus): string {
   return withTypeMeta({ kind: "Status", apiVersion: "v1" }, JSON.stringify(status));
 }
 
-export const jsonCodec: Codec = new JsonCodec(wholeForm);
-export const jsonMetadataCodec: Codec = new JsonCodec(metadataForm);
+export const jsonCodec: Codec = new JsonCodec("whole");
+export const jsonMetadataCodec: Codec = new JsonCodec("metadata");
 
 const NAMES = { kind: "Table", apiVersion: "meta.k8s.io/v1" };
 

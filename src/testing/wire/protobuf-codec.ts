@@ -4,7 +4,15 @@ import type { Field, Shape } from "../../runtime/kube/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { ChangeType } from "../storage/store.ts";
-import { type Codec, INITIAL_EVENTS_END, ITEMS_PER_PIECE, type ListMeta } from "./codec.ts";
+import {
+  type Codec,
+  type Form,
+  INITIAL_EVENTS_END,
+  ITEMS_PER_PIECE,
+  type ListMeta,
+  type TypeMeta,
+  typeMetaOf,
+} from "./codec.ts";
 import { listMetaShape, metadataOnlyShape, statusShape } from "./shapes.ts";
 
 /** Every encoded object starts with "k8s" and a zero byte. */
@@ -12,26 +20,6 @@ const MAGIC = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 const EMPTY = new Uint8Array();
 /** The empty contentEncoding and contentType that end an Unknown message. */
 const UNKNOWN_TAIL = encode((writer) => startField(startField(writer, 3).string(""), 4).string(""));
-
-interface TypeMeta {
-  readonly kind: string;
-  readonly apiVersion: string;
-}
-
-interface Form {
-  shapeOf(resource: ServedResource): Shape<unknown>;
-  nameOf(resource: ServedResource, list: boolean): TypeMeta;
-}
-
-const wholeForm: Form = {
-  shapeOf: (resource) => resource.shape ?? metadataOnlyShape,
-  nameOf: ({ kind, apiVersion }, list) => ({ kind: list ? `${kind}List` : kind, apiVersion }),
-};
-
-const metadataForm: Form = {
-  shapeOf: () => metadataOnlyShape,
-  nameOf: (_, list) => ({ kind: `PartialObjectMetadata${list ? "List" : ""}`, apiVersion: "meta.k8s.io/v1" }),
-};
 
 /**
  * Encodes the protobuf envelope of Kubernetes: `k8s\0` and an Unknown message. Watch events are WatchEvent messages after a four-byte
@@ -49,12 +37,12 @@ class ProtobufCodec implements Codec {
   }
 
   object(resource: ServedResource, object: StoredObject): Uint8Array {
-    return unknown(this.#form.nameOf(resource, false), this.#form.shapeOf(resource), object);
+    return unknown(typeMetaOf(resource, this.#form), this.#shapeOf(resource), object);
   }
 
   /** The total length comes first, so this encodes all items before it returns the head. Empty pieces let the event loop run. */
   *list(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): Iterable<Uint8Array> {
-    const shape = this.#form.shapeOf(resource);
+    const shape = this.#shapeOf(resource);
     const pieces = [encode((writer) => writeMessage(writer, 1, listMetaShape, meta))];
     for (let from = 0; from < items.length; from += ITEMS_PER_PIECE) {
       const piece = items.slice(from, from + ITEMS_PER_PIECE);
@@ -62,7 +50,7 @@ class ProtobufCodec implements Codec {
       if (from + ITEMS_PER_PIECE < items.length) yield EMPTY;
     }
     const size = pieces.reduce((sum, piece) => sum + piece.length, 0);
-    yield unknownHead(this.#form.nameOf(resource, true), size);
+    yield unknownHead(typeMetaOf(resource, this.#form, "List"), size);
     yield* pieces;
     yield UNKNOWN_TAIL;
   }
@@ -87,10 +75,14 @@ class ProtobufCodec implements Codec {
   status(status: ApiStatus): Uint8Array {
     return unknown({ kind: "Status", apiVersion: "v1" }, statusShape, status);
   }
+
+  #shapeOf({ shape }: ServedResource): Shape<unknown> {
+    return shape && this.#form === "whole" ? shape : metadataOnlyShape;
+  }
 }
 
-export const protobufCodec: Codec = new ProtobufCodec(wholeForm);
-export const protobufMetadataCodec: Codec = new ProtobufCodec(metadataForm);
+export const protobufCodec: Codec = new ProtobufCodec("whole");
+export const protobufMetadataCodec: Codec = new ProtobufCodec("metadata");
 
 function encode(fill: (writer: Writer) => void): Uint8Array {
   const writer = protobuf.Writer.create();
