@@ -2,7 +2,6 @@ import { type Env, type ExchangeRequest, resolveEnv, type Transport } from "../r
 import { InformerSet } from "../runtime/cache/index.ts";
 import { Listener, metricsApp } from "../runtime/server/index.ts";
 import { KubeClient, resources } from "../runtime/kube/index.ts";
-import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { PrometheusMeter } from "../runtime/telemetry/index.ts";
 
 /** A controller in another process, as far as the sidecar can tell: it caches Jobs and exports the version of its cache. */
@@ -41,9 +40,8 @@ export class ExternalController {
     return controller;
   }
 
-  target(name: string): Target {
-    const url = new URL(`${this.#listener.url}/metrics`);
-    return { name, address: url.href, source: new MetricsEndpoint({ url }), scope: "all" };
+  get url(): string {
+    return this.#listener.url;
   }
 
   /** From now on, the cache receives no events. */

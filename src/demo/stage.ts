@@ -54,10 +54,13 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
     closers.push(() => connection.close());
     const external = await ExternalController.start(EXTERNAL, connection.transport, log);
     closers.push(() => external.stop());
-    const runner = await startRunner(connection, log, closers);
+    // Like in a cluster, the sidecar knows the controller of TerraformRuns only through its metrics.
+    const manager = startManager({ controllers: [jobRunner()], cluster: connection, env: { log } });
+    closers.push(() => manager[Symbol.asyncDispose]());
+    const { metrics: runnerMetrics = "", status: runner = "" } = await manager.whenListening();
     const sidecar = new Sidecar({
       cluster: connection,
-      targets: [external.target(EXTERNAL), targetOf(RUNNER, runner.metrics)],
+      targets: [targetOf(EXTERNAL, external.url), targetOf(RUNNER, runnerMetrics)],
       metricsBindAddress: "127.0.0.1:0",
       healthProbeBindAddress: "127.0.0.1:0",
       statusBindAddress: "127.0.0.1:0",
@@ -73,7 +76,7 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
       return running;
     });
     const { metrics = "", health = "", status = "" } = await sidecar.whenListening();
-    const urls = { metrics, health, status, runner: runner.status, runnerMetrics: runner.metrics };
+    const urls = { metrics, health, status, runner, runnerMetrics };
     const startOrders = ordersController(cluster, connection, log);
     return { cluster, kubeconfig, urls, external, startOrders, failed: failed.signal, [Symbol.asyncDispose]: close };
   } catch (error) {
@@ -97,18 +100,6 @@ const SHORT_TIMES = {
   lagBudgetMs: 5_000,
   targetIntervalMs: 500,
 };
-
-/** Runs the controller of TerraformRuns. Like in a cluster, the sidecar knows it only through its metrics. */
-async function startRunner(
-  cluster: Cluster,
-  log: Log,
-  closers: (() => unknown)[],
-): Promise<{ readonly metrics: string; readonly status: string }> {
-  const manager = startManager({ controllers: [jobRunner()], cluster, env: { log } });
-  closers.push(() => manager[Symbol.asyncDispose]());
-  const { metrics = "", status = "" } = await manager.whenListening();
-  return { metrics, status };
-}
 
 function startManager(options: ManagerOptions): Manager {
   const manager = new Manager({
