@@ -271,7 +271,7 @@ function assembleServer(clock: Clock, activity: Activity, options: StateOptions)
       const stream = new WatchStream(setup, {
         clock,
         store,
-        faults: watchFaults,
+        faults: watchFaults.of(setup.resource),
         onClose: (closed) => hub.delete(closed),
       });
       hub.add(stream);

@@ -1,7 +1,7 @@
 import { expired, StatusError } from "../errors.ts";
 import type { ResourceRef, ResourceRegistry } from "../storage/served-resource.ts";
 import type { Store } from "../storage/store.ts";
-import type { WatchFaults, OpenWatches } from "../watching/watch-stream.ts";
+import type { DeliveryFaults, WatchFaults, OpenWatches } from "../watching/watch-stream.ts";
 import type { RequestFault, RequestFaults, RequestMatch } from "./request-faults.ts";
 
 export interface Failure {
@@ -49,15 +49,13 @@ export class FaultControl {
 
   /** Delays the events of a resource type by `ms`. 0 ends the delay and sends waiting events. Lists are not delayed. */
   delay(resource: ResourceRef, ms: number): void {
-    const { resources, watchFaults, hub } = this.#services;
-    const served = resources.require(resource);
-    watchFaults.setDelay(served, ms);
-    for (const stream of hub.of(served)) stream.flush();
+    this.#delivery(resource).delayMs = ms;
+    for (const stream of this.#streams(resource)) stream.flush();
   }
 
   /** Hides the next `count` changes of a resource type from all watches, permanently. Lists show them. */
   dropNext(resource: ResourceRef, count: number): void {
-    this.#services.watchFaults.dropNext(this.#services.resources.require(resource), count);
+    this.#delivery(resource).drops += count;
   }
 
   /** Open watches stay connected but receive nothing: no event, no bookmark, no end. New watches work. */
@@ -89,12 +87,12 @@ export class FaultControl {
   }
 
   withholdBookmarks(resource: ResourceRef, withheld = true): void {
-    this.#services.watchFaults.withholdBookmarks(this.#services.resources.require(resource), withheld);
+    this.#delivery(resource).withholdsBookmarks = withheld;
   }
 
   /** Omits the bookmark after the initial events of new watches (WatchList), as some aggregated APIs do. Informers of client-go then never sync. */
   omitInitialEventsEnd(resource: ResourceRef, omitted = true): void {
-    this.#services.watchFaults.omitInitialEventsEnd(this.#services.resources.require(resource), omitted);
+    this.#delivery(resource).omitsInitialEventsEnd = omitted;
   }
 
   /** Rejects requests before they have an effect. */
@@ -145,6 +143,10 @@ export class FaultControl {
     }
     store.rollback(revision);
     this.breakWatches();
+  }
+
+  #delivery(resource: ResourceRef): DeliveryFaults {
+    return this.#services.watchFaults.of(this.#services.resources.require(resource));
   }
 
   #streams(resource: ResourceRef | undefined): ReturnType<OpenWatches["of"]> {

@@ -24,7 +24,7 @@ export interface WatchSetup {
 interface WatchServices {
   readonly clock: Clock;
   readonly store: Store;
-  readonly faults: WatchFaults;
+  readonly faults: Readonly<DeliveryFaults>;
   /** Called once, when the stream has ended. */
   readonly onClose: (stream: WatchStream) => void;
 }
@@ -74,7 +74,7 @@ export class WatchStream {
       // Encoding 100,000 objects before the first byte would look like a dead watch.
       if (this.#setup.selection.matches(object)) this.#send(at, () => this.#frame("ADDED", object));
     }
-    if (endMark !== undefined && !this.#services.faults.omitsInitialEventsEnd(this.resource)) {
+    if (endMark !== undefined && !this.#services.faults.omitsInitialEventsEnd) {
       const { codec } = this.#setup;
       this.#send(at, codec.bookmark(this.resource, this.#services.store.scale.text(endMark), true));
     }
@@ -135,7 +135,7 @@ export class WatchStream {
   }
 
   #dueTime({ at }: PendingFrame): number {
-    return Math.max(at + this.#setup.replica.lagMs, this.#openedAt) + this.#services.faults.delayMs(this.resource);
+    return Math.max(at + this.#setup.replica.lagMs, this.#openedAt) + this.#services.faults.delayMs;
   }
 
   #deliver(bytes: Chunk | undefined): void {
@@ -184,7 +184,7 @@ export class WatchStream {
   #bookmark(): void {
     const { replica, codec } = this.#setup;
     const { faults, store, clock } = this.#services;
-    if (faults.withholdsBookmarks(this.resource)) return;
+    if (faults.withholdsBookmarks) return;
     const revision = replica.knownRevision(this.resource);
     if (revision <= this.#startedAt) return;
     this.#send(clock.monotonic() - replica.lagMs, codec.bookmark(this.resource, store.scale.text(revision), false));
@@ -240,47 +240,31 @@ export class OpenWatches {
   }
 }
 
-/** Active faults in the event delivery of each resource type. */
+/** Active faults in the event delivery of one resource type. */
+export interface DeliveryFaults {
+  delayMs: number;
+  withholdsBookmarks: boolean;
+  omitsInitialEventsEnd: boolean;
+  /** Number of changes that are still to be dropped. */
+  drops: number;
+}
+
 export class WatchFaults {
-  readonly #delays: Map<string, number> = new Map();
-  readonly #withheld: Set<string> = new Set();
-  readonly #endless: Set<string> = new Set();
-  readonly #drops: Map<string, number> = new Map();
+  readonly #byType: Map<string, DeliveryFaults> = new Map();
 
-  delayMs(resource: ServedResource): number {
-    return this.#delays.get(resource.id) ?? 0;
-  }
-
-  setDelay(resource: ServedResource, ms: number): void {
-    this.#delays.set(resource.id, ms);
-  }
-
-  withholdsBookmarks(resource: ServedResource): boolean {
-    return this.#withheld.has(resource.id);
-  }
-
-  withholdBookmarks(resource: ServedResource, withheld: boolean): void {
-    if (withheld) this.#withheld.add(resource.id);
-    else this.#withheld.delete(resource.id);
-  }
-
-  omitsInitialEventsEnd(resource: ServedResource): boolean {
-    return this.#endless.has(resource.id);
-  }
-
-  omitInitialEventsEnd(resource: ServedResource, omitted: boolean): void {
-    if (omitted) this.#endless.add(resource.id);
-    else this.#endless.delete(resource.id);
-  }
-
-  dropNext(resource: ServedResource, count: number): void {
-    this.#drops.set(resource.id, (this.#drops.get(resource.id) ?? 0) + count);
+  of({ id }: ServedResource): DeliveryFaults {
+    const known = this.#byType.get(id);
+    if (known) return known;
+    const none = { delayMs: 0, withholdsBookmarks: false, omitsInitialEventsEnd: false, drops: 0 };
+    this.#byType.set(id, none);
+    return none;
   }
 
   /** Returns true if the next change must be dropped. */
   consumeDrop(resource: ServedResource): boolean {
-    const left = this.#drops.get(resource.id) ?? 0;
-    if (left > 0) this.#drops.set(resource.id, left - 1);
-    return left > 0;
+    const faults = this.of(resource);
+    const isDropped = faults.drops > 0;
+    if (isDropped) faults.drops -= 1;
+    return isDropped;
   }
 }
