@@ -49,16 +49,16 @@ function qualifiedKind(resource: ServedResource): string {
 const group = (resource: ServedResource): { group?: string } =>
   resource.group === "" ? {} : { group: resource.group };
 
+export function detailsOf(resource: ServedResource, name: string): StatusDetails {
+  return { name, ...group(resource), kind: resource.plural };
+}
+
 export function badRequest(message: string): StatusError {
   return new StatusError(400, "BadRequest", message);
 }
 
 export function notFound(resource: ServedResource, name: string): StatusError {
-  return new StatusError(404, "NotFound", `${resource.id} "${name}" not found`, {
-    name,
-    ...group(resource),
-    kind: resource.plural,
-  });
+  return new StatusError(404, "NotFound", `${resource.id} "${name}" not found`, detailsOf(resource, name));
 }
 
 export function noSuchResource(): StatusError {
@@ -71,13 +71,12 @@ export function methodNotAllowed(): StatusError {
 }
 
 export function alreadyExists(resource: ServedResource, name: string): StatusError {
-  const details = { name, ...group(resource), kind: resource.plural };
-  return new StatusError(409, "AlreadyExists", `${resource.id} "${name}" already exists`, details);
+  return new StatusError(409, "AlreadyExists", `${resource.id} "${name}" already exists`, detailsOf(resource, name));
 }
 
 export function conflict(resource: ServedResource, name: string, why: string): StatusError {
   const message = `Operation cannot be fulfilled on ${resource.id} "${name}": ${why}`;
-  return new StatusError(409, "Conflict", message, { name, ...group(resource), kind: resource.plural });
+  return new StatusError(409, "Conflict", message, detailsOf(resource, name));
 }
 
 export function preconditionFailed(resource: ServedResource, name: string, why: string): StatusError {

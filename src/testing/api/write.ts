@@ -1,5 +1,5 @@
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
-import { badRequest, conflict, invalid, invalidOptions, notFound, StatusError } from "../errors.ts";
+import { badRequest, conflict, detailsOf, invalid, invalidOptions, notFound, StatusError } from "../errors.ts";
 import { changedFields } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
@@ -127,7 +127,7 @@ export function deleteOne(backend: Backend, request: ServerRequest, { resource, 
     return { status: 200, headers, body: codec.object(resource, object) };
   }
   const { name, uid } = object.metadata;
-  const details = { name, ...(resource.group && { group: resource.group }), kind: resource.plural, uid };
+  const details = { ...detailsOf(resource, name), uid };
   return { status: 200, headers, body: codec.status({ metadata: {}, status: "Success", details }) };
 }
 
@@ -177,9 +177,7 @@ function requireNamespace(
   const own = (draft["metadata"] as { name?: string } | undefined)?.name ?? "";
   const why = `unable to create new content in namespace ${name} because it is being terminated`;
   throw new StatusError(403, "Forbidden", `${resource.id} "${own}" is forbidden: ${why}`, {
-    name: own,
-    ...(resource.group && { group: resource.group }),
-    kind: resource.plural,
+    ...detailsOf(resource, own),
     causes: [
       { reason: "NamespaceTerminating", message: `namespace ${name} is being terminated`, field: "metadata.namespace" },
     ],

@@ -1,11 +1,11 @@
 import type { Clock } from "../../runtime/base/index.ts";
 import { keyOf, type OwnerReference } from "../../runtime/kube/index.ts";
-import type { DeleteOptions, ObjectDeleter } from "./object-deleter.ts";
+import { type DeleteOptions, FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
 import type { ResourceRegistry, ServedResource, StoredObject } from "./served-resource.ts";
 import type { Change, Store } from "./store.ts";
 
-interface Services {
+export interface Storage {
   readonly clock: Clock;
   readonly store: Store;
   readonly resources: ResourceRegistry;
@@ -19,8 +19,6 @@ interface Item {
   readonly key: string;
 }
 
-const ORPHAN = "orphan";
-const FOREGROUND = "foregroundDeletion";
 const BY: { fieldManager: string; trusted: true } = { fieldManager: "garbage-collector", trusted: true };
 
 /**
@@ -28,18 +26,18 @@ const BY: { fieldManager: string; trusted: true } = { fieldManager: "garbage-col
  * kube-controller-manager does (https://kubernetes.io/docs/concepts/architecture/garbage-collection/). Runs in a timer after each change.
  * Assumes that owners of unknown resource types exist.
  */
-export function collectGarbage(services: Services): void {
+export function collectGarbage(services: Storage): void {
   void new GarbageCollector(services);
 }
 
 class GarbageCollector {
-  readonly #services: Services;
+  readonly #services: Storage;
   /** Dependents by the UID of their owner. */
   readonly #dependents: Map<string, Map<string, Item>> = new Map();
   readonly #waiting: Map<string, Item> = new Map();
   #scheduled = false;
 
-  constructor(services: Services) {
+  constructor(services: Storage) {
     this.#services = services;
     services.store.onChange((change) => this.#notice(change));
     services.store.onRollback(() => this.#index());
@@ -195,16 +193,16 @@ function awaitsCollector({ metadata }: StoredObject): boolean {
  * Deletes the objects in a terminating namespace and then the namespace, as the namespace controller does. Runs in a timer after each
  * change.
  */
-export function cleanNamespaces(services: Services): void {
+export function cleanNamespaces(services: Storage): void {
   void new NamespaceCleaner(services);
 }
 
 class NamespaceCleaner {
-  readonly #services: Services;
+  readonly #services: Storage;
   readonly #terminating: Set<string> = new Set();
   #scheduled = false;
 
-  constructor(services: Services) {
+  constructor(services: Storage) {
     this.#services = services;
     services.store.onChange((change) => this.#notice(change));
   }

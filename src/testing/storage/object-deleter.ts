@@ -18,8 +18,8 @@ export interface Deleted {
   readonly gone: boolean;
 }
 
-const ORPHAN = "orphan";
-const FOREGROUND = "foregroundDeletion";
+export const ORPHAN = "orphan";
+export const FOREGROUND = "foregroundDeletion";
 
 /**
  * Deletes objects as the API server's registry does: preconditions, finalizers for propagation, grace periods, then removal
