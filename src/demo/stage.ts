@@ -85,7 +85,7 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
   }
 }
 
-function targetOf(name: string, url: string): Target {
+export function targetOf(name: string, url: string): Target {
   const metrics = new URL(`${url}/metrics`);
   return { name, address: metrics.href, source: new MetricsEndpoint({ url: metrics }), scope: "all" };
 }

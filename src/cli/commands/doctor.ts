@@ -14,7 +14,7 @@ import { styled, type Terminal } from "../terminal.ts";
 
 const TIMEOUT_MS = 30_000;
 
-const sharedFlags = pickFlags(runFlags, [
+const RUN_FLAGS = [
   "kubeconfig",
   "context",
   "namespaces",
@@ -24,15 +24,15 @@ const sharedFlags = pickFlags(runFlags, [
   "metricsBindAddress",
   "metricsSecure",
   "statusBindAddress",
-]);
+] as const;
 
-type DoctorSettings = Pick<RunSettings, keyof typeof sharedFlags> &
+type DoctorSettings = Pick<RunSettings, (typeof RUN_FLAGS)[number]> &
   TargetSettings &
   PrometheusSettings &
   OutputSettings;
 
 export const command: Command<DoctorSettings> = {
-  flags: { ...sharedFlags, ...targetFlags, ...prometheusFlags, ...outputFlags },
+  flags: { ...pickFlags(runFlags, RUN_FLAGS), ...targetFlags, ...prometheusFlags, ...outputFlags },
   fileFlags: runFlags,
   examples: ["stalewatch doctor --namespace shop --watch-resource apps/v1/deployments"],
   async run(settings, { terminal, signal }) {

@@ -2,6 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { noopLog } from "../../../src/runtime/base/index.ts";
 import { ExternalController } from "../../../src/demo/external-controller.ts";
+import { targetOf } from "../../../src/demo/stage.ts";
 import { loadCluster } from "../../../src/index.ts";
 import { Kubelet, type PodStep, RealCluster, Sidecar } from "../harness/index.ts";
 import { forEach, jobNames, jobSpec } from "../jobs.ts";
@@ -81,7 +82,7 @@ export class PageCluster implements AsyncDisposable {
     const controller = await ExternalController.start("billing", transport, noopLog);
     this.#stack.defer(() => controller.stop());
     controller.pause();
-    return { name: "billing", url: controller.target("billing").address, scope: "all" };
+    return { name: "billing", url: targetOf("billing", controller.url).address, scope: "all" };
   }
 
   /** Returns the address of the page. */
