@@ -1,5 +1,7 @@
+import { parseJson } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
-import { badRequest, expired, notFound, StatusError, tooLargeVersion } from "../errors.ts";
+import { badRequest, expired, notFound, type StatusError, tooLargeVersion } from "../errors.ts";
+import { fieldsOf } from "../resources/fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { Store } from "../storage/store.ts";
 import type { Replica } from "../watching/replica.ts";
@@ -144,12 +146,8 @@ const TOKEN_TOO_OLD =
   "first chunk was returned and now may show up in the list.";
 
 function decodeToken(token: string): { rv: string; start: string } {
-  try {
-    const { v, rv, start } = JSON.parse(Buffer.from(token, "base64url").toString()) as Record<string, unknown>;
-    if (v === TOKEN_FORMAT && typeof rv === "string" && typeof start === "string") return { rv, start };
-  } catch {
-    // Invalid JSON gets the same error as any other invalid token.
-  }
+  const { v, rv, start } = fieldsOf(parseJson(Buffer.from(token, "base64url").toString()));
+  if (v === TOKEN_FORMAT && typeof rv === "string" && typeof start === "string") return { rv, start };
   throw badRequest("invalid continue token: continue key is not valid");
 }
 
@@ -208,14 +206,8 @@ async function fromPresentState(
   let failure: StatusError | undefined;
   let read = 0;
   if (asked === "") read = await consistentRevision(store, replica, resource);
-  else if (asked !== "0") {
-    failure = await waitForVersion(store, replica, asked, wanted).then(
-      () => undefined,
-      (error: unknown) => {
-        if (error instanceof StatusError) return error;
-        throw error;
-      },
-    );
+  else if (asked !== "0" && !(await replica.catchUp(wanted))) {
+    failure = tooLargeVersion(asked, store.scale.text(replica.horizon));
   }
   const stream = services.openWatch(setup);
   if (failure) {

@@ -44,9 +44,8 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
 function answer(backend: Backend, request: ServerRequest, target: Target): Promise<ServerResponse> | ServerResponse {
   switch (target.verb) {
     case "list":
-      return answerList(backend, request, target);
     case "watch":
-      return answerWatch(backend, request, target);
+      return readCollection(backend, request, target);
     case "get":
       return readOne(backend, request, target);
     case "delete":
@@ -58,37 +57,22 @@ function answer(backend: Backend, request: ServerRequest, target: Target): Promi
   }
 }
 
-async function answerList(
+async function readCollection(
   backend: Backend,
   request: ServerRequest,
-  { resource, path }: Target,
+  { resource, path, verb }: Target,
 ): Promise<ServerResponse> {
+  const { namespace, query } = path;
   const codec = negotiate(request.headers["accept"], resource, backend.clock);
-  const options = readOptions(path.query, false);
-  const selection = selectionOf(resource, path.namespace, path.query);
-  const { meta, items } = await list(backend.store, request.replica, {
-    resource,
-    namespace: path.namespace,
-    selection,
-    options,
-  });
-  return {
-    status: 200,
-    headers: { "content-type": codec.contentType },
-    body: streamPieces(codec.list(resource, meta, items), () => backend.noteActivity()),
-  };
-}
-
-async function answerWatch(
-  backend: Backend,
-  request: ServerRequest,
-  { resource, path }: Target,
-): Promise<ServerResponse> {
-  const codec = negotiate(request.headers["accept"], resource, backend.clock);
-  const options = readOptions(path.query, true);
-  const selection = selectionOf(resource, path.namespace, path.query);
-  const stream = await watch(backend, request.replica, { resource, selection, options, codec });
-  return { status: 200, headers: { "content-type": codec.streamContentType }, body: stream.body };
+  const options = readOptions(query, verb === "watch");
+  const selection = selectionOf(resource, namespace, query);
+  if (verb === "watch") {
+    const stream = await watch(backend, request.replica, { resource, selection, options, codec });
+    return { status: 200, headers: { "content-type": codec.streamContentType }, body: stream.body };
+  }
+  const { meta, items } = await list(backend.store, request.replica, { resource, namespace, selection, options });
+  const body = streamPieces(codec.list(resource, meta, items), () => backend.noteActivity());
+  return { status: 200, headers: { "content-type": codec.contentType }, body };
 }
 
 /** Answers requests for reviews, discovery, health and version, and 404 for all others. */
