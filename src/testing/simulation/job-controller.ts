@@ -39,8 +39,8 @@ export function syncJob(cluster: EmbeddedCluster, key: string, outcomeOf: (job: 
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-function hasCondition({ conditions = [] }: JobStatus, type: string, wanted = "True"): boolean {
-  return conditions.some((condition) => condition.type === type && condition.status === wanted);
+function hasCondition({ conditions = [] }: Pick<JobStatus, "conditions">, type: string): boolean {
+  return conditions.some((condition) => condition.type === type && condition.status === "True");
 }
 
 function podsOf(cluster: EmbeddedCluster, { metadata: { uid } }: Job): Pod[] {
@@ -212,12 +212,10 @@ function countPods(pods: readonly Pod[]): PodCount {
   return {
     active,
     terminating: pods.filter((pod) => !isFinishedPod(pod) && pod.metadata.deletionTimestamp).length,
-    ready: active.filter((pod) => pod.status.conditions?.some(isReady)).length,
+    ready: active.filter((pod) => hasCondition(pod.status, "Ready")).length,
     uncounted: pods.filter((pod) => isFinishedPod(pod) && pod.metadata.finalizers?.includes(TRACKING_FINALIZER)),
   };
 }
-
-const isReady = ({ type, status }: { type: string; status: string }): boolean => type === "Ready" && status === "True";
 
 /** Keeps a finished pod until the Job has counted it (KEP-2307). */
 const TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";

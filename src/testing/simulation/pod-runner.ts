@@ -14,6 +14,13 @@ const STOP_MS = 200;
 const PULL_FAILED_MS = 1_000;
 const PULL_RETRY_MS = 9_000;
 
+type ConditionRow = readonly [type: string, status: string, reason?: string, message?: string];
+
+const INITIALIZED: readonly ConditionRow[] = [
+  ["PodScheduled", "True"],
+  ["Initialized", "True"],
+];
+
 /** Simulates the scheduler and the kubelet: moves each pod through its phases and writes the status and Events that they would write. */
 export class PodRunner {
   readonly #cluster: EmbeddedCluster;
@@ -50,11 +57,7 @@ export class PodRunner {
     this.#cluster.objects.patch(resources.pods, pod.metadata, { spec: { nodeName: NODE } });
     this.#setStatus(pod, {
       startTime: this.#now(),
-      conditions: this.#conditions([
-        ["PodScheduled", "True"],
-        ["Initialized", "True"],
-        ["Ready", "False", "ContainersNotReady"],
-      ]),
+      conditions: this.#conditions([...INITIALIZED, ["Ready", "False", "ContainersNotReady"]]),
       containerStatuses: this.#containers(pod, { waiting: { reason: "ContainerCreating" } }, false),
     });
     const message = `Successfully assigned ${keyOf(pod.metadata)} to ${NODE}`;
@@ -67,11 +70,7 @@ export class PodRunner {
     if (outcome.end === "image-pull-fails") return this.#failToPull(pod, "ErrImagePull");
     this.#setStatus(pod, {
       phase: "Running",
-      conditions: this.#conditions([
-        ["PodScheduled", "True"],
-        ["Initialized", "True"],
-        ["Ready", "True"],
-      ]),
+      conditions: this.#conditions([...INITIALIZED, ["Ready", "True"]]),
       containerStatuses: this.#containers(pod, { running: { startedAt: this.#now() } }, true),
     });
     this.#event("kubelet", pod, "Normal", "Started", "Container started");
@@ -86,11 +85,13 @@ export class PodRunner {
     const error = `image "${image}" not found`;
     const message = reason === "ErrImagePull" ? error : `Back-off pulling image "${image}": ErrImagePull: ${error}`;
     this.#setStatus(pod, { containerStatuses: this.#containers(pod, { waiting: { reason, message } }, false) });
-    if (reason === "ErrImagePull") this.#event("kubelet", pod, "Warning", "Failed", `Failed to pull image "${image}"`);
-    else this.#event("kubelet", pod, "Normal", "BackOff", message);
     if (reason === "ErrImagePull") {
+      this.#event("kubelet", pod, "Warning", "Failed", `Failed to pull image "${image}"`);
       this.#later(pod, PULL_FAILED_MS, (current) => this.#failToPull(current, "ImagePullBackOff"));
-    } else this.#later(pod, PULL_RETRY_MS, (current) => this.#start(current)); // the outcome may have changed
+    } else {
+      this.#event("kubelet", pod, "Normal", "BackOff", message);
+      this.#later(pod, PULL_RETRY_MS, (current) => this.#start(current)); // the outcome may have changed
+    }
   }
 
   #finish(pod: Pod, exitCode: number): void {
@@ -99,11 +100,7 @@ export class PodRunner {
     const terminated = { exitCode, reason, finishedAt: this.#now(), ...(startedAt && { startedAt }) };
     this.#setStatus(pod, {
       phase: exitCode === 0 ? "Succeeded" : "Failed",
-      conditions: this.#conditions([
-        ["PodScheduled", "True"],
-        ["Initialized", "True"],
-        ["Ready", "False", exitCode === 0 ? "PodCompleted" : "PodFailed"],
-      ]),
+      conditions: this.#conditions([...INITIALIZED, ["Ready", "False", exitCode === 0 ? "PodCompleted" : "PodFailed"]]),
       containerStatuses: this.#containers(pod, { terminated }, false),
     });
   }
@@ -118,7 +115,7 @@ export class PodRunner {
     return (pod.spec.containers ?? []).map(({ name }) => ({ name, state, ready, restartCount: 0, lastState: {} }));
   }
 
-  #conditions(rows: readonly [type: string, status: string, reason?: string, message?: string][]): Condition[] {
+  #conditions(rows: readonly ConditionRow[]): Condition[] {
     const lastTransitionTime = this.#now();
     return rows.map(([type, status, reason, message]) => {
       return { type, status, lastTransitionTime, ...(reason && { reason }), ...(message && { message }) };
