@@ -49,7 +49,7 @@ beforeAll(() => {
   return () => rmSync(cwd, { recursive: true });
 });
 
-test.each(cases)("the linter's verdict if %s", (_what, file, _source, rule?: string) => {
+test.each(cases)("what the linter reports if %s", (_what, file, _source, rule?: string) => {
   const broken = diagnostics.filter(({ filename }) => filename === file).map(({ code }) => code);
   expect(broken).toEqual(rule ? [rule] : []);
 });

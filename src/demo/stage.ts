@@ -161,7 +161,7 @@ const terraformRuns = defineResource({
   resource: "terraformruns",
 });
 
-/** Creates one Job per run. Nothing but the cache tells it that the Job exists. */
+/** Creates one Job per run. Only its cache shows that the Job exists. */
 function jobRunner(): ManagedController {
   const containers = [{ name: "main", image: "registry.example.com/terraform:v1" }];
   return new Controller(RUNNER, {

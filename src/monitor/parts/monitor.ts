@@ -15,7 +15,7 @@ import { TargetsPart } from "./targets.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
 /** To add a part with its metrics, routes and sections, add it here. */
-const PARTS: readonly PartType[] = [JobsPart, WatchedResources, TargetsPart, CachesPart, DelaysPart, CronJobsPart];
+const PARTS: readonly PartType[] = [TargetsPart, JobsPart, WatchedResources, CachesPart, CronJobsPart, DelaysPart];
 
 /** All metric families. */
 export const catalog: readonly MetricDefinition[] = [

@@ -1,4 +1,4 @@
-/** Holds up to `burst` tokens, and gains one every `tokenMs`. Starts full. `now` is a monotonic time. */
+/** Contains at most `burst` tokens, and gains one every `tokenMs`. Starts full. `now` is a monotonic time. */
 export class TokenBucket {
   readonly #tokenMs: number;
   readonly #burst: number;

@@ -76,7 +76,7 @@ export class Connections {
     if (!connection) return;
     connection.socket = request.socket;
     if (connection.next) {
-      // Closing does not stop Node from parsing the rest of these bytes, which takes 30 ms for 1,600 requests. Zeros are no requests.
+      // Closing does not stop Node from parsing the rest of these bytes, which takes 30 ms for 1,600 requests. Zeros do not parse.
       this.#received?.fill(0);
       return this.#close(id, "too many pipelined requests");
     }

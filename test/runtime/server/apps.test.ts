@@ -274,7 +274,7 @@ describe("/api/v1", () => {
     ["?all", true],
     ["?all=true", true],
     ["?all=false", false],
-  ])("passes %j to the route of a part", async (query, all) => {
+  ])("gives %j to the route of a part", async (query, all) => {
     const app = statusApp(statusOf(nothing, testEnv(), { jobs: (passed) => passed }), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/jobs${query}`);
     expect(JSON.parse(answer.text)).toEqual({ at: "2026-01-02T03:04:05.000Z", limit: 500, all });

@@ -4,7 +4,7 @@ import { command, type Content, html, type Html } from "../html.ts";
 import type { Section } from "../layout.ts";
 import { matches, type Page, section } from "../view.ts";
 
-/** Shows the advice for the controllers of this process that pass the filter. */
+/** Shows the advice for the selected controllers of this process. */
 export function syncPeriodSection(isShown: (advice: Recommendation) => boolean): Section {
   return { place: "narrow", render: (page) => renderAdvice(page, page.state.syncPeriods.filter(isShown)) };
 }

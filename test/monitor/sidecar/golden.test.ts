@@ -3,7 +3,7 @@ import type { LabelValues, MetricDefinition, SpanContext } from "../../../src/ru
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { catalog } from "../../../src/monitor/parts/index.ts";
 import { promtool, promtoolMissing } from "../../monitor/mixin/promtool.ts";
-import { ManualClock } from "./manual-clock.ts";
+import { ManualClock } from "../../runtime/telemetry/manual-clock.ts";
 
 const span: SpanContext = { traceId: "0af7651916cd43dd8448eb211c80319c", spanId: "b7ad6b7169203331", traceFlags: 1 };
 
