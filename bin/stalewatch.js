@@ -22,6 +22,7 @@ module.enableCompileCache?.(); // halves the startup time
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));
 
+/** docs/benchmarks.md shows the gain of each flag. */
 function configureV8(command) {
   // Node's precompiled code is valid only with the default flags.
   for (const name of ["child_process", "crypto", "https", "zlib"]) builtIn(`node:${name}`);
@@ -31,10 +32,4 @@ function configureV8(command) {
   if (command !== "run") return;
   // The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
   setFlagsFromString("--semi-space-growth-factor=1");
-  // Waking other threads costs more than collecting so little.
-  setFlagsFromString("--no-parallel-scavenge");
-  // A full collection visits every cached object. In a small container, V8 would start one after each 10 % of growth.
-  setFlagsFromString("--heap-growing-percent=20");
-  // After the first lists, V8 would treat everything that the same code creates as long-lived.
-  setFlagsFromString("--no-allocation-site-pretenuring");
 }
