@@ -1,6 +1,6 @@
 import { captfOwners } from "../../src/monitor/objects/index.ts";
 import {
-  checks,
+  allChecks,
   cronJobOrder,
   jobOrder,
   leaseOrder,
@@ -16,12 +16,12 @@ export function checksDoc(): string {
   const [owner] = captfOwners;
   return `# Checks
 
-Stalewatch finds stuck Jobs, CronJobs and owners of Jobs with these checks. \`stalewatch explain image-pull\` prints the same description. This page
+Stalewatch finds stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer, with these checks. \`stalewatch explain image-pull\` prints the same description. This page
 is generated from the code: run \`npm run generate\`.
 
 | Check | Problem |
 |---|---|
-${checks.map(({ id, description }) => `| [\`${id}\`](#${id}) | ${description} |`).join("\n")}
+${allChecks.map(({ id, description }) => `| [\`${id}\`](#${id}) | ${description} |`).join("\n")}
 
 ## Severity
 
@@ -46,7 +46,7 @@ ${orderOf("CronJob", cronJobOrder)}
 ${orderOf("Lease", leaseOrder)}
 ${owner ? orderOf("Owner", ownerOrder(owner)) : ""}
 ${orderOf("Kueue Workload", workloadOrder)}
-${checks.map(renderCheckInfo).join("\n")}`;
+${allChecks.map(renderCheckInfo).join("\n")}`;
 }
 
 function orderOf(

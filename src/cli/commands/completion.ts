@@ -1,4 +1,4 @@
-import { checks } from "../../monitor/checks/index.ts";
+import { allChecks } from "../../monitor/checks/index.ts";
 import { alerts } from "../../monitor/mixin/index.ts";
 import type { Command, CommandEntry } from "./definition.ts";
 import { EXIT, unknownName } from "../errors.ts";
@@ -23,7 +23,7 @@ const SHELLS: ReadonlyMap<string, (commands: readonly Words[]) => string> = new 
 ]);
 
 const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
-  explain: [...checks.map(({ id }) => id), ...alerts.map(({ name }) => name)],
+  explain: [...allChecks.map(({ id }) => id), ...alerts.map(({ name }) => name)],
   completion: [...SHELLS.keys()],
 };
 

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { type CheckInfo, checks, renderCheckInfo } from "../../monitor/checks/index.ts";
+import { allChecks, type CheckInfo, renderCheckInfo } from "../../monitor/checks/index.ts";
 import { renamedCheck } from "../../monitor/evaluation/index.ts";
 import { alerts as alertRules, ruleFile } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
@@ -34,11 +34,11 @@ interface Explanation {
 const alerts: readonly string[] = alertRules.map(({ name }) => name);
 
 function listAll(): Explanation {
-  const text = `${checkTable(checks)}\n${renderTable(
+  const text = `${checkTable(allChecks)}\n${renderTable(
     ["ALERT"],
     alerts.map((alert) => [alert]),
   )}`;
-  return { result: { checks: checks.map(({ id }) => id), alerts }, text };
+  return { result: { checks: allChecks.map(({ id }) => id), alerts }, text };
 }
 
 function checkTable(listed: readonly CheckInfo[]): string {
@@ -50,9 +50,9 @@ function checkTable(listed: readonly CheckInfo[]): string {
 
 async function explain(typed: string): Promise<Explanation> {
   const isTyped = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
-  const check = checks.find(({ id }) => isTyped(id));
+  const check = allChecks.find(({ id }) => isTyped(id));
   if (check) return { result: checkView(check), text: renderCheckInfo(check) };
-  const withReason = checks.filter((other) => reasonsOf(other).some(isTyped));
+  const withReason = allChecks.filter((other) => reasonsOf(other).some(isTyped));
   const [first, ...others] = withReason;
   if (first) {
     const text = `${checkTable(withReason)}\nRun stalewatch explain CHECK for details.\n`;
@@ -60,7 +60,7 @@ async function explain(typed: string): Promise<Explanation> {
   }
   const alert = alerts.find(isTyped);
   if (alert !== undefined) return await explainAlert(alert);
-  const names = [...new Set([...checks.flatMap((other) => [other.id, ...reasonsOf(other)]), ...alerts])];
+  const names = [...new Set([...allChecks.flatMap((other) => [other.id, ...reasonsOf(other)]), ...alerts])];
   throw unknownName("unknown check, reason or alert", typed, names, "run stalewatch explain to list all");
 }
 

@@ -1,5 +1,5 @@
 import { oneLine, parseDuration } from "../../runtime/base/index.ts";
-import { checks } from "../../monitor/checks/index.ts";
+import { allChecks } from "../../monitor/checks/index.ts";
 import { renamedCheck } from "../../monitor/evaluation/index.ts";
 import type { ThresholdRule, ThresholdRules } from "../../monitor/findings/index.ts";
 import { parseLabelSelector } from "../../runtime/kube/index.ts";
@@ -62,7 +62,7 @@ function checkOf(entry: Entry, onDeprecated: OnDeprecated): string {
   const typed = underDeprecatedKey ?? entry.required("check");
   const id = renamedCheck(typed) ?? typed;
   if (id !== typed) onDeprecated(typed, id);
-  const ids = checks.map((check) => check.id);
+  const ids = allChecks.map((check) => check.id);
   if (ids.includes(id)) return id;
   throw unknownName(`${entry.where}: unknown check`, id, ids, "run stalewatch explain to list all checks");
 }

@@ -7,7 +7,9 @@ export { imagePull } from "./image-pull.ts";
 export { initContainer } from "./init-container.ts";
 export { jobFailed } from "./job-failed.ts";
 export { noProgress } from "./no-progress.ts";
+export { noAnswer, writeLoop } from "./controller-checks.ts";
 export {
+  allChecks,
   checks,
   cronJobOrder,
   jobOrder,

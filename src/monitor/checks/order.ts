@@ -9,6 +9,7 @@ import {
   type Pod,
   resources,
 } from "../../runtime/kube/index.ts";
+import { noAnswer, writeLoop } from "./controller-checks.ts";
 import type { CheckInfo, Stage } from "./definition.ts";
 import { admissionDenied } from "./admission-denied.ts";
 import { containerConfig } from "./container-config.ts";
@@ -245,4 +246,9 @@ const all: readonly CheckInfo[] = [
 /** Describes every check once, although some apply to several resource types. Sorted by id. */
 export const checks: readonly CheckInfo[] = [...new Map(all.map((check) => [check.id, check])).values()].toSorted(
   (a, b) => compareText(a.id, b.id),
+);
+
+/** Also the checks of controllers. Thresholds and silences can name each of them. */
+export const allChecks: readonly CheckInfo[] = [...checks, noAnswer, writeLoop].toSorted((a, b) =>
+  compareText(a.id, b.id),
 );

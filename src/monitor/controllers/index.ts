@@ -1,4 +1,15 @@
-// controllers/: how long controllers take to answer changes.
-// Start with delays.ts.
-export { type DelayAnswer, Delays, OBSERVED_GENERATION } from "./delays.ts";
-export { delayMetrics } from "./metrics.ts";
+// controllers/: which controllers have stopped answering, and how long the others take (docs/controllers.md).
+// Start with profiles/profile.ts, then waits/waits.ts and assess.ts. controllers.ts joins them, and watched-controllers.ts feeds it.
+export { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
+export { Controllers } from "./controllers.ts";
+export { type DelayAnswer, Delays } from "./delays/delays.ts";
+export { explainedCauses } from "./explained-causes.ts";
+export { JobActivity, type JobSources } from "./job-controllers.ts";
+export { controllerMetrics } from "./metrics.ts";
+export { builtInProfiles, frameworks } from "./profiles/built-in.ts";
+export type { Digest } from "./profiles/digest.ts";
+export type { Profile } from "./profiles/profile.ts";
+export { allProfiles, checkProfile, profiledType, type ProfiledType, profileFor } from "./profiles/profiled-type.ts";
+export type { Surroundings } from "./program.ts";
+export { publishControllers } from "./publish.ts";
+export { WatchedControllers } from "./watched-controllers.ts";

@@ -1,4 +1,6 @@
 import type { MetricDefinition } from "../../runtime/base/index.ts";
+import { noAnswer, writeLoop } from "../checks/index.ts";
+import { CONTROLLER_CAUSES, CONTROLLER_STATUSES } from "./answer.ts";
 
 const buckets = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600];
 
@@ -38,9 +40,81 @@ export const cronJobScheduleDelaySeconds: MetricDefinition<never> = {
   stability: "ALPHA",
 };
 
-export const delayMetrics: readonly MetricDefinition[] = [
+export const controllerStatus: MetricDefinition<"controller" | "program" | "status"> = {
+  name: "stalewatch_controller_status",
+  type: "gauge",
+  help: "1 for the controller's current status, 0 for all other statuses.",
+  labels: { controller: "open", program: "open", status: CONTROLLER_STATUSES },
+  stability: "ALPHA",
+};
+
+export const waitingObjects: MetricDefinition<"controller"> = {
+  name: "stalewatch_controller_waiting_objects",
+  type: "gauge",
+  help: "Number of objects that wait for the controller's answer.",
+  labels: { controller: "open" },
+  stability: "ALPHA",
+};
+
+export const oldestWait: MetricDefinition<"controller"> = {
+  name: "stalewatch_controller_waiting_since_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time by which the oldest waiting object had begun to wait. Absent if none waits.",
+  labels: { controller: "open" },
+  stability: "ALPHA",
+};
+
+const findingLabels = { controller: "open", program: "open", check: [noAnswer.id, writeLoop.id] } as const;
+
+export const findingSince: MetricDefinition<"controller" | "program" | "check" | "severity" | "cause" | "caused_by"> = {
+  name: "stalewatch_controller_finding_since_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which the controller's problem began. Present only while it has a finding that is not silenced.",
+  labels: {
+    ...findingLabels,
+    severity: ["info", "warning", "critical"],
+    cause: ["", ...CONTROLLER_CAUSES],
+    caused_by: "open",
+  },
+  stability: "ALPHA",
+};
+
+export const findingInfo: MetricDefinition<"controller" | "program" | "check" | "message"> = {
+  name: "stalewatch_controller_finding_info",
+  type: "gauge",
+  help: "Always 1. The message describes the controller's finding.",
+  labels: { ...findingLabels, message: "open" },
+  stability: "ALPHA",
+};
+
+export const responseSeconds: MetricDefinition<"controller"> = {
+  name: "stalewatch_controller_response_seconds",
+  type: "histogram",
+  help: "Time from a change, creation or deletion of an object until its controller answered (upper bound).",
+  labels: { controller: "open" },
+  buckets: buckets.slice(2),
+  stability: "ALPHA",
+};
+
+export const runLatenessSeconds: MetricDefinition<"controller" | "interval"> = {
+  name: "stalewatch_controller_run_lateness_seconds",
+  type: "histogram",
+  help: "Time from when a run of an object was due by its own interval until it happened (upper bound).",
+  labels: { controller: "open", interval: "open" },
+  buckets: buckets.slice(2),
+  stability: "ALPHA",
+};
+
+export const controllerMetrics: readonly MetricDefinition[] = [
   observedGenerationDelaySeconds,
   jobStartDelaySeconds,
   jobCompletionDelaySeconds,
   cronJobScheduleDelaySeconds,
+  controllerStatus,
+  waitingObjects,
+  oldestWait,
+  findingSince,
+  findingInfo,
+  responseSeconds,
+  runLatenessSeconds,
 ];

@@ -18,7 +18,7 @@ import {
   isDeleting,
   isRunOfCronJob,
 } from "../objects/index.ts";
-import { type Check, checks as allChecks, type Stage } from "../checks/index.ts";
+import { allChecks, type Check, type Stage } from "../checks/index.ts";
 import { renamedCheck } from "./deprecated.ts";
 import {
   ageSeconds,
@@ -206,7 +206,7 @@ interface Silence {
 }
 
 /** A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
-function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
+export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
   const remarks: string[] = [];
   let untilMs: number | undefined;
   for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {

@@ -5,7 +5,7 @@ export { EvaluationControllers } from "./controllers.ts";
 export { affectsOthers } from "./dependencies.ts";
 export { renamedCheck } from "./deprecated.ts";
 export { evaluateCluster, listCluster } from "./evaluate-cluster.ts";
-export { evaluateObject, type Evaluation } from "./evaluate-object.ts";
+export { evaluateObject, type Evaluation, silenceOf } from "./evaluate-object.ts";
 export type { CheckOptions } from "./evaluator.ts";
 export { FindingLog } from "./finding-log.ts";
 export { asCacheOf, handleEvents, skipUndecodable } from "./followed-caches.ts";
@@ -13,7 +13,7 @@ export { LookupReader } from "./lookups.ts";
 export { jobsMetrics, stuckSince } from "./metrics.ts";
 export type { ObservedState } from "./observed-states.ts";
 export { type AnswerOptions, type Change, type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
-export { causeLabel, Findings } from "./open-findings.ts";
+export { causeLabel, Findings, messageLabel } from "./open-findings.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { SavedStates } from "./saved-states.ts";
 export {
@@ -24,4 +24,4 @@ export {
   recordedTypes,
   requiredTypes,
 } from "./types.ts";
-export { isUndecodable, lacksPods, type Unread, unreadIn, unreadOfCronJobs, UnreadParts } from "./unread.ts";
+export { isUndecodable, lacksPods, pluralOf, type Unread, unreadIn, unreadOfCronJobs, UnreadParts } from "./unread.ts";

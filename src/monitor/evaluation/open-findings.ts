@@ -71,6 +71,12 @@ export class Findings {
       .map((finding) => (now === undefined ? finding : aged(finding, now)));
   }
 
+  /** Lists those that match in any order, including pending ones. */
+  filter(matches: (finding: Finding) => boolean, now: number): readonly Finding[] {
+    this.#linkCauses();
+    return [...this.#all].filter(matches).map((finding) => aged(finding, now));
+  }
+
   /** Objects are evaluated in any order, so findings are linked only when they are read. */
   #linkCauses(): void {
     if (this.#areCausesLinked) return;
@@ -103,7 +109,7 @@ export class Findings {
     if (by === -1) this.#since[state].remove(labels);
     else if (finding.since !== null) this.#since[state].labels(labels).set(Date.parse(finding.since) / 1_000);
     if (finding.severity === "info" || finding.causedBy) return;
-    const info = { ...labels, message: shortened(labelText(finding.message), MAX_MESSAGE_LENGTH) };
+    const info = { ...labels, message: messageLabel(finding.message) };
     if (by === -1) this.#info.remove(info);
     else this.#info.labels(info).set(1);
   }
@@ -119,6 +125,10 @@ const MAX_MESSAGE_LENGTH = 200;
 /** Labels end up in chat messages, where angle brackets create links and mentions. */
 function labelText(text: string): string {
   return oneLine(text).replaceAll("<", "(").replaceAll(">", ")");
+}
+
+export function messageLabel(message: string): string {
+  return shortened(labelText(message), MAX_MESSAGE_LENGTH);
 }
 
 /** Returns a cause as metrics and alerts have it. */

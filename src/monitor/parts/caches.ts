@@ -14,7 +14,7 @@ import { publishSyncPeriods } from "../../runtime/tuning/index.ts";
 import { lagView } from "../status/index.ts";
 import { cacheChecks } from "./cache-health.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
-import { DelaysPart } from "./delays.ts";
+import { ControllersPart } from "./controllers.ts";
 import { JobsPart } from "./jobs.ts";
 import { LagHistory } from "./lag-history.ts";
 import { TargetsPart } from "./targets.ts";
@@ -35,7 +35,7 @@ export class CachesPart implements MonitorPart {
     this.sources = {
       ...workSources(controllers, clock),
       caches: () => history.caches(),
-      delays: () => monitor.part(DelaysPart).delays(),
+      delays: () => monitor.part(ControllersPart).delays(),
     };
     ({ routes: this.routes, pageState: this.pageState } = controllerStatus(this.sources, clock));
     const { watchResources = [], strictReadiness = false } = monitor.options;

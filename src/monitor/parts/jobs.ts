@@ -14,12 +14,21 @@ import {
   SavedStates,
   UnreadParts,
 } from "../evaluation/index.ts";
-import { countJobs, groupsOf, ObjectCounts, withoutTerminationMessage } from "../findings/index.ts";
+import {
+  controllerCause,
+  countJobs,
+  type Finding,
+  groupsOf,
+  ObjectCounts,
+  withoutTerminationMessage,
+} from "../findings/index.ts";
 import { type JobsAnswer, jobsSections, type JobsState, pageFindings, type RankedSection } from "../status/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
 import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "./evaluators.ts";
 import { scopeOf } from "./options.ts";
 import { addUnread, listProblem } from "./unread-caches.ts";
+
+const CONTROLLER_CAUSES: ReadonlySet<string | undefined> = new Set(Object.values(controllerCause));
 
 /** Finds the Jobs that are stuck or have failed. */
 export class JobsPart implements MonitorPart {
@@ -33,6 +42,8 @@ export class JobsPart implements MonitorPart {
   readonly #lookups: LookupReader;
   /** One per namespace, or one for all. */
   readonly #evaluators: readonly JobsEvaluator[];
+
+  #explained: () => ReadonlyMap<string, NonNullable<Finding["causedBy"]>> = () => new Map();
 
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(monitor: Monitor) {
@@ -61,6 +72,19 @@ export class JobsPart implements MonitorPart {
 
   controllers(): readonly ControllerStatus[] {
     return this.#evaluators.flatMap(({ group }) => group.status().controllers);
+  }
+
+  /** The findings that blame a controller or a lease. */
+  findingsOfControllers(now: number): readonly Finding[] {
+    return this.#findings.filter(({ cause, object }) => CONTROLLER_CAUSES.has(cause) || object.kind === "Lease", now);
+  }
+
+  /**
+   * Lets findings with these causes follow from a finding of another part. Their metrics do not change, because rules from an earlier
+   * release would then raise no alert at all.
+   */
+  explainBy(causes: () => ReadonlyMap<string, NonNullable<Finding["causedBy"]>>): void {
+    this.#explained = causes;
   }
 
   /** Unlike the route, it visits no healthy Job and updates no ages. */
@@ -93,7 +117,7 @@ export class JobsPart implements MonitorPart {
   /** With `all`, also findings below their thresholds. */
   #answer(all: boolean): Undated<JobsAnswer> {
     const jobs = this.informers().map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
-    const findings = this.#redacted(this.#findings.list(this.#monitor.env.clock.now(), { all }));
+    const findings = this.#linked(this.#redacted(this.#findings.list(this.#monitor.env.clock.now(), { all })));
     const { objects, notes } = this.#coverage();
     const unread = this.unread();
     if (this.#isStarting() && unread.list().every(({ required }) => !required))
@@ -113,6 +137,15 @@ export class JobsPart implements MonitorPart {
   #isStarting(): boolean {
     return this.controllers().some(({ queue, reconciles, load }) => {
       return queue.depth > 0 && Object.values(reconciles).reduce((sum, count) => sum + count) < load.objects;
+    });
+  }
+
+  #linked(findings: readonly Finding[]): readonly Finding[] {
+    if (findings.every(({ cause }) => cause === undefined)) return findings;
+    const explained = this.#explained();
+    return findings.map((finding) => {
+      const causedBy = finding.causedBy ? undefined : explained.get(finding.cause ?? "");
+      return causedBy ? { ...finding, causedBy } : finding;
     });
   }
 

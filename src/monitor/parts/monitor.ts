@@ -8,14 +8,14 @@ import type { CacheHealth } from "./cache-health.ts";
 import { CachesPart } from "./caches.ts";
 import { CronJobsPart } from "./cronjobs.ts";
 import type { Monitor, MonitorPart, PartType } from "./definition.ts";
-import { DelaysPart } from "./delays.ts";
+import { ControllersPart } from "./controllers.ts";
 import { JobsPart } from "./jobs.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { TargetsPart } from "./targets.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
 /** To add a part with its metrics, routes and sections, add it here. */
-const PARTS: readonly PartType[] = [TargetsPart, JobsPart, WatchedResources, CachesPart, CronJobsPart, DelaysPart];
+const PARTS: readonly PartType[] = [TargetsPart, JobsPart, WatchedResources, CachesPart, CronJobsPart, ControllersPart];
 
 /** All metric families. */
 export const catalog: readonly MetricDefinition[] = [

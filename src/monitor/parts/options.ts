@@ -1,5 +1,6 @@
 import type { OwnerOptions } from "../objects/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
+import type { Profile } from "../controllers/index.ts";
 import type { Cluster } from "../../runtime/kube/index.ts";
 import { LAG_BUDGET_MS } from "../lag/index.ts";
 import type { Target, TargetGroup } from "../targets/index.ts";
@@ -37,6 +38,8 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
   readonly featureGates?: string;
   /** Overrides the thresholds of checks. */
   readonly thresholds?: ThresholdRules;
+  /** Profiles of more resource types. They replace built-in ones for the same type. */
+  readonly profiles?: readonly Profile[];
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
   readonly cronTimeZone?: string;
   /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */

@@ -1,16 +1,13 @@
 import { type Counter, messageOf, sleep } from "../../runtime/base/index.ts";
 import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../runtime/cache/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
-import { OBSERVED_GENERATION } from "../controllers/index.ts";
 import { optionalTypes } from "../evaluation/index.ts";
 import {
-  defineResource,
   describeNotServed,
   type DiscoveredResource,
   findServed,
   isWatchable,
   metadataOf,
-  type Resource,
   resourceName,
   resources,
   withFallbacks,
@@ -61,12 +58,6 @@ export class WatchedResources implements MonitorPart {
     return this.#problems;
   }
 
-  /** Whether delays of this type are measured by its cache here, even if the checks have a cache of it too. */
-  measures(resource: Resource): boolean {
-    const name = resourceName(resource);
-    return this.#failures.has(name) && !PARTLY_EVALUATED.has(name);
-  }
-
   async #discover(signal: AbortSignal): Promise<void> {
     const { client, env } = this.#monitor;
     while (this.#missing.size > 0 && !signal.aborted) {
@@ -94,7 +85,7 @@ export class WatchedResources implements MonitorPart {
     const suffix = this.#isEvaluated(found) ? ":metadata" : "";
     for (const namespace of found.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
       const scope = namespace === undefined ? {} : { namespace };
-      this.#informers.get(cachedPart(found), scope, cacheName(namespaces, namespace) + suffix);
+      this.#informers.get(metadataOf(found), scope, cacheName(namespaces, namespace) + suffix);
     }
     this.#missing.delete(name);
     this.#problems.delete(name);
@@ -114,15 +105,4 @@ export class WatchedResources implements MonitorPart {
     this.#problems.set(name, problem);
     this.#monitor.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
   }
-}
-
-/**
- * Metadata, and `status.observedGeneration` if the type has a status: it shows how long a controller takes. Such objects are transferred
- * as a whole, and their other fields are dropped while decoding.
- */
-function cachedPart(found: DiscoveredResource): Resource {
-  const isEvaluated = PARTLY_EVALUATED.has(resourceName(found));
-  return found.hasStatus && !isEvaluated
-    ? defineResource({ ...found, keep: [OBSERVED_GENERATION] })
-    : metadataOf(found);
 }

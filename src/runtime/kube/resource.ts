@@ -15,6 +15,8 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly shape?: Shape<T>;
   /** Fields that caches keep in addition to metadata, as dotted paths. */
   readonly keep?: readonly string[];
+  /** @internal Replaces `keep`: returns what caches keep of the whole JSON of an object, which has `metadata`. */
+  readonly read?: (json: Record<string, unknown>) => T;
   /** The API server supports protobuf. Only true for built-in types. */
   readonly protobuf: boolean;
   /** Lists and watches return only metadata. */

@@ -11,8 +11,14 @@ import { parseView } from "./page/view.ts";
 /** An answer before the server adds its time. */
 export type Undated<A extends { readonly at: string }> = Omit<A, "at">;
 
-/** Called for every request, with the values of `?limit=` and `?all`. */
-export type Routes = Readonly<Record<string, (query: { readonly limit: number; readonly all: boolean }) => object>>;
+interface Query {
+  readonly limit: number;
+  readonly all: boolean;
+  readonly namespaces: readonly string[];
+}
+
+/** Called for every request, with the values of `?limit=`, `?all` and `?namespace=`. */
+export type Routes = Readonly<Record<string, (query: Query) => object>>;
 
 /** What a part of a process adds to the API and the page. */
 export interface StatusPart {
@@ -67,8 +73,12 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
           return sendError(response, 400, "BAD_QUERY", `limit must be an integer from 0 to ${MAX_LIMIT}`);
         }
         const all = queryValues(request, "all").some((value) => value !== "false");
-        await pages.send(request, response, `${path} ${limit} ${all}`, () => {
-          const json = JSON.stringify({ at: new Date(clock.now()).toISOString(), ...answer({ limit, all }) });
+        const namespaces = queryValues(request, "namespace");
+        await pages.send(request, response, JSON.stringify([path, limit, all, namespaces]), () => {
+          const json = JSON.stringify({
+            at: new Date(clock.now()).toISOString(),
+            ...answer({ limit, all, namespaces }),
+          });
           return { contentType: "application/json; charset=utf-8", body: Buffer.from(`${terminalJson(json)}\n`) };
         });
       });

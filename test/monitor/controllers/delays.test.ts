@@ -12,7 +12,6 @@ import {
   type Resource,
   resources,
 } from "../../../src/runtime/kube/index.ts";
-import { HeadSet } from "../../../src/monitor/lag/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
@@ -164,8 +163,7 @@ describe("the exemplar of a delay", () => {
     const client = new KubeClient({ transport: cluster.transport(), env: resolveEnv({ clock }) });
     const kinds = [resources.jobs as Resource, resources.pods as Resource];
     const informers = kinds.map((resource) => new Informer({ client, resource, env: resolveEnv({ clock }) }));
-    const heads = new HeadSet({ client, probeIntervalMs: 15_000, env: resolveEnv({ clock }) });
-    const delays = new Delays({ heads, informers: () => informers, since: clock.now(), env });
+    const delays = new Delays({ informers: () => informers, since: clock.now(), env });
     const stop = new AbortController();
     const running = [delays, ...informers].map((part) => part.run({ signal: stop.signal }));
     simulateJobs(cluster);

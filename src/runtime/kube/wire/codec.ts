@@ -61,7 +61,7 @@ export class Codec {
   /** Throws `DecodeError`, also for an object without a name, which no cache can store. */
   object<T extends KubeObject>(resource: Resource<T>, raw: Raw): DeepReadonly<T> {
     const plan = this.#planOf(resource);
-    const object = plan ? this.#read(plan, raw) : project("json" in raw ? raw.json : undefined, resource.keep);
+    const object = plan ? this.#read(plan, raw) : project("json" in raw ? raw.json : undefined, resource);
     requireName(object);
     return object as unknown as DeepReadonly<T>;
   }

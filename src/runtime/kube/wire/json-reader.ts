@@ -1,5 +1,6 @@
 import { isRecord, type Json } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
+import type { Resource } from "../resource.ts";
 import { DecodeError } from "./frames.ts";
 import { EMPTY, type ObjectBuilder, type Plan, type PlannedField } from "./object-builder.ts";
 
@@ -119,8 +120,9 @@ export class JsonReader {
 }
 
 /** Projects an object without a shape: keeps its metadata and the paths in `keep`. Without `keep`, keeps all but managedFields. */
-export function project(raw: unknown, keep: readonly string[] | undefined): KubeObject {
+export function project(raw: unknown, { keep, read }: Pick<Resource, "keep" | "read">): KubeObject {
   if (!isRecord(raw) || !isRecord(raw["metadata"])) throw new DecodeError("metadata is missing");
+  if (read) return read(raw);
   const { apiVersion: _apiVersion, kind: _kind, ...rest } = raw;
   const { managedFields: _managedFields, selfLink: _selfLink, ...metadata } = raw["metadata"];
   const kept = keep ? pick(rest, keep) : rest;

@@ -1,31 +1,27 @@
-import { type Env, type MetricDefinition, type SpanContext } from "../../runtime/base/index.ts";
-import type { HandlerRegistration, Informer } from "../../runtime/cache/index.ts";
+import { type Env, type MetricDefinition, type SpanContext } from "../../../runtime/base/index.ts";
+import type { HandlerRegistration, Informer, InformerEvent } from "../../../runtime/cache/index.ts";
 import {
   type DeepReadonly,
+  type Job,
+  type KubeObject,
   type ObjectMeta,
   type Pod,
   type Resource,
   resourceName,
   resources,
-} from "../../runtime/kube/index.ts";
-import type { HeadSet } from "../lag/index.ts";
-import { asCacheOf, handleEvents, skipUndecodable } from "../evaluation/index.ts";
-import { DelayAccount, type DelayPercentiles } from "./delay-account.ts";
-import { GenerationDelays, type ObservedObject } from "./generation-delays.ts";
+} from "../../../runtime/kube/index.ts";
+import { asCacheOf, handleEvents, skipUndecodable } from "../../evaluation/index.ts";
+import { DelayAccount, type DelayBounds, type DelayPercentiles } from "./delay-account.ts";
+import { JobActivity } from "../job-controllers.ts";
 import { type JobDelay, JobDelays } from "./job-delays.ts";
 import {
   cronJobScheduleDelaySeconds,
   jobCompletionDelaySeconds,
   jobStartDelaySeconds,
   observedGenerationDelaySeconds,
-} from "./metrics.ts";
-
-/** Field that a cache must keep to measure the delay of observedGeneration. */
-export const OBSERVED_GENERATION: string = "status.observedGeneration";
+} from "../metrics.ts";
 
 export interface DelaysOptions {
-  /** The caller runs it. */
-  readonly heads: HeadSet;
   /** Caches to measure by. No object may be in two of them. More may appear later. */
   readonly informers: () => Iterable<Informer>;
   /** Ignore delays of Jobs that ended before this wall time in milliseconds. */
@@ -33,21 +29,24 @@ export interface DelaysOptions {
   readonly env: Env;
 }
 
+type Type = Pick<Resource, "group" | "version" | "resource">;
+
 export interface DelayAnswer extends DelayPercentiles {
   readonly delay: JobDelay | "observed_generation";
   /** Type of the objects that wait. */
-  readonly resource: Pick<Resource, "group" | "version" | "resource">;
+  readonly resource: Type;
 }
 
 /**
- * Measures how long the controllers of a cluster take, without their help: for Jobs by API timestamps, for other types by
- * `status.observedGeneration`. Neither is exact, so each delay has a lower and an upper bound.
+ * The delays of a cluster by resource type. Measures those of Jobs by API timestamps, and receives those of other types from
+ * `ResponseTimes`. Neither is exact, so each delay has a lower and an upper bound.
  */
 export class Delays {
+  readonly activity: JobActivity = new JobActivity();
+  readonly accounts: Readonly<Record<JobDelay, DelayAccount>>;
   readonly #options: DelaysOptions;
   readonly #jobDelays: JobDelays;
-  readonly #jobs: Readonly<Record<JobDelay, DelayAccount>>;
-  readonly #generations: Map<string, { readonly resource: Resource; readonly account: DelayAccount }> = new Map();
+  readonly #generations: Map<string, { readonly resource: Type; readonly account: DelayAccount }> = new Map();
   readonly #podCaches: Informer<Pod>[] = [];
 
   constructor(options: DelaysOptions) {
@@ -55,7 +54,7 @@ export class Delays {
     const { meter } = options.env;
     const accountFor = (metric: MetricDefinition<never>): DelayAccount =>
       new DelayAccount(meter.histogram(metric).labels({}));
-    this.#jobs = {
+    this.accounts = {
       cronjob_schedule: accountFor(cronJobScheduleDelaySeconds),
       job_start: accountFor(jobStartDelaySeconds),
       job_completion: accountFor(jobCompletionDelaySeconds),
@@ -64,7 +63,7 @@ export class Delays {
       since: Math.floor(options.since / 1_000) * 1_000,
       podsOf: (uid) => this.#podCaches.flatMap(({ lister }) => lister.ownedBy(uid)),
       onDelay: (delay, { metadata }, measured) => {
-        this.#jobs[delay].add(measured, this.#trace(delay, metadata, measured.startedAt, measured.endedAt));
+        this.accounts[delay].add(measured, this.#trace(delay, metadata, measured.startedAt, measured.endedAt));
       },
     });
   }
@@ -77,7 +76,7 @@ export class Delays {
 
   /** Omits delays without a value. */
   answers(): readonly DelayAnswer[] {
-    const jobs = Object.entries(this.#jobs).map(([delay, account]) => {
+    const jobs = Object.entries(this.accounts).map(([delay, account]) => {
       return { delay: delay as JobDelay, resource: resources.jobs, account };
     });
     const generations = [...this.#generations.values()].map((type) => {
@@ -91,34 +90,27 @@ export class Delays {
 
   #register(informer: Informer): HandlerRegistration | undefined {
     const jobs = asCacheOf(informer, resources.jobs);
-    if (jobs) return jobs.addHandler(skipUndecodable((event) => this.#jobDelays.onJob(event)));
+    if (jobs) return jobs.addHandler(skipUndecodable((event) => this.#onJob(event)));
     const pods = asCacheOf(informer, resources.pods);
-    if (pods) {
-      this.#podCaches.push(pods);
-      return pods.addHandler(skipUndecodable((event) => this.#jobDelays.onPod(event)));
-    }
-    return keepsObservedGeneration(informer.resource) ? this.#registerGenerations(informer) : undefined;
+    if (pods) this.#podCaches.push(pods);
+    return pods?.addHandler(skipUndecodable((event) => this.#jobDelays.onPod(event)));
   }
 
-  #registerGenerations(informer: Informer): HandlerRegistration {
-    const { heads, env } = this.#options;
-    const { resource, scope } = informer;
-    const account = this.#accountOf(resource);
-    const delays = new GenerationDelays({
-      head: heads.get(resource, scope),
-      now: () => env.clock.monotonic(),
-      onDelay: ({ metadata }, measured) => {
-        const endedAt = env.clock.now();
-        const span = this.#trace("observed_generation", metadata, endedAt - measured.upperBoundMs, endedAt);
-        account.add(measured, span);
-      },
-    });
-    // The cache keeps status.observedGeneration.
-    return (informer as Informer<ObservedObject>).addHandler((event) => delays.onEvent(event));
+  #onJob(event: InformerEvent<Job>): void {
+    if (event.type !== "delete") this.activity.observe(event.object);
+    this.#jobDelays.onJob(event);
+  }
+
+  /** Records how long a controller took to acknowledge a generation. Returns the exemplar. */
+  addGeneration(type: Type, { metadata }: KubeObject, measured: DelayBounds): SpanContext | undefined {
+    const endedAt = this.#options.env.clock.now();
+    const span = this.#trace("observed_generation", metadata, endedAt - measured.upperBoundMs, endedAt);
+    this.#accountOf(type).add(measured, span);
+    return span;
   }
 
   /** The caches of all namespaces share one account. */
-  #accountOf(resource: Resource): DelayAccount {
+  #accountOf(resource: Type): DelayAccount {
     const name = resourceName(resource);
     const known = this.#generations.get(name)?.account;
     if (known) return known;
@@ -143,11 +135,4 @@ export class Delays {
     span.end(endTime);
     return span.context;
   }
-}
-
-function keepsObservedGeneration({ metadataOnly, shape, keep }: Resource): boolean {
-  if (metadataOnly) return false;
-  if (!shape) return !keep || keep.includes("status") || keep.includes(OBSERVED_GENERATION);
-  const status = shape.fields.find(({ name }) => name === "status");
-  return status?.shape?.fields.some(({ name }) => name === "observedGeneration") ?? false;
 }

@@ -1,9 +1,11 @@
-import type { Histogram, SpanContext } from "../../runtime/base/index.ts";
+import type { Histogram, SpanContext } from "../../../runtime/base/index.ts";
 
 /** Bounds of a duration in milliseconds, at least 0. */
 export interface DelayBounds {
   readonly lowerBoundMs: number;
   readonly upperBoundMs: number;
+  /** The time between the arrivals of two events. Defaults to the middle of the bounds. */
+  readonly observedMs?: number;
 }
 
 /** Since each delay is between its bounds, each percentile is between the percentiles of the bounds. */
@@ -32,6 +34,17 @@ export class DelayAccount {
     this.#histogram.observe(bounds.upperBoundMs / 1_000, exemplar);
     this.#recent[this.#count % WINDOW] = bounds;
     this.#count += 1;
+  }
+
+  /** The median of the best estimates. */
+  usualMs(): number {
+    const estimates = this.#recent.map(
+      ({ lowerBoundMs, upperBoundMs, observedMs }) => observedMs ?? (lowerBoundMs + upperBoundMs) / 2,
+    );
+    return percentile(
+      estimates.toSorted((a, b) => a - b),
+      0.5,
+    );
   }
 
   /** Returns undefined before the first value. */

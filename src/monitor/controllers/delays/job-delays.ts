@@ -1,4 +1,4 @@
-import type { InformerEvent } from "../../runtime/cache/index.ts";
+import type { InformerEvent } from "../../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -6,10 +6,10 @@ import {
   type Job,
   type Pod,
   type Time,
-} from "../../runtime/kube/index.ts";
-import { annotationNames, endOf } from "../objects/index.ts";
-import { latestOf } from "../findings/index.ts";
-import { isUndecodable } from "../evaluation/index.ts";
+} from "../../../runtime/kube/index.ts";
+import { annotationNames, endOf } from "../../objects/index.ts";
+import { latestOf } from "../../findings/index.ts";
+import { isUndecodable } from "../../evaluation/index.ts";
 import type { DelayBounds } from "./delay-account.ts";
 
 export type JobDelay = "job_start" | "job_completion" | "cronjob_schedule";

@@ -1,0 +1,82 @@
+import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
+import { checkProfile, frameworks, type Profile } from "../../monitor/controllers/index.ts";
+import { UsageError } from "../errors.ts";
+import type { Flag } from "./definition.ts";
+import { type Entry, readEntries } from "./yaml.ts";
+
+export const controllersFlag: Flag<readonly Profile[]> = {
+  usage: "--controllers FILE",
+  help: "YAML file with profiles of more resource types, whose controllers are then checked too",
+  default: [],
+  defaultHelp: "only the built-in profiles",
+  repeatable: true,
+  parse: (paths, { flag }) => paths.flatMap((path) => readEntries(path, flag, KEYS).map(profileOf)),
+  format: () => "",
+};
+
+const TEXTS = [
+  "controller",
+  "program",
+  "version",
+  "kind",
+  "fieldSelector",
+  "controllerFrom",
+  "handledSpec",
+  "deletionTakes",
+  "retryAt",
+  "replicas",
+  "lease",
+  "workload",
+  "queue",
+] as const;
+const LISTS = ["acknowledges", "reconciled", "finalizers", "paused", "failing", "foreign", "progress"] as const;
+const SWITCHES = ["releasesByFinalizer", "tested"] as const;
+/** `namespaced` lets the lines that name a type be the same as for `--owners`. The API server knows it anyway. */
+const KEYS = ["group", "resource", "namespaced", "like", ...TEXTS, ...LISTS, ...SWITCHES, "schedule"];
+
+function profileOf(entry: Entry): Profile {
+  const own = Object.fromEntries([
+    ...TEXTS.map((key) => [key, entry.text(key)]),
+    ...LISTS.map((key) => [key, listOf(entry, key)]),
+    ...SWITCHES.map((key) => [key, switchOf(entry, key)]),
+    ["schedule", scheduleOf(entry)],
+  ]) as Partial<Profile>;
+  const profile = {
+    ...entry.parse("like", frameworkOf),
+    ...omitUndefined(own),
+    group: entry.text("group") ?? "",
+    resource: entry.required("resource"),
+  };
+  try {
+    checkProfile(profile);
+  } catch (error) {
+    throw error instanceof StalewatchError ? new UsageError(`${entry.where}: ${messageOf(error)}`) : error;
+  }
+  return profile;
+}
+
+function frameworkOf(name: string): Partial<Profile> {
+  if (name === "kopf" || name === "crossplane") return frameworks[name];
+  throw new Error(`use ${Object.keys(frameworks).join(" or ")}`);
+}
+
+function scheduleOf(parent: Entry): Profile["schedule"] {
+  if (parent.get("schedule") === undefined) return undefined;
+  const entry = parent.entry("schedule", ["name", "every", "last", "due", "unless", "provesWatch"]);
+  const [every, last, due] = [entry.text("every"), entry.text("last"), entry.text("due")];
+  const others = { every, last, due, unless: listOf(entry, "unless"), provesWatch: switchOf(entry, "provesWatch") };
+  return { name: entry.text("name") ?? "run", ...omitUndefined(others) };
+}
+
+/** A single value needs no brackets. */
+function listOf(entry: Entry, key: string): readonly string[] | undefined {
+  const value = entry.get(key);
+  return typeof value === "string" ? [value] : entry.texts(key);
+}
+
+function switchOf(entry: Entry, key: string): boolean | undefined {
+  return entry.parse(key, (text) => {
+    if (text === "true" || text === "false") return text === "true";
+    throw new Error("use true or false");
+  });
+}

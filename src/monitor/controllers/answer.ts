@@ -1,0 +1,115 @@
+import type { Unread } from "../evaluation/index.ts";
+import type { Finding, NextStep, Severity } from "../findings/index.ts";
+import type { Wait } from "./waits/waits.ts";
+
+// The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null.
+
+export interface ControllersAnswer {
+  readonly at: string;
+  /** Worst first. */
+  readonly controllers: readonly ControllerView[];
+  /** Problems with profiles and single objects. */
+  readonly notes: readonly string[];
+  /** The resource types that this answer lacks. */
+  readonly unread: readonly Unread[];
+  /** Only from a sidecar that does not watch all namespaces. */
+  readonly namespaces?: readonly string[];
+}
+
+/**
+ * Worst first. A severity: there is a finding. `unknown`: its objects, or the ages of their waits, cannot be read. `pending`: objects wait
+ * for less than the threshold. `ok`: it has answered within the last hour. `idle`: it had nothing to answer, so nothing is known.
+ */
+export const CONTROLLER_STATUSES = ["critical", "warning", "unknown", "info", "pending", "ok", "idle"] as const;
+
+export type ControllerStatus = (typeof CONTROLLER_STATUSES)[number];
+
+export type WaitReason = Wait["reason"];
+
+export const CONTROLLER_CAUSES = [
+  "no-leader",
+  "stale-cache",
+  "hung-worker",
+  "deep-queue",
+  "empty-queue",
+  "scaled-to-zero",
+  "not-installed",
+] as const;
+
+export type ControllerCause = (typeof CONTROLLER_CAUSES)[number];
+
+export interface ControllerView {
+  readonly name: string;
+  /** The process that runs it. */
+  readonly program: string;
+  readonly status: ControllerStatus;
+  /** One sentence without a full stop and without ages. Empty if it is `ok`. */
+  readonly why: string;
+  /** Its profile was tested against the real program, so it can be critical. */
+  readonly tested: boolean;
+  /** Such as `deployments.apps`. */
+  readonly resources: readonly string[];
+  /** Its objects. Failing and paused ones never wait. */
+  readonly objects: { readonly total: number; readonly failing: number; readonly paused: number };
+  readonly waiting: number;
+  /** The oldest first. `?limit=` limits the list. */
+  readonly waitingObjects: readonly WaitingObject[];
+  /** The oldest first. `?limit=` limits the list. */
+  readonly loops: readonly LoopView[];
+  /** When it last answered or ran. */
+  readonly lastAnswerAt: string | null;
+  /** From a change until its answer. Null before the first one was watched. */
+  readonly response: (DurationsView & { readonly usuallySeconds: number }) | null;
+  /** From when a run was due until it happened. */
+  readonly lateness: readonly (DurationsView & { readonly interval: string })[];
+  readonly finding: ControllerFinding | null;
+}
+
+export interface ObjectName {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface WaitingObject extends ObjectName {
+  readonly reason: WaitReason;
+  /** The wait had begun by then. */
+  readonly since: string | null;
+  /** The field that `since` comes from, `watch` if Stalewatch saw the change, or `first seen` if the object waited before. */
+  readonly sinceSource: string;
+  /** The true age is between these bounds. */
+  readonly ageSeconds: number | null;
+  readonly ageUpperBoundSeconds: number | null;
+}
+
+export interface LoopView extends ObjectName {
+  readonly reason: "WriteLoop" | "WriterFight";
+  readonly since: string;
+  readonly ageSeconds: number;
+  readonly writesPerSecond: number;
+  readonly managers: readonly string[];
+}
+
+/** The percentiles cover the last 1,000 measurements. */
+export interface DurationsView {
+  readonly count: number;
+  readonly percentiles: Readonly<
+    Record<"p50" | "p90" | "p99", { readonly lowerBoundSeconds: number; readonly upperBoundSeconds: number }>
+  >;
+}
+
+export interface ControllerFinding extends Pick<Finding, "causedBy" | "silencedUntil"> {
+  /** `no-answer` or `write-loop`. */
+  readonly check: string;
+  readonly reason: WaitReason | LoopView["reason"];
+  readonly severity: Severity;
+  readonly since: string | null;
+  /** Null if it is not known. */
+  readonly cause: ControllerCause | null;
+  readonly next: readonly NextStep[];
+}
+
+/** The controller has a finding that should raise an alert, by itself or through its cause. */
+export function hasProblem({ status, finding }: ControllerView): boolean {
+  return (status === "critical" || status === "warning") && finding?.silencedUntil === undefined;
+}

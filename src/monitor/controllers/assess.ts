@@ -1,0 +1,104 @@
+import { noAnswer, writeLoop } from "../checks/index.ts";
+import { silenceOf } from "../evaluation/index.ts";
+import {
+  type AgeThresholds,
+  type Severity,
+  severityAt,
+  type ThresholdRules,
+  thresholdsFor,
+} from "../findings/index.ts";
+import type { Digest } from "./profiles/digest.ts";
+import type { Wait } from "./waits/waits.ts";
+import type { Loop } from "./waits/write-loops.ts";
+
+/** What the waits of one resource type say about its controller, before anything else is known about it. */
+export interface Assessment {
+  /** Undefined while all waits are younger than their thresholds. */
+  readonly severity: Severity | undefined;
+  /** silent: it has answered none since. slow: it answers older ones. forgotten: it has answered newer ones. ignored: and never touched these. */
+  readonly pattern: "silent" | "slow" | "forgotten" | "ignored";
+  /** The waits behind the severity, oldest first. */
+  readonly due: readonly Wait[];
+  /** Set if annotations silence all of them. Wall time in milliseconds. */
+  readonly silencedUntilMs?: number;
+}
+
+const RANK: readonly (Severity | undefined)[] = ["critical", "warning", "info", undefined];
+
+/** Sorts the most severe first. */
+export function bySeverity(a: Severity | undefined, b: Severity | undefined): number {
+  return RANK.indexOf(a) - RANK.indexOf(b);
+}
+
+export function atMost(limit: Severity, severity: Severity | undefined): Severity | undefined {
+  return bySeverity(severity, limit) < 0 ? limit : severity;
+}
+
+/** A second object counts towards a critical finding after this share of the threshold. */
+const SECOND_OBJECT = 0.25;
+
+/** `now` is the wall time until which the objects are known to have had no answer. */
+export function assess(waits: readonly Wait[], rules: ThresholdRules, now: number): Assessment {
+  const silences = new Map(waits.map((wait) => [wait, silenceOf(wait.object, noAnswer.id, now).untilMs]));
+  const heard = assessAll(
+    waits.filter((wait) => silences.get(wait) === undefined),
+    rules,
+    now,
+  );
+  if (heard.severity !== undefined) return heard;
+  const silenced = assessAll(
+    waits.filter((wait) => silences.get(wait) !== undefined),
+    rules,
+    now,
+  );
+  if (silenced.severity === undefined) return heard;
+  return {
+    ...silenced,
+    silencedUntilMs: silenced.due.reduce((until, wait) => Math.min(until, silences.get(wait) ?? 0), Infinity),
+  };
+}
+
+function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): Assessment {
+  const rated = waits.map((wait) => {
+    const thresholds = thresholdsOf(wait.object, noAnswer, rules);
+    const silentMs = wait.isOvertaken ? Number.NEGATIVE_INFINITY : now - wait.silentSinceMs - wait.graceMs;
+    const severity = atMost(
+      isIgnored(wait) ? "info" : "warning",
+      severityAt(now - wait.sinceMs - wait.graceMs, thresholds),
+    );
+    return {
+      wait,
+      severity,
+      silence: severityAt(silentMs, thresholds),
+      isSilent: silentMs >= SECOND_OBJECT * thresholds.criticalMs,
+    };
+  });
+  const silent = rated.filter(({ isSilent }) => isSilent);
+  if (silent.length > 1 && silent.some(({ silence }) => silence === "critical")) {
+    return { severity: "critical", pattern: "silent", due: oldestFirst(silent) };
+  }
+  const severity = RANK.find((rank) => rated.some((one) => one.severity === rank));
+  const due = rated.filter((one) => severity !== undefined && one.severity === severity);
+  if (due.some(({ silence }) => silence !== undefined)) return { severity, pattern: "silent", due: oldestFirst(due) };
+  const isSlow = due.some(({ wait }) => !wait.isOvertaken);
+  const pattern = due.every(({ wait }) => isIgnored(wait)) ? "ignored" : isSlow ? "slow" : "forgotten";
+  return { severity, pattern, due: oldestFirst(due) };
+}
+
+/** A controller that selects its objects by a label or a class leaves no trace on the others. */
+export function isIgnored({ reason, isOvertaken }: Wait): boolean {
+  return reason === "NeverReconciled" && isOvertaken;
+}
+
+function oldestFirst(rated: readonly { readonly wait: Wait }[]): readonly Wait[] {
+  return rated.map(({ wait }) => wait).toSorted((a, b) => a.sinceMs - b.sinceMs);
+}
+
+/** A loop harms the API server, but nothing waits for it, so it is never critical. */
+export function severityOfLoop({ object, sinceMs }: Loop, rules: ThresholdRules, now: number): Severity | undefined {
+  return atMost("warning", severityAt(now - sinceMs, thresholdsOf(object, writeLoop, rules)));
+}
+
+function thresholdsOf(object: Digest, check: typeof noAnswer, rules: ThresholdRules): AgeThresholds {
+  return thresholdsFor(object, check, { ownerOf: () => undefined }, rules);
+}

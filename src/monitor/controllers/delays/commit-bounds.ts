@@ -1,0 +1,32 @@
+import { isComparableVersion, type KubeObject } from "../../../runtime/kube/index.ts";
+import { countBefore, type HeadWatch } from "../../lag/index.ts";
+
+/** A change was committed after one time, and by the other. Monotonic milliseconds. */
+export interface CommitBounds {
+  readonly after: number;
+  readonly by: number;
+  /** Number of resourceVersion regressions before it. Bounds with different numbers cannot be compared. */
+  readonly rewinds: number;
+}
+
+/**
+ * The change was committed after the last read without it was sent, and before it arrived or a read with it was answered. Returns
+ * undefined if there is no read without it, or if it is older than the table.
+ */
+export function commitBoundsOf(
+  { table, doubt }: Pick<HeadWatch, "table" | "doubt">,
+  { metadata: { resourceVersion } }: KubeObject,
+  arrivedAt: number,
+): CommitBounds | undefined {
+  const view = table.view();
+  if (!view || doubt !== undefined || !isComparableVersion(resourceVersion)) return undefined;
+  const { start, points, reads } = view;
+  const version = BigInt(resourceVersion);
+  const without = countBefore(reads, (read) => read.version < version);
+  const after = reads[without - 1]?.sentAt;
+  if (after === undefined || version <= start) return undefined;
+  const point = points[countBefore(points, ({ last }) => last < version)];
+  const headArrival = point?.first === version ? point.firstArrival : Number.POSITIVE_INFINITY;
+  const by = Math.min(arrivedAt, headArrival, reads[without]?.answeredAt ?? Number.POSITIVE_INFINITY);
+  return { after, by, rewinds: table.rewinds };
+}

@@ -1,0 +1,85 @@
+import { type Env, getOrCreate, type SpanContext } from "../../../runtime/base/index.ts";
+import type { HeadWatch } from "../../lag/index.ts";
+import { responseSeconds, runLatenessSeconds } from "../metrics.ts";
+import type { Digest } from "../profiles/digest.ts";
+import type { ProfiledType } from "../profiles/profiled-type.ts";
+import { PRECISION_MS } from "../waits/starts.ts";
+import type { Change, WaitsListener } from "../waits/waits.ts";
+import { type CommitBounds, commitBoundsOf } from "./commit-bounds.ts";
+import { DelayAccount, type DelayBounds } from "./delay-account.ts";
+
+export interface ResponseTimesOptions {
+  /** The head of an object's type and scope, if one is watched anyway. Its bounds hold even if Stalewatch's own watch is late. */
+  readonly headOf?: (type: ProfiledType, object: Digest) => Pick<HeadWatch, "table" | "doubt"> | undefined;
+  /** Receives the delay of each acknowledged generation, and returns its exemplar. */
+  readonly onGeneration?: (type: ProfiledType, object: Digest, measured: DelayBounds) => SpanContext | undefined;
+  readonly env: Pick<Env, "meter" | "clock">;
+}
+
+/** How long each controller takes to answer, and how late its runs are. */
+export class ResponseTimes {
+  readonly #options: ResponseTimesOptions;
+  readonly #responses: Map<string, DelayAccount> = new Map();
+  readonly #lateness: Map<string, Map<string, DelayAccount>> = new Map();
+  /** Null if the type has no head. Changes that cannot be measured have no entry. */
+  readonly #committed: WeakMap<Change, CommitBounds | null> = new WeakMap();
+
+  constructor(options: ResponseTimesOptions) {
+    this.#options = options;
+  }
+
+  responsesOf(controller: string): DelayAccount | undefined {
+    return this.#responses.get(controller);
+  }
+
+  /** By the name of the interval. */
+  latenessOf(controller: string): ReadonlyMap<string, DelayAccount> {
+    return this.#lateness.get(controller) ?? new Map();
+  }
+
+  /** `counts` is false while the type has never acknowledged anything. */
+  listenerFor(type: ProfiledType, controller: string, counts: () => boolean): WaitsListener {
+    const { headOf, onGeneration, env } = this.#options;
+    return {
+      onChange: (change, object) => {
+        const head = headOf?.(type, object);
+        const committed = head ? commitBoundsOf(head, object, env.clock.monotonic()) : null;
+        if (committed !== undefined && counts()) this.#committed.set(change, committed);
+      },
+      onAnswer: (change, object, at) => {
+        const measured = this.#measure(type, change, object, at);
+        if (!measured) return;
+        const exemplar = typeof change.wanted === "number" ? onGeneration?.(type, object, measured) : undefined;
+        const create = (): DelayAccount =>
+          new DelayAccount(env.meter.histogram(responseSeconds).labels({ controller }));
+        getOrCreate(this.#responses, controller, create).add(
+          { ...measured, observedMs: at - change.sinceMs },
+          exemplar,
+        );
+      },
+      onRun: ({ name: interval }, lateMs) => {
+        const create = (): DelayAccount =>
+          new DelayAccount(env.meter.histogram(runLatenessSeconds).labels({ controller, interval }));
+        const accounts = getOrCreate(this.#lateness, controller, () => new Map());
+        const bounds = { lowerBoundMs: Math.max(0, lateMs - PRECISION_MS), upperBoundMs: lateMs + PRECISION_MS };
+        getOrCreate(accounts, interval, create).add(bounds, undefined);
+      },
+    };
+  }
+
+  #measure(type: ProfiledType, change: Change, object: Digest, at: number): DelayBounds | undefined {
+    const { headOf, env } = this.#options;
+    const start = this.#committed.get(change);
+    if (start === undefined) return undefined;
+    if (start === null) return boundsByArrival(change, at);
+    const head = headOf?.(type, object);
+    const end = head && commitBoundsOf(head, object, env.clock.monotonic());
+    if (!end || end.rewinds !== start.rewinds) return undefined;
+    return { lowerBoundMs: Math.max(0, end.after - start.by), upperBoundMs: Math.max(0, end.by - start.after) };
+  }
+}
+
+/** Assumes that Stalewatch's own watch delivers each event within a second. */
+function boundsByArrival({ sinceMs }: Change, at: number): DelayBounds {
+  return { lowerBoundMs: Math.max(0, at - sinceMs - PRECISION_MS), upperBoundMs: at - sinceMs + PRECISION_MS };
+}

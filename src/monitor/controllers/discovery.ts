@@ -1,0 +1,68 @@
+import {
+  describeNotServed,
+  type DiscoveredResource,
+  isSecret,
+  isWatchable,
+  type Resource,
+  resourceName,
+} from "../../runtime/kube/index.ts";
+import { pluralOf, type Unread } from "../evaluation/index.ts";
+import type { Profile } from "./profiles/profile.ts";
+import { allProfiles, profileFor, type ServedType } from "./profiles/profiled-type.ts";
+
+/** Each type costs the API server a watch. */
+const MAX_TYPES = 100;
+
+export interface WantedTypes {
+  /** The user's profiles. */
+  readonly profiles: readonly Profile[];
+  /** Types that follow the conventions unless they have a profile. */
+  readonly others: readonly Pick<Resource, "group" | "version" | "resource">[];
+}
+
+export interface FoundTypes {
+  readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
+  /** The user's profiles without a type, and the types beyond the limit. */
+  readonly unread: readonly Unread[];
+}
+
+/** Returns one version of each served type that has a profile or is wanted. */
+export function findProfiledTypes(
+  served: readonly DiscoveredResource[],
+  { profiles: own, others }: WantedTypes,
+): FoundTypes {
+  const profiles = allProfiles(own);
+  const otherNames = new Set(others.map(resourceName));
+  const readable = served.filter((type) => isWatchable(type) && !isSecret(type));
+  const found = [...Map.groupBy(readable, pluralOf).values()].flatMap((versions) => {
+    const profile = versions[0] && profileFor(profiles, versions[0]);
+    const type = profile
+      ? versions.find(({ version }) => version === (profile.version ?? version))
+      : versions.find((version) => version.hasStatus && otherNames.has(resourceName(version)));
+    // A wildcard also matches types that no controller answers, such as the settings of a provider.
+    return type && (profile?.resource !== "*" || type.hasStatus) ? { type, profile } : [];
+  });
+  // A wildcard must not displace a type that has a name.
+  const types = found.toSorted((a, b) => Number(a.profile?.resource === "*") - Number(b.profile?.resource === "*"));
+  const excess = types.splice(MAX_TYPES);
+  const missing = own.filter((profile) => !found.some(({ type }) => profileFor([profile], type)));
+  return { types, unread: [...missing.map((profile) => notServed(profile, served)), ...tooMany(excess)] };
+}
+
+function notServed({ group, version, resource }: Profile, served: readonly DiscoveredResource[]): Unread {
+  const what = pluralOf({ group, resource });
+  const type = { group, resource, version: version ?? served.find((other) => other.group === group)?.version ?? "v1" };
+  const { message, remedy } = describeNotServed(type, served);
+  const problem =
+    resource === "*"
+      ? `the API server serves no type with a status that matches ${what}: check the group`
+      : `${message}: ${remedy}`;
+  return { what, namespace: null, required: true, message: problem };
+}
+
+function tooMany(excess: FoundTypes["types"]): readonly Unread[] {
+  const [first] = excess;
+  if (!first) return [];
+  const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones: name fewer in --controllers`;
+  return [{ what: "profiles", namespace: null, required: true, message }];
+}

@@ -1,0 +1,131 @@
+import { controllerOf, type DeepReadonly, type Job } from "../../runtime/kube/index.ts";
+import { noAnswer } from "../checks/index.ts";
+import { controllerCause, type Finding, needsAttention } from "../findings/index.ts";
+import type { ControllerView, WaitingObject } from "./answer.ts";
+import type { DelayAccount } from "./delays/delay-account.ts";
+import { CONTROLLER_MANAGER } from "./profiles/built-in.ts";
+import { examineProgram, type Surroundings } from "./program.ts";
+import { calmStatus, durationsView, responseView, timeOrNull } from "./views.ts";
+
+/** When the Job controller last started a Job, and when the CronJob controller last created one. */
+export class JobActivity {
+  /** API timestamps, which sort as text. */
+  #started = "";
+  #created = "";
+
+  observe(job: DeepReadonly<Job>): void {
+    const [{ startTime = "" }, { creationTimestamp = "" }] = [job.status, job.metadata];
+    if (startTime > this.#started) this.#started = startTime;
+    if (creationTimestamp > this.#created && controllerOf(job)?.kind === "CronJob") this.#created = creationTimestamp;
+  }
+
+  /** Wall time in milliseconds, or NaN. */
+  lastAnswerAt(controller: JobController): number {
+    return Date.parse(controller === "job" ? this.#started : this.#created);
+  }
+}
+
+type JobController = "job" | "cronjob";
+
+export interface JobSources {
+  readonly activity: JobActivity;
+  /** The number of objects, or why they cannot be read. Undefined leaves the controller out. */
+  readonly objects: Readonly<Record<JobController, number | string | undefined>>;
+  /** From the creation of a Job to its start, and from the due time of a run to its Job. */
+  readonly delays?: Readonly<Record<"job_start" | "cronjob_schedule", DelayAccount>>;
+}
+
+interface ViewOptions {
+  readonly now: number;
+  readonly limit: number;
+  /** Its findings are those of the selected namespaces, and those of leases. */
+  readonly around: Surroundings;
+}
+
+const CAUSES: Readonly<Record<JobController, string>> = { job: controllerCause.job, cronjob: controllerCause.cronJob };
+
+/** The checks already know which objects wait for these two controllers, and their findings raise the alert. */
+export function jobControllerViews(sources: JobSources, options: ViewOptions): readonly ControllerView[] {
+  return (["job", "cronjob"] as const).flatMap((name) => {
+    const objects = sources.objects[name];
+    if (objects === undefined) return [];
+    const waiting = options.around.findings
+      .filter(({ cause }) => cause === CAUSES[name])
+      .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0));
+    const lastAnswerAt = sources.activity.lastAnswerAt(name);
+    const lateness = name === "cronjob" ? durationsView(sources.delays?.cronjob_schedule) : null;
+    const view: ControllerView = {
+      name,
+      program: CONTROLLER_MANAGER.program,
+      ...calmStatus({
+        problem: typeof objects === "string" ? objects : undefined,
+        isPending: waiting.length > 0,
+        lastAnswerAt,
+        now: options.now,
+      }),
+      tested: true,
+      resources: [`${name}s.batch`],
+      objects: { total: typeof objects === "number" ? objects : 0, failing: 0, paused: 0 },
+      waiting: waiting.length,
+      waitingObjects: waiting.slice(0, options.limit).map(waitingObject),
+      loops: [],
+      lastAnswerAt: timeOrNull(lastAnswerAt),
+      response: name === "job" ? responseView(sources.delays?.job_start) : null,
+      lateness: lateness ? [{ interval: "schedule", ...lateness }] : [],
+      finding: null,
+    };
+    return { ...view, ...problemOf(name, waiting, lastAnswerAt, options) };
+  });
+}
+
+function problemOf(
+  name: JobController,
+  waiting: readonly Finding[],
+  lastAnswerAt: number,
+  { around, now }: ViewOptions,
+): Partial<ControllerView> {
+  const stuck = waiting.filter(({ state, severity }) => state === "stuck" && severity !== "info");
+  const first = stuck.find(needsAttention) ?? stuck[0];
+  if (!first) return {};
+  const unanswered = waiting.filter(({ since }) => !(lastAnswerAt > Date.parse(since ?? "")));
+  const severity = first.severity === "critical" && unanswered.length > 1 ? "critical" : "warning";
+  const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name };
+  const program = examineProgram(names, around, [], { now, recentFrom: now });
+  const { check, object, since, silencedUntil } = first;
+  const causedBy = program.causedBy ?? { check, kind: object.kind, namespace: object.namespace, name: object.name };
+  const next = [...program.next, { text: "List the objects that wait.", command: "stalewatch jobs" }];
+  return {
+    status: severity,
+    why: `${first.message}${program.remark}`,
+    finding: {
+      check: noAnswer.id,
+      reason: reasonOf(first),
+      severity,
+      since,
+      cause: program.cause,
+      causedBy,
+      next,
+      ...(silencedUntil && { silencedUntil }),
+    },
+  };
+}
+
+function reasonOf({ check }: Finding): WaitingObject["reason"] {
+  if (check === "job-ignored") return "NeverReconciled";
+  return check === "run-overdue" ? "RunOverdue" : "ChangeNotAcknowledged";
+}
+
+function waitingObject(finding: Finding): WaitingObject {
+  const {
+    object: { kind, namespace, name },
+    since,
+    sinceSource,
+    ageSeconds,
+  } = finding;
+  // An API timestamp has whole seconds, and the age is rounded down.
+  const isStamped = ageSeconds !== null && sinceSource !== "observed";
+  const bounds = isStamped
+    ? { ageSeconds: Math.max(0, ageSeconds - 1), ageUpperBoundSeconds: ageSeconds + 1 }
+    : { ageSeconds, ageUpperBoundSeconds: null };
+  return { kind, namespace, name, reason: reasonOf(finding), since, sinceSource, ...bounds };
+}

@@ -1,0 +1,74 @@
+/**
+ * Says how the objects of a resource type show that their controller has answered. An entry of `--controllers` has the same fields
+ * (docs/controllers.md). Paths and tests are those of paths.ts. A list of tests is true if one of them is.
+ */
+export interface Profile {
+  /** The name of the controller. Several types can have the same one. Defaults to the lower-case kind. */
+  readonly controller?: string;
+  /** The process that runs the controller. Its controllers share one alert. Defaults to the name of the controller. */
+  readonly program?: string;
+  /** "" is the core group. May contain a `*`. */
+  readonly group: string;
+  /** Defaults to the one that the API server prefers. */
+  readonly version?: string;
+  /** Dumps name only the kind. Defaults to what the API server reports. */
+  readonly kind?: string;
+  /** The plural, or `*` for all types of the group. */
+  readonly resource: string;
+  /** Selects the objects that wait, so that an object leaves the selection by an answer. */
+  readonly fieldSelector?: string;
+  /** Path of the name of the controller that is responsible for an object. Defaults to `controller` for all. */
+  readonly controllerFrom?: string;
+
+  /** Paths of the latest generation that the controller has seen. A text may continue after the number. The highest counts. */
+  readonly acknowledges?: readonly string[];
+  /** Path of the controller's copy of the last spec that it has handled. */
+  readonly handledSpec?: string;
+  /** Tests that a new object was reconciled, for a controller that acknowledges no changes. */
+  readonly reconciled?: readonly string[];
+  /** The finalizers of the controller. Each may contain a `*`. */
+  readonly finalizers?: readonly string[];
+  /** How long a deletion may take before it counts as waiting. Defaults to 0. */
+  readonly deletionTakes?: string;
+  /** The controller removes its finalizer from an object that it no longer manages. */
+  readonly releasesByFinalizer?: boolean;
+  readonly schedule?: ProfileSchedule;
+  /** Path of the time of the next retry. An object that has one is failing. */
+  readonly retryAt?: string;
+
+  /** Tests that the controller leaves an object alone on purpose. */
+  readonly paused?: readonly string[];
+  /** Tests that the controller tries and fails, which may leave no further trace. */
+  readonly failing?: readonly string[];
+  /** Tests that an object belongs to another controller. */
+  readonly foreign?: readonly string[];
+  /** Paths whose changes are progress, so that frequent writes of them are not a loop. */
+  readonly progress?: readonly string[];
+  /** For types that run controllers: path of the wanted number of pods. */
+  readonly replicas?: string;
+
+  /** The controller's Lease, as NAME or NAMESPACE/NAME. May contain a `*`. */
+  readonly lease?: string;
+  /** The Deployment or StatefulSet of the controller, as NAME or NAMESPACE/NAME. May contain a `*`. */
+  readonly workload?: string;
+  /** The name of its work queue in the metrics of a target. Defaults to the lower-case kind. */
+  readonly queue?: string;
+  /** The profile was tested against the real program. Only then can its finding be critical. */
+  readonly tested?: boolean;
+}
+
+/** When the next run of an object is due: at `due`, or `every` after `last`. */
+export interface ProfileSchedule {
+  /** What a run is called, such as "refresh". */
+  readonly name: string;
+  /** Path of a duration, or a duration. */
+  readonly every?: string;
+  /** Path of the time of the last run. The latest counts. */
+  readonly last?: string;
+  /** Path of the time of the next run. */
+  readonly due?: string;
+  /** Tests that an object has no such runs now. */
+  readonly unless?: readonly string[];
+  /** A run succeeds only if the controller's cache contains the previous run, so it proves that the watch has worked until then. */
+  readonly provesWatch?: boolean;
+}

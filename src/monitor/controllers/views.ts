@@ -1,0 +1,80 @@
+import { ageSeconds, rfc3339 } from "../findings/index.ts";
+import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
+import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
+import type { Digest } from "./profiles/digest.ts";
+import { FIRST_SEEN } from "./waits/starts.ts";
+import type { Wait } from "./waits/waits.ts";
+import type { Loop } from "./waits/write-loops.ts";
+
+/** An older answer says nothing about now. */
+const OK_FOR_MS = 3_600_000;
+
+interface Calm {
+  /** Why its objects are not known. */
+  readonly problem: string | undefined;
+  readonly isPending: boolean;
+  readonly lastAnswerAt: number;
+  readonly now: number;
+}
+
+/** The status of a controller without a finding. */
+export function calmStatus({ problem, isPending, lastAnswerAt, now }: Calm): Pick<ControllerView, "status" | "why"> {
+  if (problem !== undefined) return { status: "unknown", why: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}` };
+  if (isPending) return { status: "pending", why: "Objects wait, but not yet for as long as the threshold" };
+  if (now - lastAnswerAt <= OK_FOR_MS) return { status: "ok", why: "" };
+  return { status: "idle", why: "No answer was seen in the last hour, and nothing waits" };
+}
+
+export function timeOrNull(ms: number): string | null {
+  return Number.isFinite(ms) ? rfc3339(ms) : null;
+}
+
+export function objectName(kind: string, { metadata: { namespace = "", name } }: Digest): ObjectName {
+  return { kind, namespace, name };
+}
+
+/** `isOnce`: Stalewatch has not watched the object, so the time at which it first saw it says nothing. */
+export function waitingObject(kind: string, wait: Wait, now: number, isOnce: boolean): WaitingObject {
+  const { object, reason, sinceMs, earliestMs, source } = wait;
+  const isKnown = !isOnce || source !== FIRST_SEEN;
+  return {
+    ...objectName(kind, object),
+    reason,
+    since: isKnown ? rfc3339(sinceMs) : null,
+    sinceSource: source,
+    ageSeconds: isKnown ? ageSeconds(sinceMs, now) : null,
+    ageUpperBoundSeconds: earliestMs === undefined ? null : Math.ceil(Math.max(0, now - earliestMs) / 1_000),
+  };
+}
+
+export function loopView(
+  kind: string,
+  { object, sinceMs, isFight, writesPerSecond, managers }: Loop,
+  now: number,
+): LoopView {
+  const reason = isFight ? "WriterFight" : "WriteLoop";
+  return {
+    ...objectName(kind, object),
+    reason,
+    since: rfc3339(sinceMs),
+    ageSeconds: ageSeconds(sinceMs, now),
+    writesPerSecond,
+    managers,
+  };
+}
+
+export function durationsView(account: DelayAccount | undefined): DurationsView | null {
+  const measured = account?.percentiles();
+  if (!measured) return null;
+  const { count, p50, p90, p99 } = measured;
+  return { count, percentiles: { p50: boundsView(p50), p90: boundsView(p90), p99: boundsView(p99) } };
+}
+
+export function responseView(account: DelayAccount | undefined): ControllerView["response"] {
+  const durations = durationsView(account);
+  return account && durations ? { ...durations, usuallySeconds: Math.round(account.usualMs()) / 1_000 } : null;
+}
+
+function boundsView({ lowerBoundMs, upperBoundMs }: DelayBounds): DurationsView["percentiles"]["p50"] {
+  return { lowerBoundSeconds: lowerBoundMs / 1_000, upperBoundSeconds: upperBoundMs / 1_000 };
+}

@@ -1,0 +1,67 @@
+import type { Digest } from "../profiles/digest.ts";
+
+/** How an object became known. */
+export interface Sighting {
+  /** Wall time in milliseconds. */
+  readonly at: number;
+  /** A watch delivered it, so it was written just before. An object of a list can have any age. */
+  readonly isLive: boolean;
+}
+
+/** When a wait began: after `earliestMs` if that is known, and by `sinceMs`. Wall time in milliseconds. */
+export interface Start {
+  readonly sinceMs: number;
+  readonly earliestMs: number | undefined;
+  /** The field that `sinceMs` comes from, `watch`, or `FIRST_SEEN`. */
+  readonly source: string;
+}
+
+/** The object waited already when it was listed, and does not show since when. */
+export const FIRST_SEEN = "first seen";
+
+/** API timestamps have whole seconds. */
+export const PRECISION_MS = 1_000;
+
+export type Need = "NeverReconciled" | "ChangeNotAcknowledged" | "DeletionWaiting";
+
+/** Returns what the object waits for, apart from its next run. */
+export function needOf({ state, deletedAt, hasFinalizer, isReconciled, wanted, handled }: Digest): Need | undefined {
+  if (state !== "active") return undefined;
+  const isHandled = wanted === undefined || covers(handled, wanted);
+  // A deletion raises the generation. A controller that has acknowledged it is at work.
+  if (deletedAt !== undefined)
+    return hasFinalizer && !(typeof wanted === "number" && isHandled) ? "DeletionWaiting" : undefined;
+  if (!isReconciled) return "NeverReconciled";
+  return isHandled ? undefined : "ChangeNotAcknowledged";
+}
+
+export function covers(handled: Digest["handled"], wanted: Digest["wanted"]): boolean {
+  return typeof handled === "number" && typeof wanted === "number" ? handled >= wanted : handled === wanted;
+}
+
+/** The arrival of an event dates it even if clocks differ. `isKnown`: the object was seen before. */
+export function startOf(object: Digest, need: Need, { at, isLive }: Sighting, isKnown: boolean): Start {
+  const [stampMs, source] = stampOf(object, need, isKnown, isLive);
+  if (isLive)
+    return { sinceMs: at, earliestMs: stampMs === undefined ? undefined : Math.min(stampMs, at), source: "watch" };
+  if (stampMs === undefined) return { sinceMs: at, earliestMs: undefined, source: FIRST_SEEN };
+  // Earlier changes may wait too, and a manager has one time for all its fields.
+  const earliestMs = need === "ChangeNotAcknowledged" ? undefined : Math.min(stampMs, at);
+  return { sinceMs: Math.min(stampMs + PRECISION_MS, at), earliestMs, source };
+}
+
+function stampOf(object: Digest, need: Need, isKnown: boolean, isLive: boolean): readonly [number | undefined, string] {
+  const { createdAt, deletedAt, specWrite, otherWrite, wanted } = object;
+  if (need === "DeletionWaiting") return [deletedAt, "metadata.deletionTimestamp"];
+  if (need === "NeverReconciled" && !isKnown) return [createdAt, "metadata.creationTimestamp"];
+  // Removing a field leaves no time. Then the spec looks older than the status that acknowledged its previous generation.
+  const isOutdated = !isLive && typeof wanted === "number" && (specWrite?.at ?? 0) < (otherWrite?.at ?? 0);
+  return [isOutdated ? undefined : specWrite?.at, "metadata.managedFields"];
+}
+
+/** For an object that waits for nothing: returns a time at or before its last answered change. */
+export function answeredChangeAt({ createdAt, specWrite, otherWrite, isReconciled }: Digest): number | undefined {
+  if (!isReconciled) return undefined;
+  const isAnswered = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
+  return isAnswered ? specWrite.at : createdAt;
+}

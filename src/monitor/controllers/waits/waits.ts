@@ -1,0 +1,235 @@
+import type { Digest, Run } from "../profiles/digest.ts";
+import type { ProfiledType } from "../profiles/profiled-type.ts";
+import {
+  answeredChangeAt,
+  covers,
+  type Need,
+  needOf,
+  PRECISION_MS,
+  type Sighting,
+  type Start,
+  startOf,
+} from "./starts.ts";
+
+/** An object that waits for its controller. */
+export interface Wait extends Start {
+  readonly object: Digest;
+  readonly reason: Need | "RunOverdue";
+  /** This much of its age is normal. */
+  readonly graceMs: number;
+  /** The controller has handled something newer, so it has forgotten or ignores this one. */
+  readonly isOvertaken: boolean;
+  /** Since when the controller has not answered anything like it. */
+  readonly silentSinceMs: number;
+}
+
+/** A change that has no answer yet. */
+export interface Change extends Start {
+  readonly wanted: Digest["wanted"];
+}
+
+export interface WaitsListener {
+  /** A watch has delivered this change. */
+  onChange(change: Change, object: Digest): void;
+  /** A watch has delivered the answer to it. */
+  onAnswer(change: Change, object: Digest, at: number): void;
+  onRun(run: Run, lateMs: number): void;
+}
+
+interface Entry {
+  object: Digest;
+  /** Oldest first. */
+  changes: readonly Change[];
+  /** How far the controller's clock is behind, as its last run has shown. */
+  skewMs: number;
+  /** No run was due before the object last changed or became active. */
+  activeSinceMs: number;
+}
+
+const NONE: readonly Change[] = [];
+/** Later changes of an object wait as one. */
+const MAX_CHANGES = 8;
+/** Controllers add up to this share of an interval as jitter. */
+const JITTER = 0.1;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+/**
+ * Follows the objects of one type that one controller is responsible for: which of them wait, and what the controller has answered. Times
+ * are wall time in milliseconds. Only an answer counts: a write may come from a timer while the watch is dead.
+ */
+export class Waits {
+  readonly type: ProfiledType;
+  /** When an answer, and a run, was last seen to happen. */
+  lastAnswerAt: number = NEVER;
+  lastRunAt: number = NEVER;
+  /** The latest answer or run, including those that listed objects show. */
+  lastTraceAt: number = NEVER;
+  /** Some object has been reconciled. */
+  hasReconciled = false;
+  readonly #listener: WaitsListener;
+  readonly #entries: Map<string, Entry> = new Map();
+  /** The time of the newest change that has an answer, and the due time of the newest run. */
+  #answeredUpTo: number = NEVER;
+  #ranUpTo: number = NEVER;
+  #usesFinalizer = false;
+
+  constructor(type: ProfiledType, listener: WaitsListener) {
+    this.type = type;
+    this.#listener = listener;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get(uid: string): Digest | undefined {
+    return this.#entries.get(uid)?.object;
+  }
+
+  *objects(): Iterable<Digest> {
+    for (const { object } of this.#entries.values()) yield object;
+  }
+
+  /** Whether the controller leaves the object alone on purpose. */
+  isPaused({ state, isReconciled, hasFinalizer }: Digest): boolean {
+    const isReleased =
+      this.type.profile.releasesByFinalizer === true && this.#usesFinalizer && isReconciled && !hasFinalizer;
+    return state === "paused" || isReleased;
+  }
+
+  set(object: Digest, sighting: Sighting): void {
+    const { uid } = object.metadata;
+    const known = this.#entries.get(uid);
+    const entry = known ?? { object, changes: NONE, skewMs: 0, activeSinceMs: NEVER };
+    const old = known?.object;
+    entry.object = object;
+    this.#entries.set(uid, entry);
+    this.#usesFinalizer ||= object.hasFinalizer;
+    const need = this.isPaused(object) ? undefined : needOf(object);
+    if (old) this.#compare(entry, old, need, sighting);
+    if (!sighting.isLive) this.#readTraces(object, need);
+    this.hasReconciled ||= object.isReconciled;
+    if (need) this.#addChange(entry, need, old, sighting);
+    else entry.changes = NONE;
+  }
+
+  /** Without `last`, the final state is unknown. */
+  remove(uid: string, last: Digest | undefined, sighting: Sighting): void {
+    const entry = this.#entries.get(uid);
+    this.#entries.delete(uid);
+    if (!entry || !last) return;
+    const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
+    if (hasLeftSelection || needOf(entry.object) === "DeletionWaiting")
+      this.#answer(entry, entry.changes.length, sighting);
+    // A scheduler also answers when it binds a pod that it had found unschedulable.
+    if (hasLeftSelection) this.hasReconciled = true;
+  }
+
+  *at(now: number): Iterable<Wait> {
+    for (const entry of this.#entries.values()) {
+      const {
+        object,
+        changes: [change],
+      } = entry;
+      if ((!change && !object.run) || this.isPaused(object)) continue;
+      const wait = change ? this.#waitForAnswer(object, change) : this.#waitForRun(entry, now);
+      if (wait) yield wait;
+    }
+  }
+
+  #waitForAnswer(object: Digest, { sinceMs, earliestMs, source }: Change): Wait | undefined {
+    const reason = needOf(object);
+    const graceMs = reason === "DeletionWaiting" ? this.type.deletionMs : 0;
+    const isOvertaken = this.#answeredUpTo > (source === "watch" ? sinceMs : sinceMs - 1);
+    const silentSinceMs = Math.max(sinceMs, this.lastAnswerAt);
+    return reason && { object, reason, sinceMs, earliestMs, source, graceMs, isOvertaken, silentSinceMs };
+  }
+
+  #waitForRun({ object, skewMs, activeSinceMs }: Entry, now: number): Wait | undefined {
+    const { run, deletedAt } = object;
+    if (!run || (deletedAt !== undefined && !object.hasFinalizer)) return undefined;
+    const sinceMs = Math.max(run.dueAt + skewMs, activeSinceMs) + PRECISION_MS;
+    const graceMs = JITTER * (run.dueAt - (run.lastAt ?? run.dueAt));
+    if (now <= sinceMs + graceMs) return undefined;
+    return {
+      object,
+      reason: "RunOverdue",
+      sinceMs,
+      earliestMs: run.dueAt,
+      source: this.#sourceOf(run),
+      graceMs,
+      isOvertaken: Math.max(this.#answeredUpTo, this.#ranUpTo) > sinceMs + graceMs,
+      silentSinceMs: Math.max(sinceMs, this.lastAnswerAt, this.lastRunAt),
+    };
+  }
+
+  #sourceOf({ name }: Run): string {
+    const { schedule, retryAt = "" } = this.type.profile;
+    if (name !== schedule?.name) return retryAt;
+    return schedule.due ?? `${schedule.last} + ${schedule.every}`;
+  }
+
+  #compare(entry: Entry, old: Digest, need: Need | undefined, sighting: Sighting): void {
+    const { object, changes } = entry;
+    const hasAnswered =
+      object.handled !== old.handled ||
+      (object.isReconciled && !old.isReconciled) ||
+      (object.state === "failing" && old.state === "active") ||
+      (old.hasFinalizer && !object.hasFinalizer);
+    if (hasAnswered) {
+      const answered = need
+        ? changes.findLastIndex(({ wanted }) => covers(object.handled, wanted)) + 1
+        : changes.length;
+      this.#answer(entry, answered, sighting);
+    }
+    if (changes.length > 0 || object.state !== old.state) entry.activeSinceMs = sighting.at;
+    if (sighting.isLive && object.run?.dueAt !== old.run?.dueAt)
+      this.#ran(entry, old, changes.length === 0, sighting.at);
+  }
+
+  #answer(entry: Entry, count: number, { at, isLive }: Sighting): void {
+    const answered = entry.changes.slice(0, count);
+    const [first] = answered;
+    if (!first) return;
+    entry.changes = entry.changes.slice(count);
+    this.#answeredUpTo = Math.max(this.#answeredUpTo, ...answered.map(({ sinceMs }) => sinceMs));
+    this.lastAnswerAt = this.lastTraceAt = at;
+    if (isLive) this.#listener.onAnswer(first, entry.object, at);
+  }
+
+  #ran(entry: Entry, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
+    const { run, wanted: wantedNow } = entry.object;
+    // Only a user has changed the interval.
+    if (wanted !== wantedNow || (run?.lastAt !== undefined && run.lastAt === before?.lastAt)) return;
+    const provenUntil = (before?.lastAt ?? NEVER) + Math.max(0, entry.skewMs);
+    if (run?.lastAt !== undefined) entry.skewMs = at - run.lastAt > 2 * PRECISION_MS ? at - run.lastAt : 0;
+    if (!before || !run) return;
+    this.lastRunAt = this.lastTraceAt = at;
+    if (this.type.profile.schedule?.provesWatch) this.#answeredUpTo = Math.max(this.#answeredUpTo, provenUntil);
+    else this.#ranUpTo = Math.max(this.#ranUpTo, Math.min(before.dueAt, at));
+    if (isScheduled) this.#listener.onRun(before, Math.max(0, (run.lastAt ?? at) - before.dueAt));
+  }
+
+  /** What happened before the list. A run of a controller with a dead watch may be the last of its object, and proves nothing. */
+  #readTraces(object: Digest, need: Need | undefined): void {
+    const changedAt = need || object.state !== "active" ? NEVER : (answeredChangeAt(object) ?? NEVER);
+    const ranAt = object.run?.lastAt ?? NEVER;
+    this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
+    const provenAt = this.type.profile.schedule?.provesWatch ? 2 * ranAt - (object.run?.dueAt ?? 0) : ranAt;
+    this.#ranUpTo = Math.max(this.#ranUpTo, provenAt);
+    // The answer to an earlier generation also shows that the controller has run.
+    const answeredAt = object.isReconciled ? (object.otherWrite?.at ?? NEVER) : NEVER;
+    this.lastTraceAt = Math.max(this.lastTraceAt, changedAt, ranAt, answeredAt);
+  }
+
+  #addChange(entry: Entry, need: Need, old: Digest | undefined, sighting: Sighting): void {
+    const { object } = entry;
+    if (need === "DeletionWaiting" && old?.deletedAt === undefined) entry.changes = NONE;
+    const last = entry.changes.at(-1);
+    if (last && (last.wanted === object.wanted || need === "DeletionWaiting" || entry.changes.length >= MAX_CHANGES))
+      return;
+    const change = { ...startOf(object, need, sighting, old !== undefined), wanted: object.wanted };
+    entry.changes = [...entry.changes, change];
+    if (sighting.isLive) this.#listener.onChange(change, object);
+  }
+}

@@ -1,0 +1,89 @@
+import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
+import type { Digest, Write } from "../profiles/digest.ts";
+
+/** An object that is rewritten several times per second. */
+export interface Loop {
+  readonly object: Digest;
+  /** Wall time in milliseconds. */
+  readonly sinceMs: number;
+  readonly writesPerSecond: number;
+  /** From managedFields. Empty if the object has none. */
+  readonly managers: readonly string[];
+  /** Several managers overwrite the same part of the object. */
+  readonly isFight: boolean;
+}
+
+/** A loop shows after this time. */
+export const LOOP_WINDOW_MS = 10_000;
+/** Retries, timers and leases write every few seconds at most. */
+const MIN_WRITES = 15;
+/** A manager that wrote in fewer seconds of a window is a bystander. */
+const MIN_SECONDS = 3;
+
+interface Window {
+  object: Digest;
+  readonly startedAt: number;
+  writes: number;
+  /** The seconds in which each manager has written. */
+  readonly spec: Map<string, Set<number>>;
+  readonly other: Map<string, Set<number>>;
+  /** What the previous window has shown. */
+  readonly loop: Loop | undefined;
+}
+
+/** Finds the objects of one type that are rewritten in a loop. Knows only those that were written in the last two windows. */
+export class WriteLoops {
+  /** By UID, in the order of their starts. */
+  readonly #windows: Map<string, Window> = new Map();
+
+  /** Call it for each update that a watch delivers. `at` is wall time in milliseconds. */
+  onWrite(object: Digest, old: Digest, at: number): void {
+    const { uid } = object.metadata;
+    for (const [other, { startedAt }] of this.#windows) {
+      if (at - startedAt < 2 * LOOP_WINDOW_MS) break;
+      this.#windows.delete(other);
+    }
+    if (object.progress !== old.progress && object.wanted === old.wanted) return;
+    let window = this.#windows.get(uid);
+    if (!window || at - window.startedAt >= LOOP_WINDOW_MS) {
+      const loop = window && loopOf(window);
+      window = { object, startedAt: at, writes: 0, spec: new Map(), other: new Map(), loop };
+      this.#windows.delete(uid);
+      this.#windows.set(uid, window);
+    }
+    window.object = object;
+    window.writes += 1;
+    addWrite(window.spec, object.specWrite);
+    addWrite(window.other, object.otherWrite);
+  }
+
+  remove(uid: string): void {
+    this.#windows.delete(uid);
+  }
+
+  at(now: number): readonly Loop[] {
+    return [...this.#windows.values()].flatMap((window) => {
+      const ageMs = now - window.startedAt;
+      if (ageMs >= 2 * LOOP_WINDOW_MS) return [];
+      return (ageMs < LOOP_WINDOW_MS ? window.loop : loopOf(window)) ?? [];
+    });
+  }
+}
+
+function addWrite(seconds: Map<string, Set<number>>, write: Write | undefined): void {
+  if (write?.at === undefined) return;
+  for (const manager of write.managers.split("\n")) getOrCreate(seconds, manager, () => new Set()).add(write.at);
+}
+
+function loopOf({ object, startedAt, writes, spec, other, loop }: Window): Loop | undefined {
+  if (writes < MIN_WRITES) return undefined;
+  // A controller that answers a loop of the spec is not part of it.
+  const ofSpec = activeIn(spec);
+  const managers = ofSpec.length > 0 ? ofSpec : activeIn(other);
+  const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
+  return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight: managers.length > 1 };
+}
+
+function activeIn(seconds: Map<string, Set<number>>): readonly string[] {
+  return [...seconds].flatMap(([manager, { size }]) => (size >= MIN_SECONDS ? manager : [])).toSorted(compareText);
+}

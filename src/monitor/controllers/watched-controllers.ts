@@ -1,0 +1,123 @@
+import { messageOf, pause } from "../../runtime/base/index.ts";
+import { resourceName } from "../../runtime/kube/index.ts";
+import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
+import type { ControllersAnswer } from "./answer.ts";
+import { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
+import { findProfiledTypes, type WantedTypes } from "./discovery.ts";
+import type { Profile } from "./profiles/profile.ts";
+import { profiledType } from "./profiles/profiled-type.ts";
+import { TypeCache, type TypeCacheOptions } from "./type-cache.ts";
+
+export interface WatchedControllersOptions
+  extends Pick<TypeCacheOptions, "client" | "namespaces" | "env">, Omit<ControllersOptions, "env" | "startedAt"> {
+  readonly profiles: readonly Profile[];
+  /** Called at each discovery, because there may be more. */
+  readonly others?: () => WantedTypes["others"];
+}
+
+/** A CustomResourceDefinition or a permission can be added or removed at any time. */
+const DISCOVERY_INTERVAL_MS = 60_000;
+const CONFIRM_INTERVAL_MS = 5_000;
+
+/** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */
+export class WatchedControllers {
+  readonly #options: WatchedControllersOptions;
+  readonly #controllers: Controllers;
+  /** By `resourceName`. */
+  readonly #caches: Map<string, TypeCache> = new Map();
+  #unserved: readonly Unread[] = [];
+  /** Why the served types are not known. */
+  #undiscovered: string | undefined = "the resource types have not been discovered yet";
+  /** Types whose definition was deleted while they were watched. */
+  readonly #removed: Set<string> = new Set();
+
+  constructor(options: WatchedControllersOptions) {
+    this.#options = options;
+    this.#controllers = new Controllers({ ...options, startedAt: options.env.clock.now() });
+  }
+
+  /** Resolves after the abort. The state of the cluster never makes it reject. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    const { clock } = this.#options.env;
+    let discoveredAt = Number.NEGATIVE_INFINITY;
+    let wanted = "";
+    try {
+      do {
+        const others = (this.#options.others?.() ?? []).map(resourceName).join();
+        if (
+          this.#undiscovered !== undefined ||
+          others !== wanted ||
+          clock.monotonic() - discoveredAt >= DISCOVERY_INTERVAL_MS
+        ) {
+          [discoveredAt, wanted] = [clock.monotonic(), others];
+          await this.discover(signal);
+        }
+        await this.confirm(signal);
+      } while (await pause(clock, CONFIRM_INTERVAL_MS, signal));
+    } finally {
+      await this.close();
+    }
+  }
+
+  /** Starts and stops caches, as the served types require. For a caller that does not call `run`, like the next three. */
+  async discover(signal: AbortSignal): Promise<void> {
+    const { client, profiles, others, thresholds = [] } = this.#options;
+    let served;
+    try {
+      served = await client.discover(signal);
+    } catch (error) {
+      // The known types stay, and their caches report a failure themselves.
+      if (this.#undiscovered !== undefined) this.#undiscovered = `cannot discover resource types: ${messageOf(error)}`;
+      return;
+    }
+    const { types, unread } = findProfiledTypes(served, { profiles, others: others?.() ?? [] });
+    const names = new Set(types.map(({ type }) => resourceName(type)));
+    for (const [name, cache] of this.#caches) {
+      if (names.has(name)) continue;
+      this.#caches.delete(name);
+      this.#removed.add(pluralOf(cache.type));
+      await cache.close();
+    }
+    const keepsLabels = thresholds.some(({ labels }) => labels !== undefined);
+    for (const { type, profile } of types) {
+      this.#removed.delete(pluralOf(type));
+      if (this.#caches.has(resourceName(type))) continue;
+      const options = { ...this.#options, controllers: this.#controllers, keepsLabels };
+      this.#caches.set(resourceName(type), new TypeCache(profiledType(type, profile), options));
+    }
+    [this.#unserved, this.#undiscovered] = [unread, undefined];
+    for (const cache of this.#caches.values()) await cache.open(signal);
+  }
+
+  /** Each cache has its first list, or has failed. */
+  get isSettled(): boolean {
+    return [...this.#caches.values()].every((cache) => cache.isSettled);
+  }
+
+  /** No finding appears before this has confirmed it. */
+  async confirm(signal: AbortSignal): Promise<void> {
+    await Promise.all(Array.from(this.#caches.values(), (cache) => cache.confirm(signal)));
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(Array.from(this.#caches.values(), (cache) => cache.close()));
+  }
+
+  answer(query: Omit<ControllersQuery, "coverageOf">): Omit<ControllersAnswer, "at" | "namespaces"> {
+    const { namespaces = [], now } = query;
+    const coverageOf: ControllersQuery["coverageOf"] = (type) =>
+      this.#caches.get(resourceName(type))?.coverage(namespaces) ?? { knownUntil: now };
+    const { controllers, notes } = this.#controllers.answer({ ...query, coverageOf });
+    const message = this.#undiscovered;
+    const unread = [
+      ...(message === undefined ? [] : [{ what: "profiles", namespace: null, required: true, message }]),
+      ...this.#unserved,
+      ...[...this.#caches.values()].flatMap((cache) => cache.unread()),
+    ];
+    const removed = Array.from(
+      this.#removed,
+      (name) => `the API server no longer serves ${name}, so its controller is not checked`,
+    );
+    return { controllers, notes: [...notes, ...removed], unread: unreadIn(unread, namespaces) };
+  }
+}

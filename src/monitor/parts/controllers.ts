@@ -1,0 +1,125 @@
+import { type MetricDefinition, whenAborted } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import { type Resource, resourceName, resources } from "../../runtime/kube/index.ts";
+import type { DelayView, Routes, Undated } from "../../runtime/status/index.ts";
+import {
+  controllerMetrics,
+  type ControllersAnswer,
+  Delays,
+  explainedCauses,
+  type JobSources,
+  publishControllers,
+  type Surroundings,
+  WatchedControllers,
+} from "../controllers/index.ts";
+import { asCacheOf, pluralOf, unreadIn } from "../evaluation/index.ts";
+import type { HeadWatch } from "../lag/index.ts";
+import { isBuiltIn } from "../objects/index.ts";
+import { delayView } from "../status/index.ts";
+import type { Monitor, MonitorPart, Task } from "./definition.ts";
+import { JobsPart } from "./jobs.ts";
+import { scopeOf } from "./options.ts";
+import { TargetsPart } from "./targets.ts";
+import { WatchedResources } from "./watched-resources.ts";
+
+/** Finds the controllers that have stopped answering, and measures how long the others take. */
+export class ControllersPart implements MonitorPart {
+  static readonly metrics: readonly MetricDefinition[] = controllerMetrics;
+
+  readonly routes: Routes = { controllers: ({ limit, namespaces }) => this.answer(limit, namespaces) };
+  readonly tasks: readonly Task[];
+  readonly #monitor: Monitor;
+  readonly #delays: Delays;
+  readonly #watched: WatchedControllers;
+  readonly #heads: WeakMap<Informer, HeadWatch> = new WeakMap();
+
+  constructor(monitor: Monitor) {
+    const { options, client, env } = monitor;
+    const { namespaces = [], profiles = [], thresholds, delayHistoryMs = 0, watchResources = [] } = options;
+    const jobs = monitor.part(JobsPart);
+    this.#monitor = monitor;
+    this.#delays = new Delays({ informers: () => jobs.informers(), since: env.clock.now() - delayHistoryMs, env });
+    this.#watched = new WatchedControllers({
+      client,
+      namespaces,
+      profiles,
+      thresholds,
+      others: () =>
+        [...watchResources, ...this.#owners().map(({ resource }) => resource)].filter(({ group }) => group !== "batch"),
+      headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
+      onGeneration: (type, object, measured) => this.#delays.addGeneration(type, object, measured),
+      env,
+    });
+    jobs.explainBy(() => explainedCauses(this.answer(0).controllers));
+    const publish: Task["run"] = ({ signal }) =>
+      whenAborted(signal).then(publishControllers(env.meter, () => this.answer(1).controllers));
+    this.tasks = [this.#delays, this.#watched, { run: publish }];
+  }
+
+  delays(): readonly DelayView[] {
+    return this.#delays.answers().map(delayView);
+  }
+
+  answer(limit: number, namespaces: readonly string[] = []): Undated<ControllersAnswer> {
+    const { env, options } = this.#monitor;
+    const now = env.clock.now();
+    const query = { now, limit, namespaces, around: this.#surroundings(now), jobs: this.#jobSources(namespaces) };
+    return { ...this.#watched.answer(query), ...scopeOf(options) };
+  }
+
+  /** The caches of custom resources that control Jobs. */
+  #owners(): readonly Informer[] {
+    return this.#monitor
+      .part(JobsPart)
+      .informers()
+      .filter(({ resource: { group } }) => !isBuiltIn(group) && group !== KUEUE);
+  }
+
+  /** Only a head that measures another cache already, so that a profile adds no second watch. */
+  #headOf(
+    type: Pick<Resource, "group" | "version" | "resource">,
+    namespace: string | undefined,
+  ): HeadWatch | undefined {
+    const informer = [...this.#monitor.part(WatchedResources).informers(), ...this.#owners()].find(
+      ({ resource, scope }) => {
+        return resourceName(resource) === resourceName(type) && (scope.namespace ?? namespace) === namespace;
+      },
+    );
+    if (informer && !this.#heads.has(informer))
+      this.#heads.set(informer, this.#monitor.heads.get(informer.resource, informer.scope));
+    return informer && this.#heads.get(informer);
+  }
+
+  #surroundings(now: number): Surroundings {
+    const [jobs, targets] = [this.#monitor.part(JobsPart), this.#monitor.part(TargetsPart)];
+    const caches = targets.caches();
+    return {
+      leases: jobs.informers().flatMap((informer) => {
+        const lister = asCacheOf(informer, resources.leases)?.lister;
+        return lister?.list().filter(({ metadata }) => lister.undecodable(metadata) === undefined) ?? [];
+      }),
+      findings: jobs.findingsOfControllers(now),
+      processes: targets
+        .targets()
+        .filter(({ up, leader }) => up === true && leader !== false)
+        .map(({ name, queues }) => ({ name, queues, caches: caches.filter(({ target }) => target === name) })),
+    };
+  }
+
+  #jobSources(namespaces: readonly string[]): JobSources {
+    const jobs = this.#monitor.part(JobsPart);
+    const unread = unreadIn(jobs.unread().list(), namespaces);
+    const count = (type: Resource): number | string => {
+      const caches = jobs.informers().filter(({ resource }) => resource === type);
+      const counts = caches.flatMap((cache) =>
+        namespaces.length > 0 ? namespaces.map((name) => cache.lister.list(name).length) : cache.status().objects,
+      );
+      return unread.find(({ what }) => what === pluralOf(type))?.message ?? counts.reduce((sum, one) => sum + one, 0);
+    };
+    const { activity, accounts: delays } = this.#delays;
+    return { activity, delays, objects: { job: count(resources.jobs), cronjob: count(resources.cronJobs) } };
+  }
+}
+
+/** Its Workloads are cached for the checks, and own no Jobs. */
+const KUEUE = "kueue.x-k8s.io";
