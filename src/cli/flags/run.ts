@@ -12,6 +12,7 @@ import {
   type ClusterSettings,
   terminationMessagesFlag,
 } from "./common.ts";
+import { controllersFlag } from "./controllers.ts";
 import {
   duration,
   durationOrZero,
@@ -114,6 +115,7 @@ export const runFlags: Flags<RunSettings> = {
     parse: (gates) => gates.join(","),
   },
   ...checkFlags,
+  profiles: controllersFlag,
   terminationMessages: terminationMessagesFlag,
   ...targetFlags,
   ...prometheusFlags,

@@ -84,13 +84,17 @@ export function examineProgram(
   const isLeading = lease !== undefined && isHeld(lease, now);
   const base = { causedBy: undefined, next: running ? workloadSteps(running) : [], objects };
   if (all.length > 0 && !running && !isLeading) return { ...base, shouldRun: false, ...absence(existing[0]) };
-  const isOnlySign = names.workload === undefined;
-  const shouldRun = running !== undefined || (lease && (isOnlySign || renewedAt(lease) >= recentFrom)) || undefined;
+  const shouldRun = running !== undefined || isSignOfLife(lease, names, recentFrom) || undefined;
   if (lease && !isLeading && shouldRun)
     return { ...base, shouldRun, ...withoutLeader(lease, around.findings, base.next) };
   const inside = causeInside(names, around.processes);
   const remark = isLeading ? ", although its lease is renewed" : "";
   return { ...base, shouldRun, cause: null, remark, ...inside, next: [...(inside?.next ?? []), ...base.next] };
+}
+
+/** An old lease counts only for a program that has no Deployment, such as kube-scheduler. */
+function isSignOfLife(lease: DeepReadonly<Lease> | undefined, { workload }: ProgramNames, recentFrom: number): boolean {
+  return lease !== undefined && (workload === undefined || renewedAt(lease) >= recentFrom);
 }
 
 function absence(workload: Workload | undefined): Pick<Program, "cause" | "remark"> {

@@ -201,8 +201,8 @@ export class Waits {
     const { run, wanted: wantedNow } = entry.object;
     // Only a user has changed the interval.
     if (wanted !== wantedNow || (run?.lastAt !== undefined && run.lastAt === before?.lastAt)) return;
-    const provenUntil = (before?.lastAt ?? NEVER) + Math.max(0, entry.skewMs);
-    if (run?.lastAt !== undefined) entry.skewMs = at - run.lastAt > 2 * PRECISION_MS ? at - run.lastAt : 0;
+    const provenUntil = (before?.lastAt ?? NEVER) + entry.skewMs;
+    entry.skewMs = skewOf(run, at);
     if (!before || !run) return;
     this.lastRunAt = this.lastTraceAt = at;
     if (this.type.profile.schedule?.provesWatch) this.#answeredUpTo = Math.max(this.#answeredUpTo, provenUntil);
@@ -232,4 +232,10 @@ export class Waits {
     entry.changes = [...entry.changes, change];
     if (sighting.isLive) this.#listener.onChange(change, object);
   }
+}
+
+/** A run that a watch delivers has just happened, whatever time its controller has written. */
+function skewOf(run: Run | undefined, at: number): number {
+  const behindMs = at - (run?.lastAt ?? at);
+  return behindMs > 2 * PRECISION_MS ? behindMs : 0;
 }
