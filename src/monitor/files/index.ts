@@ -1,5 +1,6 @@
 // files/: dumps and recordings.
 // Start with dumps/read-dump.ts or recordings/format.ts.
+export { type ControllersInFiles, controllersInFiles } from "./controllers-in-files.ts";
 export { Dump, type Note } from "./dumps/dump.ts";
 export { evaluateDump } from "./dumps/evaluate-dump.ts";
 export { CREATE_DUMP, dumpName, type DumpProgress, readDump } from "./dumps/read-dump.ts";
