@@ -13,6 +13,8 @@ imagePullSecrets: []
 config: {}
 # Texts by file name, mounted in /etc/stalewatch. For the flags `thresholds` and `owners`.
 files: {}
+# Profiles of more resource types, as in the file of the flag `controllers`. Each type also needs a rule in rbac.extraRules.
+controllers: []
 # Environment variables of the container, such as OTEL_EXPORTER_OTLP_ENDPOINT.
 env: []
 ports:
@@ -40,7 +42,7 @@ serviceAccount:
   # Name of a service account to use instead of a new one. In mode sidecar, that of your controller.
   existing: ""
 rbac:
-  # More rules for the role, as the flags `target`, `owners` and `watch-resource` need them.
+  # More rules for the role, as `controllers` and the flags `target`, `owners` and `watch-resource` need them.
   extraRules: []
 networkPolicy:
   enabled: true

@@ -5,6 +5,7 @@ import { parseAllDocuments } from "yaml";
 import { attributeOf, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
+import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
 
 interface Manifest {
   readonly kind: string;
@@ -27,7 +28,19 @@ it("grants only list, watch and reviews, and neither Secrets nor wildcards", () 
   const reads = rules.filter(({ resources = [] }) => !resources.every((each) => each.endsWith("reviews")));
   expect(new Set(reads.flatMap(({ verbs }) => verbs))).toEqual(new Set(["list", "watch"]));
   const words = rules.flatMap(({ apiGroups = [], resources = [] }) => [...apiGroups, ...resources]);
-  expect(words.filter((word) => /\*|secrets/.test(word))).toEqual([]);
+  expect(words.filter((word) => /\*|^secrets/.test(word))).toEqual([]);
+});
+
+it("lets the sidecar watch the types of its checks and of the built-in profiles, and no others", () => {
+  const watched = manifests
+    .flatMap(({ rules = [] }) => rules)
+    .filter(({ verbs }) => verbs.includes("list") && verbs.includes("watch"))
+    .flatMap(({ apiGroups = [], resources = [] }) =>
+      apiGroups.flatMap((group) => resources.map((resource) => `${group}/${resource}`)),
+    );
+  const ofChecks = ["batch/jobs", "batch/cronjobs", "/pods", "coordination.k8s.io/leases", "kueue.x-k8s.io/workloads"];
+  const profiled = builtInProfiles.map(({ group, resource }) => `${group}/${resource}`);
+  expect(new Set(watched)).toEqual(new Set([...ofChecks, ...profiled]));
 });
 
 it("runs the sidecar with valid flags", async () => {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
+import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
 import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
 import {
@@ -52,11 +53,29 @@ describeReal("the templates of the chart", ["helm"], () => {
     expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["shop"]));
   });
 
+  test("grant every built-in profile in mode namespace, except the cluster-scoped packages of Crossplane", async () => {
+    const role = objectsOf(await template("-f", valuesOf("namespace"))).find(({ kind }) => kind === "Role");
+    const rules = role?.["rules"] as { apiGroups: string[]; resources: string[] }[];
+    const missing = builtInProfiles.filter(
+      ({ group, resource }) =>
+        !rules.some((rule) => rule.apiGroups.includes(group) && rule.resources.includes(resource)),
+    );
+    expect(missing).toEqual(builtInProfiles.filter(({ group }) => group === "pkg.crossplane.io"));
+  });
+
+  test.each(["/own.yaml", "[/own.yaml]"])("add the value controllers to the flag's value %s", async (own) => {
+    const values = `{controllers: [{group: example.com, resource: backups}], config: {controllers: ${own}}}`;
+    const data = objectsOf(await template("-f", fileWith(values))).find(({ kind }) => kind === "ConfigMap")?.["data"];
+    expect(parse(data["config.yaml"] as string).controllers).toEqual(["/own.yaml", "/etc/stalewatch/controllers.yaml"]);
+    expect(parse(data["controllers.yaml"] as string)).toEqual([{ group: "example.com", resource: "backups" }]);
+  });
+
   test.each([
     ["monitorng: {}", "'monitorng' not allowed"],
     ["monitoring: {enable: true}", "'enable' not allowed"],
     ["config: {lag-buget: 1m}", "'lag-buget' not allowed"],
     ["mode: namespaced", "one of 'cluster', 'namespace', 'sidecar'"],
+    ["{controllers: [{resource: a}], files: {controllers.yaml: b}}", "give your entry of files another name"],
     ["mode: sidecar", "set serviceAccount.existing"],
     ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],
   ])("reject %s", async (values, message) => {

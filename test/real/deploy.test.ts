@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import type { Diagnosis } from "../../src/monitor/doctor/index.ts";
+import { isBuiltIn } from "../../src/monitor/objects/index.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -85,7 +86,8 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
     expect(roles).toHaveLength(1);
     for (const { path, rules } of roles) {
       for (const [index, rule] of rules.entries()) {
-        if (rule.apiGroups?.includes("kueue.x-k8s.io")) continue; // needed only if Kueue is installed
+        // A custom resource is needed only if it is installed.
+        if (rule.apiGroups?.some((group) => !isBuiltIn(group))) continue;
         for (const verb of rule.verbs) {
           const less = rules.with(index, { ...rule, verbs: rule.verbs.filter((other) => other !== verb) });
           await access.raw.patch(path, { rules: less.filter(({ verbs }) => verbs.length > 0) });

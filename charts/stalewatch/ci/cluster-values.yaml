@@ -8,6 +8,8 @@ config:
 files:
   owners.yaml: |
     - { group: example.com, version: v1, kind: Backup, resource: backups }
+controllers:
+  - { group: example.com, resource: backups, like: kopf, workload: backup-operator }
 env: [{ name: OTEL_SERVICE_NAME, value: jobs }]
 ports: { metrics: 9444 }
 monitoring: { enabled: true, labels: { release: stack } }

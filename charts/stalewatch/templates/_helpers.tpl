@@ -39,7 +39,22 @@ stalewatch: {{ .Release.Name | quote }}
 {{- define "stalewatch.config" -}}
 {{- $config := dict "metrics-secure" (ne .Values.mode "namespace") }}
 {{- if eq .Values.mode "namespace" }}{{ $_ := set $config "namespace" .Release.Namespace }}{{ end }}
-{{- mergeOverwrite $config .Values.config | toYaml }}
+{{- $config = mergeOverwrite $config .Values.config }}
+{{- if .Values.controllers }}
+{{- $paths := get $config "controllers" | default list }}
+{{- $_ := set $config "controllers" (append (ternary $paths (list $paths) (kindIs "slice" $paths)) "/etc/stalewatch/controllers.yaml") }}
+{{- end }}
+{{- toYaml $config }}
+{{- end }}
+
+{{/* The other files in /etc/stalewatch. */}}
+{{- define "stalewatch.files" -}}
+{{- $files := deepCopy (.Values.files | default dict) }}
+{{- with .Values.controllers }}
+{{- if hasKey $files "controllers.yaml" }}{{ fail "the value controllers creates controllers.yaml: give your entry of files another name" }}{{ end }}
+{{- $_ := set $files "controllers.yaml" (toYaml .) }}
+{{- end }}
+{{- toJson $files }}
 {{- end }}
 
 {{/* Empty if /metrics uses plain HTTP without tokens. */}}

@@ -5,7 +5,7 @@ metadata:
     {{- merge (include "stalewatch.podSelector" . | fromYaml) .Values.podLabels | toYaml | nindent 4 }}
   annotations:
     {{- /* The sidecar reads its files once, so a change must restart it. */}}
-    checksum/stalewatch: {{ list (include "stalewatch.config" .) .Values.files | toJson | sha256sum }}
+    checksum/stalewatch: {{ list (include "stalewatch.config" .) (include "stalewatch.files" . | fromJson) | toJson | sha256sum }}
     {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- if ne .Values.mode "sidecar" }}

@@ -11,4 +11,4 @@ data:
       template:
         {{- include "stalewatch.pod" . | nindent 8 }}
   {{- end }}
-  {{- with .Values.files }}{{ toYaml . | nindent 2 }}{{ end }}
+  {{- with include "stalewatch.files" . | fromJson }}{{ toYaml . | nindent 2 }}{{ end }}
