@@ -19,11 +19,15 @@ route:
 inhibit_rules:
   # Without the sidecar, these alerts end although their problems may not.
   - source_matchers: ['alertname="StalewatchDown"']
-    target_matchers: ['alertname=~"Stalewatch(Job.+|Cache.+|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"']
+    target_matchers: ['alertname=~"Stalewatch(Job.+|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"']
     equal: [cluster]
   - source_matchers: ['alertname="StalewatchCacheStalled"']
     target_matchers: ['alertname="StalewatchCacheLagging"']
     equal: [cluster, target]
+  # A warning that has become critical must not be sent as resolved.
+  - source_matchers: ['alertname="StalewatchControllerNotAnswering"', 'severity="critical"']
+    target_matchers: ['alertname="StalewatchControllerNotAnswering"', 'severity="warning"']
+    equal: [cluster, program]
   # A controller skips reconciles while its cache is stale.
   - source_matchers: ['alertname=~"StalewatchCache(Lagging|Stalled)"']
     target_matchers: ['alertname="StalewatchStaleSkips"']

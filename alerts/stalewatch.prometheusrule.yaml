@@ -74,9 +74,13 @@ spec:
             description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not run as they should. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
         - alert: StalewatchJobsBlocked
           expr: |-
-            count by (cluster, cause, severity, namespace) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", cause!="scheduler default-scheduler", severity="warning"}))
+            max without (program) (
+            label_replace(label_replace(label_replace(count by (cluster, cause, severity, namespace) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", cause!="scheduler default-scheduler", severity="warning"}))
             or
-            count by (cluster, cause, severity) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause="scheduler default-scheduler"}))
+            count by (cluster, cause, severity) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause="scheduler default-scheduler"})), "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller")
+            unless on (cluster, program, severity)
+            ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or label_replace(ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}, "severity", "warning", "", "")) unless on (cluster, program) label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"))
+            )
           for: 2m
           keep_firing_for: 10m
           labels:
@@ -106,8 +110,12 @@ spec:
       rules:
         - alert: StalewatchCacheLagging
           expr: |-
-            max by (cluster, target) (
+            max without (program) (
+            label_replace(max by (cluster, target) (
               stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="lagging"} == 1
+            ), "program", "$1", "target", "(.+)")
+            unless on (cluster, program)
+            ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}) unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)"))
             )
           for: 10m
           keep_firing_for: 10m
@@ -118,10 +126,14 @@ spec:
             description: "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects: they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging"
         - alert: StalewatchCacheStalled
           expr: |-
-            max by (cluster, target) (
+            max without (program) (
+            label_replace(max by (cluster, target) (
               stalewatch_cache_lag_lower_bound_seconds > 300
               or
               stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
+            ), "program", "$1", "target", "(.+)")
+            unless on (cluster, program)
+            (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)"))
             )
           for: 1m
           keep_firing_for: 15m
@@ -167,6 +179,55 @@ spec:
           annotations:
             summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events"
             description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it. Next: stalewatch explain StalewatchEventsLost'
+    - name: stalewatch.answers
+      rules:
+        - record: program:stalewatch_no_answer_since:min
+          expr: |-
+            min by (cluster, program, severity) (
+              label_replace(min by (cluster, program) (stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"} and on (cluster, controller) stalewatch_controller_waiting_objects > 1)
+              and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}, "severity", "critical", "", "")
+              or
+              stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}
+            )
+        - record: program:stalewatch_other_alerts:group
+          expr: |-
+            group by (cluster, program, severity) (
+              label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller")
+              or
+              label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)")
+              or
+              label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)")
+              or
+              label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              or
+              label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "controller", "(.+)")
+            )
+        - alert: StalewatchControllerNotAnswering
+          expr: |-
+            time() - min by (cluster, program, severity) (
+              (program:stalewatch_no_answer_since:min{severity="critical"} or on (cluster, program) program:stalewatch_no_answer_since:min)
+              unless on (cluster, program, severity)
+              (
+                (program:stalewatch_other_alerts:group or label_replace(program:stalewatch_other_alerts:group{severity="critical"}, "severity", "warning", "", ""))
+                unless on (cluster, program, severity) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"}
+              )
+            )
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            severity: "{{ $labels.severity }}"
+          annotations:
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer"
+            description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}The oldest object has waited for {{ $value | humanizeDuration }} or more. Next: stalewatch controllers'
+        - alert: StalewatchWriteLoop
+          expr: time() - min by (cluster, program) (stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"})
+          for: 2m
+          keep_firing_for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop"
+            description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and every watcher. Next: stalewatch controllers'
     - name: stalewatch.controllers
       rules:
         - record: controller:stale_sync_skips:total
@@ -183,9 +244,17 @@ spec:
             )
         - alert: StalewatchControllerStopped
           expr: |-
-            controller:workqueue_depth:sum > 0
+            max without (program) (
+            label_replace(max without (program) (
+            label_replace(controller:workqueue_depth:sum > 0
             and
-            sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[10m])) == 0
+            sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[10m])) == 0, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            unless on (cluster, program)
+            (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"))
+            ), "program", "$1", "controller", "(.+)")
+            unless on (cluster, program)
+            (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "controller", "(.+)"))
+            )
           for: 10m
           keep_firing_for: 10m
           labels:

@@ -49,11 +49,11 @@ function mutantsOf(expr: string): readonly { change: string; expr: string }[] {
   return mutants;
 }
 
-/** Returns the alert of the case and the recording rules that it depends on. */
+/** Returns the alert of the case and the rules that it depends on. */
 function rulesOf({ alert }: RuleCase): readonly PrometheusRule[] {
   const needed = new Set(rules.filter((rule) => rule.alert === alert));
   for (const { expr } of needed) {
-    for (const rule of rules) if (rule.record && expr.includes(rule.record)) needed.add(rule);
+    for (const rule of rules) if (expr.includes(nameOf(rule))) needed.add(rule);
   }
   return rules.filter((rule) => needed.has(rule));
 }
@@ -61,7 +61,8 @@ function rulesOf({ alert }: RuleCase): readonly PrometheusRule[] {
 /** Throws if the rules are invalid, so that a syntax error does not count as a detected mutant. */
 function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boolean {
   const scenarios = variantsOf(ruleCase);
-  const expected = scenarios.map((one) => one.expected.filter((alert) => alert.split(" ")[0] === ruleCase.alert));
+  const names = new Set(evaluated.map(nameOf));
+  const expected = scenarios.map((one) => one.expected.filter((alert) => names.has(alert.split(" ")[0] ?? "")));
   const file = { groups: [{ name: "mutant", rules: evaluated }] };
   return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2]), expected);
 }

@@ -90,6 +90,7 @@ describeReal(
         NAMESPACE: namespace,
         NEW_NAME: "retry",
         PERIOD: "30s",
+        PROGRAM: "kube-controller-manager",
         PROMETHEUS_URL: prometheus.url,
         RESOURCE: "jobs",
         TARGET: "self",

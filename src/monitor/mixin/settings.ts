@@ -14,7 +14,8 @@ export interface MixinSettings {
   readonly statusUrl?: string;
 }
 
-const SIDECAR_METRIC = /^stalewatch_(?:stuck|failed|finding|silenced|check|cronjob|job|cache|target|series)_/;
+const SIDECAR_METRIC =
+  /^stalewatch_(?:stuck|failed|finding|silenced|check|controller|cronjob|job|cache|target|series)_/;
 
 /**
  * Adapts PromQL to the settings. Rules and dashboards are written without selectors, with the label `cluster`, and with

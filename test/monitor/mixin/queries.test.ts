@@ -49,6 +49,7 @@ describe("rules", () => {
 
   it("only use exported metrics and labels, also in their templates", () => {
     const known = new Map(families).set("job_controller_stale_sync_skips_total", {});
+    known.set("ALERTS", { alertname: "open", alertstate: ["pending", "firing"], severity: "open", program: "open" });
     for (const { record, alert, expr, annotations = {} } of rules) {
       // A recorded series has at most the labels of its sources.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));

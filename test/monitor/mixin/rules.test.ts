@@ -15,6 +15,7 @@ it("keeps the names of the alerts, because routes and silences depend on them", 
     "StalewatchCacheLagging",
     "StalewatchCacheNeverSynced",
     "StalewatchCacheStalled",
+    "StalewatchControllerNotAnswering",
     "StalewatchControllerStopped",
     "StalewatchDown",
     "StalewatchEventsLost",
@@ -30,6 +31,7 @@ it("keeps the names of the alerts, because routes and silences depend on them", 
     "StalewatchStaleSkips",
     "StalewatchTargetDown",
     "StalewatchWatchFailing",
+    "StalewatchWriteLoop",
   ]);
 });
 

@@ -1,4 +1,5 @@
 import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
+import { answerCases } from "./cases/answers.ts";
 import { cacheCases } from "./cases/caches.ts";
 import { controllerCases } from "./cases/controllers.ts";
 import { jobCases } from "./cases/jobs.ts";
@@ -6,7 +7,13 @@ import { selfCases } from "./cases/self.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";
 import { type Changes, type RuleCase, sidecar } from "./rule-case.ts";
 
-export const cases: readonly RuleCase[] = [...jobCases, ...cacheCases, ...controllerCases, ...selfCases];
+export const cases: readonly RuleCase[] = [
+  ...jobCases,
+  ...cacheCases,
+  ...answerCases,
+  ...controllerCases,
+  ...selfCases,
+];
 
 export interface Scenario {
   readonly name: string;
@@ -16,11 +23,17 @@ export interface Scenario {
   readonly describe: (alert: FiredAlert) => string;
 }
 
+/** promtool loads at most 10,000 samples per query. */
+const BATCH = 150;
+
 /**
  * Evaluates the scenarios as clusters of one Prometheus, and returns the alerts of each. This is fast, and fails if a rule confuses two
  * clusters, because their objects have the same names.
  */
 export function alertsIn(scenarios: readonly Scenario[], file: RuleFile, minutes: number): string[][] {
+  if (scenarios.length > BATCH) {
+    return [scenarios.slice(0, BATCH), scenarios.slice(BATCH)].flatMap((part) => alertsIn(part, file, minutes));
+  }
   const all = scenarios.flatMap(({ series }, index) => withLabels(series, { cluster: `${index}` }));
   const fired = firedAlerts(file, all, minutes);
   return scenarios.map(({ describe }, index) => {

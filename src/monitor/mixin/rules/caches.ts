@@ -1,4 +1,5 @@
 import { listOf, type RuleGroup } from "./definition.ts";
+import { unlessNotAnswering } from "./programs.ts";
 
 const TARGET = '{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }}';
 
@@ -19,9 +20,13 @@ export const cacheRules: RuleGroup = {
     {
       name: "StalewatchCacheLagging",
       severity: "warning",
-      expr: `max by (cluster, target) (
+      expr: unlessNotAnswering(
+        "StalewatchCacheLagging",
+        "warning",
+        `max by (cluster, target) (
   stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="lagging"} == 1
 )`,
+      ),
       // Longer than a dead watch needs to raise StalewatchCacheStalled.
       for: "10m",
       when: "the lag of a cache exceeds `--lag-budget`",
@@ -34,11 +39,15 @@ export const cacheRules: RuleGroup = {
     {
       name: "StalewatchCacheStalled",
       severity: "critical",
-      expr: `max by (cluster, target) (
+      expr: unlessNotAnswering(
+        "StalewatchCacheStalled",
+        "critical",
+        `max by (cluster, target) (
   stalewatch_cache_lag_lower_bound_seconds > $threshold
   or
   stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
 )`,
+      ),
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       // After a restart, the sidecar measures the lag from 0.

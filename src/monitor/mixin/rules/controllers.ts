@@ -1,4 +1,5 @@
 import type { RuleGroup } from "./definition.ts";
+import { unlessNotAnswering } from "./programs.ts";
 
 const CONTROLLER = "cluster, namespace, job, controller";
 const NAME = "Controller {{ $labels.controller }} of {{ $labels.job }}";
@@ -25,9 +26,13 @@ label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", 
     {
       name: "StalewatchControllerStopped",
       severity: "critical",
-      expr: `controller:workqueue_depth:sum > 0
+      expr: unlessNotAnswering(
+        "StalewatchControllerStopped",
+        "critical",
+        `controller:workqueue_depth:sum > 0
 and
 sum by (${CONTROLLER}) (rate(controller_runtime_reconcile_total[10m])) == 0`,
+      ),
       for: "10m",
       when: "objects wait, and no reconcile has finished for 10 minutes",
       summary: `${NAME} has stopped working`,

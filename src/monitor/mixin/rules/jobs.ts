@@ -1,5 +1,6 @@
 import { DEFAULT_SCHEDULER, schedulerCause } from "../../findings/index.ts";
 import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { unlessNotAnswering } from "./programs.ts";
 
 /** Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
 const OWNER = "cluster, namespace, owner_kind, owner_name, check";
@@ -102,9 +103,13 @@ owner:stalewatch_old_finding:group`,
     {
       name: "StalewatchJobsBlocked",
       // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler, is sent once for the cluster.
-      expr: `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!="${SCHEDULER}", severity="warning"`)})
+      expr: unlessNotAnswering(
+        "StalewatchJobsBlocked",
+        undefined,
+        `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!="${SCHEDULER}", severity="warning"`)})
 or
 count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")})`,
+      ),
       for: "2m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
       summary: `Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}${messageOf("cause=%q, object_namespace=%q", "see the description")}{{ else }}${messageOf("cause=%q", "see the description")}{{ end }}`,

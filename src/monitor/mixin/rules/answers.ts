@@ -1,0 +1,62 @@
+import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { firing, NOT_ANSWERING, otherAlerts, withSeverity } from "./programs.ts";
+
+const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
+const SINCE = "program:stalewatch_no_answer_since:min";
+const OTHERS = "program:stalewatch_other_alerts:group";
+const UNANSWERED = `${FINDING}{check="no-answer", caused_by="", severity!="info"}`;
+
+/** Users may drop the metric with the messages. */
+function messagesOf(check: string): string {
+  const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
+  return `{{ if ${lookUp(query)} }}${listOf(query, "controller", "{{ $s.Labels.controller }}: {{ $s.Labels.message }}")}. {{ end }}`;
+}
+
+/** Controllers in any language, as their objects show them. Alerts are per program, which may run several controllers. */
+export const answerRules: RuleGroup = {
+  name: "stalewatch.answers",
+  records: {
+    // A critical alert stays critical while several objects wait: a new sidecar has less evidence, and a backlog takes time.
+    [SINCE]: `min by (cluster, program, severity) (
+  ${withSeverity(
+    "critical",
+    `min by (cluster, program) (${UNANSWERED} and on (cluster, controller) stalewatch_controller_waiting_objects > 1)
+  and on (cluster, program) ${firing(NOT_ANSWERING, "critical")}`,
+  )}
+  or
+  ${UNANSWERED}
+)`,
+    [OTHERS]: otherAlerts,
+  },
+  alerts: [
+    {
+      name: NOT_ANSWERING,
+      expr: `time() - min by (cluster, program, severity) (
+  (${SINCE}{severity="critical"} or on (cluster, program) ${SINCE})
+  unless on (cluster, program, severity)
+  (
+    (${OTHERS} or ${withSeverity("warning", `${OTHERS}{severity="critical"}`)})
+    unless on (cluster, program, severity) ${firing(NOT_ANSWERING)}
+  )
+)`,
+      // A warning that becomes critical within this time sends nothing.
+      for: "1m",
+      when: "changes, new objects, deletions or scheduled runs wait for their controller",
+      summary: "{{ $labels.program }} does not answer",
+      description: `${messagesOf("no-answer")}The oldest object has waited for {{ $value | humanizeDuration }} or more.`,
+      next: "stalewatch controllers",
+      dashboard: "controllers",
+    },
+    {
+      name: "StalewatchWriteLoop",
+      severity: "warning",
+      expr: `time() - min by (cluster, program) (${FINDING}{check="write-loop", severity!="info"})`,
+      for: "2m",
+      when: "an object is rewritten several times per second",
+      summary: "An object of {{ $labels.program }} is rewritten in a loop",
+      description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and every watcher.`,
+      next: "stalewatch controllers",
+      dashboard: "controllers",
+    },
+  ],
+};
