@@ -1,3 +1,4 @@
+import { answerPanels } from "./answers.ts";
 import {
   CLUSTER,
   CONTROLLER,
@@ -21,7 +22,7 @@ const BY = "job, controller";
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
   title: "Controllers",
-  question: "Which caches are stale, how late are requeues, and do the queues drain?",
+  question: "Do the controllers answer, which caches are stale, how late are requeues, and do the queues drain?",
   variables: controllerVariables,
   rows: {
     "Is anything wrong?": [
@@ -59,6 +60,7 @@ export const controllersDashboard: DashboardSpec = {
         queries: [{ expr: `max(${quantileOf(0.99, "requeue_lateness_seconds", CONTROLLER, BY).expr})` }],
       },
       silentClusters,
+      ...answerPanels,
       {
         type: "table",
         title: "Caches that are stale now",

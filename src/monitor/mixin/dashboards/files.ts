@@ -52,7 +52,7 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
           ),
         )
         .titleFormat("{{alertname}}")
-        .textFormat("{{controller}} {{target}} {{owner_name}} {{cause}}"),
+        .textFormat("{{program}} {{controller}} {{target}} {{owner_name}} {{cause}}"),
     )
     .withVariable(new grafana.DatasourceVariableBuilder("datasource").label("Data source").type("prometheus"));
   if (settings.statusUrl) {

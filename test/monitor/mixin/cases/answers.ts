@@ -50,17 +50,42 @@ const EVIDENCE: Readonly<Record<string, readonly [string, number, string, string
   "the queue of a controller": ["StalewatchControllerStopped", 24, "critical", "widget", stopped("shop", "widget")],
 };
 
+/** An alert that fires for the program, whatever its rule says. It has every label by which an alert names a program. */
+function alreadyFiring(alertname: string, name: string, labels: Labels, from: number, until: number): Series {
+  const names = { program: name, target: name, job: name, controller: name };
+  return { ...series("ALERTS", { alertname, alertstate: "firing", ...names, ...labels }, 1), from, until };
+}
+
 /** Each order of the two alerts. Only a critical alert follows a warning. */
 const orders: NonNullable<RuleCase["others"]> = Object.fromEntries(
   Object.entries(EVIDENCE).flatMap(([name, [other, fires, severity, own, evidence]]) => {
+    const cause = evidence["job"]?.labels?.["cause"] ?? "";
+    const foreign = (level: string): Series =>
+      alreadyFiring("OfTheUser", own, { cause, severity: level }, fires - 3, fires + 4);
+    const lasting = Object.fromEntries(Object.entries(evidence).map(([key, one]) => [key, { ...one, until: 50 }]));
+    const outlasts = fires + (other === "StalewatchCacheStalled" ? 18 : 13);
     const from = (minute: number, labels: Labels): Changes => ({
       ...evidence,
+      foreignWarning: foreign("warning"),
+      foreignCritical: foreign("critical"),
       finding: { from: minute, labels: { program: own, severity, ...labels } },
     });
-    const [before, after] = [fires - 3, fires + 1];
+    const [before, after] = [fires - 2, fires + 1];
     const opposite = { severity: severity === "warning" ? "critical" : "warning" };
     return [
       [`it fires before ${name}`, [from(before, {}), ALERT]],
+      [
+        `Prometheus has let it fire beside ${name}`,
+        [
+          {
+            ...lasting,
+            finding: { value: undefined },
+            tie: alreadyFiring(ALERT, own, { severity }, fires + 1, outlasts),
+          },
+          ALERT,
+          other,
+        ],
+      ],
       [`it fires after ${name}`, [from(after, {}), other]],
       // answerRules is evaluated before controllerRules, and after the other groups.
       [
@@ -100,6 +125,7 @@ export const answerCases: readonly RuleCase[] = [
     },
     firing: {
       "it is a warning": { finding: { labels: WARNING } },
+      "a critical finding lasts less than a minute": { finding: { until: 6 }, later: { ...finding(WARNING), from: 6 } },
       "three controllers of the program wait": {
         second: finding({ controller: "statefulset" }),
         third: finding({ controller: "daemonset", ...WARNING }),
@@ -131,6 +157,11 @@ export const answerCases: readonly RuleCase[] = [
         ALERT,
       ],
       "a quota blocks Jobs": [blocked("quota shop/compute", "warning"), ALERT, "StalewatchJobsBlocked"],
+      "Prometheus has let a stalled cache fire beside it": [
+        { tie: alreadyFiring("StalewatchCacheStalled", program, { severity: "critical" }, 7, 20) },
+        ALERT,
+        "StalewatchCacheStalled",
+      ],
       ...orders,
     },
   },

@@ -1,0 +1,74 @@
+import { CLUSTER, type PanelSpec, type Query } from "./panels.ts";
+
+const ROW = "cluster, controller";
+const WAITING = `max by (${ROW}) (stalewatch_controller_waiting_objects{${CLUSTER}})`;
+const WITH_STATUS = `group by (${ROW}, status) (stalewatch_controller_status{${CLUSTER}} == 1) * on (${ROW}) group_left () ${WAITING}`;
+/** Two replicas of the sidecar may have different messages. */
+const MESSAGE = `topk by (${ROW}) (1, stalewatch_controller_finding_info{${CLUSTER}})`;
+
+/** A quantile over the time range of the dashboard, because answers and runs can be rare. */
+function quantileInRange(quantile: number, histogram: string, by: string): string {
+  const forms = [
+    [histogram, by],
+    [`${histogram}_bucket`, `${by}, le`],
+  ];
+  return forms
+    .map(
+      ([name, labels]) =>
+        `histogram_quantile(${quantile}, sum by (${labels}) (increase(${name}{${CLUSTER}}[$__range])))`,
+    )
+    .join(" or ");
+}
+
+/** The Job and CronJob controllers have histograms of their own, without these labels. */
+function labelled(expr: string, labels: Readonly<Record<string, string>>): string {
+  return Object.entries(labels).reduce(
+    (inner, [name, value]) => `label_replace(${inner}, "${name}", "${value}", "", "")`,
+    expr,
+  );
+}
+
+function lateness(quantile: number): Query {
+  const runs = quantileInRange(quantile, "stalewatch_controller_run_lateness_seconds", `${ROW}, interval`);
+  const cronJobs = quantileInRange(quantile, "stalewatch_cronjob_schedule_delay_seconds", "cluster");
+  return {
+    name: `p${quantile * 100}`,
+    expr: `${runs} or ${labelled(cronJobs, { controller: "cronjob", interval: "schedule" })}`,
+  };
+}
+
+const responses = quantileInRange(0.5, "stalewatch_controller_response_seconds", ROW);
+const jobStarts = quantileInRange(0.5, "stalewatch_job_start_delay_seconds", "cluster");
+
+/** What the objects show about their controllers. */
+export const answerPanels: readonly PanelSpec[] = [
+  {
+    type: "table",
+    title: "Do the controllers answer?",
+    description:
+      "The message says why a controller has a finding. An idle one had nothing to answer. The response time is the median in the time range, estimated from buckets. For details, run: stalewatch controllers",
+    unit: "s",
+    width: 16,
+    queries: [
+      {
+        name: "Waiting",
+        unit: "short",
+        expr: `max by (${ROW}, status, message) ((${WITH_STATUS}) * on (${ROW}) group_left (message) ${MESSAGE} or on (${ROW}) ${WITH_STATUS})`,
+      },
+      {
+        name: "Oldest",
+        expr: `time() - min by (${ROW}) (stalewatch_controller_waiting_since_timestamp_seconds{${CLUSTER}}) or ${WAITING} == 0`,
+      },
+      { name: "Response time", expr: `${responses} or ${labelled(jobStarts, { controller: "job" })}` },
+    ],
+  },
+  {
+    type: "table",
+    title: "Lateness per interval",
+    description:
+      "Time from when a run of an object was due until it happened, in the time range, estimated from buckets.",
+    unit: "s",
+    width: 8,
+    queries: [lateness(0.99), lateness(0.5)],
+  },
+];
