@@ -45,9 +45,11 @@ const container = {
 };
 
 const runs = { group: "example.com", version: "v1", kind: "Run", resource: "runs" };
+const widgets = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets" };
+const profiles = [{ group: widgets.group, resource: widgets.resource, like: "kopf" }];
 const ready = { type: "Ready", status: "True", reason: "Done", lastTransitionTime: "2026-01-02T03:04:05Z" };
 
-/** Creates a stuck Job with a pod, a CronJob, a custom resource that owns the Job, and a Secret. */
+/** Creates a stuck Job with a pod, a CronJob, a custom resource that owns the Job, one of kopf, and a Secret. */
 function plant({ objects }: EmbeddedCluster): void {
   const namespace = "shop";
   const data = { password: Buffer.from("secret-data").toString("base64"), plain: "secret-data" };
@@ -59,6 +61,15 @@ function plant({ objects }: EmbeddedCluster): void {
     metadata: { name: "run", namespace, annotations },
     spec: { password: "secret-custom-resource" },
     status: { conditions: [ready] },
+  });
+  const kopf = {
+    "kopf.zalando.org/last-handled-configuration": JSON.stringify({ spec: { password: "secret-handled-spec" } }),
+    "kopf.zalando.org/update": JSON.stringify({ delayed: "2026-01-02T03:04:05Z", message: "secret-handler-error" }),
+  };
+  objects.create(widgets, {
+    metadata: { name: "shown-widget", namespace, annotations: { ...annotations, ...kopf } },
+    spec: { password: "secret-profiled-spec" },
+    status: { token: "secret-profiled-status" },
   });
   const template = { metadata: { annotations }, spec: { containers: [container] } };
   const owner = { apiVersion: "example.com/v1", kind: "Run", name: "run", uid: run.metadata.uid, controller: true };
@@ -110,6 +121,7 @@ async function stage(): Promise<Stage> {
   const cluster = await EmbeddedCluster.start({ http: true, users: { "secret-token": "jane" } });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   cluster.register(runs);
+  cluster.register(widgets);
   plant(cluster);
   const requests: IncomingMessage[] = [];
   const server = await listen((request, response) => {
@@ -139,7 +151,11 @@ async function stage(): Promise<Stage> {
   });
   const clientKey = Buffer.from("secret-client-key").toString("base64");
   Object.assign(config.users[0].user, { token: "secret-token", "client-key-data": clientKey });
-  const folder = folderOf({ kubeconfig: stringify(config), token: "secret-target-token" });
+  const folder = folderOf({
+    kubeconfig: stringify(config),
+    token: "secret-target-token",
+    profiles: stringify(profiles),
+  });
   const otlp = await OtlpReceiver.start();
   onTestFinished(() => otlp[Symbol.asyncDispose]());
   return {
@@ -235,7 +251,11 @@ describe("secrets that the process reads", () => {
     ["doctor", ["--watch-resource=v1/configmaps"], ["shown-target", "is reachable"]],
     ["lag", ["--for=1h", "--output=json"], ["shown-target", "shown-cache"]],
     ["jobs", ["--output=yaml"], ["shown-job", "shown-image", "shown-kubelet-message"]],
-    ["record", [], ["shown-job", "shown-image", "shown-kubelet-message", "shown-cache", "run-overdue="]],
+    [
+      "record",
+      [],
+      ["shown-job", "shown-image", "shown-kubelet-message", "shown-cache", "run-overdue=", "shown-widget"],
+    ],
   ])("appear in no output or recording of stalewatch %s", async (command, options, shown) => {
     const { flags, requests, folder } = await stage();
     const file = join(folder, "recording");
@@ -244,7 +264,7 @@ describe("secrets that the process reads", () => {
       doctor: [kubeconfig, owners, ...targets],
       lag: [kubeconfig, ...targets],
       jobs: [kubeconfig, owners],
-      record: [kubeconfig, owners, ...targets, `--output=${file}`],
+      record: [kubeconfig, owners, ...targets, `--controllers=${folder}/profiles`, `--output=${file}`],
     }[command];
     const terminal = { ...memoryTerminal(), interactive: true };
     const stop = new AbortController();

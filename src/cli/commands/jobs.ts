@@ -2,11 +2,11 @@ import { omitUndefined, StalewatchError, systemClock, version } from "../../runt
 import type { JobsAnswer } from "../../monitor/status/index.ts";
 import {
   CREATE_DUMP,
+  describeNote,
   type Dump,
   dumpName,
   type DumpProgress,
   evaluateDump,
-  type Note,
   readDump,
 } from "../../monitor/files/index.ts";
 import { evaluateCluster } from "../../monitor/evaluation/index.ts";
@@ -170,7 +170,7 @@ export async function readFiles(
   showProgress(terminal, "");
   const names = paths.map(dumpName).join(", ");
   noteProblems(dump, names);
-  const notes = dump.notes().map(describe);
+  const notes = dump.notes().map(describeNote);
   if (dump.kept === 0) {
     // An empty result would look like a healthy cluster.
     const [only = ""] = notes;
@@ -203,12 +203,6 @@ function noteProblems(dump: Dump, files: string): void {
 
 function has(dump: Dump, resource: Resource): boolean {
   return [...dump.snapshot.list(resource)].length > 0;
-}
-
-function describe({ file, line, object, message, times, files }: Note): string {
-  const where = line === undefined ? file : `${file} line ${line}`;
-  const what = object === undefined ? where : `${where}, ${object}`;
-  return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
 }
 
 /** Smaller files are read before a user notices a delay. */

@@ -5,17 +5,18 @@ import { KubeClient } from "../../runtime/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { clusterFlags, type ClusterSettings, namespacesOf, scopeFlags, type ScopeSettings } from "../flags/common.ts";
+import { controllersFlag } from "../flags/controllers.ts";
 import { duration, flag, text } from "../flags/definition.ts";
 import { ownersFlag } from "../flags/owners.ts";
 import type { RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
 import { openCluster } from "../open-cluster.ts";
-import { warn } from "../terminal.ts";
+import { note, warn } from "../terminal.ts";
 
 type RecordSettings = ClusterSettings &
   ScopeSettings &
   TargetSettings &
-  Pick<RunSettings, "owners"> & { readonly file?: string; readonly forMs?: number };
+  Pick<RunSettings, "owners" | "profiles"> & { readonly file?: string; readonly forMs?: number };
 
 export const command: Command<RecordSettings> = {
   flags: {
@@ -23,6 +24,7 @@ export const command: Command<RecordSettings> = {
     forMs: flag("--for DURATION", "stop after this time, instead of when interrupted", duration),
     ...scopeFlags,
     owners: ownersFlag,
+    profiles: controllersFlag,
     ...clusterFlags,
     ...targetFlags,
   },
@@ -32,7 +34,11 @@ export const command: Command<RecordSettings> = {
     if (path === undefined) throw new UsageError("--output is required", "set it to a new file");
     const stop = signal ?? stopOnSignals();
     await using cluster = await openCluster(settings, terminal);
-    const warnings = new Set<string>();
+    const printed = new Set<string>();
+    const once = (print: typeof warn) => (problem: string) => {
+      if (!printed.has(problem)) print(terminal, problem);
+      printed.add(problem);
+    };
     const options = {
       client: new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` }),
       ...settings.owners,
@@ -40,10 +46,9 @@ export const command: Command<RecordSettings> = {
       targets: openTargets(settings, cluster),
       targetIntervalMs: settings.targetIntervalMs,
       path,
-      onProblem: (problem: string) => {
-        if (!warnings.has(problem)) warn(terminal, problem);
-        warnings.add(problem);
-      },
+      profiles: settings.profiles,
+      onProblem: once(warn),
+      onNote: once(note),
       env: { clock: systemClock, random: systemRandom },
     };
     await record(options, forMs === undefined ? stop : AbortSignal.any([stop, AbortSignal.timeout(forMs)]));

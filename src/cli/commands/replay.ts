@@ -1,7 +1,7 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
 import { targetCacheView } from "../../monitor/status/index.ts";
-import { type ReplayAnswer, replayRecording } from "../../monitor/files/index.ts";
+import { DEFAULT_STEP_MS, type ReplayAnswer, replayRecording } from "../../monitor/files/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { checkFlags, type CheckSettings } from "../flags/common.ts";
@@ -9,7 +9,7 @@ import { duration, flag, time } from "../flags/definition.ts";
 import { renderFindings } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";
-import { type Terminal, warn } from "../terminal.ts";
+import { note, type Terminal, warn } from "../terminal.ts";
 import { mayHideFindings, notRead, printRemarks } from "../unread.ts";
 
 type ReplaySettings = CheckSettings & OutputSettings & { readonly stepMs: number; readonly until?: number };
@@ -18,7 +18,7 @@ export const command: Command<ReplaySettings> = {
   argument: ["<FILE>", "file that stalewatch record has written"],
   flags: {
     stepMs: flag("--step DURATION", "interval between evaluations while nothing changes", duration, {
-      default: 10_000,
+      default: DEFAULT_STEP_MS,
     }),
     until: flag("--until TIME", "evaluate until this time", time, { defaultHelp: "the end of the recording" }),
     ...checkFlags,
@@ -33,6 +33,10 @@ export const command: Command<ReplaySettings> = {
     }
     const result = { ...answer, caches: answer.caches.map(targetCacheView) };
     printRemarks(terminal, { unread: answer.unread.filter(({ message }) => message !== failure?.message) });
+    const { notes, unread } = answer.controllers.final;
+    const known = new Set(answer.unread.map(({ message }) => message));
+    const missing = unread.filter(({ required, message }) => required && !known.has(message));
+    for (const line of [...notes, ...missing.map(({ message }) => message)]) note(terminal, line);
     await print(terminal, settings, result, () => render(result, terminal));
     if (failure) throw failure;
     return EXIT.success;
@@ -41,7 +45,7 @@ export const command: Command<ReplaySettings> = {
 
 type Result = Omit<ReplayAnswer, "caches"> & { readonly caches: readonly CacheView[] };
 
-function render({ transitions, final, caches, unread }: Result, terminal: Terminal): string {
+function render({ transitions, final, caches, unread, controllers }: Result, terminal: Terminal): string {
   const none = mayHideFindings(unread) ? "Cannot determine whether Jobs were stuck." : "No findings.";
   const parts = [
     transitions.length > 0 ? renderChanges(transitions) : `${none}${notRead(unread)}\n`,
@@ -49,7 +53,16 @@ function render({ transitions, final, caches, unread }: Result, terminal: Termin
     ...(final.length > 0 ? [`Findings at the end:\n${renderFindings(final, terminal)}`] : []),
     ...(caches.length > 0 ? [`Caches at the end:\n${renderLag({ caches, delays: [] }, terminal)}`] : []),
   ];
-  return parts.join("\n");
+  if (controllers.transitions.length === 0) return parts.join("\n");
+  // Without its heading, "No findings." would seem to cover the controllers.
+  return `Jobs:\n${[...parts, `Controllers:\n${renderControllerChanges(controllers.transitions)}`].join("\n")}`;
+}
+
+function renderControllerChanges(transitions: ReplayAnswer["controllers"]["transitions"]): string {
+  const rows = transitions.map(({ at, change, controller: { name, status, finding, why } }) => {
+    return [`${at.slice(0, 19)}Z`, name, change, status, finding?.check ?? "", why];
+  });
+  return renderTable(["TIME", "CONTROLLER", "CHANGE", "SEVERITY", "CHECK", "WHY"], rows);
 }
 
 function renderChanges(transitions: ReplayAnswer["transitions"]): string {

@@ -12,4 +12,7 @@ export type { Profile } from "./profiles/profile.ts";
 export { allProfiles, checkProfile, profiledType, type ProfiledType, profileFor } from "./profiles/profiled-type.ts";
 export type { Surroundings } from "./program.ts";
 export { publishControllers } from "./publish.ts";
-export { WatchedControllers } from "./watched-controllers.ts";
+export { WatchedControllers, DISCOVERY_INTERVAL_MS } from "./watched-controllers.ts";
+export type { Coverage } from "./controller-view.ts";
+export { findProfiledTypes, type FoundTypes } from "./discovery.ts";
+export { digestResource, scopesOf } from "./type-cache.ts";

@@ -16,7 +16,7 @@ export interface WatchedControllersOptions
 }
 
 /** A CustomResourceDefinition or a permission can be added or removed at any time. */
-const DISCOVERY_INTERVAL_MS = 60_000;
+export const DISCOVERY_INTERVAL_MS = 60_000;
 const CONFIRM_INTERVAL_MS = 5_000;
 
 /** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */

@@ -134,6 +134,11 @@ export class OfflineEvaluation {
     }
   }
 
+  /** In any order, including pending ones. */
+  findings(now: number): readonly Finding[] {
+    return this.#findings.filter(() => true, now);
+  }
+
   answer({ now, namespaces = [], all = false, isUnread = () => false }: AnswerOptions): EvaluationAnswer {
     const isSelected = (namespace = ""): boolean => namespaces.length === 0 || namespaces.includes(namespace);
     const findings = this.#findings.list(now, { all }).filter(({ object }) => isSelected(object.namespace));

@@ -24,6 +24,7 @@ export async function recordingOf(
 ): Promise<readonly Line[]> {
   const path = join(folderOf({}), "r.ndjson");
   const client = {
+    discover: () => Promise.resolve([]),
     list: (resource: Resource) => (isJobs(resource) ? jobs.list() : nothing()),
     watch: (resource: Resource, { signal }: { signal: AbortSignal }) => {
       return isJobs(resource) ? jobs.watch(signal) : silence(signal);

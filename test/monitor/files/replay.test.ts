@@ -103,7 +103,13 @@ describe("a replay", () => {
       end(3),
     ];
     expect(await replay(lines)).toEqual({
-      answer: { transitions: [], final: [], caches: [], unread: [] },
+      answer: {
+        transitions: [],
+        final: [],
+        caches: [],
+        unread: [],
+        controllers: expect.objectContaining({ transitions: [] }) as object,
+      },
       failure: undefined,
       startedAt: Date.parse(CREATED),
     });

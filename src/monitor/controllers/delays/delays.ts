@@ -90,13 +90,14 @@ export class Delays {
 
   #register(informer: Informer): HandlerRegistration | undefined {
     const jobs = asCacheOf(informer, resources.jobs);
-    if (jobs) return jobs.addHandler(skipUndecodable((event) => this.#onJob(event)));
+    if (jobs) return jobs.addHandler(skipUndecodable((event) => this.onJob(event)));
     const pods = asCacheOf(informer, resources.pods);
     if (pods) this.#podCaches.push(pods);
     return pods?.addHandler(skipUndecodable((event) => this.#jobDelays.onPod(event)));
   }
 
-  #onJob(event: InformerEvent<Job>): void {
+  /** For a caller that does not call `run`. */
+  onJob(event: InformerEvent<Job>): void {
     if (event.type !== "delete") this.activity.observe(event.object);
     this.#jobDelays.onJob(event);
   }

@@ -115,6 +115,11 @@ export class DumpTimes {
     return file ? this.#timeOf(file) : this.#now;
   }
 
+  ofFile(name: string): number {
+    const file = this.#files.get(name);
+    return file ? this.#timeOf(file) : this.#now;
+  }
+
   /** Returns when objects of this type were last read. Infinity if the dump has none. */
   ofType(resource: Resource, namespace: string | undefined): number {
     return (

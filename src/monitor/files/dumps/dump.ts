@@ -38,6 +38,20 @@ export interface Note {
   readonly files: number;
 }
 
+/** Returns one line. */
+export function describeNote({ file, line, object, message, times, files }: Note): string {
+  const where = line === undefined ? file : `${file} line ${line}`;
+  const what = object === undefined ? where : `${where}, ${object}`;
+  return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
+}
+
+export interface DumpSettings extends Partial<OwnerOptions> {
+  /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
+  readonly at?: number;
+  /** Receives the objects of all types. Returns a note about the object, if any. */
+  readonly onObject?: (file: string, type: OwnerType, json: Json) => string | undefined;
+}
+
 /** A file on disk or in an archive, or standard input. */
 export interface DumpFile {
   /** How notes refer to the file. */
@@ -78,6 +92,7 @@ export class Dump {
   readonly unread: UnreadParts;
   readonly #types: TypeIndex;
   readonly #now: number;
+  readonly #onObject: DumpSettings["onObject"];
   readonly #objects: JsonObjects = new JsonObjects();
   /** The most important first. Each has its own limit, so that many notes about objects cannot hide a truncated file. */
   readonly #notes: Readonly<Record<"files" | "syntax" | "objects", Notes>> = {
@@ -96,13 +111,11 @@ export class Dump {
   #isInNamedFile = false;
 
   /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
-  constructor(
-    now: number,
-    { at, ownerRules = [], discoverOwners = false }: Partial<OwnerOptions> & { readonly at?: number } = {},
-  ) {
+  constructor(now: number, { at, ownerRules = [], discoverOwners = false, onObject }: DumpSettings = {}) {
     const types = recordedTypes({ ownerRules, discoverOwners });
     this.#types = new TypeIndex(types);
     this.#now = at ?? now;
+    this.#onObject = onObject;
     this.times = new DumpTimes(now, at);
     this.unread = new UnreadParts(ownerRules);
     this.#ownerRules = ownerRules;
@@ -183,7 +196,7 @@ export class Dump {
   end(name: string): void {
     this.#addOwners();
     this.times.end();
-    if (this.#kept === 0 && this.#others > 0) {
+    if (this.#kept === 0 && this.#others > 0 && !this.#onObject) {
       this.note(name, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
     }
   }
@@ -216,6 +229,9 @@ export class Dump {
     if (apiVersion === undefined || kind === undefined)
       return this.#noteUnknown(position, json, "has no apiVersion or no kind");
     const type = this.#types.find(apiVersion, kind);
+    const note = this.#onObject?.(position.file, { ...groupVersionOf(apiVersion), kind }, json);
+    // `#keep` has the same notes for its types.
+    if (note !== undefined && !type) this.#noteAt(position, note, oneLine(`${kind} ${nameIn(json)}`));
     if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);
     const { resource } = type;
     if (type.isOtherVersion) {

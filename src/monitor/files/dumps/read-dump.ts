@@ -2,22 +2,19 @@ import { createReadStream, type Stats } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { fileProblem, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
-import type { OwnerOptions } from "../../objects/index.ts";
 import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives.ts";
 import { type Bytes, decompressed } from "./bytes.ts";
-import { Dump, type DumpFile } from "./dump.ts";
+import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
 import { jsonObjects } from "./json.ts";
 import { textPieces } from "./text.ts";
 import { yamlObjects } from "./yaml.ts";
 
-export interface DumpOptions extends Partial<OwnerOptions> {
+export interface DumpOptions extends DumpSettings {
   /** Files, directories and archives. "-" is standard input. */
   readonly paths: readonly string[];
   readonly stdin: AsyncIterable<Uint8Array>;
   /** Wall time in milliseconds. */
   readonly now: number;
-  /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
-  readonly at?: number;
   /** Called after each chunk. */
   readonly onProgress?: (progress: DumpProgress) => void;
   readonly signal?: AbortSignal;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { open } from "node:fs/promises";
+import { open, stat } from "node:fs/promises";
 import type { Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
@@ -16,6 +16,7 @@ import {
 import { decompressed } from "../dumps/bytes.ts";
 import { MAX_OBJECT_LENGTH } from "../dumps/format.ts";
 import { textPieces } from "../dumps/text.ts";
+import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
 
 /**
  * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
@@ -43,6 +44,7 @@ export type RecordedLine = { readonly at: number; readonly line: number; readonl
   | { readonly type: "WATCH_ENDED"; readonly apiVersion: string; readonly kind: string; readonly reason: string }
   | { readonly type: "TARGET"; readonly target: string; readonly samples: readonly RecordedSample[] }
   | { readonly type: "END" }
+  | DigestLine
 );
 
 /** One series from a target's `/metrics`. */
@@ -89,11 +91,12 @@ export class RecordingFile {
 
   /** Writes a list as one line. Each of `pages` is a JSON array of items, and not empty. */
   async writeList(
+    type: "LISTED" | "DIGESTS",
     fields: { readonly object: object; readonly [name: string]: unknown },
     pages: readonly string[],
   ): Promise<void> {
     const { object, ...rest } = fields;
-    const line = this.#line("LISTED", { ...rest, object: { ...object, items: [] } });
+    const line = this.#line(type, { ...rest, object: { ...object, items: [] } });
     const items = pages.flatMap((page, index) => [index === 0 ? "" : ",", page.slice(1, -1)]);
     const tail = "]}}";
     await this.#write([line.slice(0, -tail.length), ...items, tail, "\n"]);
@@ -167,6 +170,19 @@ export async function* readRecording(path: string): AsyncGenerator<RecordedLine,
   }
 }
 
+/** False for what can be read only once, and for what cannot be read: the reader of dumps reports that. */
+export async function isRecording(path: string): Promise<boolean> {
+  try {
+    if (path === "-" || !(await stat(path)).isFile()) return false;
+    // The decoder of xz must read each stream to its end.
+    const { start, close } = await decompressed(createReadStream(path), { xz: false });
+    await close();
+    return /^\s*\{\s*"at"\s*:/.test(start) || path.endsWith(".ndjson.xz");
+  } catch {
+    return false;
+  }
+}
+
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string, void, void> {
   // A list is one line. This is half of the longest string that Node supports.
   const maxLength = 16 * MAX_OBJECT_LENGTH;
@@ -222,8 +238,10 @@ function parseLine(json: Json, line: number): { readonly at: number; readonly re
       return { at, read: { ...position, type, target: textIn(json, "target"), samples: samplesIn(json) } };
     case "END":
       return { at, read: { ...position, type } };
-    default:
-      return { at, read: undefined };
+    default: {
+      const read = parseDigestLine(json);
+      return { at, read: read && { ...position, ...read } };
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 import { isRecord, type Json } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
+import type { Surroundings } from "../../controllers/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
 import { parseTargetMetrics, scopeOf, type TargetCacheStatus } from "../../targets/index.ts";
 import { itemTypeOf } from "../dumps/format.ts";
@@ -22,6 +23,16 @@ interface Cache {
   storeVersion: string;
 }
 
+interface Scrape extends Pick<Surroundings["processes"][number], "queues"> {
+  readonly at: number;
+  /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
+  readonly validUntil: number;
+  readonly isLeader: boolean | undefined;
+}
+
+/** The assumed interval until the second scrape of a target. */
+const FIRST_INTERVAL_MS = 30_000;
+
 /**
  * Lag of the targets' caches at their last recorded scrape, compared with the recorded lists and watches. A list without `sentAt` gives no
  * upper bound.
@@ -31,6 +42,8 @@ interface Cache {
 export class RecordedCaches {
   readonly #heads: Map<string, Head> = new Map();
   readonly #caches: Map<string, Cache> = new Map();
+  /** The last one of each target. */
+  readonly #scrapes: Map<string, Scrape> = new Map();
   #now = 0;
 
   apply(line: RecordedLine): void {
@@ -49,6 +62,15 @@ export class RecordedCaches {
       storeVersion,
       lag: lag.status(),
     }));
+  }
+
+  /** The targets that respond, without those on standby. */
+  processes(now: number): Surroundings["processes"] {
+    return [...this.#scrapes].flatMap(([name, { validUntil, isLeader, queues }]) => {
+      if (now > validUntil || isLeader === false) return [];
+      const own = [...this.#caches.values()].filter(({ labels }) => labels.target === name);
+      return { name, queues, caches: own.map(({ labels, lag }) => ({ ...labels, state: lag.status().state })) };
+    });
   }
 
   #addList(
@@ -78,6 +100,14 @@ export class RecordedCaches {
   #addScrape(target: string, samples: readonly RecordedSample[], sentAt: number): void {
     const page = samples.map(({ name, labels, value }) => ({ name, labels: new Map(Object.entries(labels)), value }));
     const metrics = parseTargetMetrics({ samples: page, types: new Map(), duplicates: 0, malformed: 0 });
+    const at = this.#now;
+    const intervalMs = at - (this.#scrapes.get(target)?.at ?? at - FIRST_INTERVAL_MS);
+    this.#scrapes.set(target, {
+      at,
+      validUntil: at + 2 * intervalMs,
+      isLeader: metrics.isLeader,
+      queues: metrics.queues,
+    });
     for (const { storeVersion, ...exported } of metrics.caches) {
       const cache = this.#cache({ target, ...exported });
       cache.storeVersion = storeVersion;

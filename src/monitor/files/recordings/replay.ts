@@ -1,21 +1,25 @@
 import { messageOf, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
+import type { ControllersAnswer, Surroundings } from "../../controllers/index.ts";
 import type { TargetCacheStatus } from "../../targets/index.ts";
-import {
-  type CheckOptions,
-  evaluatedTypes,
-  OfflineEvaluation,
-  recordedTypes,
-  type Unread,
-  UnreadParts,
-} from "../../evaluation/index.ts";
+import { evaluatedTypes, OfflineEvaluation, recordedTypes, type Unread, UnreadParts } from "../../evaluation/index.ts";
 import type { Finding } from "../../findings/index.ts";
 import { type OwnerOptions, Snapshot } from "../../objects/index.ts";
 import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedObjects, recordedOwners } from "./recorded-objects.ts";
 import { type RecordedLine, readRecording } from "./format.ts";
+import {
+  type ControllerTransition,
+  ReplayedControllers,
+  type ReplayedControllersOptions,
+} from "./replayed-controllers.ts";
+import { type Transition, transitionOf } from "./transitions.ts";
 
-export interface ReplayOptions extends Partial<OwnerOptions>, CheckOptions {
+export const DEFAULT_STEP_MS = 10_000;
+/** A recorder writes a line every few minutes. After a longer gap, further steps would only take time. */
+const MAX_GAP_MS = 3_600_000;
+
+export interface ReplayOptions extends Partial<OwnerOptions>, ReplayedControllersOptions {
   /** Between events, due objects are evaluated at multiples of this many milliseconds after the start. */
   readonly stepMs: number;
   /** Wall time in milliseconds at which the replay ends, even after the end of the recording. Defaults to its end. */
@@ -31,15 +35,8 @@ export interface ReplayAnswer {
   readonly caches: readonly TargetCacheStatus[];
   /** What could not be read at some time. */
   readonly unread: readonly Unread[];
-}
-
-/** A change of a finding that is not pending. */
-interface Transition {
-  /** RFC 3339 with milliseconds. */
-  readonly at: string;
-  readonly change: "raised" | "escalated" | "changed" | "cleared";
-  /** After the change; before it if `cleared`. */
-  readonly finding: Finding;
+  /** `final` is as of the end of the recording, or of `until` if that is earlier. */
+  readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersAnswer };
 }
 
 export interface Replayed {
@@ -60,8 +57,7 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
   try {
     for await (const line of readRecording(path)) {
       if (until !== undefined && line.at > until) {
-        startedAt ??= line.at;
-        break;
+        return { answer: replay.end({ isCut: true }), failure: undefined, startedAt: startedAt ?? line.at };
       }
       try {
         replay.apply(line);
@@ -92,6 +88,9 @@ class Replay {
   readonly #transitions: Transition[] = [];
   #startedAt: number | undefined;
   #now = 0;
+  #controllers: ReplayedControllers | undefined;
+  /** When the controllers are checked next. */
+  #lookAt = 0;
   /** False until the types are listed that nearly every check reads. */
   #isEvaluating = false;
 
@@ -113,10 +112,19 @@ class Replay {
 
   /** Throws an error that says in a few words why the line cannot be used. */
   apply(line: RecordedLine): void {
+    const controllers = this.#lookUntil(line.at);
+    if (line.type === "PROFILES" || "resource" in line) {
+      // The steps of the other findings are those of a release that skips these lines.
+      if (this.#startedAt === undefined) this.#now = line.at;
+      else this.#advanceTo(line.at);
+      controllers.apply(line, line.at);
+      return;
+    }
     this.#advanceTo(line.at);
     this.#caches.apply(line);
     const { knownTypes } = this.#snapshot;
     const changes = this.#objects.apply(line);
+    controllers.observe(changes);
     if (this.#isEvaluating) this.#evaluation.apply(changes, this.#now);
     // Until now, the checks did not know whether any object of the type exists.
     const isNewType = this.#isEvaluating && this.#snapshot.knownTypes > knownTypes;
@@ -126,17 +134,51 @@ class Replay {
     this.#evaluation.advance(this.#now);
   }
 
-  end(): ReplayAnswer {
-    this.#advanceTo(this.#options.until ?? this.#now);
+  /** `isCut`: the recording continues after `until`. */
+  end({ isCut = false }: { readonly isCut?: boolean } = {}): ReplayAnswer {
+    const { until = this.#now } = this.#options;
+    this.#objects.end();
+    // The recording lacks the later answers of controllers, so they would all look silent.
+    const atEnd = !isCut && until > this.#now ? this.#endControllers(true) : undefined;
+    if (!atEnd) this.#lookUntil(until);
+    this.#advanceTo(until);
     if (!this.#isEvaluating) this.#evaluateAll();
     this.#evaluation.advance(this.#now);
-    this.#objects.end();
     return {
       transitions: this.#transitions,
       final: this.#evaluation.answer({ now: this.#now }).findings,
       caches: this.#caches.answers(),
       unread: this.#unread.list(),
+      controllers: atEnd ?? this.#endControllers(false),
     };
+  }
+
+  #endControllers(isBeforeUntil: boolean): ReplayAnswer["controllers"] {
+    const controllers = this.#lookUntil(this.#now);
+    controllers.look(this.#now);
+    const message = `the recording ends at ${new Date(this.#now).toISOString()}, so controllers are evaluated as of then`;
+    const final = controllers.answer(this.#now, this.#unread.list());
+    const remarks = isBeforeUntil ? [{ what: "files", namespace: null, required: false, message }] : [];
+    return { transitions: controllers.transitions, final: { ...final, unread: [...final.unread, ...remarks] } };
+  }
+
+  /** Looks at the controllers at each step before `at`. */
+  #lookUntil(at: number): ReplayedControllers {
+    const { stepMs } = this.#options;
+    if (!this.#controllers) {
+      const around = (now: number): Omit<Surroundings, "leases"> => {
+        return { findings: this.#evaluation.findings(now), processes: this.#caches.processes(now) };
+      };
+      this.#controllers = new ReplayedControllers(at, { snapshot: this.#snapshot, around }, this.#options);
+      this.#lookAt = at + stepMs;
+    }
+    const until = Math.min(at, this.#now + MAX_GAP_MS);
+    for (; this.#controllers.isActive && this.#lookAt < until; this.#lookAt += stepMs) {
+      if (this.#startedAt !== undefined) this.#advanceTo(this.#lookAt);
+      this.#controllers.look(this.#lookAt);
+    }
+    this.#lookAt += Math.max(0, Math.ceil((at - this.#lookAt) / stepMs)) * stepMs;
+    return this.#controllers;
   }
 
   /** Evaluates what is due before `at`, at the steps. */
@@ -162,23 +204,4 @@ class Replay {
     this.#isEvaluating = true;
     this.#evaluation.evaluateAll(this.#now);
   }
-}
-
-const RANK = { info: 0, warning: 1, critical: 2 } as const;
-
-function transitionOf(before: Finding | undefined, after: Finding | undefined, now: number): Transition | undefined {
-  const was = before?.state === "pending" ? undefined : before;
-  const is = after?.state === "pending" ? undefined : after;
-  if (!was && !is) return undefined;
-  const at = new Date(now).toISOString();
-  if (!is) return was && { at, change: "cleared", finding: was };
-  if (!was) return { at, change: "raised", finding: is };
-  if (!isSameProblem(was, is)) return { at, change: "changed", finding: is };
-  if (was.severity === is.severity) return undefined;
-  return { at, change: RANK[is.severity] > RANK[was.severity] ? "escalated" : "changed", finding: is };
-}
-
-/** A Job may take the name of one whose failure is still reported. */
-function isSameProblem(a: Finding, b: Finding): boolean {
-  return a.object.uid === b.object.uid && a.check === b.check && a.reason === b.reason && a.state === b.state;
 }
