@@ -72,7 +72,7 @@ groups:
           or
           count by (cluster, cause, severity) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause="scheduler default-scheduler"})), "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller")
           unless on (cluster, program, severity)
-          ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or label_replace(ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}, "severity", "warning", "", "")) unless on (cluster, program) label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"))
+          ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or label_replace(min by (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}), "severity", "warning", "", "")) unless on (cluster, program) label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"))
           )
         for: 2m
         keep_firing_for: 10m
@@ -174,13 +174,15 @@ groups:
           description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it. Next: stalewatch explain StalewatchEventsLost'
   - name: stalewatch.answers
     rules:
+      - record: controller:stalewatch_no_answer_since:min
+        expr: min by (cluster, program, controller, severity) (stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"})
       - record: program:stalewatch_no_answer_since:min
         expr: |-
           min by (cluster, program, severity) (
-            label_replace(min by (cluster, program) (stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"} and on (cluster, controller) stalewatch_controller_waiting_objects > 1)
-            and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}, "severity", "critical", "", "")
+            label_replace(min by (cluster, program) ((controller:stalewatch_no_answer_since:min unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
+            and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}), "severity", "critical", "", "")
             or
-            stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}
+            controller:stalewatch_no_answer_since:min
           )
       - record: program:stalewatch_other_alerts:group
         expr: |-
@@ -201,7 +203,7 @@ groups:
             (program:stalewatch_no_answer_since:min{severity="critical"} or on (cluster, program) program:stalewatch_no_answer_since:min)
             unless on (cluster, program, severity)
             (
-              (program:stalewatch_other_alerts:group or label_replace(program:stalewatch_other_alerts:group{severity="critical"}, "severity", "warning", "", ""))
+              (program:stalewatch_other_alerts:group or label_replace(min by (cluster, program) (program:stalewatch_other_alerts:group{severity="critical"}), "severity", "warning", "", ""))
               unless on (cluster, program, severity) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"}
             )
           )

@@ -4,7 +4,7 @@ import { firing, NOT_ANSWERING, otherAlerts, withSeverity } from "./programs.ts"
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 const SINCE = "program:stalewatch_no_answer_since:min";
 const OTHERS = "program:stalewatch_other_alerts:group";
-const UNANSWERED = `${FINDING}{check="no-answer", caused_by="", severity!="info"}`;
+const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
 /** Users may drop the metric with the messages. */
 function messagesOf(check: string): string {
@@ -16,11 +16,12 @@ function messagesOf(check: string): string {
 export const answerRules: RuleGroup = {
   name: "stalewatch.answers",
   records: {
+    [UNANSWERED]: `min by (cluster, program, controller, severity) (${FINDING}{check="no-answer", caused_by="", severity!="info"})`,
     // A critical alert stays critical while several objects wait: a new sidecar has less evidence, and a backlog takes time.
     [SINCE]: `min by (cluster, program, severity) (
   ${withSeverity(
     "critical",
-    `min by (cluster, program) (${UNANSWERED} and on (cluster, controller) stalewatch_controller_waiting_objects > 1)
+    `(${UNANSWERED} unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
   and on (cluster, program) ${firing(NOT_ANSWERING, "critical")}`,
   )}
   or

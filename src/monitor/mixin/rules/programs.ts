@@ -37,9 +37,9 @@ export const otherAlerts: string = `group by (cluster, program, severity) (
     .join("\n  or\n  ")}
 )`;
 
-/** Gives all series this severity. */
+/** Returns one series per program, with this severity. */
 export function withSeverity(severity: Severity, expr: string): string {
-  return `label_replace(${expr}, "severity", "${severity}", "", "")`;
+  return `label_replace(min by (cluster, program) (${expr}), "severity", "${severity}", "", "")`;
 }
 
 /** Drops the programs that StalewatchControllerNotAnswering reports. Without a `severity`, the series of `expr` must have that label. */

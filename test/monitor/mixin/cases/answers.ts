@@ -8,6 +8,7 @@ const program = "kube-controller-manager";
 const ROW = { controller: "deployment", program, check: "no-answer" };
 const LOOP = { controller: "widget", program: "widget", check: "write-loop" };
 const WARNING = { severity: "warning" };
+const INFO = { severity: "info" };
 
 function finding(labels: Labels): Series {
   const all = { ...ROW, severity: "critical", ...labels };
@@ -125,7 +126,6 @@ export const answerCases: readonly RuleCase[] = [
     },
     firing: {
       "it is a warning": { finding: { labels: WARNING } },
-      "a critical finding lasts less than a minute": { finding: { until: 6 }, later: { ...finding(WARNING), from: 6 } },
       "three controllers of the program wait": {
         second: finding({ controller: "statefulset" }),
         third: finding({ controller: "daemonset", ...WARNING }),
@@ -156,11 +156,44 @@ export const answerCases: readonly RuleCase[] = [
         "StalewatchJobsBlocked",
         ALERT,
       ],
+      "it was critical for less than a minute, and so does not hold back a critical alert": [
+        {
+          finding: { until: 6 },
+          later: { ...finding(WARNING), from: 6 },
+          job: { ...stuck({ cause: "Job controller", severity: "critical" }), from: 10 },
+        },
+        ALERT,
+        "StalewatchJobsBlocked",
+      ],
       "a quota blocks Jobs": [blocked("quota shop/compute", "warning"), ALERT, "StalewatchJobsBlocked"],
       "Prometheus has let a stalled cache fire beside it": [
         { tie: alreadyFiring("StalewatchCacheStalled", program, { severity: "critical" }, 7, 20) },
         ALERT,
         "StalewatchCacheStalled",
+      ],
+      "the user has lowered the other alert to info": [
+        { finding: { labels: WARNING }, lowered: alreadyFiring("StalewatchCacheStalled", program, INFO, 4, 45) },
+        ALERT,
+        "StalewatchCacheStalled",
+      ],
+      "the user has lowered it to info": [
+        {
+          ...blocked("TTL controller", "warning"),
+          finding: { value: undefined },
+          lowered: alreadyFiring(ALERT, program, INFO, 4, 45),
+        },
+        ALERT,
+        "StalewatchJobsBlocked",
+      ],
+      "it is still pending when blocked Jobs raise a warning": [
+        { ...blocked("TTL controller", "warning"), finding: { from: 6 } },
+        ALERT,
+        "StalewatchJobsBlocked",
+      ],
+      "it is still pending when a lagging cache raises a warning": [
+        { ...staleCache("lagging"), finding: { from: 14 } },
+        ALERT,
+        "StalewatchCacheLagging",
       ],
       ...orders,
     },
