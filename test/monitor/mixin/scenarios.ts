@@ -24,7 +24,7 @@ export interface Scenario {
 }
 
 /** promtool loads at most 10,000 samples per query. */
-const BATCH = 150;
+const BATCH = 60;
 
 /**
  * Evaluates the scenarios as clusters of one Prometheus, and returns the alerts of each. This is fast, and fails if a rule confuses two

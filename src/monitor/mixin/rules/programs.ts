@@ -17,14 +17,16 @@ const ofManager = link("cause", Object.values(controllerCause).join("|"), "kube-
 const ofScheduler = link("cause", schedulerCause("(.+)"));
 const ofDefaultScheduler = link("cause", schedulerCause(DEFAULT_SCHEDULER), "kube-scheduler");
 
+type Linked = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled" | "ControllerStopped"}`;
+
 /** The ways in which the labels of an alert can name a program. */
-const LINKS = {
+const LINKS: Readonly<Record<Linked, readonly Link[]>> = {
   StalewatchJobsBlocked: [(expr: string): string => ofManager(ofDefaultScheduler(ofScheduler(expr)))],
   StalewatchCacheLagging: [link("target", "(.+)")],
   StalewatchCacheStalled: [link("target", "(.+)")],
   // Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
   StalewatchControllerStopped: [link("job", "(?:.+/)?(.+?)(?:-metrics)?"), link("controller", "(.+)")],
-} as const satisfies Readonly<Record<AlertRule["name"], readonly Link[]>>;
+};
 
 export function firing(alert: AlertRule["name"], severity?: Severity): string {
   return `ALERTS{alertname="${alert}", alertstate="firing"${severity ? `, severity="${severity}"` : ""}}`;
@@ -33,7 +35,7 @@ export function firing(alert: AlertRule["name"], severity?: Severity): string {
 /** The other alerts that fire for each program. */
 export const otherAlerts: string = `group by (cluster, program, severity) (
   ${Object.entries(LINKS)
-    .flatMap(([alert, links]) => links.map((withProgram) => withProgram(firing(alert as keyof typeof LINKS))))
+    .flatMap(([alert, links]) => links.map((withProgram) => withProgram(firing(alert as Linked))))
     .join("\n  or\n  ")}
 )`;
 
@@ -43,12 +45,11 @@ export function withSeverity(severity: Severity, expr: string): string {
 }
 
 /** Drops the programs that StalewatchControllerNotAnswering reports. Without a `severity`, the series of `expr` must have that label. */
-export function unlessNotAnswering(alert: keyof typeof LINKS, severity: Severity | undefined, expr: string): string {
+export function unlessNotAnswering(alert: Linked, severity: Severity | undefined, expr: string): string {
   const [any, critical] = [firing(NOT_ANSWERING), firing(NOT_ANSWERING, "critical")];
   const ofSeverity = severity === "critical" ? critical : `(${firing(NOT_ANSWERING, "warning")} or ${critical})`;
   const reported = severity ? ofSeverity : `(${any} or ${withSeverity("warning", critical)})`;
-  const links: readonly Link[] = LINKS[alert];
-  return links.reduce(
+  return LINKS[alert].reduce(
     (inner, withProgram) => `max without (program) (
 ${withProgram(inner)}
 unless on (cluster, program${severity ? "" : ", severity"})

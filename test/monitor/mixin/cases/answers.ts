@@ -71,7 +71,7 @@ const orders: NonNullable<RuleCase["others"]> = Object.fromEntries(
       foreignCritical: foreign("critical"),
       finding: { from: minute, labels: { program: own, severity, ...labels } },
     });
-    const [before, after] = [fires - 2, fires + 1];
+    const [before, after] = [fires - 2, fires];
     const opposite = { severity: severity === "warning" ? "critical" : "warning" };
     return [
       [`it fires before ${name}`, [from(before, {}), ALERT]],
@@ -184,6 +184,15 @@ export const answerCases: readonly RuleCase[] = [
         },
         ALERT,
         "StalewatchJobsBlocked",
+      ],
+      "the user has lowered it to info, and a cache lags": [
+        {
+          ...staleCache("lagging"),
+          finding: { value: undefined },
+          lowered: alreadyFiring(ALERT, program, INFO, 4, 45),
+        },
+        ALERT,
+        "StalewatchCacheLagging",
       ],
       "it is still pending when blocked Jobs raise a warning": [
         { ...blocked("TTL controller", "warning"), finding: { from: 6 } },
