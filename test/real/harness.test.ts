@@ -22,7 +22,7 @@ import {
 import { createJob, endOf } from "./jobs.ts";
 
 test("an import from src/ loads the installed package", () => {
-  const frame = `${packedProduct().project}/node_modules/stalewatch/dist/controller/`;
+  const frame = `${packedProduct().project}/node_modules/stalewatch/dist/runtime/controller/`;
   expect(() => new Controller("", {} as never)).toThrow(
     expect.objectContaining({ stack: expect.stringContaining(frame) }),
   );

@@ -1,27 +1,29 @@
 import type { Dispatcher } from "undici";
 import { messageOf, type NetworkErrorKind, networkErrorsOf, StalewatchError } from "../../../runtime/base/index.ts";
 
-/** Why a scrape failed. */
-export const SCRAPE_REASONS = [
-  "unreachable",
-  "connection_lost",
-  "timeout",
-  "tls_untrusted",
-  "tls_name",
-  "not_tls",
-  "credentials",
-  "unauthorized",
-  "forbidden",
-  "redirected",
-  "bad_status",
-  "not_metrics",
-  "too_large",
-  "too_many_samples",
-  "discovery",
-  "selection",
-] as const;
+/** The code for each reason why a scrape fails. Written out, so that a search finds it. */
+const CODES = {
+  unreachable: "SCRAPE_UNREACHABLE",
+  connection_lost: "SCRAPE_CONNECTION_LOST",
+  timeout: "SCRAPE_TIMEOUT",
+  tls_untrusted: "SCRAPE_TLS_UNTRUSTED",
+  tls_name: "SCRAPE_TLS_NAME",
+  not_tls: "SCRAPE_NOT_TLS",
+  credentials: "SCRAPE_CREDENTIALS",
+  unauthorized: "SCRAPE_UNAUTHORIZED",
+  forbidden: "SCRAPE_FORBIDDEN",
+  redirected: "SCRAPE_REDIRECTED",
+  bad_status: "SCRAPE_BAD_STATUS",
+  not_metrics: "SCRAPE_NOT_METRICS",
+  too_large: "SCRAPE_TOO_LARGE",
+  too_many_samples: "SCRAPE_TOO_MANY_SAMPLES",
+  discovery: "SCRAPE_DISCOVERY",
+  selection: "SCRAPE_SELECTION",
+} as const;
 
-export type ScrapeReason = (typeof SCRAPE_REASONS)[number];
+export type ScrapeReason = keyof typeof CODES;
+
+export const SCRAPE_REASONS = Object.keys(CODES) as readonly ScrapeReason[];
 
 /** A failed scrape. `code` is `SCRAPE_` and the reason in upper case. */
 export class ScrapeError extends StalewatchError {
@@ -31,14 +33,10 @@ export class ScrapeError extends StalewatchError {
   readonly what: string;
 
   constructor(reason: ScrapeReason, what: string, remedy: string, cause?: unknown) {
-    super(codeOf(reason), what, remedy, { cause });
+    super(CODES[reason], what, remedy, { cause });
     this.reason = reason;
     this.what = what;
   }
-}
-
-function codeOf(reason: ScrapeReason): `SCRAPE_${Uppercase<ScrapeReason>}` {
-  return `SCRAPE_${reason.toUpperCase() as Uppercase<ScrapeReason>}`;
 }
 
 /** Returns an error if the response cannot contain metrics. `server` is `https://host:port`. */
