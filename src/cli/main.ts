@@ -15,6 +15,11 @@ export const commands: readonly CommandEntry[] = [
   { name: "run", summary: "Run the sidecar", load: () => import("./commands/run.ts") },
   { name: "demo", summary: "Show Stalewatch at work, without a cluster", load: () => import("./commands/demo.ts") },
   {
+    name: "controllers",
+    summary: "Show which controllers have stopped answering",
+    load: () => import("./commands/controllers.ts"),
+  },
+  {
     name: "jobs",
     summary: "List stuck and failed Jobs in a cluster or in files",
     load: () => import("./commands/jobs.ts"),

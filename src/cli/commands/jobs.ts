@@ -182,7 +182,7 @@ export async function readFiles(
 }
 
 /** Says as of when a dump was evaluated. Collecting a dump may take hours. */
-function renderTime({ at, oldestAt = at, atSource }: JobsAnswer): string {
+export function renderTime({ at, oldestAt = at, atSource }: Pick<JobsAnswer, "at" | "oldestAt" | "atSource">): string {
   if (atSource === undefined) return "";
   const [from, to] = [oldestAt, at].map((time) => `${time.slice(0, 19)}Z`);
   return `Evaluated as of ${from === to ? to : `${from} to ${to}`} (${atSource}).\n`;
@@ -209,7 +209,7 @@ function has(dump: Dump, resource: Resource): boolean {
 const LARGE_FILE = 8 << 20;
 const PROGRESS_INTERVAL_MS = 200;
 
-function progressOf(terminal: Context["terminal"]): (progress: DumpProgress) => void {
+export function progressOf(terminal: Context["terminal"]): (progress: DumpProgress) => void {
   let shownAt = Number.NEGATIVE_INFINITY;
   return ({ file, read, size, objects }) => {
     const now = systemClock.monotonic();

@@ -15,7 +15,7 @@ import { renderLag } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { querySidecar } from "../clients/sidecar.ts";
-import { showProgress, type Terminal, warn } from "../terminal.ts";
+import { note, showProgress, type Terminal, warn } from "../terminal.ts";
 
 /** Flags that would have no effect with `--sidecar`. */
 type MonitorSettings = ScopeSettings &
@@ -65,9 +65,16 @@ export const command: Command<LagSettings> = {
         ? await measure(settings, context)
         : await querySidecar<CachesAnswer>("caches", "caches", settings, context.signal);
     await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag(answer));
+    if (lacksLag(answer))
+      note(terminal, "stalewatch controllers shows which controllers have stopped answering, and needs no metrics");
     return settings.exitCode && answer.caches.some(isStale) ? EXIT.found : EXIT.success;
   },
 };
+
+/** No other controller has a lag in seconds. */
+function lacksLag({ caches }: CachesAnswer): boolean {
+  return caches.every(({ target, lagLowerBoundSeconds }) => target === "self" || lagLowerBoundSeconds === null);
+}
 
 function explainMissingLag({ caches }: CachesAnswer): string {
   if (caches.length === 0 || caches.some(({ target }) => target !== "self")) return "";

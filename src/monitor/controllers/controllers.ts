@@ -1,7 +1,7 @@
 import { compareText, getOrCreate, pluralize } from "../../runtime/base/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer } from "./answer.ts";
-import { assess } from "./assess.ts";
+import { assess, severityOfLoop } from "./assess.ts";
 import { controllerView, type Coverage, type Share, waitsOf } from "./controller-view.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "./delays/response-times.ts";
 import { jobControllerViews, type JobSources } from "./job-controllers.ts";
@@ -50,6 +50,7 @@ export class Controllers {
   readonly #shares: Map<ProfiledType, Map<string, Share>> = new Map();
   /** The last one of each controller, by the pattern of its name. */
   readonly #deletedWorkloads: Map<string, Workload> = new Map();
+  #lastWriteAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: ControllersOptions) {
     this.#options = options;
@@ -71,6 +72,8 @@ export class Controllers {
     const old = waits.get(object.metadata.uid);
     if (old && sighting.isLive) loops.onWrite(object, old, sighting.at);
     waits.set(object, sighting);
+    const writtenAt = sighting.isLive ? sighting.at : Math.max(object.specWrite?.at ?? 0, object.otherWrite?.at ?? 0);
+    this.#lastWriteAt = Math.max(this.#lastWriteAt, writtenAt);
   }
 
   /** `object` is the final state if the sighting is live, and otherwise the last known one. */
@@ -105,6 +108,18 @@ export class Controllers {
       const isNew = object !== undefined && severity !== assess(waits, thresholds, knownUntil).severity;
       return object && (isNew || severity !== "info") ? { object, isNew } : [];
     });
+  }
+
+  /** The wall time of the latest write of any object. */
+  get lastWriteAt(): number {
+    return this.#lastWriteAt;
+  }
+
+  /** Whether a loop would reach a threshold between these wall times. */
+  hasPendingLoop(now: number, until: number): boolean {
+    const { thresholds = [] } = this.#options;
+    const loops = now < until ? this.#allShares().flatMap((share) => share.loops.at(now)) : [];
+    return loops.some((loop) => severityOfLoop(loop, thresholds, now) !== severityOfLoop(loop, thresholds, until));
   }
 
   answer(query: ControllersQuery): Pick<ControllersAnswer, "controllers" | "notes"> {

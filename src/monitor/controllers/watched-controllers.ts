@@ -103,6 +103,14 @@ export class WatchedControllers {
     await Promise.all(Array.from(this.#caches.values(), (cache) => cache.close()));
   }
 
+  get lastWriteAt(): number {
+    return this.#controllers.lastWriteAt;
+  }
+
+  hasPendingLoop(now: number, until: number): boolean {
+    return this.#controllers.hasPendingLoop(now, until);
+  }
+
   answer(query: Omit<ControllersQuery, "coverageOf">): Omit<ControllersAnswer, "at" | "namespaces"> {
     const { namespaces = [], now } = query;
     const coverageOf: ControllersQuery["coverageOf"] = (type) =>

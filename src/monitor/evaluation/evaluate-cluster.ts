@@ -37,6 +37,8 @@ export interface ListClusterOptions {
 export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions, CheckOptions {
   /** Include pending findings. */
   readonly all: boolean;
+  /** Receives the objects before they are evaluated. */
+  readonly onListed?: (listed: Snapshot) => void;
 }
 
 export interface ClusterEvaluation extends EvaluationAnswer {
@@ -76,11 +78,13 @@ async function withinTimeout<T>(
   task: (env: Env, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const env = resolveEnv(options.env);
-  const timeoutError = (): StalewatchError => {
-    const remedy = "increase --request-timeout, or select fewer objects with --namespace";
-    return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${cluster.server} timed out`, remedy);
-  };
-  return await withTimeout({ clock: env.clock, ms, signal, timeoutError }, (limited) => task(env, limited));
+  const limit = { clock: env.clock, ms, signal, timeoutError: () => timeoutError(cluster) };
+  return await withTimeout(limit, (limited) => task(env, limited));
+}
+
+export function timeoutError({ server }: Pick<Cluster, "server">): StalewatchError {
+  const remedy = "increase --request-timeout, or select fewer objects with --namespace";
+  return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${server} timed out`, remedy);
 }
 
 async function evaluate(options: EvaluateClusterOptions, env: Env, signal: AbortSignal): Promise<ClusterEvaluation> {
@@ -104,6 +108,7 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
   for (const problem of notes) unread.addOwners(problem);
   const others = [...requiredTypes, ...optionalTypes(ownerRules)].filter((resource) => resource !== resources.jobs);
   await Promise.all(others.map(tryToList));
+  options.onListed?.(listed);
 
   const lookups = new LookupReader({ client, env, namespaces, once: true });
   const evaluation = new OfflineEvaluation(listed, {

@@ -4,7 +4,7 @@ export { CachedObjects } from "./cached-objects.ts";
 export { EvaluationControllers } from "./controllers.ts";
 export { affectsOthers } from "./dependencies.ts";
 export { renamedCheck } from "./deprecated.ts";
-export { evaluateCluster, listCluster } from "./evaluate-cluster.ts";
+export { evaluateCluster, listCluster, type ListClusterOptions, timeoutError } from "./evaluate-cluster.ts";
 export { evaluateObject, type Evaluation, silenceOf } from "./evaluate-object.ts";
 export type { CheckOptions } from "./evaluator.ts";
 export { FindingLog } from "./finding-log.ts";
