@@ -65,14 +65,13 @@ export class PrometheusMeter extends RegistryMeter {
   async scrape(accept?: string): Promise<Scrape> {
     this.#readAt = this.#clock.monotonic();
     const format = this.#format(accept);
-    const { families, tables } = await this.collect();
-    families.push(...((await this.#process?.getMetricsAsJSON()) ?? []).map(corrected));
-    const texts = await Promise.all(families.map((family) => familyText(family, format)));
-    const chunks = await Promise.all(tables.map((table) => table.render(format)));
-    const exported = [...families, ...tables.map(({ header }) => header)].map(({ name }) => counterName(name));
+    const own = await this.collect(format);
+    const ofProcess = ((await this.#process?.getMetricsAsJSON()) ?? []).map(corrected);
+    const texts = await Promise.all(ofProcess.map((family) => familyText(family, format)));
+    const exported = [...own.keys(), ...ofProcess.map(({ name }) => name)].map(counterName);
     const attached = await this.#attached.render(new Set(exported));
     const end = format === "openmetrics" ? "# EOF\n" : "";
-    const body = Buffer.concat([Buffer.from(texts.join("")), ...chunks.flat(), Buffer.from(attached + end)]);
+    const body = Buffer.concat([...[...own.values()].flat(), Buffer.from(texts.join("") + attached + end)]);
     return { contentType: contentTypes[format], body };
   }
 

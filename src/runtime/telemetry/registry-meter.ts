@@ -13,7 +13,7 @@ import {
 } from "../base/index.ts";
 import { seriesDropped } from "./catalog.ts";
 import { SeriesFamily } from "./families.ts";
-import type { FamilyValues, SampleValue } from "./format.ts";
+import { familyText, type FamilyValues, type Format, type SampleValue } from "./format.ts";
 import { SeriesTable } from "./series-table.ts";
 import type { Exemplar, LabelSet, Slot } from "./series.ts";
 
@@ -32,6 +32,9 @@ interface Sum {
   exemplar?: Exemplar;
 }
 
+/** What prom-client has rendered of a family since its last change. */
+type Texts = Partial<Record<Format, Promise<Buffer> | undefined>>;
+
 /**
  * Records metrics in a registry of prom-client, and per-object series in tables. Recording never throws. Callers that use the same
  * metric name share its series.
@@ -39,6 +42,8 @@ interface Sum {
 export class RegistryMeter implements Meter {
   readonly #options: RegistryMeterOptions;
   readonly #families: Map<string, SeriesFamily> = new Map();
+  /** Most families are the same as in the last scrape, and prom-client would format all their series again. */
+  readonly #texts: Map<string, Texts> = new Map();
   readonly #tables: SeriesTable[] = [];
   readonly #collectors: Set<() => void> = new Set();
   readonly #reported: Set<string> = new Set();
@@ -67,21 +72,20 @@ export class RegistryMeter implements Meter {
     return () => void this.#collectors.delete(own);
   }
 
-  /** Updates the gauges that are computed on demand, and returns all metrics. */
-  protected async collect(): Promise<{ families: FamilyValues[]; tables: readonly SeriesTable[] }> {
+  /** Updates the gauges that are computed on demand, and returns the text of each family by its name. The bytes are shared. */
+  protected async collect(format: Format): Promise<ReadonlyMap<string, readonly Buffer[]>> {
     for (const update of this.#collectors) this.#attempt("collect", update);
-    const families: FamilyValues[] = await this.#options.registry.getMetricsAsJSON();
+    const rendered = new Map<string, readonly Buffer[]>();
+    for (const [name, texts] of this.#texts) rendered.set(name, [await (texts[format] ??= this.#render(name, format))]);
+    for (const table of this.#tables) rendered.set(table.header.name, await table.render(format));
+    return rendered;
+  }
+
+  async #render(name: string, format: Format): Promise<Buffer> {
+    const family: FamilyValues | undefined = await this.#options.registry.getSingleMetric(name)?.get();
     const withExemplar = (sample: SampleValue): SampleValue =>
       sample.exemplar ? { ...sample, exemplar: this.#exemplars.get(sample.exemplar.labelSet) } : sample;
-    return {
-      families: families.map(({ name, help, type, values }) => ({
-        name,
-        help,
-        type,
-        values: values.map(withExemplar),
-      })),
-      tables: this.#tables,
-    };
+    return Buffer.from(family ? await familyText({ ...family, values: family.values.map(withExemplar) }, format) : "");
   }
 
   /** Throws `METRIC_CONFLICT` if the name is used with another type. */
@@ -124,7 +128,30 @@ export class RegistryMeter implements Meter {
     const add = this.#attempt(name, () =>
       type === "histogram" ? this.#histogram({ ...config, buckets: [...buckets] }) : this.#numbers(type, config),
     );
-    return add ?? (() => undefined);
+    return add ? this.#withTexts(name, add) : () => undefined;
+  }
+
+  /** Keeps the texts of a family until one of its series is added, changed or removed. */
+  #withTexts(name: string, add: (labels: LabelSet) => Slot): (labels: LabelSet) => Slot {
+    const texts: Texts = {};
+    this.#texts.set(name, texts);
+    const changed = (): void => {
+      texts.text = texts.openmetrics = undefined;
+    };
+    return (labels) => {
+      const slot = add(labels);
+      changed();
+      return {
+        record(value, exemplar) {
+          slot.record(value, exemplar);
+          changed();
+        },
+        remove() {
+          slot.remove();
+          changed();
+        },
+      };
+    };
   }
 
   /** A histogram is exported from its first observation on. Otherwise empty buckets would be most of a scrape. */

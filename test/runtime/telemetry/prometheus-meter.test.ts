@@ -237,6 +237,22 @@ describe("PrometheusMeter families", () => {
     expect(samples(await page(meter), "test_depth")).toEqual(['test_depth{controller="here"} 2']);
   });
 
+  it.each([undefined, OPENMETRICS])("shows each change since the last scrape with Accept %s", async (accept) => {
+    const { meter } = meterWith();
+    const [gauges, histograms, labels] = [meter.gauge(depth), meter.histogram(seconds), { controller: "a" }];
+    const values = async (): Promise<readonly string[]> =>
+      (await page(meter, accept)).match(/(?<=^test_(?:depth|seconds_count)\S+ ).*/gm) ?? [];
+    expect(await values()).toEqual([]);
+    const gauge = gauges.labels(labels);
+    expect(await values()).toEqual(["0"]);
+    gauge.set(7);
+    histograms.labels(labels).observe(1);
+    expect(await values()).toEqual(["7", "1"]);
+    gauges.remove(labels);
+    histograms.remove(labels);
+    expect(await values()).toEqual([]);
+  });
+
   it("updates gauges before each scrape, even if one update fails", async () => {
     const { meter, warnings } = meterWith();
     let keys = 0;
