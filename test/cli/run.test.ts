@@ -243,7 +243,9 @@ describe("stalewatch doctor", () => {
       "ok    cluster",
       "ok    version",
       "ok    clock",
-      ...Array.from({ length: 8 }, () => "ok    access"),
+      ...Array.from({ length: 4 }, () => "ok    access"),
+      "ok    profiles",
+      ...Array.from({ length: 7 }, () => "ok    access"),
     ]);
   });
 

@@ -21,6 +21,7 @@ const RUN_FLAGS = [
   "watchResources",
   "config",
   "owners",
+  "profiles",
   "metricsBindAddress",
   "metricsSecure",
   "statusBindAddress",

@@ -1,6 +1,7 @@
 import { type Clock, messageOf, pluralize, StalewatchError } from "../../runtime/base/index.ts";
 import { reviewTypes } from "../../runtime/server/index.ts";
-import { lookupTypes, optionalTypes, requiredTypes } from "../evaluation/index.ts";
+import { findProfiledTypes } from "../controllers/index.ts";
+import { lookupTypes, optionalTypes, pluralOf, requiredTypes } from "../evaluation/index.ts";
 import {
   apiVersionOf,
   deniedVerbs,
@@ -32,6 +33,7 @@ export interface Diagnosis {
     | "clock"
     | "access"
     | "resource"
+    | "profiles"
     | "api"
     | "scrape"
     | "target";
@@ -43,7 +45,7 @@ export interface Diagnosis {
 
 export interface DoctorOptions extends Pick<
   MonitorOptions,
-  "cluster" | "namespaces" | "watchResources" | "ownerRules" | "targets"
+  "cluster" | "namespaces" | "watchResources" | "ownerRules" | "profiles" | "targets"
 > {
   /** The metrics or the API need tokens. Defaults to false. */
   readonly reviewsTokens?: boolean;
@@ -108,6 +110,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
     const found = findServed(served, type);
     if (found) for (const needed of cachePermissions(found, namespaces)) yield await access(needed);
   }
+  yield* examineProfiles(client, served, options);
   const lookups = [
     ...lookupTypes.flatMap((type) => lookupPermissions(type, namespaces, "to explain stuck Jobs")),
     ...lookupPermissions(apiServices, namespaces, "to explain caches that never sync"),
@@ -127,6 +130,33 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   }
   yield* examineScrapes(client, signal);
   yield* examineAggregatedApis(client, served, options);
+}
+
+/** Built-in profiles count only if their types are installed. Those of the user must have a type. */
+async function* examineProfiles(
+  client: KubeClient,
+  served: readonly DiscoveredResource[],
+  { profiles = [], namespaces = [], signal }: DoctorOptions,
+): AsyncGenerator<Diagnosis> {
+  const check = "profiles";
+  const found = findProfiledTypes(served, { profiles, others: [] });
+  const types = found.types.map(({ type }) => type);
+  yield {
+    check,
+    ok: true,
+    message: `installed types with a profile: ${types.map(pluralOf).toSorted().join(", ") || "none"}`,
+  };
+  for (const { message } of found.unread) {
+    const [problem = message, ...remedy] = message.split(": ");
+    yield { check, ok: false, message: problem, remedy: remedy.join(": ") };
+  }
+  const examined = new Set(requiredTypes.map(pluralOf));
+  const needed = types
+    .filter((type) => !examined.has(pluralOf(type)))
+    .flatMap((type) => cachePermissions(type, namespaces));
+  const purpose = "to check their controller";
+  // At the same time, because there may be a hundred.
+  yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
 }
 
 /** The Date header has whole seconds, so small differences mean nothing. */

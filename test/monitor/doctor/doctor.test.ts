@@ -62,6 +62,16 @@ describe("stalewatch doctor", () => {
       { check: "access", ok: true, message: "can list and watch pods in all namespaces" },
       { check: "access", ok: true, message: "can list and watch cronjobs.batch in all namespaces" },
       { check: "access", ok: true, message: "can list and watch leases.coordination.k8s.io in all namespaces" },
+      {
+        check: "profiles",
+        ok: true,
+        message: "installed types with a profile: daemonsets.apps, deployments.apps, pods, statefulsets.apps",
+      },
+      ...["deployments", "statefulsets", "daemonsets"].map((resource) => ({
+        check: "access",
+        ok: true,
+        message: `can list and watch ${resource}.apps in all namespaces to check their controller`,
+      })),
       { check: "access", ok: true, message: "can list events in all namespaces to explain stuck Jobs" },
       { check: "access", ok: true, message: "can list nodes in the cluster to explain stuck Jobs" },
       { check: "access", ok: true, message: "can list namespaces in the cluster to explain stuck Jobs" },
@@ -78,8 +88,8 @@ describe("stalewatch doctor", () => {
     cluster.forbid({ verb: "watch", resource: "jobs", namespace: "bank" });
     cluster.forbid({ resource: "pods" });
     const ofJobsAndPods = /\b(jobs\.batch|pods)\b/;
-    const access = (await diagnoses({ namespaces: ["shop", "bank"] })).filter(({ message }) =>
-      ofJobsAndPods.test(message),
+    const access = (await diagnoses({ namespaces: ["shop", "bank"] })).filter(
+      ({ check, message }) => check === "access" && ofJobsAndPods.test(message),
     );
     const pods = '{apiGroups: [""], resources: ["pods"], verbs: ["list", "watch"]}';
     expect(access.map(({ ok, message, remedy }) => [ok, message, remedy])).toEqual([
@@ -119,6 +129,35 @@ describe("stalewatch doctor", () => {
     expect(await denied()).toEqual([
       "cannot list or watch workloads.kueue.x-k8s.io in all namespaces",
       "cannot list or watch runs.example.com in all namespaces",
+    ]);
+  });
+
+  it("requires permissions for the type of a built-in profile only if it is installed", async () => {
+    cluster.forbid({ verb: "watch", resource: "certificates" });
+    expect(await remediesIn(["shop"])).toEqual([]);
+    cluster.register({ group: "cert-manager.io", version: "v1", kind: "Certificate", resource: "certificates" });
+    expect((await diagnosis("profiles"))?.message).toContain("certificates.cert-manager.io");
+    expect(await remediesIn(["shop"])).toEqual([
+      'add to a Role in shop: {apiGroups: ["cert-manager.io"], resources: ["certificates"], verbs: ["list", "watch"]}',
+    ]);
+  });
+
+  it("requires the type of a profile of the user, and permissions for it", async () => {
+    const runs = { group: "example.com", resource: "runs" };
+    const failures = async (): Promise<Diagnosis[]> => (await diagnoses({ profiles: [runs] })).filter(({ ok }) => !ok);
+    expect(await failures()).toEqual([
+      {
+        check: "profiles",
+        ok: false,
+        message: "the API server does not serve runs.v1.example.com",
+        remedy: expect.stringMatching(/\w/) as string,
+      },
+    ]);
+    cluster.register({ ...runs, version: "v1", kind: "Run" });
+    expect(await failures()).toEqual([]);
+    cluster.forbid({ resource: "runs" });
+    expect(await failures()).toMatchObject([
+      { message: "cannot list or watch runs.example.com in all namespaces to check their controller" },
     ]);
   });
 
