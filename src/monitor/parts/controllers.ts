@@ -15,7 +15,14 @@ import {
 import { asCacheOf, pluralOf, unreadIn } from "../evaluation/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
-import { delayView } from "../status/index.ts";
+import {
+  controllersSections,
+  controllersState,
+  type ControllersState,
+  delayView,
+  MAX_CONTROLLER_OBJECTS,
+  type RankedSection,
+} from "../status/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
 import { JobsPart } from "./jobs.ts";
 import { scopeOf } from "./options.ts";
@@ -25,6 +32,7 @@ import { WatchedResources } from "./watched-resources.ts";
 /** Finds the controllers that have stopped answering, and measures how long the others take. */
 export class ControllersPart implements MonitorPart {
   static readonly metrics: readonly MetricDefinition[] = controllerMetrics;
+  static readonly sections: readonly RankedSection[] = controllersSections;
 
   readonly routes: Routes = { controllers: ({ limit, namespaces }) => this.answer(limit, namespaces) };
   readonly tasks: readonly Task[];
@@ -54,6 +62,10 @@ export class ControllersPart implements MonitorPart {
     const publish: Task["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => this.answer(1).controllers));
     this.tasks = [this.#delays, this.#watched, { run: publish }];
+  }
+
+  pageState(): ControllersState {
+    return controllersState(this.answer(MAX_CONTROLLER_OBJECTS));
   }
 
   delays(): readonly DelayView[] {

@@ -11,6 +11,7 @@ import {
   syncPeriodSection,
 } from "../../runtime/status/page/index.ts";
 import { detail, headlineOf, stuckList } from "./findings.ts";
+import type { ControllersState } from "./page-controllers.ts";
 import { type JobsState, openProblem } from "./problems.ts";
 
 /** A lower rank is further up. Each file in sections/ exports its own as `sections`, where the script of the page finds them. */
@@ -24,7 +25,7 @@ const OWN_SECTIONS: readonly RankedSection[] = [
   [80, syncPeriodSection(({ decision }) => decision === "change" || decision === "add-workers")],
 ];
 
-type State = PageState & JobsState;
+type State = PageState & JobsState & ControllersState;
 
 /** The page of the sidecar, with the sections of its parts. */
 export function monitorLayout(sections: readonly RankedSection[]): Layout<State> {
@@ -64,12 +65,15 @@ function ownProblem(state: State): string | undefined {
   return unread && `It has not read all ${unread.what}: ${unread.message}`;
 }
 
-function allClear({ jobs: { objects }, caches }: State): ReturnType<Layout["allClear"]> {
+function allClear({ jobs: { objects }, caches, controllers: { listed } }: State): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
   const fresh = caches.filter((cache) => cache.state === "fresh").length;
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
+  const ok = listed.filter(({ status }) => status === "ok").length;
+  const unknown = listed.filter(({ status }) => status === "unknown").length;
+  const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `Stalewatch has checked ${checked}. ${fresh} of ${caches.length} caches are known to be fresh.`,
+    why: `Stalewatch has checked ${checked}. ${fresh} of ${caches.length} caches are known to be fresh. ${answering}.`,
   };
 }

@@ -26,6 +26,8 @@ afterEach(() => cluster[Symbol.asyncDispose]());
 
 const time = (): string => `${new Date(cluster.clock.now()).toISOString().slice(0, 19)}Z`;
 const headlineOf = (page: string): string | undefined => /<h1[^>]*>(.*?)<\/h1>/.exec(page)?.[1];
+const statusOf = (page: string): string | undefined =>
+  /<b>deployment<\/b> <span class="status (\w+)">.*?<\/svg> (\w+)/.exec(page)?.slice(1).join(" ");
 const pageOf = async (sidecar: Rig, path = "/"): Promise<string> => (await sidecar.get("status", path)).body;
 
 function addFailedJob(message = ""): void {
@@ -155,6 +157,80 @@ describe("the status page", () => {
       expect(page).toContain("exited with code 3");
       expect(page.includes("hunter2")).toBe(terminationMessages);
     }
+  });
+});
+
+describe("the controllers on the status page", () => {
+  const deployments = { group: "apps", version: "v1", kind: "Deployment", resource: "deployments", namespaced: true };
+  const NAMES = ["cart", "checkout"];
+
+  /** Creates Deployments that their controller answers, and changes them. */
+  async function changeDeployments({ isAnswered = false, annotations = {} } = {}): Promise<void> {
+    const patchAll = async (patch: object): Promise<void> => {
+      for (const name of NAMES) cluster.objects.patch(deployments, name, patch);
+      await cluster.settle({ advance: 2_000 });
+    };
+    for (const name of NAMES)
+      cluster.objects.create(deployments, { metadata: { name, annotations }, spec: { replicas: 1 } });
+    await patchAll({ status: { observedGeneration: 1 } });
+    await patchAll({ spec: { replicas: 2 } });
+    if (isAnswered) await patchAll({ status: { observedGeneration: 2 } });
+    await cluster.settle({ advance: 5 * MINUTE });
+  }
+
+  it("answers with a silent controller, and leads to its objects and the next command", async () => {
+    await using sidecar = await startSidecar(cluster);
+    await changeDeployments();
+    const page = await pageOf(sidecar);
+    expect([headlineOf(page), statusOf(page)]).toEqual([
+      "Controller deployment leaves objects waiting",
+      "critical critical",
+    ]);
+    expect(page).not.toContain("All clear");
+    expect(page).toContain('href="?show=controllers"');
+    for (const path of ["/?show=controllers", "/?show=controllers&q=default/cart"]) {
+      const list = await pageOf(sidecar, path);
+      expect(headlineOf(list)).toBe("Controllers");
+      expect(list).toMatch(/Deployment default\/cart: its change has waited for .*>5\smin<.* \(seen by Stalewatch\)/);
+      expect(list).toContain('data-copy="kubectl -n default describe deployments.apps cart"');
+      expect(list).not.toContain("<details");
+    }
+  });
+
+  it("shows a controller as idle until it has answered", async () => {
+    await using sidecar = await startSidecar(cluster);
+    expect(statusOf(await pageOf(sidecar))).toBe("calm idle");
+    await changeDeployments({ isAnswered: true });
+    const page = await pageOf(sidecar);
+    expect(statusOf(page)).toBe("ok ok");
+    expect(page).toMatch(/All clear.*1 of 6 controllers are known to answer\./s);
+  });
+
+  it("lists a silenced controller, but does not answer with it", async () => {
+    await using sidecar = await startSidecar(cluster);
+    await changeDeployments({ annotations: { "stalewatch.dev/silence": "no-answer=2999-12-31" } });
+    const page = await pageOf(sidecar);
+    expect([headlineOf(page), statusOf(page)]).toEqual(["There are no Jobs", "calm silenced"]);
+  });
+
+  it("names the controllers that it cannot read, and profiles without a type", async () => {
+    cluster.forbid({ resource: "deployments" });
+    await using sidecar = await startSidecar(cluster, { profiles: [{ group: "example.com", resource: "runs" }] });
+    const page = await pageOf(sidecar);
+    expect(statusOf(page)).toBe("warning unknown");
+    expect(page).toContain("0 of 6 controllers are known to answer, and 1 cannot be checked.");
+    expect(page).toContain("Stalewatch cannot check 1 controller: deployment.");
+    expect(page.match(/cannot list deployments/gi)).toHaveLength(1);
+    expect(page).toContain("does not serve runs.v1.example.com");
+  });
+
+  it("does not send waiting objects again while they only grow older", async () => {
+    await using sidecar = await startSidecar(cluster);
+    await changeDeployments();
+    const events = eventsOf(sidecar);
+    expect((await events.next()).value).toHaveProperty("controllers.listed.0.waiting", 2);
+    await cluster.settle({ advance: 2_000 });
+    expect((await events.next()).value).not.toHaveProperty("controllers");
   });
 });
 
