@@ -75,7 +75,7 @@ export const runFlags: Flags<RunSettings> = {
   namespaces: list("-n, --namespace NAMESPACE", "namespaces to watch", text, { defaultHelp: "all namespaces" }),
   watchResources: list(
     "--watch-resource GROUP/VERSION/RESOURCE",
-    "also cache the metadata of this resource type, and report the lag of the cache",
+    "also cache the metadata of this resource type, report the lag of the cache, and check its controller",
     { parse: parseResource },
   ),
   config: flag("--config FILE", "YAML file that sets these flags; keys are the names without dashes", text),
