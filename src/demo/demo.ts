@@ -9,11 +9,13 @@ import {
   whenAborted,
 } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
+import type { ControllersAnswer, ControllerStatus } from "../monitor/controllers/index.ts";
 import type { JobsAnswer } from "../monitor/status/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
 import type { Recommendation } from "../runtime/tuning/index.ts";
 import {
+  changeTerraformRuns,
   countJobs,
   createStuckJob,
   createTerraformRuns,
@@ -23,6 +25,7 @@ import {
   openStage,
   pushImage,
   REPORTED_AFTER_MS,
+  RUNNER,
   type Stage,
   type StageOptions,
   updateJob,
@@ -36,6 +39,8 @@ export interface DemoOptions extends StageOptions {
   readonly color: boolean;
   /** Renders an answer like `stalewatch jobs`. */
   readonly renderJobs: (answer: JobsAnswer) => string;
+  /** Renders an answer like `stalewatch controllers`. */
+  readonly renderControllers: (answer: ControllersAnswer) => string;
   /** Renders an answer like `stalewatch lag`. */
   readonly renderLag: (answer: Pick<CachesAnswer, "caches" | "delays">) => string;
   /** Renders an answer like `stalewatch tune`. */
@@ -43,7 +48,7 @@ export interface DemoOptions extends StageOptions {
 }
 
 /**
- * Shows how Stalewatch finds a stuck Job, stale caches and a better sync period, then keeps running for users who want to look around.
+ * Shows how Stalewatch finds a stuck Job, stale caches, a silent controller and a better sync period, then keeps running for users who want to look around.
  * Stops everything before it returns. Rejects with `DEMO_TIMEOUT` if something does not happen in time.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
@@ -57,6 +62,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     await demo.tolerateStaleCache();
     await demo.findStaleCache();
     await demo.findSilentJob();
+    await demo.findSilentController();
     await demo.recover();
     await demo.tuneSyncPeriod();
     demo.printAddresses();
@@ -69,6 +75,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
 
 const STUCK_JOB = "nightly-export";
 const SILENT_JOB = "train-ranker";
+const RUNS = ["index", "invoice", "backup"];
 const EVENT_DELAY_MS = 3_000;
 const POLL_MS = 100;
 const TIMEOUT_MS = 20_000;
@@ -99,13 +106,12 @@ class Demo {
   }
 
   async tolerateStaleCache(): Promise<void> {
-    const runs = ["index", "invoice", "backup"];
     const { cluster } = this.#stage;
     this.#title("A controller with a stale cache");
     this.#say(`A controller creates one Job per TerraformRun. Its cache is ${EVENT_DELAY_MS / 1_000} seconds behind.`);
     cluster.faults.delay(resources.jobs, EVENT_DELAY_MS);
-    createTerraformRuns(this.#stage, runs);
-    await this.#until("skipped reconciles", async () => (await this.#skippedReconciles()) >= runs.length);
+    createTerraformRuns(this.#stage, RUNS);
+    await this.#until("skipped reconciles", async () => (await this.#skippedReconciles()) >= RUNS.length);
     const [created, cached] = [countJobs(this.#stage), await this.#cachedJobs()];
     this.#say(
       `The API server has ${pluralize(created, "Job")}, the cache ${cached}. Many controllers would now create them again.`,
@@ -124,7 +130,10 @@ class Demo {
     await this.#until("the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
     this.#say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
     external.pause();
-    createUnscheduledJob(this.#stage, SILENT_JOB); // for the next scene, which would have to wait
+    // For the next two scenes, which would have to wait.
+    createUnscheduledJob(this.#stage, SILENT_JOB);
+    this.#stage.runnerEvents.pause();
+    changeTerraformRuns(this.#stage, RUNS);
     updateJob(this.#stage, STUCK_JOB);
     const changedAt = Date.now();
     const cache = await this.#until("the lag", async () => {
@@ -148,12 +157,24 @@ class Demo {
     deleteJob(this.#stage, SILENT_JOB);
   }
 
+  async findSilentController(): Promise<void> {
+    this.#title("A silent controller with a green health check");
+    this.#say(`The watches of the controller ${RUNNER} are dead, and ${RUNS.length} TerraformRuns have changed.`);
+    const answer = await this.#untilRunnerIs("critical");
+    const health = await (await this.#get("runnerHealth", "/healthz")).text();
+    this.#say(`\n$ curl ${this.#stage.urls.runnerHealth}/healthz\n${health.trim()}`);
+    this.#command("controllers", this.#options.renderControllers(answer));
+    this.#say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
+    this.#stage.runnerEvents.resume();
+  }
+
   async recover(): Promise<void> {
     this.#title("Recovery");
     this.#say(
-      `The image of Job ${STUCK_JOB} exists now, Job ${SILENT_JOB} is deleted, and the controller ${EXTERNAL} receives events again.`,
+      `The image of Job ${STUCK_JOB} exists now, Job ${SILENT_JOB} is deleted, and both controllers receive events again.`,
     );
     await this.#until("the cache of the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
+    await this.#untilRunnerIs("ok");
     const answer = await this.#until("the Job", async () => {
       const jobs = await this.#jobs();
       return jobs.findings.length === 0 && jobs;
@@ -225,10 +246,23 @@ class Demo {
     }
   }
 
+  /** Returns an answer with only this controller. */
+  #untilRunnerIs(status: ControllerStatus): Promise<ControllersAnswer> {
+    return this.#until(`the status ${status} of ${RUNNER}`, async () => {
+      const answer = await this.#answer<ControllersAnswer>("/api/v1/controllers");
+      const controllers = answer.controllers.filter(({ name }) => name === RUNNER);
+      return controllers[0]?.status === status && { ...answer, controllers };
+    });
+  }
+
+  #jobs(): Promise<JobsAnswer> {
+    return this.#answer("/api/v1/jobs");
+  }
+
   /** Adds the kubeconfig to the printed commands. Without it, they would use the cluster of the reader. */
-  async #jobs(): Promise<JobsAnswer> {
-    const text = await (await this.#get("status", "/api/v1/jobs")).text();
-    return JSON.parse(text.replaceAll('"kubectl ', `"kubectl --kubeconfig ${this.#stage.kubeconfig} `)) as JobsAnswer;
+  async #answer<T>(path: string): Promise<T> {
+    const text = await (await this.#get("status", path)).text();
+    return JSON.parse(text.replaceAll('"kubectl ', `"kubectl --kubeconfig ${this.#stage.kubeconfig} `)) as T;
   }
 
   /** The cache of Jobs in a target. */
@@ -248,7 +282,7 @@ class Demo {
     return [...values].reduce((sum, [, value]) => sum + Number(value), 0);
   }
 
-  #get(listener: "runner" | "runnerMetrics" | "status", path: string): Promise<Response> {
+  #get(listener: keyof Stage["urls"], path: string): Promise<Response> {
     return fetch(`${this.#stage.urls[listener]}${path}`, { signal: this.#signal });
   }
 }

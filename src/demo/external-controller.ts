@@ -63,7 +63,7 @@ export class ExternalController {
 }
 
 /** A transport that can delay watch events. */
-class DelayedEvents implements Transport {
+export class DelayedEvents implements Transport {
   readonly exchange: Transport["exchange"];
   #resumed: PromiseWithResolvers<void> | undefined;
 

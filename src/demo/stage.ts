@@ -4,15 +4,16 @@ import { join } from "node:path";
 import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
 import { Controller, type ManagedController } from "../runtime/controller/index.ts";
 import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../runtime/kube/index.ts";
+import type { Profile } from "../monitor/controllers/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
 import { Sidecar } from "../monitor/sidecar/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/index.ts";
-import { ExternalController } from "./external-controller.ts";
+import { DelayedEvents, ExternalController } from "./external-controller.ts";
 
 const NAMESPACE = "shop";
 /** Name of the controller of TerraformRuns, as a target. */
-const RUNNER = "job-runner";
+export const RUNNER = "job-runner";
 /** Name of the external controller, as a target and as its cache. */
 export const EXTERNAL = "billing";
 
@@ -26,8 +27,12 @@ export interface Stage extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;
   /** File for kubectl. */
   readonly kubeconfig: string;
-  readonly urls: Readonly<Record<"metrics" | "health" | "status" | "runner" | "runnerMetrics", string>>;
+  readonly urls: Readonly<
+    Record<"metrics" | "health" | "status" | "runner" | "runnerMetrics" | "runnerHealth", string>
+  >;
   readonly external: ExternalController;
+  /** The watch events of the controller of TerraformRuns. */
+  readonly runnerEvents: DelayedEvents;
   /** Runs a controller with 100 objects and slow reconciles. The caller stops it. */
   startOrders(syncPeriodMs: number): Manager;
   /** Aborts if the sidecar fails. */
@@ -54,13 +59,27 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
     closers.push(() => connection.close());
     const external = await ExternalController.start(EXTERNAL, connection.transport, log);
     closers.push(() => external.stop());
-    // Like in a cluster, the sidecar knows the controller of TerraformRuns only through its metrics.
-    const manager = startManager({ controllers: [jobRunner()], cluster: connection, env: { log } });
-    closers.push(() => manager[Symbol.asyncDispose]());
-    const { metrics: runnerMetrics = "", status: runner = "" } = await manager.whenListening();
+    // Like in a cluster, the sidecar knows the controller of TerraformRuns only through its metrics and its objects.
+    const runnerEvents = new DelayedEvents(connection.transport);
+    const manager = startManager({
+      controllers: [jobRunner()],
+      cluster: { ...connection, transport: runnerEvents },
+      healthProbeBindAddress: "127.0.0.1:0",
+      env: { log },
+    });
+    closers.push(() => {
+      runnerEvents.resume();
+      return manager[Symbol.asyncDispose]();
+    });
+    const {
+      metrics: runnerMetrics = "",
+      status: runner = "",
+      health: runnerHealth = "",
+    } = await manager.whenListening();
     const sidecar = new Sidecar({
       cluster: connection,
       targets: [targetOf(EXTERNAL, external.url), targetOf(RUNNER, runnerMetrics)],
+      profiles: [runnerProfile],
       metricsBindAddress: "127.0.0.1:0",
       healthProbeBindAddress: "127.0.0.1:0",
       statusBindAddress: "127.0.0.1:0",
@@ -76,9 +95,18 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
       return running;
     });
     const { metrics = "", health = "", status = "" } = await sidecar.whenListening();
-    const urls = { metrics, health, status, runner, runnerMetrics };
+    const urls = { metrics, health, status, runner, runnerMetrics, runnerHealth };
     const startOrders = ordersController(cluster, connection, log);
-    return { cluster, kubeconfig, urls, external, startOrders, failed: failed.signal, [Symbol.asyncDispose]: close };
+    return {
+      cluster,
+      kubeconfig,
+      urls,
+      external,
+      runnerEvents,
+      startOrders,
+      failed: failed.signal,
+      [Symbol.asyncDispose]: close,
+    };
   } catch (error) {
     await close();
     throw error;
@@ -90,12 +118,15 @@ export function targetOf(name: string, url: string): Target {
   return { name, address: metrics.href, source: new MetricsEndpoint({ url: metrics }), scope: "all" };
 }
 
-/** Age at which the demo reports a missing image. */
+/** Age at which the demo reports a missing image or answer. */
 export const REPORTED_AFTER_MS = 2_000;
 
 /** With the defaults, the demo would take more than 10 minutes. */
 const SHORT_TIMES = {
-  thresholds: ["image-pull", "no-progress"].map((check) => ({ check, ages: { warningMs: REPORTED_AFTER_MS } })),
+  thresholds: ["image-pull", "no-progress", "no-answer"].map((check) => ({
+    check,
+    ages: { warningMs: REPORTED_AFTER_MS },
+  })),
   probeIntervalMs: 2_000,
   lagBudgetMs: 5_000,
   targetIntervalMs: 500,
@@ -161,6 +192,15 @@ const terraformRuns = defineResource({
   resource: "terraformruns",
 });
 
+const runnerProfile: Profile = {
+  controller: RUNNER,
+  group: terraformRuns.group,
+  resource: terraformRuns.resource,
+  acknowledges: ["status.observedGeneration"],
+  queue: RUNNER,
+  tested: true,
+};
+
 /** Creates one Job per run. Only its cache shows that the Job exists. */
 function jobRunner(): ManagedController {
   const containers = [{ name: "main", image: "registry.example.com/terraform:v1" }];
@@ -168,16 +208,22 @@ function jobRunner(): ManagedController {
     for: terraformRuns,
     owns: [resources.jobs],
     async reconcile({ object: run, cached, write }) {
-      if (cached(resources.jobs).ownedBy(run).length > 0) return;
-      const spec = { template: { spec: { restartPolicy: "Never", containers } } };
-      await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
-      await write.patchStatus(run, { phase: "Applying" });
+      if (cached(resources.jobs).ownedBy(run).length === 0) {
+        const spec = { template: { spec: { restartPolicy: "Never", containers } } };
+        await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
+      }
+      await write.patchStatus(run, { phase: "Applying", observedGeneration: run.metadata.generation });
     },
   });
 }
 
 export function createTerraformRuns({ cluster }: Stage, names: readonly string[]): void {
   for (const name of names) cluster.objects.create(terraformRuns, { metadata: { name, namespace: NAMESPACE } });
+}
+
+export function changeTerraformRuns({ cluster }: Stage, names: readonly string[]): void {
+  for (const name of names)
+    cluster.objects.patch(terraformRuns, { namespace: NAMESPACE, name }, { spec: { revision: "v2" } });
 }
 
 /** Returns how many Jobs belong to TerraformRuns. */

@@ -25,16 +25,16 @@ async function play(during: (output: string) => Promise<void>): Promise<string> 
 }
 
 describe("stalewatch demo, in real time", () => {
-  it("finds a stuck Job, tolerates a stale cache, finds a stale cache, and cleans up", async () => {
+  it("finds a stuck Job, tolerates a stale cache, finds a stale cache and a silent controller, and cleans up", async () => {
     let urls: readonly string[] = [];
     const output = await play(async (text) => {
       urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
-      expect(urls).toHaveLength(5);
+      expect(urls).toHaveLength(6);
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
     });
-    const [, first = "", second = "", third = "", silent = "", fourth = ""] = output.split(
-      /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|A Job without any error|Recovery)$/m,
+    const [, first = "", second = "", third = "", silent = "", unanswered = "", fourth = ""] = output.split(
+      /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
     );
     expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
     expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop describe pod nightly-export-\w+$/m);
@@ -51,6 +51,9 @@ describe("stalewatch demo, in real time", () => {
     expect(silent).toMatch(
       /^shop +Job\/train-ranker +warning +\d+s +no-progress +Scheduler volcano has not placed the pod$/m,
     );
+
+    expect(unanswered).toMatch(/^\$ curl \S+\/healthz\nok$/m);
+    expect(unanswered).toMatch(/^job-runner +critical +3 .* No answer since /m);
 
     expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
     expect(fourth).toMatch(

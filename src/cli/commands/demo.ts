@@ -5,6 +5,7 @@ import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { duration, flag } from "../flags/definition.ts";
 import { logFlags, type LogSettings, openLog } from "../flags/run.ts";
+import { renderControllers } from "../tables/controllers.ts";
 import { renderJobs } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
 import { renderAdvice } from "../tables/tune.ts";
@@ -27,6 +28,7 @@ export const command: Command<DemoSettings> = {
       write: (text) => terminal.out(text),
       color: terminal.color,
       renderAdvice,
+      renderControllers: (answer) => renderControllers(answer, [], terminal),
       renderJobs: (answer) => renderJobs(answer, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
     });
