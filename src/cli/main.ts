@@ -85,7 +85,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
   const args = argv[0] === "--version" || argv[0] === "-V" ? ["version", ...argv.slice(1)] : argv;
   const selected = args[0] === "help" ? args[1] : args[0];
   const program = strict(new Parser("stalewatch"), terminal)
-    .description("Finds stuck Kubernetes Jobs and stale controller caches.")
+    .description("Finds Kubernetes controllers that have stopped answering, stuck Jobs and stale caches.")
     .usage("COMMAND [flags]")
     .addHelpText("after", '\nUse "stalewatch COMMAND --help" for more information about a command.');
   let exitCode: number = EXIT.success;

@@ -12,7 +12,7 @@ interface Remarks {
 /** Prints the notes of an answer, and what it could not read unless a note says so. */
 export function printRemarks(terminal: Terminal, { notes = [], unread }: Remarks): void {
   for (const line of notes) warn(terminal, line);
-  for (const { required, message } of unread) {
+  for (const [message, { required }] of new Map(unread.map((part) => [part.message, part]))) {
     const problem = message.replace(/ \(and \d+ more\)$/, "");
     if (!notes.some((line) => line.includes(problem))) (required ? warn : note)(terminal, message);
   }

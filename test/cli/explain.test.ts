@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { checks } from "../../src/monitor/checks/index.ts";
+import { allChecks } from "../../src/monitor/checks/index.ts";
 import { alerts } from "../../src/monitor/mixin/index.ts";
 import { read } from "../docs/markdown.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
@@ -14,7 +14,7 @@ async function explain(...argv: string[]) {
 
 describe("stalewatch explain", () => {
   it("prints a check as it is documented", async () => {
-    for (const { id } of checks) {
+    for (const { id } of allChecks) {
       const page = await explain(id.toUpperCase());
       expect(page).toEqual({ code: 0, out: expect.stringMatching(`^## ${id}\n`) as string, err: "" });
     }
@@ -69,7 +69,7 @@ describe("stalewatch explain", () => {
       runbook: (await explain("StalewatchJobStuck")).out,
     });
     expect(await json()).toEqual({
-      checks: checks.map(({ id }) => id).toSorted(),
+      checks: allChecks.map(({ id }) => id).toSorted(),
       alerts: expect.arrayContaining(["StalewatchJobStuck"]) as string[],
     });
   });

@@ -91,6 +91,12 @@ kcm      kube-controller-manager   pods               fresh     0-3.5s      0
 `);
   });
 
+  it("points to stalewatch controllers if no other controller has a lag in seconds", async () => {
+    const own = cache({ target: "self" });
+    expect((await lag([own, cache(unknown)])).err).toMatch(/^note: stalewatch controllers .*\n$/);
+    expect((await lag([own, cache({})])).err).toBe("");
+  });
+
   it("prints the delays of controllers", async () => {
     const percentiles = {
       p50: { lowerBoundSeconds: 0, upperBoundSeconds: 1 },

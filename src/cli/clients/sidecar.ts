@@ -23,7 +23,7 @@ export async function querySidecar<T>(
     });
     if ([301, 302, 303, 307, 308].includes(status)) throw new Error("unexpected redirect");
     if (isTooLarge) throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES >> 20} MiB`);
-    if (status >= 300) throw invalidResponse(url, `status ${status}: ${oneLine(text.slice(0, 200))}`);
+    if (status >= 300) throw statusError(url, status, text);
     const answer = parseJson(text);
     if (isRecord(answer) && Array.isArray(answer[list])) return answer as T;
     throw invalidResponse(url, `no ${list} in the response`);
@@ -33,6 +33,13 @@ export async function querySidecar<T>(
     const remedy = "check the address (--status-bind-address of the sidecar)";
     throw new StalewatchError("SIDECAR_UNREACHABLE", `cannot query ${url.origin}: ${why}`, remedy);
   }
+}
+
+function statusError(url: URL, status: number, text: string): StalewatchError {
+  if (status !== 404 || !text.includes('"NOT_FOUND"'))
+    return invalidResponse(url, `status ${status}: ${oneLine(text.slice(0, 200))}`);
+  const remedy = "use the address in --status-bind-address, or upgrade the sidecar";
+  return new StalewatchError("SIDECAR_RESPONSE", `${url.origin} does not serve ${url.pathname}`, remedy);
 }
 
 function invalidResponse(url: URL, why: string): StalewatchError {

@@ -58,7 +58,7 @@ export async function controllersInCluster(given: ControllersInClusterOptions): 
     await watchLoops(watched, options);
     const { jobs, findings, unread: unreadJobs } = await readJobs(options);
     // Last, because an old copy of a lease looks expired.
-    const { leases, unread: unreadLeases } = await readLeases(options);
+    const { leases, failure } = await readLeases(options);
     await inTime(options, async (signal) => {
       await watched.confirm(signal);
       // Only the second failure makes a type unread, and until then its finding is missing.
@@ -66,6 +66,7 @@ export async function controllersInCluster(given: ControllersInClusterOptions): 
     });
     const now = env.clock.now();
     const answer = watched.answer({ now, limit, jobs, isOnce: true, around: { leases, findings, processes: [] } });
+    const unreadLeases = failure === undefined ? [] : [unreadLeasesOf(answer.controllers, failure)];
     return { at: new Date(now).toISOString(), ...answer, unread: [...answer.unread, ...unreadJobs, ...unreadLeases] };
   } finally {
     await watched.close();
@@ -124,7 +125,8 @@ async function readJobs(options: Options): Promise<ReadJobs> {
 
 interface ReadLeases {
   readonly leases: readonly DeepReadonly<Lease>[];
-  readonly unread: readonly Unread[];
+  /** Why some are missing. */
+  readonly failure?: unknown;
 }
 
 /** A controller usually runs in another namespace than its objects, so this tries all namespaces first. */
@@ -134,16 +136,19 @@ async function readLeases(options: Options): Promise<ReadLeases> {
     return listed.listDecodable(resources.leases);
   };
   try {
-    return { leases: await list([]), unread: [] };
+    return { leases: await list([]) };
   } catch (error) {
     options.signal.throwIfAborted();
     // The first error is reported either way.
     const leases = options.namespaces.length > 0 ? await list(options.namespaces).catch(() => []) : [];
-    return {
-      leases,
-      unread: [unreadType(resources.leases, false, "cannot tell which controllers have a leader", error)],
-    };
+    return { leases, failure: error };
   }
+}
+
+/** A stopped controller whose lease is missing can look uninstalled, which is no problem. */
+function unreadLeasesOf(controllers: ControllersAnswer["controllers"], failure: unknown): Unread {
+  const required = controllers.some(({ finding }) => finding?.cause === "not-installed");
+  return unreadType(resources.leases, required, "cannot tell which controllers have a leader", failure);
 }
 
 function unreadType(type: Resource, required: boolean, problem: string, error: unknown): Unread {
