@@ -9,7 +9,7 @@ import {
   whenAborted,
 } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
-import type { ControllersAnswer, ControllerStatus } from "../monitor/controllers/index.ts";
+import type { ControllersAnswer, ControllerView } from "../monitor/controllers/index.ts";
 import type { JobsAnswer } from "../monitor/status/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
@@ -247,7 +247,7 @@ class Demo {
   }
 
   /** Returns an answer with only this controller. */
-  #untilRunnerIs(status: ControllerStatus): Promise<ControllersAnswer> {
+  #untilRunnerIs(status: ControllerView["status"]): Promise<ControllersAnswer> {
     return this.#until(`the status ${status} of ${RUNNER}`, async () => {
       const answer = await this.#answer<ControllersAnswer>("/api/v1/controllers");
       const controllers = answer.controllers.filter(({ name }) => name === RUNNER);
