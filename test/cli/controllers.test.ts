@@ -102,7 +102,7 @@ describe("stalewatch controllers of a cluster", () => {
     cluster.forbid({ verb: "list", resource: "leases" });
     const { code, err } = await live();
     expect(code).toBe(0);
-    expect(err).toMatch(/^note: cannot tell which controllers have a leader: /);
+    expect(err).toMatch(/^note: cannot determine which controllers have a leader: /);
   });
 
   it("does not take a controller for uninstalled because it may not list leases", async () => {
@@ -110,7 +110,7 @@ describe("stalewatch controllers of a cluster", () => {
     cluster.forbid({ verb: "list", resource: "leases" });
     const { code, err } = await live();
     expect(code).toBe(1);
-    expect(err).toMatch(/^warning: cannot tell which controllers have a leader: /);
+    expect(err).toMatch(/^warning: cannot determine which controllers have a leader: /);
   });
 
   it("fails immediately if the API server is unreachable", async () => {

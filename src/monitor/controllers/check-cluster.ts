@@ -145,10 +145,10 @@ async function readLeases(options: Options): Promise<ReadLeases> {
   }
 }
 
-/** A stopped controller whose lease is missing can look uninstalled, which is no problem. */
+/** A stopped controller whose lease is missing can look uninstalled, which is only a remark. */
 function unreadLeasesOf(controllers: ControllersAnswer["controllers"], failure: unknown): Unread {
   const required = controllers.some(({ finding }) => finding?.cause === "not-installed");
-  return unreadType(resources.leases, required, "cannot tell which controllers have a leader", failure);
+  return unreadType(resources.leases, required, "cannot determine which controllers have a leader", failure);
 }
 
 function unreadType(type: Resource, required: boolean, problem: string, error: unknown): Unread {
