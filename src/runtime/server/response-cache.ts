@@ -18,6 +18,9 @@ const compress: (data: Buffer, options: { level: number }) => Promise<Buffer> = 
 const MIN_COMPRESSED = 1_024;
 /** Higher levels need much more CPU and save little for metrics. */
 const COMPRESSION_LEVEL = 3;
+/** The status page is small, and a phone may load it over a slow network. */
+const PAGE_COMPRESSION_LEVEL = 6;
+const PAGE_TYPES = /^text\/(html|css|javascript)/;
 /** Maximum number of different pages that wait to be rendered. */
 const MAX_RENDERING = 16;
 /**
@@ -84,7 +87,8 @@ export class Pages {
     try {
       const { contentType, body } = await render();
       const encoding = body.length < MIN_COMPRESSED ? undefined : accepted;
-      return { contentType, body: encoding ? await compress(body, { level: COMPRESSION_LEVEL }) : body, encoding };
+      const level = PAGE_TYPES.test(contentType) ? PAGE_COMPRESSION_LEVEL : COMPRESSION_LEVEL;
+      return { contentType, body: encoding ? await compress(body, { level }) : body, encoding };
     } finally {
       const end = this.#clock.monotonic();
       this.#pausedUntil = end + Math.min(end - start, MAX_PAUSE_MS);
