@@ -47,6 +47,7 @@ export const answerRules: RuleGroup = {
       description: `${messagesOf("no-answer")}The oldest object has waited for {{ $value | humanizeDuration }} or more.`,
       next: "stalewatch controllers",
       dashboard: "controllers",
+      page: "show=controllers",
     },
     {
       name: "StalewatchWriteLoop",
@@ -58,6 +59,7 @@ export const answerRules: RuleGroup = {
       description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and every watcher.`,
       next: "stalewatch controllers",
       dashboard: "controllers",
+      page: "show=controllers",
     },
   ],
 };
