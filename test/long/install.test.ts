@@ -4,6 +4,8 @@ import { Agent, request } from "undici";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { CacheView } from "../../src/runtime/status/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
+import { isBuiltIn } from "../../src/monitor/objects/index.ts";
 import type { Diagnosis } from "../../src/monitor/doctor/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, run } from "../real/chart/tools.ts";
 import {
@@ -24,6 +26,8 @@ const SCRAPED = "--set=monitoring.enabled=true,prometheus.namespace=default,prom
 
 const CACHED = ["jobs", "cronjobs", "pods", "leases", "workloads"];
 const LOOKED_UP = ["events", "nodes"];
+/** Their types are needed only if they are installed, and this cluster has none. */
+const UNINSTALLED_GROUPS = new Set(builtInProfiles.map(({ group }) => group).filter((group) => !isBuiltIn(group)));
 
 /** Returns what fails in the running sidecar without this permission. This test observes the other permissions only with doctor. */
 function featuresOf(verb: string, resource: string): string[] {
@@ -85,6 +89,7 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     );
     expect(await doctorProblems()).toEqual([]);
     for (const removed of all) {
+      if (removed.apiGroups?.some((group) => UNINSTALLED_GROUPS.has(group))) continue;
       const [verb, resource] = [removed.verbs.join(), removed.resources.join()];
       await cluster.raw.patch(ROLE, { rules: all.filter((rule) => rule !== removed) });
       await using pod = await start();
