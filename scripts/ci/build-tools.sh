@@ -93,3 +93,22 @@ provide prometheus-3 "$prometheus" from_module prometheus-3 "$prometheus" remove
 build informer-bench real-components ./cmd/informer-bench
 metrics=k8s.io/kube-state-metrics/v2@v2.20.0
 provide kube-state-metrics "$metrics" from_module kube-state-metrics "$metrics" ""
+
+# from_pypi NAME PACKAGE==VERSION
+from_pypi() {
+  rm -rf "$cache/python/$1"
+  python3 -m venv "$cache/python/$1"
+  "$cache/python/$1/bin/pip" install --quiet "$2"
+  ln -sf "../python/$1/bin/$1" "$bin/$1"
+}
+provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
+
+# external_secrets MODULE@VERSION: builds it in a copy of its module, and keeps its CRDs. The tests need no optimized code.
+external_secrets() {
+  (cd "$work" && go mod download "$1")
+  cp -r --no-preserve=mode "$(go env GOMODCACHE)/$1" "$work/external-secrets"
+  (cd "$work/external-secrets" && go build -gcflags='all=-N -l -dwarf=false' -ldflags="-s -w" -o "$bin/external-secrets" .)
+  cp "$work/external-secrets/deploy/crds/bundle.yaml" "$bin/external-secrets.crds.yaml"
+}
+secrets=github.com/external-secrets/external-secrets@v0.16.2
+provide external-secrets "$secrets" external_secrets "$secrets"

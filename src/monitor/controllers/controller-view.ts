@@ -68,7 +68,7 @@ export function controllerView(shares: readonly [Share, ...Share[]], context: Vi
     .toSorted((a, b) => Number(isIgnored(a.wait)) - Number(isIgnored(b.wait)) || a.wait.sinceMs - b.wait.sinceMs);
   const lastAnswerAt = Math.max(...shares.map(({ waits }) => waits.lastTraceAt));
   const calm = statusWithoutFinding(examined, lastAnswerAt, context);
-  // What is not known, or may still become a problem, matters more than a remark.
+  // An unknown status matters more than a remark.
   const isShown = worst && (worst.finding.severity !== "info" || calm.status !== "unknown");
   return {
     name,

@@ -41,7 +41,7 @@ const OTHER_NAMES = "others";
 
 /**
  * Finds the controllers that have stopped answering, from the objects alone. One instance serves a cluster, a dump or a recording: the
- * caller passes objects and times.
+ * caller provides objects and times.
  */
 export class Controllers {
   readonly #options: ControllersOptions;
@@ -76,7 +76,7 @@ export class Controllers {
     this.#lastWriteAt = Math.max(this.#lastWriteAt, writtenAt);
   }
 
-  /** `object` is the final state if the sighting is live, and otherwise the last known one. */
+  /** `object` is the final state if a watch delivered it, and otherwise the last known one. */
   remove(type: ProfiledType, object: Digest, sighting: Sighting): void {
     const { uid } = object.metadata;
     const { waits, loops } = this.#shareOf(type, object.controller ?? type.controller);

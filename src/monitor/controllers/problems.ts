@@ -60,7 +60,9 @@ function evidenceAgainst(
   if (pattern === "forgotten" || pattern === "ignored") return { limit: "warning", cause: null, remark: "" };
   const wasSeen = Math.max(lastAnswerAt, lastRunAt) >= recentFrom;
   if (shouldRun || wasSeen) return { limit: isTested ? "critical" : "warning", cause, remark };
-  if (lastTraceAt >= recentFrom)
+  // A part of the control plane that has ever answered was not uninstalled.
+  const isPermanent = hasReconciled && type.profile.lease?.startsWith("kube-system/") === true;
+  if (isPermanent || lastTraceAt >= recentFrom)
     return { limit: "warning", cause, remark: remark || ", and no lease or Deployment shows whether it should run" };
   const wrongPath =
     hasReconciled || type.profile.tested ? "" : `, or its profile is wrong: ${missingAcknowledgement(type)}`;

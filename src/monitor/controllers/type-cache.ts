@@ -80,7 +80,7 @@ export class TypeCache {
         await firstOf(client, this.#resource, scope, signal);
       } catch (error) {
         if (signal.aborted) return;
-        const problem = `cannot list ${resourceName(this.type)}: ${messageOf(error)}`;
+        const problem = `cannot ${messageOf(error)}`; // which starts with the verb and the type
         if (!this.#denied.has(namespace))
           env.log.warn("Cannot watch controller", { resource: resourceName(this.type), error: messageOf(error) });
         this.#denied.set(namespace, problem);

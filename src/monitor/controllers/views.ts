@@ -29,7 +29,7 @@ export function timeOrNull(ms: number): string | null {
   return Number.isFinite(ms) ? rfc3339(ms) : null;
 }
 
-export function objectName(kind: string, { metadata: { namespace = "", name } }: Digest): ObjectName {
+function objectName(kind: string, { metadata: { namespace = "", name } }: Digest): ObjectName {
   return { kind, namespace, name };
 }
 

@@ -33,8 +33,12 @@ async function samplesOfManager(): Promise<readonly string[]> {
 }
 
 describe("/metrics of an idle sidecar", () => {
-  it("has fewer than 800 series", async () => {
-    expect((await samplesOf()).length).toBeLessThan(800);
+  it("has fewer than 800 series, and fewer than 250 more for the controllers of the cluster", async () => {
+    const { true: controllers = [], false: others = [] } = Object.groupBy(await samplesOf(), (sample) =>
+      String(/^stalewatch_controller_|"stalewatch-profiles"|group="apps"/.test(sample)),
+    );
+    expect(others.length).toBeLessThan(800);
+    expect(controllers.length).toBeLessThan(250);
   });
 
   it("exports every counter that an alert needs, before it increases", async () => {

@@ -8,8 +8,8 @@ import { trials } from "../../trials.ts";
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };
 /** More than the ten that a line names. */
 const TYPES = trials({ quick: 12, full: 55 });
-/** The sidecar caches four types itself. */
-const WATCHED = TYPES + 4;
+/** The sidecar caches four types for its checks, and three more for their profiles. */
+const WATCHED = TYPES + 7;
 const types = Array.from({ length: TYPES }, (_, index) =>
   defineResource({ group: "example.com", version: "v1", kind: `Kind${index}`, resource: `kind${index}s` }),
 );

@@ -234,7 +234,7 @@ describe("--owners with --watch-resource", () => {
       count: 1,
     });
     const { body } = await sidecar.get("metrics", "/metrics");
-    expect([...body.matchAll(/^store_resource_version\{/gm)]).toHaveLength(caches.length);
+    expect([...body.matchAll(/^store_resource_version\{(?!name="stalewatch-profiles)/gm)]).toHaveLength(caches.length);
   });
 });
 

@@ -168,7 +168,7 @@ describe("a sidecar", () => {
       caches.filter(({ resource }) => resource === plural).map(({ name }) => name);
     expect({ jobs: namesOf("jobs"), pods: namesOf("pods") }).toEqual(names);
     const { body } = await sidecar.get("metrics", "/metrics");
-    expect([...body.matchAll(/^store_resource_version\{/gm)]).toHaveLength(caches.length);
+    expect([...body.matchAll(/^store_resource_version\{(?!name="stalewatch-profiles)/gm)]).toHaveLength(caches.length);
   });
 
   it("caches only the metadata of watched resources", async () => {
@@ -211,7 +211,7 @@ describe("a sidecar", () => {
 
   it("closes all watches and listeners on shutdown", async () => {
     const sidecar = await startSidecar(cluster);
-    expect(cluster.openWatches()).toBe(8); // one per cache, and one per head watch
+    expect(cluster.openWatches()).toBe(4 + 4 + 4); // one per cache of the checks, per head watch, and per profiled type
     await sidecar.stop();
     expect(cluster.openWatches()).toBe(0);
     for (const listener of ["metrics", "health", "status"] as const) {

@@ -13,6 +13,8 @@ export type Tool =
   | "helm"
   | "elector"
   | "informer-bench"
+  | "external-secrets"
+  | "kopf"
   | "jaeger"
   | "kube-state-metrics"
   | "prometheus"

@@ -29,7 +29,7 @@ export function parseTest(text: string): Test {
   return (json) => path(json).some(isSet) === (negated === undefined);
 }
 
-/** Matches a text in which one `*` stands for any characters. */
+/** Matches a text in which one `*` matches any characters. */
 export function matcherOf(pattern: string): (text: string) => boolean {
   const [start = "", end] = pattern.split("*");
   if (end === undefined) return (text) => text === pattern;

@@ -1,0 +1,27 @@
+"""An operator for the test of silent controllers: it handles, fails, runs a timer, and can trigger itself."""
+import time
+
+import kopf
+
+
+def is_managed(spec, **_):
+    return "excluded" not in spec
+
+
+@kopf.on.create("widgets", when=is_managed)
+@kopf.on.update("widgets", when=is_managed)
+def handle(spec, **_):
+    if "broken" in spec:
+        raise kopf.TemporaryError("the backend is down", delay=10)
+    return "done"
+
+
+@kopf.timer("widgets", interval=10, when=is_managed)
+def poll(**_):
+    return time.time()
+
+
+@kopf.on.event("widgets", when=lambda spec, **_: "loops" in spec)
+def stamp(patch, **_):
+    time.sleep(0.1)
+    patch.status["stamp"] = time.time()
