@@ -78,6 +78,7 @@ describeReal("kopf and external-secrets", [...clusterTools, "kubectl", "kopf", "
       spec: { data: [{ secretKey: `key${size}`, remoteRef: { key: "a" } }] },
     });
   };
+  const widgetRow = async () => (await rowsOf(sidecar)).find(({ name }) => name === "widget");
   const recovered = (): Promise<unknown> =>
     until(
       sidecar,
@@ -141,7 +142,7 @@ describeReal("kopf and external-secrets", [...clusterTools, "kubectl", "kopf", "
   }, 400_000);
   afterAll(() => stack.disposeAsync());
 
-  test("a watch that is 40 s late shows in the response time, and is no problem", async () => {
+  test("a watch that is 40 s late shows in the response time, and causes no finding", async () => {
     proxy.delayMs = 40_000;
     await change("a");
     await until(sidecar, "both have answered late", (row) => {
@@ -177,8 +178,7 @@ describeReal("kopf and external-secrets", [...clusterTools, "kubectl", "kopf", "
 
   test("a handler that triggers itself is a loop with its manager, unlike timers and retries", async () => {
     await create("looping", { loops: true });
-    const widget = async () => (await rowsOf(sidecar)).find(({ name }) => name === "widget");
-    await eventually("the loop is reported", async () => (await widget())?.finding?.check === "write-loop", WAIT);
-    expect((await widget())?.loops).toMatchObject([{ name: "looping", reason: "WriteLoop", managers: ["kopf"] }]);
+    await eventually("the loop is reported", async () => (await widgetRow())?.finding?.check === "write-loop", WAIT);
+    expect((await widgetRow())?.loops).toMatchObject([{ name: "looping", reason: "WriteLoop", managers: ["kopf"] }]);
   });
 });

@@ -22,9 +22,9 @@ export interface ControllersAnswer {
  */
 export const CONTROLLER_STATUSES = ["critical", "warning", "unknown", "info", "pending", "ok", "idle"] as const;
 
-export type ControllerStatus = (typeof CONTROLLER_STATUSES)[number];
+type ControllerStatus = (typeof CONTROLLER_STATUSES)[number];
 
-export type WaitReason = Wait["reason"];
+type WaitReason = Wait["reason"];
 
 export const CONTROLLER_CAUSES = [
   "no-leader",

@@ -14,7 +14,7 @@ export interface Surroundings {
   readonly processes: readonly ScrapedProcess[];
 }
 
-export interface ScrapedProcess {
+interface ScrapedProcess {
   readonly name: string;
   readonly queues: readonly { readonly name: string; readonly depth: number; readonly longestRunningSeconds: number }[];
   readonly caches: readonly {

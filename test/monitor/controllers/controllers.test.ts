@@ -20,9 +20,9 @@ afterEach(() => cluster[Symbol.asyncDispose]());
 
 const advance = (ms: number): Promise<void> => cluster.settle({ advance: ms });
 const time = (): string => `${new Date(cluster.clock.now()).toISOString().slice(0, 19)}Z`;
-const install = (type: Resource): void => void cluster.register({ ...type, subresources: ["status"] });
+const install = (type: Resource): void => cluster.register({ ...type, subresources: ["status"] });
 const create = (type: Resource, name: string, spec: object = {}, metadata: object = {}): void =>
-  void cluster.objects.create(type, { metadata: { name, namespace: "shop", ...metadata }, spec } as never);
+  void cluster.objects.create(type, { metadata: { name, namespace: "shop", ...metadata }, spec });
 const patch = (type: Resource, name: string, body: object): void =>
   void cluster.objects.patch(type, `shop/${name}`, body);
 const answerOf = (sidecar: Rig, query = ""): Promise<ControllersAnswer> => sidecar.json(`/api/v1/controllers${query}`);
