@@ -18,6 +18,8 @@ export interface WantedTypes {
   readonly profiles: readonly Profile[];
   /** Types that follow the conventions unless they have a profile. */
   readonly others: readonly Pick<Resource, "group" | "version" | "resource">[];
+  /** If there are any, built-in profiles of cluster-scoped types are left out: a Role cannot grant them. */
+  readonly namespaces: readonly string[];
 }
 
 export interface FoundTypes {
@@ -29,13 +31,14 @@ export interface FoundTypes {
 /** Returns one version of each served type that has a profile or is wanted. */
 export function findProfiledTypes(
   served: readonly DiscoveredResource[],
-  { profiles: own, others }: WantedTypes,
+  { profiles: own, others, namespaces }: WantedTypes,
 ): FoundTypes {
   const profiles = allProfiles(own);
   const otherNames = new Set(others.map(resourceName));
   const readable = served.filter((type) => isWatchable(type) && !isSecret(type));
   const found = [...Map.groupBy(readable, pluralOf).values()].flatMap((versions) => {
     const profile = versions[0] && profileFor(profiles, versions[0]);
+    if (namespaces.length > 0 && versions[0]?.namespaced === false && profile && !own.includes(profile)) return [];
     const type = profile
       ? versions.find(({ version }) => version === (profile.version ?? version))
       : versions.find((version) => version.hasStatus && otherNames.has(resourceName(version)));

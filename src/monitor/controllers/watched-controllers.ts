@@ -61,7 +61,7 @@ export class WatchedControllers {
 
   /** Starts and stops caches, as the served types require. For a caller that does not call `run`, like the next three. */
   async discover(signal: AbortSignal): Promise<void> {
-    const { client, profiles, others, thresholds = [] } = this.#options;
+    const { client, profiles, namespaces, others, thresholds = [] } = this.#options;
     let served;
     try {
       served = await client.discover(signal);
@@ -70,7 +70,7 @@ export class WatchedControllers {
       if (this.#undiscovered !== undefined) this.#undiscovered = `cannot discover resource types: ${messageOf(error)}`;
       return;
     }
-    const { types, unread } = findProfiledTypes(served, { profiles, others: others?.() ?? [] });
+    const { types, unread } = findProfiledTypes(served, { profiles, namespaces, others: others?.() ?? [] });
     const names = new Set(types.map(({ type }) => resourceName(type)));
     for (const [name, cache] of this.#caches) {
       if (names.has(name)) continue;

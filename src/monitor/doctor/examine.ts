@@ -139,7 +139,7 @@ async function* examineProfiles(
   { profiles = [], namespaces = [], signal }: DoctorOptions,
 ): AsyncGenerator<Diagnosis> {
   const check = "profiles";
-  const found = findProfiledTypes(served, { profiles, others: [] });
+  const found = findProfiledTypes(served, { profiles, namespaces, others: [] });
   const types = found.types.map(({ type }) => type);
   yield {
     check,

@@ -259,6 +259,15 @@ describe("a type", () => {
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({ status: "ok" });
   });
 
+  it.each([
+    [[], "idle"],
+    [["shop"], undefined],
+  ])("that is cluster-scoped has, for the namespaces %j, the status %s", async (namespaces, status) => {
+    install({ ...custom("pkg.crossplane.io", "Provider"), namespaced: false });
+    await using sidecar = await startSidecar(cluster, { namespaces });
+    expect((await rowOf(sidecar, "crossplane"))?.status).toBe(status);
+  });
+
   it("beyond the hundredth is named", async () => {
     for (let index = 0; index < 120; index += 1) install(custom("aws.example.com", `Bucket${index}`));
     await using sidecar = await startSidecar(cluster, {

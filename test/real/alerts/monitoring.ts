@@ -26,7 +26,8 @@ export function shortened(text: string): string {
 export interface Notification {
   readonly receiver: string;
   readonly status: "firing" | "resolved";
-  readonly alerts: readonly Record<"labels" | "annotations", Readonly<Record<string, string>>>[];
+  readonly alerts: readonly (Record<"labels" | "annotations", Readonly<Record<string, string>>> &
+    Record<"status" | "startsAt", string>)[];
 }
 
 export interface Monitoring extends AsyncDisposable {

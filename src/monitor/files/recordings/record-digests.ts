@@ -37,7 +37,7 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
   let written: string | undefined;
   do {
     const found = await client.discover(signal).then(
-      (served) => findProfiledTypes(served, { profiles, others: shared.owners }),
+      (served) => findProfiledTypes(served, { profiles, namespaces, others: shared.owners }),
       // The known types stay, and their watches report a failure themselves.
       (error: unknown) => (recorders.size > 0 ? undefined : undiscovered(error)),
     );

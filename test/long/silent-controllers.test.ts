@@ -1,0 +1,3 @@
+import { describeSilentControllers } from "../real/silent-controllers/suite.ts";
+
+describeSilentControllers({ withAlerts: true });
