@@ -71,7 +71,9 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
       const restarts = sampleOf(page, "stalewatch_watch_restarts_total", { ...labels, purpose: "head" });
       expect([resource, restarts]).toEqual([resource, 1]);
       if (!written.includes(resource)) continue;
-      expect([resource, sampleOf(page, "stalewatch_relists_total", labels)]).toEqual([resource, 1]);
+      // The scheduler's profile has a second cache of pods.
+      const relists = resource === "pods" ? 2 : 1;
+      expect([resource, sampleOf(page, "stalewatch_relists_total", labels)]).toEqual([resource, relists]);
     }
     for (const kind of written) expect([kind, seen.get(kind)]).not.toEqual([kind, new Set(["fresh"])]);
     const { jobs } = await counts();

@@ -12,6 +12,10 @@ const KINDS = ["daemonset", "deployment", "statefulset"];
 const NAMES = [...KINDS, "default-scheduler"];
 const spec = { containers: [{ name: "main", image: "example.test/main" }] };
 
+function isSlow({ response }: ControllersAnswer["controllers"][number]): boolean {
+  return (response?.percentiles.p99.lowerBoundSeconds ?? 0) >= 1;
+}
+
 async function rowsOf(sidecar: Sidecar): Promise<ControllersAnswer["controllers"]> {
   return (await sidecar.api<ControllersAnswer>("controllers")).controllers.filter(({ name }) => NAMES.includes(name));
 }
@@ -105,8 +109,6 @@ function defineTests({ withAlerts }: { withAlerts: boolean }): void {
   test("late watches show in the response time", async () => {
     proxy.delayMs = 3_000;
     await createObjects("late");
-    const isSlow = ({ response }: ControllersAnswer["controllers"][number]): boolean =>
-      (response?.percentiles.p99.lowerBoundSeconds ?? 0) >= 1;
     await eventually("all have answered late", async () => (await rowsOf(sidecar)).every(isSlow), WAIT);
     proxy.delayMs = 0;
     await whenOk();
