@@ -71,9 +71,11 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
       const restarts = sampleOf(page, "stalewatch_watch_restarts_total", { ...labels, purpose: "head" });
       expect([resource, restarts]).toEqual([resource, 1]);
       if (!written.includes(resource)) continue;
-      // The scheduler's profile has a second cache of pods.
+      // The scheduler's profile has a second cache of pods, which may still be in its backoff.
       const relists = resource === "pods" ? 2 : 1;
-      expect([resource, sampleOf(page, "stalewatch_relists_total", labels)]).toEqual([resource, relists]);
+      const hasRelisted = async (): Promise<boolean> =>
+        sampleOf(await sidecar.metrics(), "stalewatch_relists_total", labels) === relists;
+      await eventually(`each cache of ${resource} has relisted once`, hasRelisted, { timeoutMs: 60_000 });
     }
     for (const kind of written) expect([kind, seen.get(kind)]).not.toEqual([kind, new Set(["fresh"])]);
     const { jobs } = await counts();
