@@ -51,7 +51,7 @@ export function silenceProblem(waits: Waits, assessment: Assessment, options: Si
 }
 
 function evidenceAgainst(
-  { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt }: Waits,
+  { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt, lastListedWriteAt }: Waits,
   { pattern }: Assessment,
   { program, isTested, recentFrom }: SilenceOptions,
 ): Pick<Program, "cause" | "remark"> & { readonly limit: Severity } {
@@ -62,7 +62,7 @@ function evidenceAgainst(
   if (shouldRun || wasSeen) return { limit: isTested ? "critical" : "warning", cause, remark };
   // A part of the control plane that has ever answered was not uninstalled.
   const isPermanent = hasReconciled && type.profile.lease?.startsWith("kube-system/") === true;
-  if (isPermanent || lastTraceAt >= recentFrom)
+  if (isPermanent || Math.max(lastTraceAt, lastListedWriteAt) >= recentFrom)
     return { limit: "warning", cause, remark: remark || ", and no lease or Deployment shows whether it should run" };
   const wrongPath =
     hasReconciled || type.profile.tested ? "" : `, or its profile is wrong: ${missingAcknowledgement(type)}`;

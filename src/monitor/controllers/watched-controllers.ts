@@ -59,7 +59,7 @@ export class WatchedControllers {
     }
   }
 
-  /** Starts and stops caches, as the served types require. For a caller that does not call `run`, like the next three. */
+  /** Starts and stops caches, as the served types require. A caller without `run` calls this, `confirm` and `close` itself. */
   async discover(signal: AbortSignal): Promise<void> {
     const { client, profiles, namespaces, others, thresholds = [] } = this.#options;
     let served;

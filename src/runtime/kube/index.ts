@@ -1,5 +1,5 @@
 // kube/: the API client, resource types and wire formats.
-// Start with resources.ts (types), api.ts (what a client can do) and client.ts.
+// Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
 export type {
   CallOptions,
   Cluster,

@@ -64,6 +64,8 @@ export class Waits {
   lastRunAt: number = NEVER;
   /** The latest answer or run, including those that listed objects show. */
   lastTraceAt: number = NEVER;
+  /** The latest write that listed objects show. It suggests that the controller is installed, but may come from a timer or a user. */
+  lastListedWriteAt: number = NEVER;
   /** Some object has been reconciled. */
   hasReconciled = false;
   readonly #listener: WaitsListener;
@@ -217,9 +219,8 @@ export class Waits {
     this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
     const provenAt = this.type.profile.schedule?.provesWatch ? 2 * ranAt - (object.run?.dueAt ?? 0) : ranAt;
     this.#ranUpTo = Math.max(this.#ranUpTo, provenAt);
-    // The answer to an earlier generation also shows that the controller has run.
-    const answeredAt = object.isReconciled ? (object.otherWrite?.at ?? NEVER) : NEVER;
-    this.lastTraceAt = Math.max(this.lastTraceAt, changedAt, ranAt, answeredAt);
+    this.lastTraceAt = Math.max(this.lastTraceAt, changedAt, ranAt);
+    if (object.isReconciled) this.lastListedWriteAt = Math.max(this.lastListedWriteAt, object.otherWrite?.at ?? NEVER);
   }
 
   #addChange(entry: Entry, need: Need, old: Digest | undefined, sighting: Sighting): void {
