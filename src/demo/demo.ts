@@ -96,11 +96,7 @@ class Demo {
     this.#title("A stuck Job");
     this.#say(`The image of Job ${STUCK_JOB} does not exist. Kubernetes retries forever, so the Job never fails.`);
     createStuckJob(this.#stage, STUCK_JOB);
-    const answer = await this.#until("the stuck Job", async () => {
-      const jobs = await this.#jobs();
-      return jobs.findings.length > 0 && jobs;
-    });
-    this.#command("jobs", this.#options.renderJobs(answer));
+    await this.#showJobs("the stuck Job", (findings) => findings.length > 0);
     this.#say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 10 minutes.`);
     pushImage(this.#stage, STUCK_JOB);
   }
@@ -129,7 +125,7 @@ class Demo {
     this.#title("A stale cache in another process");
     await this.#until("the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
     this.#say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
-    external.pause();
+    external.events.pause();
     // For the next two scenes, which would have to wait.
     createUnscheduledJob(this.#stage, SILENT_JOB);
     this.#stage.runnerEvents.pause();
@@ -143,17 +139,15 @@ class Demo {
     const lagMs = Date.parse(cache.observedAt ?? "") - changedAt;
     this.#command("lag", this.#options.renderLag({ caches: [cache], delays: [] }));
     this.#say(`\nThe true lag is ${(lagMs / 1_000).toFixed(1)} seconds.`);
-    external.resume();
+    external.events.resume();
   }
 
   async findSilentJob(): Promise<void> {
     this.#title("A Job without any error");
     this.#say(`The scheduler of Job ${SILENT_JOB} does not run. Kubernetes reports no event and no condition.`);
-    const answer = await this.#until("the Job without a scheduler", async () => {
-      const jobs = await this.#jobs();
-      return jobs.findings.some(({ object }) => object.name === SILENT_JOB) && jobs;
-    });
-    this.#command("jobs", this.#options.renderJobs(answer));
+    await this.#showJobs("the Job without a scheduler", (findings) =>
+      findings.some(({ object }) => object.name === SILENT_JOB),
+    );
     deleteJob(this.#stage, SILENT_JOB);
   }
 
@@ -175,11 +169,7 @@ class Demo {
     );
     await this.#until("the cache of the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
     await this.#untilRunnerIs("ok");
-    const answer = await this.#until("the Job", async () => {
-      const jobs = await this.#jobs();
-      return jobs.findings.length === 0 && jobs;
-    });
-    this.#command("jobs", this.#options.renderJobs(answer));
+    await this.#showJobs("the Job", (findings) => findings.length === 0);
   }
 
   async tuneSyncPeriod(): Promise<void> {
@@ -255,8 +245,13 @@ class Demo {
     });
   }
 
-  #jobs(): Promise<JobsAnswer> {
-    return this.#answer("/api/v1/jobs");
+  /** Waits for the expected findings, and prints them. */
+  async #showJobs(what: string, isExpected: (findings: JobsAnswer["findings"]) => boolean): Promise<void> {
+    const answer = await this.#until(what, async () => {
+      const jobs = await this.#answer<JobsAnswer>("/api/v1/jobs");
+      return isExpected(jobs.findings) && jobs;
+    });
+    this.#command("jobs", this.#options.renderJobs(answer));
   }
 
   /** Adds the kubeconfig to the printed commands. Without it, they would use the cluster of the reader. */

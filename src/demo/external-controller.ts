@@ -1,65 +1,45 @@
-import { type Env, type ExchangeRequest, resolveEnv, type Transport } from "../runtime/base/index.ts";
+import { type ExchangeRequest, type Log, resolveEnv, type Transport } from "../runtime/base/index.ts";
 import { InformerSet } from "../runtime/cache/index.ts";
 import { Listener, metricsApp } from "../runtime/server/index.ts";
 import { KubeClient, resources } from "../runtime/kube/index.ts";
 import { PrometheusMeter } from "../runtime/telemetry/index.ts";
 
 /** A controller in another process, as far as the sidecar can tell: it caches Jobs and exports the version of its cache. */
-export class ExternalController {
-  readonly #events: DelayedEvents;
-  readonly #listener: Listener;
-  readonly #stop: AbortController = new AbortController();
-  readonly #running: Promise<void>;
+export interface ExternalController {
+  readonly url: string;
+  /** The watch events of its cache. */
+  readonly events: DelayedEvents;
+  stop(): Promise<void>;
+}
 
-  private constructor(events: DelayedEvents, informers: InformerSet, listener: Listener) {
-    this.#events = events;
-    this.#listener = listener;
-    this.#running = informers.run({ signal: this.#stop.signal });
-  }
-
-  static async start(
-    name: string,
-    transport: Pick<Transport, "exchange">,
-    log: Env["log"],
-  ): Promise<ExternalController> {
-    const meter = new PrometheusMeter({ log, processMetrics: false });
-    const env = resolveEnv({ log, meter });
-    const events = new DelayedEvents(transport);
-    const informers = new InformerSet({ client: new KubeClient({ transport: events, env }), name, env });
-    const cache = informers.get(resources.jobs);
-    const listener = await Listener.open({
-      name,
-      setBy: "--metrics-bind-address",
-      address: "127.0.0.1:0",
-      handler: metricsApp(meter, env),
-      log,
-    });
-    // `open` returns undefined only for the address "0".
-    const controller = new ExternalController(events, informers, listener as Listener);
-    await cache.whenSynced();
-    return controller;
-  }
-
-  get url(): string {
-    return this.#listener.url;
-  }
-
-  /** From now on, the cache receives no events. */
-  pause(): void {
-    this.#events.pause();
-  }
-
-  /** Delivers the events that arrived in the meantime. */
-  resume(): void {
-    this.#events.resume();
-  }
-
-  async stop(): Promise<void> {
-    this.resume();
-    this.#stop.abort();
-    await this.#running;
-    await this.#listener.close(0);
-  }
+export async function startExternalController(
+  name: string,
+  transport: Transport,
+  log: Log,
+): Promise<ExternalController> {
+  const meter = new PrometheusMeter({ log, processMetrics: false });
+  const env = resolveEnv({ log, meter });
+  const events = new DelayedEvents(transport);
+  const informers = new InformerSet({ client: new KubeClient({ transport: events, env }), name, env });
+  const cache = informers.get(resources.jobs);
+  // `open` returns undefined only for the address "0".
+  const listener = (await Listener.open({
+    name,
+    setBy: "--metrics-bind-address",
+    address: "127.0.0.1:0",
+    handler: metricsApp(meter, env),
+    log,
+  })) as Listener;
+  const stopped = new AbortController();
+  const running = informers.run({ signal: stopped.signal });
+  await cache.whenSynced();
+  const stop = async (): Promise<void> => {
+    events.resume();
+    stopped.abort();
+    await running;
+    await listener.close(0);
+  };
+  return { url: listener.url, events, stop };
 }
 
 /** A transport that can delay watch events. */

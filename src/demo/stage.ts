@@ -9,7 +9,7 @@ import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
 import { Sidecar } from "../monitor/sidecar/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/index.ts";
-import { DelayedEvents, ExternalController } from "./external-controller.ts";
+import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
 
 const NAMESPACE = "shop";
 /** Name of the controller of TerraformRuns, as a target. */
@@ -57,7 +57,7 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
 
     const connection = await loadCluster({ kubeconfig });
     closers.push(() => connection.close());
-    const external = await ExternalController.start(EXTERNAL, connection.transport, log);
+    const external = await startExternalController(EXTERNAL, connection.transport, log);
     closers.push(() => external.stop());
     // Like in a cluster, the sidecar knows the controller of TerraformRuns only through its metrics and its objects.
     const runnerEvents = new DelayedEvents(connection.transport);

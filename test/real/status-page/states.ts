@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { noopLog } from "../../../src/runtime/base/index.ts";
-import { ExternalController } from "../../../src/demo/external-controller.ts";
+import { startExternalController } from "../../../src/demo/external-controller.ts";
 import { targetOf } from "../../../src/demo/stage.ts";
 import { loadCluster } from "../../../src/index.ts";
 import { Kubelet, type PodStep, RealCluster, Sidecar } from "../harness/index.ts";
@@ -79,9 +79,9 @@ export class PageCluster implements AsyncDisposable {
   /** Starts a controller whose cache of Jobs receives no events. Returns its entry of `targets`. */
   async stalledController(): Promise<object> {
     const { transport } = this.#stack.use(await loadCluster({ kubeconfig: this.cluster.kubeconfig() }));
-    const controller = await ExternalController.start("billing", transport, noopLog);
+    const controller = await startExternalController("billing", transport, noopLog);
     this.#stack.defer(() => controller.stop());
-    controller.pause();
+    controller.events.pause();
     return { name: "billing", url: targetOf("billing", controller.url).address, scope: "all" };
   }
 
