@@ -13,8 +13,8 @@ export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2
 export class UsageError extends StalewatchError {
   override readonly name: string = "UsageError";
 
-  constructor(message: string, remedy?: string, options?: { cause?: unknown }) {
-    super("USAGE", message, remedy, options);
+  constructor(message: string, remedy?: string) {
+    super("USAGE", message, remedy);
   }
 }
 

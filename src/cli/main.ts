@@ -98,12 +98,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     declare(parser, command, aliases);
     parser.action(async () => {
       const settings = await settingsOf(command, parser, aliases, terminal);
-      exitCode = await command.run(settings, {
-        terminal,
-        commands,
-        argument: parser.args[0],
-        ...(signal ? { signal } : {}),
-      });
+      exitCode = await command.run(settings, { terminal, commands, argument: parser.args[0], signal });
     });
   }
   try {

@@ -1,6 +1,6 @@
 import { oneLine, terminalJson } from "../runtime/base/index.ts";
 import { flag, type Flags, oneOf } from "./flags/definition.ts";
-import type { Terminal } from "./terminal.ts";
+import { type Style, styled, type Terminal } from "./terminal.ts";
 
 export interface OutputSettings {
   readonly output: "table" | "json" | "yaml";
@@ -29,11 +29,25 @@ export async function print(
 
 const PADDING = 3;
 
+type Paint = (cell: string, column: string) => string;
+
+/** Colors the cells of one column by their first word. */
+export function colored(
+  terminal: Pick<Terminal, "color">,
+  name: string,
+  colors: Readonly<Record<string, Style>>,
+): Paint {
+  return (cell, column) => {
+    const style = column === name ? colors[cell.split(" ")[0] ?? ""] : undefined;
+    return style === undefined ? cell : styled(terminal, style, cell);
+  };
+}
+
 /** Renders rows like kubectl: aligned columns that are never wrapped. `paint` can color a cell; it must not change its visible width. */
 export function renderTable(
   header: readonly string[],
   rows: readonly (readonly string[])[],
-  paint: (cell: string, column: string) => string = (cell) => cell,
+  paint: Paint = (cell) => cell,
 ): string {
   const lines = [header, ...rows.map((row) => row.map(oneLine))];
   const widths = header.map((_, column) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0)) + PADDING);

@@ -27,5 +27,5 @@ export interface Context {
   readonly terminal: Terminal;
   readonly argument: string | undefined;
   /** Stops a command that runs until it is interrupted. Defaults to SIGINT and SIGTERM. */
-  readonly signal?: AbortSignal;
+  readonly signal: AbortSignal | undefined;
 }

@@ -148,17 +148,11 @@ async function fromFiles(settings: JobsSettings, context: Context): Promise<Jobs
   return { at: to, ...omitUndefined({ oldestAt: from, atSource: dump.times.source }), ...result, notes };
 }
 
-/** A dump, and its problems: one line each. */
-interface FileContent {
-  readonly dump: Dump;
-  readonly notes: readonly string[];
-}
-
-/** Reads the files of a command. Rejects with `NO_OBJECTS` if they contain nothing to evaluate. */
+/** Reads the files of a command. Each note is one problem. Rejects with `NO_OBJECTS` if they contain nothing to evaluate. */
 export async function readFiles(
   { files: paths, at, ...owners }: FileSettings & Partial<OwnerOptions>,
   { terminal, signal }: Context,
-): Promise<FileContent> {
+): Promise<{ readonly dump: Dump; readonly notes: readonly string[] }> {
   const dump = await readDump({
     paths,
     stdin: terminal.stdin,

@@ -1,4 +1,4 @@
-import { formatDuration, isAbort, resolveEnv, sleep, systemClock, version } from "../../runtime/base/index.ts";
+import { formatDuration, pause, resolveEnv, systemClock, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
 import type { CachesAnswer, CacheView, ControllerSources } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
@@ -142,17 +142,12 @@ const PROGRESS_INTERVAL_MS = 500;
 async function wait(sources: ControllerSources, forMs: number, terminal: Terminal, signal: AbortSignal): Promise<void> {
   const end = systemClock.monotonic() + forMs;
   if (!terminal.interactive) terminal.err(`Measuring for ${formatDuration(forMs)}\n`);
-  try {
-    for (let leftMs = forMs; leftMs > 0; leftMs = end - systemClock.monotonic()) {
-      const caches = sources.caches();
-      const known = caches.filter(({ state }) => state !== "unknown" && state !== "never_synced").length;
-      const left = formatDuration(Math.ceil(leftMs / 1_000) * 1_000);
-      showProgress(terminal, `Measuring for ${left}: ${known} of ${caches.length} caches known`);
-      await sleep(systemClock, Math.min(leftMs, PROGRESS_INTERVAL_MS), signal);
-    }
-  } catch (error) {
-    if (!isAbort(error, signal)) throw error;
-  } finally {
-    showProgress(terminal, "");
+  for (let leftMs = forMs; leftMs > 0; leftMs = end - systemClock.monotonic()) {
+    const caches = sources.caches();
+    const known = caches.filter(({ state }) => state !== "unknown" && state !== "never_synced").length;
+    const left = formatDuration(Math.ceil(leftMs / 1_000) * 1_000);
+    showProgress(terminal, `Measuring for ${left}: ${known} of ${caches.length} caches known`);
+    if (!(await pause(systemClock, Math.min(leftMs, PROGRESS_INTERVAL_MS), signal))) break;
   }
+  showProgress(terminal, "");
 }

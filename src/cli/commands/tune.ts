@@ -68,11 +68,8 @@ async function measure(settings: TuneSettings, { argument, signal }: Context, qu
   if (sidecar !== undefined) {
     const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", settings, signal);
     const found = controllers.find(({ controller }) => controller === argument);
-    if (!found)
-      throw unknownController(
-        argument,
-        controllers.map(({ controller }) => controller),
-      );
+    const names = controllers.map(({ controller }) => controller);
+    if (!found) throw unknownController(argument, names);
     return {
       inputs: { ...found.inputs, ...given },
       missing: given.objects && given.reconcileSeconds ? [] : found.missing,

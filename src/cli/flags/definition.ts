@@ -83,17 +83,10 @@ export function list<T>(
 
 /** A flag without a value. `--name=false` overrides a variable or the file. Defaults to false, unless `defaultHelp` is set. */
 export function toggle(usage: string, help: string, options: FlagOptions<boolean> = {}): Flag<boolean> {
-  const boolean = oneOf("true", "false");
-  return flag(
-    usage,
-    help,
-    { parse: (value) => boolean.parse(value) === "true" },
-    {
-      ...(options.defaultHelp === undefined ? { default: false } : {}),
-      ...options,
-    },
-  );
+  return flag(usage, help, boolean, options.defaultHelp === undefined ? { default: false, ...options } : options);
 }
+
+export const boolean: ValueType<boolean> = { parse: (value) => oneOf("true", "false").parse(value) === "true" };
 
 export const text: ValueType<string> = {
   parse: (value) => (value === "" ? fail("use a value that is not empty") : value),
@@ -101,7 +94,10 @@ export const text: ValueType<string> = {
 
 /** Milliseconds. */
 export const duration: ValueType<number> = {
-  parse: (value) => positive(parseDuration(value)),
+  parse(value) {
+    const ms = parseDuration(value);
+    return ms > 0 ? ms : fail("use a duration above 0");
+  },
   format: formatDuration,
 };
 
@@ -110,10 +106,6 @@ export const durationOrZero: ValueType<number> = {
   parse: (value) => (/^0[a-z]*$/.test(value) ? 0 : duration.parse(value)),
   format: (ms) => (ms === 0 ? "0" : formatDuration(ms)),
 };
-
-function positive(ms: number): number {
-  return ms > 0 ? ms : fail("use a duration above 0");
-}
 
 export function number(min: number, max: number): ValueType<number> {
   return range(min, max, "a number", Number.isFinite);

@@ -15,7 +15,7 @@ import type { CacheScope } from "../../monitor/lag/index.ts";
 import { defaults } from "../../monitor/parts/index.ts";
 import { UsageError } from "../errors.ts";
 import { connectPrometheus, prometheusUrl } from "../clients/prometheus.ts";
-import { duration, type Flag, flag, type Flags, list, oneOf, text, toggle } from "./definition.ts";
+import { boolean, duration, flag, type Flags, list, oneOf, text, toggle } from "./definition.ts";
 import type { PrometheusSettings } from "./prometheus.ts";
 import { Entry } from "./yaml.ts";
 
@@ -62,33 +62,30 @@ export const targetFlags: Flags<TargetSettings> = {
     "--target-insecure-skip-tls-verify",
     "skip verification of TLS certificates of every --target",
   ),
-  targetSpecs: entriesFlag(),
+  // Only the configuration file can describe targets with files of their own.
+  targetSpecs: list(
+    "--targets",
+    "targets with their own tokens and certificates, as a list of maps (docs/targets.md)",
+    { parse: specOf },
+    { only: "file" },
+  ),
 };
 
 const KEYS = ["name", "url", "scope", "token-file", "ca-file", "cert-file", "key-file", "insecure-skip-tls-verify"];
 
-/** Targets with files of their own, which only the configuration file can describe. */
-function entriesFlag(): Flag<readonly TargetSpec[]> {
-  const help = "targets with their own tokens and certificates, as a list of maps (docs/targets.md)";
-  return {
-    ...list("--targets", help, { parse: (json) => specOf(new Entry(JSON.parse(json), "targets", KEYS)) }),
-    only: "file",
-  };
-}
-
-function specOf(entry: Entry): TargetSpec {
+function specOf(json: string): TargetSpec {
+  const entry = new Entry(JSON.parse(json), "targets", KEYS);
   const name = entry.required("name");
-  const scopes = oneOf("all", "unknown");
-  const skipVerify = entry.parse("insecure-skip-tls-verify", oneOf("true", "false").parse);
+  const insecureSkipTlsVerify = entry.parse("insecure-skip-tls-verify", boolean.parse);
   return checked({
     ...nameAndUrl(name, entry.required("url")),
     ...omitUndefined({
-      scope: entry.parse("scope", scopes.parse),
+      scope: entry.parse("scope", oneOf("all", "unknown").parse),
       tokenFile: entry.text("token-file"),
       caFile: entry.text("ca-file"),
       certFile: entry.text("cert-file"),
       keyFile: entry.text("key-file"),
-      insecureSkipTlsVerify: skipVerify === undefined ? undefined : skipVerify === "true",
+      insecureSkipTlsVerify,
     }),
   });
 }

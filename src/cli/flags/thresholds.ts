@@ -1,4 +1,4 @@
-import { oneLine, parseDuration } from "../../runtime/base/index.ts";
+import { omitUndefined, oneLine, parseDuration } from "../../runtime/base/index.ts";
 import { allChecks } from "../../monitor/checks/index.ts";
 import { renamedCheck } from "../../monitor/evaluation/index.ts";
 import type { ThresholdRule, ThresholdRules } from "../../monitor/findings/index.ts";
@@ -18,18 +18,14 @@ export const thresholdsFlag: Flag<ThresholdRules> = {
 };
 
 const AGES = { info: "infoMs", warning: "warningMs", critical: "criticalMs" } as const;
+const KEYS = ["check", "namespace", "labels", ...Object.keys(AGES)];
 
 /**
  * Reads a YAML list. Each entry sets `info`, `warning` or `critical` of one `check` to a duration or "never", optionally for one `namespace`
  * or for objects with certain `labels`. Later entries override earlier ones.
  */
 function readThresholds(path: string, { flag, note }: ParseContext): ThresholdRules {
-  const entries = readEntries(
-    path,
-    flag,
-    ["check", "namespace", "labels", ...Object.keys(AGES)],
-    [DEPRECATED_CHECK_KEY],
-  );
+  const entries = readEntries(path, flag, KEYS, [DEPRECATED_CHECK_KEY]);
   const onDeprecated: OnDeprecated = (name, current) =>
     note(`${name} in ${oneLine(path)} is deprecated: use ${current}`);
   return entries.map((entry) => ruleOf(entry, onDeprecated));
@@ -47,8 +43,7 @@ function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
   if (ages.length === 0) throw new UsageError(`${entry.where} sets no age`, "add one, such as warning: 5m");
   return {
     check: checkOf(entry, onDeprecated),
-    ...(namespace === undefined ? {} : { namespace }),
-    ...(labels === undefined ? {} : { labels }),
+    ...omitUndefined({ namespace, labels }),
     ages: Object.fromEntries(ages) as ThresholdRule["ages"],
   };
 }

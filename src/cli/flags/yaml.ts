@@ -112,7 +112,9 @@ export class Entry {
   }
 
   required(key: string): string {
-    return this.text(key) ?? this.#missing(key);
+    const text = this.text(key);
+    if (text === undefined) throw new UsageError(`${this.where}: ${key} is required`);
+    return text;
   }
 
   texts(key: string): readonly string[] | undefined {
@@ -146,9 +148,5 @@ export class Entry {
 
   invalid(key: string, remedy: string): UsageError {
     return new UsageError(`${this.where}: invalid ${key}`, remedy);
-  }
-
-  #missing(key: string): never {
-    throw new UsageError(`${this.where}: ${key} is required`);
   }
 }

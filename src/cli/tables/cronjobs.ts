@@ -1,8 +1,8 @@
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import type { CronJobStatus } from "../../monitor/cronjobs/index.ts";
-import { renderTable } from "../output.ts";
-import { type Style, styled, type Terminal } from "../terminal.ts";
+import { colored, renderTable } from "../output.ts";
+import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
 const HEADER = ["NAMESPACE", "NAME", "STATUS", "RUNS", "LAST SUCCESS", "TAKES", "NEXT"];
@@ -22,10 +22,7 @@ export function renderCronJobs(
   }
   const now = Date.parse(at);
   const rows = cronJobs.map((cronJob) => rowOf(cronJob, now));
-  const table = renderTable(HEADER, rows, (cell, column) => {
-    const style = column === "STATUS" ? COLORS[cell.split(" ")[0] ?? ""] : undefined;
-    return style === undefined ? cell : styled(terminal, style, cell);
-  });
+  const table = renderTable(HEADER, rows, colored(terminal, "STATUS", COLORS));
   const isUrgent = cronJobs.some(({ state }) => COLORS[state] !== undefined);
   return `${table}
 RUNS: successful and finished runs, of the last 10.

@@ -1,8 +1,8 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
-import { renderTable } from "../output.ts";
-import { type Style, styled, type Terminal } from "../terminal.ts";
+import { colored, renderTable } from "../output.ts";
+import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
 const HEADER = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
@@ -49,10 +49,7 @@ function renderLog({ object, log }: Finding): string {
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
 export function renderFindings(findings: readonly Finding[], terminal: Pick<Terminal, "color">): string {
   const byCause = Map.groupBy(findings, (finding) => (isOpen(finding) ? rowKeyOf(finding) : finding));
-  const table = renderTable(HEADER, [...byCause.values()].map(rowOf), (cell, column) => {
-    const style = column === "STATUS" ? COLORS[cell] : undefined;
-    return style === undefined ? cell : styled(terminal, style, cell);
-  });
+  const table = renderTable(HEADER, [...byCause.values()].map(rowOf), colored(terminal, "STATUS", COLORS));
   const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
   if (!next) return table;
   return `${table}\nNext: ${oneLine(next.text)}\n${next.command === undefined ? "" : `  ${oneLine(next.command)}\n`}`;

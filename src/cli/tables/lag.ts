@@ -1,7 +1,8 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, DelayView } from "../../runtime/status/index.ts";
-import { renderTable } from "../output.ts";
-import { type Style, styled, type Terminal } from "../terminal.ts";
+import { pluralOf } from "../../monitor/evaluation/index.ts";
+import { colored, renderTable } from "../output.ts";
+import type { Style, Terminal } from "../terminal.ts";
 
 /** The most urgent state first. */
 const STATES: readonly CacheView["state"][] = [
@@ -36,22 +37,20 @@ export function renderLag(
   { caches, delays }: Pick<CachesAnswer, "caches" | "delays">,
   terminal: Pick<Terminal, "color">,
 ): string {
-  const tables = [
-    ...(caches.length > 0 ? [renderCaches(caches, terminal)] : ["No caches found.\n"]),
-    ...(delays.length > 0 ? [renderDelays(delays)] : []),
-  ];
-  return tables.join("\n");
+  const table = caches.length > 0 ? renderCaches(caches, terminal) : "No caches found.\n";
+  return delays.length > 0 ? `${table}\n${renderDelays(delays)}` : table;
 }
 
 function renderCaches(caches: readonly CacheView[], terminal: Pick<Terminal, "color">): string {
   const rows = caches.toSorted(byUrgency).map((cache) => {
     const { target, name, state, lagLowerBoundSeconds: min, lagUpperBoundSeconds: max, eventsBehind, message } = cache;
-    return [target, name, typeOf(cache), state, rangeOf(min, max), String(eventsBehind ?? UNKNOWN), message ?? ""];
+    return [target, name, pluralOf(cache), state, rangeOf(min, max), String(eventsBehind ?? UNKNOWN), message ?? ""];
   });
-  return renderTable(["TARGET", "NAME", "RESOURCE", "STATE", "LAG", "MISSED", "WHY"], rows, (cell, column) => {
-    const style = column === "STATE" ? COLORS[cell] : undefined;
-    return style === undefined ? cell : styled(terminal, style, cell);
-  });
+  return renderTable(
+    ["TARGET", "NAME", "RESOURCE", "STATE", "LAG", "MISSED", "WHY"],
+    rows,
+    colored(terminal, "STATE", COLORS),
+  );
 }
 
 function byUrgency(a: CacheView, b: CacheView): number {
@@ -67,13 +66,9 @@ function renderDelays(delays: readonly DelayView[]): string {
   const rows = delays.map((view) => {
     const { p50, p90, p99 } = view.percentiles;
     const ranges = [p50, p90, p99].map((range) => rangeOf(range.lowerBoundSeconds, range.upperBoundSeconds));
-    return [DELAYS[view.delay] ?? view.delay, typeOf(view), String(view.count), ...ranges];
+    return [DELAYS[view.delay] ?? view.delay, pluralOf(view), String(view.count), ...ranges];
   });
   return renderTable(["DELAY", "RESOURCE", "COUNT", "P50", "P90", "P99"], rows);
-}
-
-function typeOf({ group, resource }: Pick<CacheView, "group" | "resource">): string {
-  return group === "" ? resource : `${resource}.${group}`;
 }
 
 /** Rounds outwards, so that the range still contains the true value. */
