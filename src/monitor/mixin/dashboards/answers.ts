@@ -1,4 +1,4 @@
-import { CLUSTER, type PanelSpec, type Query } from "./panels.ts";
+import { CLUSTER, histogramQuantile, type PanelSpec, type Query } from "./panels.ts";
 
 const ROW = "cluster, controller";
 const WAITING = `max by (${ROW}) (stalewatch_controller_waiting_objects{${CLUSTER}})`;
@@ -8,16 +8,10 @@ const MESSAGE = `topk by (${ROW}) (1, stalewatch_controller_finding_info{${CLUST
 
 /** A quantile over the time range of the dashboard, because answers and runs can be rare. */
 function quantileInRange(quantile: number, histogram: string, by: string): string {
-  const forms = [
-    [histogram, by],
-    [`${histogram}_bucket`, `${by}, le`],
-  ];
-  return forms
-    .map(
-      ([name, labels]) =>
-        `histogram_quantile(${quantile}, sum by (${labels}) (increase(${name}{${CLUSTER}}[$__range])))`,
-    )
-    .join(" or ");
+  return histogramQuantile(
+    quantile,
+    (suffix, le) => `sum by (${by}${le}) (increase(${histogram}${suffix}{${CLUSTER}}[$__range]))`,
+  );
 }
 
 /** The Job and CronJob controllers have histograms of their own, without these labels. */

@@ -57,13 +57,14 @@ export function rateOf(counter: string, selector: string, by: string): string {
   return `sum by (cluster, ${by}) (rate(${counter}{${selector}}[$__rate_interval]))`;
 }
 
-/** A quantile of a histogram, whether Prometheus stores its native or its classic form. */
+/** A quantile of a histogram, whether Prometheus stores its native or its classic form. `sumOf` aggregates one form. */
+export function histogramQuantile(quantile: number, sumOf: (suffix: string, moreLabels: string) => string): string {
+  return [sumOf("", ""), sumOf("_bucket", ", le")].map((sum) => `histogram_quantile(${quantile}, ${sum})`).join(" or ");
+}
+
 export function quantileOf(quantile: number, histogram: string, selector: string, by: string): Query {
-  const forms = [rateOf(histogram, selector, by), rateOf(`${histogram}_bucket`, selector, `${by}, le`)];
-  return {
-    expr: forms.map((rate) => `histogram_quantile(${quantile}, ${rate})`).join(" or "),
-    name: `p${quantile * 100}`,
-  };
+  const expr = histogramQuantile(quantile, (suffix, le) => rateOf(histogram + suffix, selector, by + le));
+  return { expr, name: `p${quantile * 100}` };
 }
 
 /** A graph of the median and the 99th percentile of a duration. */
