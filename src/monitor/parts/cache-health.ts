@@ -1,49 +1,35 @@
-import { type Clock, formatDuration } from "../../runtime/base/index.ts";
-import type { WatchFailure } from "../../runtime/cache/index.ts";
+import { formatDuration } from "../../runtime/base/index.ts";
+import { resourceName, resources } from "../../runtime/kube/index.ts";
 import type { CheckResult, HealthCheck } from "../../runtime/server/index.ts";
 import type { LagStatus } from "../lag/index.ts";
-
-export interface CacheHealth {
-  readonly synced: boolean;
-  /** Why its resource type cannot be listed or watched now. Its watch may still be open. */
-  readonly failure: WatchFailure | undefined;
-  readonly lag: LagStatus;
-}
-
-interface HealthOptions {
-  readonly cachesOf: (type: string) => readonly CacheHealth[];
-  /** Why a type has no cache. */
-  readonly problems: () => ReadonlyMap<string, string>;
-  /** Resource types that should have a cache, such as `jobs.v1.batch`. */
-  readonly types: Iterable<string>;
-  /** Fails readiness while a cache is stale. */
-  readonly strict: boolean;
-  readonly clock: Clock;
-}
+import type { CacheHealth, Monitor } from "./definition.ts";
+import { WatchedResources } from "./watched-resources.ts";
 
 /** After this time, a cache that cannot be listed no longer fails readiness. */
 const SYNC_TIMEOUT_MS = 120_000;
 
 /**
  * The sidecar is ready once its caches have synced, or failed to for two minutes. `/readyz?verbose` reports stale caches but does not
- * fail, unless `strict`: an unready sidecar takes the controller in the same pod out of service.
+ * fail, unless `strictReadiness`: an unready sidecar takes the controller in the same pod out of service.
  */
-export function cacheChecks(options: HealthOptions): readonly HealthCheck[] {
-  const { types, clock } = options;
+export function cacheChecks(monitor: Monitor): readonly HealthCheck[] {
+  const { clock } = monitor.env;
   const startedAt = clock.monotonic();
-  const hasTimedOut = (): boolean => clock.monotonic() - startedAt >= SYNC_TIMEOUT_MS;
+  const types = new Set([resources.jobs, resources.pods, ...(monitor.options.watchResources ?? [])].map(resourceName));
   return Array.from(types, (type): HealthCheck => ({
     name: `cache-${type}`,
-    check: () => checkCaches(type, options, hasTimedOut()),
+    check: () => checkCaches(type, monitor, clock.monotonic() - startedAt >= SYNC_TIMEOUT_MS),
   }));
 }
 
-function checkCaches(type: string, options: HealthOptions, hasTimedOut: boolean): CheckResult {
-  const caches = options.cachesOf(type);
-  const problem = options.problems().get(type) ?? (caches.length === 0 ? "not started" : undefined);
+function checkCaches(type: string, monitor: Monitor, hasTimedOut: boolean): CheckResult {
+  const informers = monitor.informers().filter(({ resource }) => resourceName(resource) === type);
+  const caches = informers.map((informer) => monitor.healthOf(informer));
+  const problem =
+    monitor.part(WatchedResources).problems().get(type) ?? (caches.length === 0 ? "not started" : undefined);
   if (problem !== undefined) return { ok: hasTimedOut, reason: problem };
   const isSynced = caches.every(({ synced }) => synced);
-  const isStale = options.strict && caches.some(({ lag }) => STALE.has(lag.state));
+  const isStale = monitor.options.strictReadiness && caches.some(({ lag }) => STALE.has(lag.state));
   // The caches of several namespaces can have the same problem.
   const problems = new Set(caches.flatMap(problemOf));
   return { ok: !isStale && (isSynced || hasTimedOut), reason: [...problems].join("; ") || undefined };

@@ -1,6 +1,5 @@
 import { whenAborted } from "../../runtime/base/index.ts";
 import type { ControllerStatus } from "../../runtime/controller/index.ts";
-import { resourceName, resources } from "../../runtime/kube/index.ts";
 import type { HealthCheck } from "../../runtime/server/index.ts";
 import {
   cacheView,
@@ -18,7 +17,6 @@ import { ControllersPart } from "./controllers.ts";
 import { JobsPart } from "./jobs.ts";
 import { LagHistory } from "./lag-history.ts";
 import { TargetsPart } from "./targets.ts";
-import { WatchedResources } from "./watched-resources.ts";
 
 /** Reports the caches of this process and of its targets, and the queues of this process. */
 export class CachesPart implements MonitorPart {
@@ -38,17 +36,7 @@ export class CachesPart implements MonitorPart {
       delays: () => monitor.part(ControllersPart).delays(),
     };
     ({ routes: this.routes, pageState: this.pageState } = controllerStatus(this.sources, clock));
-    const { watchResources = [], strictReadiness = false } = monitor.options;
-    this.readyz = cacheChecks({
-      types: new Set([resources.jobs, resources.pods, ...watchResources].map(resourceName)),
-      cachesOf: (type) =>
-        monitor
-          .informers()
-          .flatMap((informer) => (resourceName(informer.resource) === type ? monitor.healthOf(informer) : [])),
-      problems: () => monitor.part(WatchedResources).problems(),
-      strict: strictReadiness,
-      clock,
-    });
+    this.readyz = cacheChecks(monitor);
     this.tasks = [history, { run: ({ signal }) => whenAborted(signal).then(publishSyncPeriods(meter, controllers)) }];
   }
 }

@@ -1,10 +1,9 @@
 import type { Env, MetricDefinition } from "../../runtime/base/index.ts";
-import type { Informer } from "../../runtime/cache/index.ts";
+import type { Informer, WatchFailure } from "../../runtime/cache/index.ts";
 import type { KubeClient } from "../../runtime/kube/index.ts";
 import type { Part } from "../../runtime/process/index.ts";
-import type { HeadSet } from "../lag/index.ts";
+import type { HeadSet, LagStatus } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
-import type { CacheHealth } from "./cache-health.ts";
 import type { defaults, MonitorOptions } from "./options.ts";
 
 /** Runs until the signal aborts. */
@@ -24,6 +23,13 @@ export interface PartType<P extends MonitorPart = MonitorPart> {
   readonly metrics?: readonly MetricDefinition[];
   readonly sections?: readonly RankedSection[];
   new (monitor: Monitor): P;
+}
+
+export interface CacheHealth {
+  readonly synced: boolean;
+  /** Why its resource type cannot be listed or watched now. Its watch may still be open. */
+  readonly failure: WatchFailure | undefined;
+  readonly lag: LagStatus;
 }
 
 /** What the parts share. */

@@ -1,13 +1,12 @@
-import { type Env, type MetricDefinition, omitUndefined, Supervisor } from "../../runtime/base/index.ts";
+import { type Env, getOrCreate, type MetricDefinition, omitUndefined, Supervisor } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
 import { headMetrics, HeadSet, lagMetrics, LocalCaches } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
-import type { CacheHealth } from "./cache-health.ts";
 import { CachesPart } from "./caches.ts";
 import { CronJobsPart } from "./cronjobs.ts";
-import type { Monitor, MonitorPart, PartType } from "./definition.ts";
+import type { CacheHealth, Monitor, MonitorPart, PartType } from "./definition.ts";
 import { ControllersPart } from "./controllers.ts";
 import { JobsPart } from "./jobs.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
@@ -63,8 +62,7 @@ export class ClusterMonitor implements Monitor {
   }
 
   part<P extends MonitorPart>(type: PartType<P>): P {
-    if (!this.#instances.has(type)) this.#instances.set(type, new type(this));
-    return this.#instances.get(type) as P;
+    return getOrCreate(this.#instances, type, () => new type(this)) as P;
   }
 
   informers(): readonly Informer[] {

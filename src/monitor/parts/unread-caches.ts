@@ -1,7 +1,8 @@
 import type { Informer } from "../../runtime/cache/index.ts";
 import type { UnreadParts } from "../evaluation/index.ts";
 import { resourceName } from "../../runtime/kube/index.ts";
-import { type CacheHealth, staleness } from "./cache-health.ts";
+import { staleness } from "./cache-health.ts";
+import type { CacheHealth } from "./definition.ts";
 
 /** Adds what a cache lacks: its first list, recent changes, or objects that cannot be decoded. */
 export function addUnread(

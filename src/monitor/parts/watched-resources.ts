@@ -1,4 +1,4 @@
-import { type Counter, messageOf, sleep } from "../../runtime/base/index.ts";
+import { type Counter, messageOf, pause } from "../../runtime/base/index.ts";
 import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../runtime/cache/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
 import { optionalTypes } from "../evaluation/index.ts";
@@ -68,7 +68,7 @@ export class WatchedResources implements MonitorPart {
         if (signal.aborted) return;
         for (const name of this.#missing.keys()) this.#fail(name, reasonOf(error), messageOf(error));
       }
-      if (this.#missing.size > 0) await sleep(env.clock, DISCOVERY_INTERVAL_MS, signal).catch(() => {}); // aborted: the loop ends
+      if (this.#missing.size > 0) await pause(env.clock, DISCOVERY_INTERVAL_MS, signal);
     }
   }
 
