@@ -1,4 +1,4 @@
-import { type Clock, messageOf, pluralize, StalewatchError } from "../../runtime/base/index.ts";
+import { type Clock, messageOf, pluralize } from "../../runtime/base/index.ts";
 import { reviewTypes } from "../../runtime/server/index.ts";
 import { findProfiledTypes } from "../controllers/index.ts";
 import { lookupTypes, optionalTypes, pluralOf, requiredTypes } from "../evaluation/index.ts";
@@ -16,7 +16,7 @@ import {
   ruleToAdd,
 } from "../../runtime/kube/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
-import { currentTargets, parseTargetMetrics, scrapeTarget, type Target } from "../targets/index.ts";
+import { currentTargets, parseTargetMetrics, scrapeTarget, splitRemedy, type Target } from "../targets/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { examineServiceMonitors } from "../sidecar/index.ts";
@@ -63,8 +63,8 @@ export async function* examine(options: DoctorOptions): AsyncGenerator<Diagnosis
   try {
     yield* examineCluster(options);
   } catch (error) {
-    const remedy = remedyOf(error) ?? `check that ${options.cluster.server} is the right address`;
-    yield { check: isUnauthorized(error) ? "credentials" : "cluster", ok: false, ...failure(error, remedy) };
+    const problem = splitRemedy(error, `check that ${options.cluster.server} is the right address`);
+    yield { check: isUnauthorized(error) ? "credentials" : "cluster", ok: false, ...problem };
   }
   for (const configured of options.targets ?? []) {
     const targets = await currentTargets(configured, options.clock, options.signal);
@@ -100,7 +100,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   const served = await client.discover(signal);
   const access = (needed: NeededPermission): Promise<Diagnosis> => examineAccess(client, needed, signal);
   for (const type of requiredTypes) {
-    if (findServed(served, type)) for (const needed of cachePermissions(type, namespaces)) yield await access(needed);
+    if (findServed(served, type)) for (const needed of permissionsFor(type, namespaces)) yield await access(needed);
     else {
       const remedy = `enable ${apiVersionOf(type)} with --runtime-config of kube-apiserver, or use another cluster`;
       yield { check: "resource", ok: false, message: describeNotServed(type, served).message, remedy };
@@ -108,7 +108,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   }
   for (const type of optionalTypes(ownerRules)) {
     const found = findServed(served, type);
-    if (found) for (const needed of cachePermissions(found, namespaces)) yield await access(needed);
+    if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
   }
   yield* examineProfiles(client, served, options);
   const lookups = [
@@ -122,7 +122,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   }
   for (const type of watchResources) {
     const found = findServed(served, type);
-    if (found) for (const needed of cachePermissions(found, namespaces)) yield await access(needed);
+    if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
     else {
       const { message, remedy } = describeNotServed(type, served);
       yield { check: "resource", ok: false, message, remedy };
@@ -153,7 +153,7 @@ async function* examineProfiles(
   const examined = new Set(requiredTypes.map(pluralOf));
   const needed = types
     .filter((type) => !examined.has(pluralOf(type)))
-    .flatMap((type) => cachePermissions(type, namespaces));
+    .flatMap((type) => permissionsFor(type, namespaces));
   const purpose = "to check their controller";
   // At the same time, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
@@ -199,10 +199,13 @@ interface NeededPermission {
 
 type NamespacedType = Pick<Resource, "group" | "resource" | "namespaced">;
 
-function cachePermissions(type: NamespacedType, namespaces: readonly string[]): readonly NeededPermission[] {
+function permissionsFor(
+  type: NamespacedType,
+  namespaces: readonly string[],
+  verbs: readonly string[] = ["list", "watch"],
+): readonly NeededPermission[] {
   const { group, resource, namespaced } = type;
   const scopes = namespaced && namespaces.length > 0 ? namespaces : [undefined];
-  const verbs = ["list", "watch"];
   return scopes.map((namespace) => ({ permission: { verbs, group, resource, namespace }, namespaced }));
 }
 
@@ -212,31 +215,20 @@ function lookupPermissions(
   namespaces: readonly string[],
   purpose: string,
 ): readonly NeededPermission[] {
-  const { group, resource, namespaced } = type;
-  if (!namespaced && namespaces.length > 0) return [];
-  const scopes = namespaces.length > 0 ? namespaces : [undefined];
-  return scopes.map((namespace) => ({
-    permission: { verbs: ["list"], group, resource, namespace },
-    namespaced,
-    purpose,
-  }));
+  if (!type.namespaced && namespaces.length > 0) return [];
+  return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
 }
 
 async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<Diagnosis> {
   const { permission, namespaced, purpose } = needed;
-  const { verbs, group, resource, namespace } = permission;
+  const { verbs, namespace } = permission;
   const denied = await deniedVerbs(client, permission, signal);
   const everywhere = namespaced ? "all namespaces" : "the cluster";
   const scope = namespace === undefined ? everywhere : `namespace ${namespace}`;
-  const objects = `${group === "" ? resource : `${resource}.${group}`} in ${scope}${purpose ? ` ${purpose}` : ""}`;
-  return denied.length === 0
-    ? { check: "access", ok: true, message: `can ${verbs.join(" and ")} ${objects}` }
-    : {
-        check: "access",
-        ok: false,
-        message: `cannot ${denied.join(" or ")} ${objects}`,
-        remedy: ruleToAdd(permission),
-      };
+  const objects = `${pluralOf(permission)} in ${scope}${purpose ? ` ${purpose}` : ""}`;
+  const check = "access";
+  if (denied.length === 0) return { check, ok: true, message: `can ${verbs.join(" and ")} ${objects}` };
+  return { check, ok: false, message: `cannot ${denied.join(" or ")} ${objects}`, remedy: ruleToAdd(permission) };
 }
 
 async function* examineScrapes(client: KubeClient, signal: AbortSignal): AsyncGenerator<Diagnosis> {
@@ -310,18 +302,9 @@ async function examineTarget(target: Target, { clock, signal }: DoctorOptions): 
     const found = [`${name} exports the versions of ${pluralize(caches.length, "cache")}`, ...standby, ...notes];
     return { check, ok: true, message: found.join("; ") };
   } catch (error) {
-    const { message, remedy } = failure(error, remedyOf(error) ?? `check ${address}`);
+    const { message, remedy } = splitRemedy(error, `check ${address}`);
     return { check, ok: false, message: `${name}: ${message}`, remedy };
   } finally {
     await source.close();
   }
-}
-
-function remedyOf(error: unknown): string | undefined {
-  return error instanceof StalewatchError && error.remedy !== "" ? error.remedy : undefined;
-}
-
-/** Splits the remedy from the error's message. */
-function failure(error: unknown, remedy: string): Pick<Diagnosis, "message"> & { readonly remedy: string } {
-  return { message: messageOf(error).replace(`: ${remedy}`, ""), remedy };
 }

@@ -1,21 +1,11 @@
-import { type Env, type Timer } from "../../runtime/base/index.ts";
+import type { Timer } from "../../runtime/base/index.ts";
 import { WatchLog } from "../../runtime/cache/index.ts";
-import {
-  type ListerWatcher,
-  type Resource,
-  resourceName,
-  type Scope,
-  versionToMetric,
-} from "../../runtime/kube/index.ts";
-import { HeadWatch } from "./head-watch.ts";
+import { type Resource, resourceName, type Scope, versionToMetric } from "../../runtime/kube/index.ts";
+import { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
 import { InitialEventTests } from "./first-list.ts";
 import { headResourceVersion } from "./metrics.ts";
 
-export interface HeadSetOptions {
-  readonly client: ListerWatcher;
-  readonly probeIntervalMs: number;
-  readonly env: Env;
-}
+type HeadSetOptions = Omit<HeadWatchOptions, "resource" | "scope">;
 
 interface SharedWatch {
   readonly watch: HeadWatch;

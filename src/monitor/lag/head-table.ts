@@ -44,11 +44,8 @@ export interface HeadTableOptions {
 }
 
 /** A consistent read as sent and answered. Times are monotonic milliseconds. */
-export interface CompletedRead {
+export interface CompletedRead extends Omit<HeadRead, "version"> {
   readonly version: string;
-  readonly sentAt: number;
-  readonly answeredAt: number;
-  readonly source: ReadSource;
   /** `newest` of the table when the read was sent. An answer with a lower version shows a resourceVersion regression. */
   readonly newestBefore: bigint;
 }

@@ -1,4 +1,4 @@
-import { type Env, sleep } from "../../runtime/base/index.ts";
+import { type Env, getOrCreate, pause } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
 import { CacheLag, type LagStatus, STALLED_AFTER_MS } from "./cache-lag.ts";
 import { unsyncedStatus } from "./first-list.ts";
@@ -42,7 +42,7 @@ export class LocalCaches {
     });
     while (!signal.aborted) {
       for (const informer of informers()) this.#relistIfNecessary(informer);
-      await sleep(env.clock, EVALUATION_INTERVAL_MS, signal).catch(() => {}); // the loop ends after an abort
+      await pause(env.clock, EVALUATION_INTERVAL_MS, signal);
     }
     unpublish();
     for (const informer of this.#caches.keys()) retractLag(env.meter, labelsOf(informer));
@@ -77,21 +77,19 @@ export class LocalCaches {
   }
 
   #cacheOf(informer: Informer): LocalCache {
-    const known = this.#caches.get(informer);
-    if (known) return known;
-    const { heads, lagBudgetMs, env } = this.#options;
-    const lag = new CacheLag({
-      head: heads.get(informer.resource, informer.scope),
-      scope: "all",
-      isRelistable: true,
-      lagBudgetMs,
-      // Even if the head watch is dead too, the next probe notices the change.
-      noticeDelayMs: EVALUATION_INTERVAL_MS + heads.probeIntervalMs,
-      clock: env.clock,
+    return getOrCreate(this.#caches, informer, () => {
+      const { heads, lagBudgetMs, env } = this.#options;
+      const lag = new CacheLag({
+        head: heads.get(informer.resource, informer.scope),
+        scope: "all",
+        isRelistable: true,
+        lagBudgetMs,
+        // Even if the head watch is dead too, the next probe notices the change.
+        noticeDelayMs: EVALUATION_INTERVAL_MS + heads.probeIntervalMs,
+        clock: env.clock,
+      });
+      return { lag, observedSince: env.clock.monotonic(), relistedAt: Number.NEGATIVE_INFINITY };
     });
-    const cache = { lag, observedSince: env.clock.monotonic(), relistedAt: Number.NEGATIVE_INFINITY };
-    this.#caches.set(informer, cache);
-    return cache;
   }
 }
 

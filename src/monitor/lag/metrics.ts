@@ -1,4 +1,4 @@
-import type { Family, Gauge, LabelValues, Meter, MetricDefinition } from "../../runtime/base/index.ts";
+import type { LabelValues, Meter, MetricDefinition } from "../../runtime/base/index.ts";
 import { LAG_STATES, type LagStatus } from "./cache-lag.ts";
 
 export const headResourceVersion: MetricDefinition<"group" | "version" | "resource"> = {
@@ -21,21 +21,22 @@ const cache: Readonly<Record<CacheLabel, "open">> = {
   resource: "open",
 };
 
-const cacheLagLowerBoundSeconds: MetricDefinition<CacheLabel> = {
-  name: "stalewatch_cache_lag_lower_bound_seconds",
-  type: "gauge",
-  help: "Lower bound of the cache's lag. Absent if unknown.",
-  labels: cache,
-  stability: "BETA",
-};
+function cacheGauge(name: string, help: string): MetricDefinition<CacheLabel> {
+  return { name, type: "gauge", help, labels: cache, stability: "BETA" };
+}
 
-const cacheLagUpperBoundSeconds: MetricDefinition<CacheLabel> = {
-  name: "stalewatch_cache_lag_upper_bound_seconds",
-  type: "gauge",
-  help: "Upper bound of the cache's lag. Absent if unknown.",
-  labels: cache,
-  stability: "BETA",
-};
+const lowerBound = cacheGauge(
+  "stalewatch_cache_lag_lower_bound_seconds",
+  "Lower bound of the cache's lag. Absent if unknown.",
+);
+const upperBound = cacheGauge(
+  "stalewatch_cache_lag_upper_bound_seconds",
+  "Upper bound of the cache's lag. Absent if unknown.",
+);
+const unsynced = cacheGauge(
+  "stalewatch_cache_unsynced_seconds",
+  "Time since the cache was first observed without its first list. Absent once it has synced.",
+);
 
 const cacheState: MetricDefinition<CacheLabel | "state"> = {
   name: "stalewatch_cache_state",
@@ -45,43 +46,24 @@ const cacheState: MetricDefinition<CacheLabel | "state"> = {
   stability: "BETA",
 };
 
-const cacheUnsyncedSeconds: MetricDefinition<CacheLabel> = {
-  name: "stalewatch_cache_unsynced_seconds",
-  type: "gauge",
-  help: "Time since the cache was first observed without its first list. Absent once it has synced.",
-  labels: cache,
-  stability: "BETA",
-};
-
-export const lagMetrics: readonly MetricDefinition[] = [
-  cacheLagLowerBoundSeconds,
-  cacheLagUpperBoundSeconds,
-  cacheState,
-  cacheUnsyncedSeconds,
-];
+export const lagMetrics: readonly MetricDefinition[] = [lowerBound, upperBound, cacheState, unsynced];
 
 /** Sets the gauges of one cache. Unknown values have no series. */
 export function publishLag(meter: Meter, labels: LagLabels, status: LagStatus): void {
-  set(meter.gauge(cacheLagLowerBoundSeconds), labels, seconds(status.lowerBoundMs));
-  set(meter.gauge(cacheLagUpperBoundSeconds), labels, seconds(status.upperBoundMs));
-  set(meter.gauge(cacheUnsyncedSeconds), labels, seconds(status.unsyncedMs));
+  const setSeconds = (definition: MetricDefinition<CacheLabel>, ms: number | undefined): void => {
+    const gauge = meter.gauge(definition);
+    if (ms === undefined) gauge.remove(labels);
+    else gauge.labels(labels).set(ms / 1_000);
+  };
+  setSeconds(lowerBound, status.lowerBoundMs);
+  setSeconds(upperBound, status.upperBoundMs);
+  setSeconds(unsynced, status.unsyncedMs);
   const states = meter.gauge(cacheState);
   for (const state of LAG_STATES) states.labels({ ...labels, state }).set(state === status.state ? 1 : 0);
 }
 
 /** Removes all series of one cache. */
 export function retractLag(meter: Meter, labels: LagLabels): void {
-  for (const definition of [cacheLagLowerBoundSeconds, cacheLagUpperBoundSeconds, cacheUnsyncedSeconds]) {
-    meter.gauge(definition).remove(labels);
-  }
+  for (const definition of [lowerBound, upperBound, unsynced]) meter.gauge(definition).remove(labels);
   for (const state of LAG_STATES) meter.gauge(cacheState).remove({ ...labels, state });
-}
-
-function set(family: Family<CacheLabel, Gauge>, labels: LagLabels, value: number | undefined): void {
-  if (value === undefined) family.remove(labels);
-  else family.labels(labels).set(value);
-}
-
-function seconds(ms: number | undefined): number | undefined {
-  return ms === undefined ? undefined : ms / 1_000;
 }

@@ -1,6 +1,7 @@
 import type { CronJobList } from "../cronjobs/index.ts";
 import type { Unread } from "../evaluation/index.ts";
 import type { Finding, FindingGroup, JobCounts } from "../findings/index.ts";
+import type { TargetMetrics } from "../targets/index.ts";
 
 // The JSON of the monitor's routes. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
 
@@ -30,39 +31,12 @@ export interface TargetView {
   readonly restarts: number;
   readonly caches: number;
   /** Totals, including those from before a restart of the target. */
-  readonly staleSyncSkips: readonly {
-    readonly controller: string;
-    readonly group: string;
-    readonly resource: string;
-    readonly total: number;
-  }[];
+  readonly staleSyncSkips: TargetMetrics["skips"];
   /** Like `reconciles`, since the start of the target. */
-  readonly queues: readonly TargetQueueView[];
-  readonly reconciles: readonly {
-    readonly controller: string;
-    /** Number of reconciles by result: success, error, requeue, requeue_after. */
-    readonly results: Readonly<Record<string, number>>;
-    readonly duration: DurationView;
-  }[];
+  readonly queues: TargetMetrics["queues"];
+  readonly reconciles: TargetMetrics["reconciles"];
   /** Problems with single metrics of the target. */
   readonly notes: readonly string[];
-}
-
-interface TargetQueueView {
-  readonly name: string;
-  readonly depth: number;
-  readonly adds: number;
-  readonly retries: number;
-  readonly unfinishedSeconds: number;
-  readonly longestRunningSeconds: number;
-  readonly queueDuration: DurationView;
-  readonly workDuration: DurationView;
-}
-
-/** The number of measurements and their sum. */
-interface DurationView {
-  readonly count: number;
-  readonly seconds: number;
 }
 
 /** `/api/v1/jobs` and `stalewatch jobs -o json`. */

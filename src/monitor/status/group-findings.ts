@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
 import { checks } from "../checks/index.ts";
 import { causeLabel } from "../evaluation/index.ts";
 import type { Finding } from "../findings/index.ts";
@@ -64,13 +65,11 @@ function listOf({ state, severity, silencedUntil }: Finding): ProblemList {
 const ids: WeakMap<Finding, string> = new WeakMap();
 
 function idOf(finding: Finding): string {
-  const known = ids.get(finding);
-  if (known !== undefined) return known;
-  const list = listOf(finding);
-  const name = finding.cause === undefined ? ownerIdOf(finding) : `cause/${causeLabel(finding.cause)}`;
-  const id = list === "muted" || list === "queued" ? `${name}/${list}` : name;
-  ids.set(finding, id);
-  return id;
+  return getOrCreate(ids, finding, () => {
+    const list = listOf(finding);
+    const name = finding.cause === undefined ? ownerIdOf(finding) : `cause/${causeLabel(finding.cause)}`;
+    return list === "muted" || list === "queued" ? `${name}/${list}` : name;
+  });
 }
 
 function objectName({ object: { kind, namespace, name } }: Finding): ObjectName {

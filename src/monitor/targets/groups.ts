@@ -1,5 +1,5 @@
-import { type Clock, messageOf, StalewatchError, withTimeout } from "../../runtime/base/index.ts";
-import { ScrapeError } from "./scrape/errors.ts";
+import { type Clock, withTimeout } from "../../runtime/base/index.ts";
+import { ScrapeError, splitRemedy } from "./scrape/errors.ts";
 import type { MetricsSource, Scrape } from "./scrape/parser.ts";
 import { MAX_SCRAPE_MS, type Target } from "./scraped-metrics.ts";
 
@@ -52,6 +52,6 @@ export function sourceOf(result: Scrape | ScrapeError): MetricsSource {
 
 function discoveryError(thrown: unknown, address: string): ScrapeError {
   if (thrown instanceof ScrapeError) return thrown;
-  const remedy = (thrown instanceof StalewatchError && thrown.remedy) || `check ${address}`;
-  return new ScrapeError("discovery", messageOf(thrown).replace(`: ${remedy}`, ""), remedy, thrown);
+  const { message, remedy } = splitRemedy(thrown, `check ${address}`);
+  return new ScrapeError("discovery", message, remedy, thrown);
 }

@@ -7,8 +7,14 @@ export { type PodSelection, podTargets } from "./pod-targets.ts";
 export { type PrometheusConnection, prometheusTargets, type Series } from "./prometheus-targets.ts";
 export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
-export { ScrapeError } from "./scrape/errors.ts";
+export { ScrapeError, splitRemedy } from "./scrape/errors.ts";
 export { type ExpositionLimits, ExpositionParser, type MetricsSource, type Scrape } from "./scrape/parser.ts";
 export { scopeOf, type TargetCacheStatus } from "./target-caches.ts";
-export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
+export {
+  parseTargetMetrics,
+  scrapeTarget,
+  type Target,
+  type TargetMetrics,
+  WHO_EXPORTS_VERSIONS,
+} from "./scraped-metrics.ts";
 export { Targets, type TargetStatus } from "./targets.ts";

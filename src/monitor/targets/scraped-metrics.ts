@@ -1,4 +1,4 @@
-import { type Clock, pluralize, withTimeout, type Sample } from "../../runtime/base/index.ts";
+import { type Clock, getOrCreate, pluralize, type Sample, withTimeout } from "../../runtime/base/index.ts";
 import type { CacheScope } from "../lag/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { Scrape, MetricsSource } from "./scrape/parser.ts";
@@ -47,6 +47,7 @@ interface TargetQueue {
   readonly workDuration: TargetDuration;
 }
 
+/** The number of measurements and their sum. */
 interface TargetDuration {
   readonly count: number;
   readonly seconds: number;
@@ -55,6 +56,7 @@ interface TargetDuration {
 /** Reconciles of a controller that is built with controller-runtime. Counters start with the process. */
 interface TargetReconciles {
   readonly controller: string;
+  /** Number of reconciles by result: success, error, requeue, requeue_after. */
   readonly results: Readonly<Record<string, number>>;
   readonly duration: TargetDuration;
 }
@@ -240,7 +242,7 @@ function reconcilesOf(samples: readonly Sample[]): readonly TargetReconciles[] {
     const controller = textOf(labels, "controller");
     const result = textOf(labels, "result");
     if (RECONCILES[name] !== "total" || !controller || !result || !isCount(value)) continue;
-    results.set(controller, (results.get(controller) ?? new Map<string, number>()).set(result, value));
+    getOrCreate(results, controller, () => new Map()).set(result, value);
   }
   return [...sumsBy("controller", samples, RECONCILES)].map(([controller, sum]) => ({
     controller,
@@ -260,8 +262,8 @@ function sumsBy(
     const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
     const key = textOf(labels, label);
     if (field === undefined || !key || !isCount(value)) continue;
-    const known = sums.get(key) ?? new Map<string, number>();
-    sums.set(key, known.set(field, (known.get(field) ?? 0) + value));
+    const known = getOrCreate(sums, key, () => new Map());
+    known.set(field, (known.get(field) ?? 0) + value);
   }
   return new Map([...sums].map(([key, values]) => [key, (field) => values.get(field) ?? 0]));
 }

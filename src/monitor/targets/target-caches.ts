@@ -28,15 +28,10 @@ export interface TargetCachesOptions {
 }
 
 /** A cache of a target at the last successful scrape. */
-export interface TargetCacheStatus {
+export interface TargetCacheStatus extends ExportedCache {
   readonly target: string;
-  readonly name: string;
-  readonly group: string;
-  readonly version: string;
   /** Plural of the API server, or the exported name if the type is unknown. */
   readonly resource: string;
-  /** Last 15 digits of the cache's resourceVersion, "" before the first list. */
-  readonly storeVersion: string;
   readonly lag: LagStatus;
 }
 

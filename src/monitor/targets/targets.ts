@@ -1,4 +1,4 @@
-import { messageOf, sleep, StalewatchError } from "../../runtime/base/index.ts";
+import { getOrCreate, messageOf, pause, StalewatchError } from "../../runtime/base/index.ts";
 import type { KubeClient } from "../../runtime/kube/index.ts";
 import { targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
@@ -69,16 +69,14 @@ class ScrapeLoop {
       this.#keepOnly(targets);
       await Promise.all(targets.map((target) => this.#watchOf(target).scrape(target, signal)));
       const delayMs = Math.max(0, startedAt + intervalMs - clock.monotonic());
-      await sleep(clock, delayMs, signal).catch(() => {}); // the loop ends after an abort
+      await pause(clock, delayMs, signal);
     }
     this.#keepOnly([]);
     if ("source" in this.#configured) await this.#configured.source.close();
   }
 
   #watchOf(target: Target): TargetWatch {
-    const watch = this.#watches.get(target.name) ?? new TargetWatch({ ...this.#options, target });
-    this.#watches.set(target.name, watch);
-    return watch;
+    return getOrCreate(this.#watches, target.name, () => new TargetWatch({ ...this.#options, target }));
   }
 
   #keepOnly(targets: readonly Target[]): void {

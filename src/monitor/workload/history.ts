@@ -39,26 +39,20 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
   const reconciles = total(steps, "reconciles");
   const working = steps.filter((step) => step.reconciles > 0);
   if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
-    return {
-      inputs: {},
-      missing: [
-        `One controller: several processes work under this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
-      ],
-    };
+    return lacking(
+      `One controller: several processes work under this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
+    );
   }
   if (restartsBeforeResync(processes, known)) {
-    return {
-      inputs: {},
-      missing: [
-        "A resync: no process was observed for a whole period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
-      ],
-    };
+    return lacking(
+      "A resync: no process was observed for a whole period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
+    );
   }
   const tooShort =
     scrapes < MIN_SCRAPES
       ? [`${MIN_SCRAPES} scrapes of ${ADDS}; there are ${scrapes}. Try again later, or increase --history.`]
       : missingHistory(historySeconds, reconciles, reconciles > 0 ? known.syncPeriodSeconds : 0);
-  if (tooShort.length > 0) return { inputs: {}, missing: tooShort };
+  if (tooShort.length > 0) return lacking(...tooShort);
 
   const errorShare = total(steps, "errors") / reconciles;
   const { inputs, missing, drainSeconds } =
@@ -79,6 +73,10 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
         : [...missing, "controller_runtime_max_concurrent_reconciles. Set --workers."],
     drainSeconds,
   };
+}
+
+function lacking(...missing: readonly string[]): Measurement {
+  return { inputs: {}, missing };
 }
 
 /** Splits the scrapes at each restart, and where scrapes are missing. */
@@ -155,7 +153,7 @@ function batchResyncs(lives: readonly (readonly Step[])[], known: Partial<Values
   const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
   const sizes = recent.map(({ keys }) => keys);
   const { objects = Math.round(quantile(sizes, 0.5)) } = known;
-  if (Number.isNaN(objects)) return { inputs: {}, missing: [whyNoObjects(steps, known.syncPeriodSeconds, perPeriod)] };
+  if (Number.isNaN(objects)) return lacking(whyNoObjects(steps, known.syncPeriodSeconds, perPeriod));
 
   const during = batches.flatMap((batch) => batch.steps);
   // The history of a process may begin within its first list or a resync.
@@ -288,12 +286,8 @@ function whyNoObjects(steps: readonly Step[], periodSeconds: number | undefined,
     return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;
   }
   if (periodSeconds === 0) return "The number of objects, which only a resync shows. Set --objects.";
-  if (
-    quantile(
-      steps.map(({ depth }) => depth),
-      0.1,
-    ) > MIN_BATCH
-  ) {
+  const depths = steps.map(({ depth }) => depth);
+  if (quantile(depths, 0.1) > MIN_BATCH) {
     return `The number of objects. The queue is always full, so resyncs do not show in ${ADDS}. Set --objects, --sync-period and, if reconciles requeue, --requeue-after.`;
   }
   if (periodSeconds === undefined)

@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -87,8 +88,7 @@ export class DumpTimes {
     if (!file) return;
     this.#byUid.set(object.metadata.uid, file);
     for (const key of [typeKey(resource), keyIn(resource, object.metadata.namespace)]) {
-      const files = this.#byType.get(key) ?? new Set();
-      this.#byType.set(key, files.add(file));
+      getOrCreate(this.#byType, key, () => new Set()).add(file);
     }
     if (resource.kind === resources.leases.kind) {
       file.renewedMs = Math.max(file.renewedMs, renewedMs(object as DeepReadonly<Lease>));
@@ -111,13 +111,11 @@ export class DumpTimes {
   }
 
   ofObject(object: DeepReadonly<KubeObject>): number {
-    const file = this.#byUid.get(object.metadata.uid);
-    return file ? this.#timeOf(file) : this.#now;
+    return this.#timeOf(this.#byUid.get(object.metadata.uid));
   }
 
   ofFile(name: string): number {
-    const file = this.#files.get(name);
-    return file ? this.#timeOf(file) : this.#now;
+    return this.#timeOf(this.#files.get(name));
   }
 
   /** Returns when objects of this type were last read. Infinity if the dump has none. */
@@ -127,7 +125,8 @@ export class DumpTimes {
     );
   }
 
-  #timeOf(file: FileTimes): number {
+  #timeOf(file: FileTimes | undefined): number {
+    if (!file) return this.#now;
     if (this.#at !== undefined) return this.#at;
     if (hasCurrentLease(file)) return file.newestMs;
     const madeMs = this.#startedMs ?? (Number.isFinite(this.#updatedMs) ? this.#updatedMs : this.#now);

@@ -35,8 +35,8 @@ export const CREATE_DUMP = "create a dump with kubectl get jobs,pods,cronjobs,ev
 
 /** A file on disk, or standard input. */
 interface Input extends DumpFile {
-  readonly path: string | undefined;
-  readonly size: number | undefined;
+  readonly path?: string;
+  readonly size?: number;
   open(): Bytes;
 }
 
@@ -79,17 +79,7 @@ function isPartOfDump(path: string): boolean {
 
 /** Searches directories recursively, without following links. */
 async function filesIn(path: string, stdin: AsyncIterable<Uint8Array>, dump: Dump): Promise<readonly Input[]> {
-  if (path === "-")
-    return [
-      {
-        name: dumpName(path),
-        path: undefined,
-        size: undefined,
-        modifiedMs: undefined,
-        isNamed: true,
-        open: () => stdin,
-      },
-    ];
+  if (path === "-") return [{ name: dumpName(path), modifiedMs: undefined, isNamed: true, open: () => stdin }];
   try {
     const stats = await stat(path);
     if (!stats.isDirectory()) return [{ ...fileAt(path, stats), isNamed: true }];

@@ -156,7 +156,9 @@ export async function* readRecording(path: string): AsyncGenerator<RecordedLine,
       const json = JSON.parse(text) as unknown;
       if (!isRecord(json)) throw new Error("it is not a JSON object");
       checkVersion(json, path);
-      const { at, read } = parseLine(json, line);
+      const at = Date.parse(textIn(json, "at"));
+      if (Number.isNaN(at)) throw new Error('"at" is not a time');
+      const read = parseLine(json, at, line);
       if (at < lastAt) throw new Error("it is older than the previous line");
       lastAt = at;
       if (read) yield read;
@@ -210,9 +212,7 @@ function checkVersion({ formatVersion: version = FORMAT_VERSION }: Json, path: s
 }
 
 /** Throws an error that says in a few words what is wrong. */
-function parseLine(json: Json, line: number): { readonly at: number; readonly read: RecordedLine | undefined } {
-  const at = Date.parse(textIn(json, "at"));
-  if (Number.isNaN(at)) throw new Error('"at" is not a time');
+function parseLine(json: Json, at: number, line: number): RecordedLine | undefined {
   const sentAt = typeof json["sentAt"] === "string" ? Date.parse(json["sentAt"]) : Number.NaN;
   const position = { at, line, sentAt: Number.isNaN(sentAt) ? undefined : sentAt };
   const type = textIn(json, "type");
@@ -220,27 +220,26 @@ function parseLine(json: Json, line: number): { readonly at: number; readonly re
     case "LISTED": {
       const { namespace } = json;
       const scope = typeof namespace === "string" ? { namespace } : {};
-      const read = { ...position, type, object: objectIn(json), undecodable: undecodableIn(json), ...scope } as const;
-      return { at, read };
+      return { ...position, type, object: objectIn(json), undecodable: undecodableIn(json), ...scope };
     }
     case "ADDED":
     case "MODIFIED":
     case "DELETED":
     case "BOOKMARK": {
       const isUndecodable = json[undecodableKeyOf(json)] !== undefined;
-      return { at, read: { ...position, type, object: objectIn(json), isUndecodable } };
+      return { ...position, type, object: objectIn(json), isUndecodable };
     }
     case "WATCH_ENDED": {
       const [apiVersion, kind] = [textIn(json, "apiVersion"), textIn(json, "kind")];
-      return { at, read: { ...position, type, apiVersion, kind, reason: textIn(json, "reason") } };
+      return { ...position, type, apiVersion, kind, reason: textIn(json, "reason") };
     }
     case "TARGET":
-      return { at, read: { ...position, type, target: textIn(json, "target"), samples: samplesIn(json) } };
+      return { ...position, type, target: textIn(json, "target"), samples: samplesIn(json) };
     case "END":
-      return { at, read: { ...position, type } };
+      return { ...position, type };
     default: {
       const read = parseDigestLine(json);
-      return { at, read: read && { ...position, ...read } };
+      return read && { ...position, ...read };
     }
   }
 }

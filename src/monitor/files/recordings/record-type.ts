@@ -1,4 +1,4 @@
-import { Backoff, type Env, isAbort, sleep } from "../../../runtime/base/index.ts";
+import { Backoff, type Env, isAbort, pause } from "../../../runtime/base/index.ts";
 import {
   ApiError,
   type DeepReadonly,
@@ -75,7 +75,7 @@ export async function recordType(options: TypeOptions, signal: AbortSignal): Pro
       delayMs = isForbidden(error) || isNotFound(error) ? RETRY_MS : backoff.next();
     }
     await lines.end(reason, problem);
-    if (delayMs > 0) await sleep(env.clock, delayMs, signal).catch(() => {}); // aborted: the loop ends
+    if (delayMs > 0) await pause(env.clock, delayMs, signal);
   }
 }
 

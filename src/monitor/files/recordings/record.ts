@@ -1,4 +1,4 @@
-import { type Log, messageOf, noopLog, sleep, Supervisor, whenAborted } from "../../../runtime/base/index.ts";
+import { type Log, messageOf, noopLog, pause, Supervisor, whenAborted } from "../../../runtime/base/index.ts";
 import {
   apiVersionOf,
   type DeepReadonly,
@@ -131,7 +131,7 @@ async function recordTarget(
           .map(({ name, labels, value }) => ({ name, labels: Object.fromEntries(labels), value }));
         await file.write("TARGET", { sentAt, target: target.name, samples });
       }
-      await sleep(clock, targetIntervalMs, signal).catch(() => {}); // aborted: the loop ends
+      await pause(clock, targetIntervalMs, signal);
     }
   } finally {
     if ("source" in configured) await configured.source.close();

@@ -1,4 +1,4 @@
-import { isRecord, type Json } from "../../../runtime/base/index.ts";
+import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import type { Surroundings } from "../../controllers/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
@@ -89,12 +89,8 @@ export class RecordedCaches {
 
   #headOf({ apiVersion, kind }: Json): Head | undefined {
     if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
-    const key = `${apiVersion} ${kind}`;
-    const known = this.#heads.get(key);
-    if (known) return known;
-    const head = { ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false };
-    this.#heads.set(key, head);
-    return head;
+    const create = (): Head => ({ ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false });
+    return getOrCreate(this.#heads, `${apiVersion} ${kind}`, create);
   }
 
   #addScrape(target: string, samples: readonly RecordedSample[], sentAt: number): void {
@@ -109,19 +105,18 @@ export class RecordedCaches {
       queues: metrics.queues,
     });
     for (const { storeVersion, ...exported } of metrics.caches) {
-      const cache = this.#cache({ target, ...exported });
+      const labels = { target, ...exported };
+      const key = [target, labels.name, labels.group, labels.version, labels.resource].join("\n");
+      const cache = getOrCreate(this.#caches, key, () => ({ lag: this.#lagOf(labels), labels, storeVersion }));
       cache.storeVersion = storeVersion;
       cache.lag.observe({ version: storeVersion, sentAt, receivedAt: this.#now });
     }
   }
 
-  #cache(labels: Cache["labels"]): Cache {
-    const key = [labels.target, labels.name, labels.group, labels.version, labels.resource].join("\n");
-    const known = this.#caches.get(key);
-    if (known) return known;
+  #lagOf(labels: Cache["labels"]): CacheLag {
     const now = (): number => this.#now;
     const head = (): Head | undefined => this.#headNamed(labels);
-    const lag = new CacheLag({
+    return new CacheLag({
       head: {
         get table() {
           return head()?.table ?? EMPTY;
@@ -138,9 +133,6 @@ export class RecordedCaches {
       isTruncated: true,
       clock: { now, monotonic: now, setTimer: () => ({ cancel: () => {} }) },
     });
-    const cache: Cache = { lag, labels, storeVersion: "" };
-    this.#caches.set(key, cache);
-    return cache;
   }
 
   /** client-go uses the kind in lower case plus "s". */

@@ -39,6 +39,12 @@ export class ScrapeError extends StalewatchError {
   }
 }
 
+/** Splits the remedy from the message of an error. `fallback` is the remedy if it has none. */
+export function splitRemedy(thrown: unknown, fallback: string): { readonly message: string; readonly remedy: string } {
+  const remedy = (thrown instanceof StalewatchError && thrown.remedy) || fallback;
+  return { message: messageOf(thrown).replace(`: ${remedy}`, ""), remedy };
+}
+
 /** Returns an error if the response cannot contain metrics. `server` is `https://host:port`. */
 export function responseError(
   { statusCode, headers }: Pick<Dispatcher.ResponseData, "statusCode" | "headers">,

@@ -36,9 +36,10 @@ export interface ExpositionLimits {
   readonly maxLineBytes?: number;
   /** Number of wanted samples. Defaults to 50 000. */
   readonly maxSamples?: number;
-  /** Size of the lines with wanted samples and types. Defaults to 8 MiB. */
-  readonly maxKeptBytes?: number;
 }
+
+/** Size of the lines with wanted samples and types. */
+const MAX_KEPT_BYTES = 8 * 1024 * 1024;
 
 const NEWLINE = 0x0a;
 const HASH = 0x23;
@@ -73,8 +74,7 @@ export class ExpositionParser {
   constructor(wanted: (name: string) => boolean, limits: ExpositionLimits = {}) {
     this.#wanted = wanted;
     const { maxBytes = 64 * 1024 * 1024, maxLineBytes = 16 * 1024, maxSamples = 50_000 } = limits;
-    const { maxKeptBytes = 8 * 1024 * 1024 } = limits;
-    this.#limits = { maxBytes, maxLineBytes, maxSamples, maxKeptBytes };
+    this.#limits = { maxBytes, maxLineBytes, maxSamples };
   }
 
   /** Throws `SCRAPE_TOO_LARGE` or `SCRAPE_TOO_MANY_SAMPLES`. */
@@ -169,12 +169,11 @@ export class ExpositionParser {
   }
 
   #keep(bytes: number): void {
-    const { maxKeptBytes } = this.#limits;
     this.#keptBytes += bytes;
-    if (this.#keptBytes <= maxKeptBytes) return;
+    if (this.#keptBytes <= MAX_KEPT_BYTES) return;
     throw new ScrapeError(
       "too_large",
-      `the series for caches and queues exceed ${Math.round(maxKeptBytes / 1_048_576)} MiB`,
+      `the series for caches and queues exceed ${Math.round(MAX_KEPT_BYTES / 1_048_576)} MiB`,
       "check which metric has such long labels",
     );
   }
