@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { type Env, type Gauge, messageOf, pause, resolveEnv, StalewatchError, withTimeout } from "../../base/index.ts";
 import type { DeepReadonly, Lease } from "../../kube/index.ts";
 import { masterStatus, slowpathTotal } from "../metrics.ts";
-import { type LeaseClient, LeaseLock, Stopwatch } from "./lease-lock.ts";
+import { type LeaseClient, LeaseLock, startStopwatch } from "./lease-lock.ts";
 
 /** The lease was lost or could not be renewed in time. Stop everything that only the leader may do. */
 export class LeadershipLostError extends StalewatchError {
@@ -38,11 +38,7 @@ export interface LeaderElectorOptions {
  */
 export type Lead = (signal: AbortSignal, lost: AbortSignal) => Promise<void>;
 
-interface ElectionPeriods {
-  readonly leaseDurationMs: number;
-  readonly renewDeadlineMs: number;
-  readonly retryPeriodMs: number;
-}
+type ElectionPeriods = Required<Pick<LeaderElectorOptions, "leaseDurationMs" | "renewDeadlineMs" | "retryPeriodMs">>;
 
 /** client-go's factor. It keeps candidates that started together from retrying together. */
 const JITTER = 1.2;
@@ -70,7 +66,7 @@ export class LeaderElector {
   readonly #status: Gauge;
   readonly #lock: LeaseLock;
   /** Time since the last successful renewal was sent. */
-  #sinceRenewal: Stopwatch | undefined;
+  #sinceRenewal: (() => number) | undefined;
   #started = false;
 
   /** Throws `BAD_ELECTION_PERIODS` or `BAD_IDENTITY`. */
@@ -202,7 +198,7 @@ export class LeaderElector {
 
   /** Logs errors and returns false, so that the caller tries again until its time is over. */
   async #try(call: (signal: AbortSignal) => Promise<boolean>, signal: AbortSignal): Promise<boolean> {
-    const sinceSent = new Stopwatch(this.#env.clock);
+    const sinceSent = startStopwatch(this.#env.clock);
     try {
       const succeeded = await this.#withTimeout(call, signal);
       if (succeeded) this.#sinceRenewal = sinceSent;
@@ -237,7 +233,7 @@ export class LeaderElector {
 
   /** Time until this process must stop writing. */
   #remainingMs(): number {
-    return this.#sinceRenewal ? this.#periods.renewDeadlineMs - this.#sinceRenewal.elapsedMs() : 0;
+    return this.#sinceRenewal ? this.#periods.renewDeadlineMs - this.#sinceRenewal() : 0;
   }
 }
 

@@ -1,25 +1,5 @@
 import { endsWithin, type Env } from "../../base/index.ts";
-import {
-  type CallOptions,
-  type DeleteCollectionOptions,
-  type DeleteOptions,
-  type Draft,
-  type KubeObject,
-  type ListOptions,
-  type ListPage,
-  type Live,
-  type LiveReader,
-  type ObjectMeta,
-  type ObjectRef,
-  type Patch,
-  type PatchOptions,
-  type Resource,
-  resources,
-  type WatchEvent,
-  type WatchOptions,
-  type WriteOptions,
-  type Writer,
-} from "../../kube/index.ts";
+import { type LiveReader, resources, type WriteOptions, type Writer } from "../../kube/index.ts";
 import { EventRecorder } from "../event-recorder.ts";
 import { type Lead, LeaderElector, type LeaderElectorOptions } from "./leader-elector.ts";
 
@@ -45,7 +25,7 @@ export class Leadership {
   /** Throws `BAD_ELECTION_PERIODS`. */
   constructor(options: LeaderElectorOptions, client: LiveReader & Writer, env: Env) {
     this.elector = new LeaderElector({ ...options, env });
-    this.client = new LeaderClient(client, this.elector);
+    this.client = leaderClient(client, this.elector);
     this.#recorder = new EventRecorder({ client, component: "leader-election", env });
     this.#env = env;
   }
@@ -85,66 +65,23 @@ export class Leadership {
  * Checks the lease before each write, when it is called and again when it is sent, which may be much later. Rejects with `NOT_LEADER` if
  * the lease is not held. Reads are always allowed.
  */
-class LeaderClient implements LiveReader, Writer {
-  readonly #client: LiveReader & Writer;
-  readonly #elector: LeaderElector;
-
-  constructor(client: LiveReader & Writer, elector: LeaderElector) {
-    this.#client = client;
-    this.#elector = elector;
-  }
-
-  list<T extends KubeObject>(resource: Resource<T>, options?: ListOptions): AsyncIterable<ListPage<T>> {
-    return this.#client.list(resource, options);
-  }
-
-  watch<T extends KubeObject>(resource: Resource<T>, options: WatchOptions): AsyncIterable<readonly WatchEvent<T>[]> {
-    return this.#client.watch(resource, options);
-  }
-
-  get<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, options?: CallOptions): Promise<Live<T>> {
-    return this.#client.get(resource, ref, options);
-  }
-
-  async create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>> {
-    return this.#client.create(resource, draft, this.#guarded(options));
-  }
-
-  async update<T extends KubeObject>(
-    resource: Resource<T>,
-    object: Live<T>,
-    options?: WriteOptions & { subresource?: "status" },
-  ): Promise<Live<T>> {
-    return this.#client.update(resource, object, this.#guarded(options));
-  }
-
-  async patch<T extends KubeObject>(
-    resource: Resource<T>,
-    ref: ObjectRef,
-    patch: Patch,
-    options?: PatchOptions,
-  ): Promise<Live<T>> {
-    return this.#client.patch(resource, ref, patch, this.#guarded(options));
-  }
-
-  async delete<T extends KubeObject>(
-    resource: Resource<T>,
-    ref: ObjectRef,
-    options?: DeleteOptions,
-  ): Promise<Live<T> | undefined> {
-    return this.#client.delete(resource, ref, this.#guarded(options));
-  }
-
-  async deleteCollection(resource: Resource, options: DeleteCollectionOptions): Promise<ObjectMeta[]> {
-    return this.#client.deleteCollection(resource, this.#guarded(options));
-  }
-
-  #guarded<O extends WriteOptions>(options?: O): WriteOptions & Partial<O> {
-    this.#elector.requireLeadership();
+function leaderClient(client: LiveReader & Writer, elector: LeaderElector): LiveReader & Writer {
+  const guarded = <O extends WriteOptions>(options?: O): WriteOptions & Partial<O> => {
+    elector.requireLeadership();
     const beforeSend = (): void => {
-      this.#elector.requireLeadership();
+      elector.requireLeadership();
       options?.beforeSend?.();
     };
     return { ...options, beforeSend } as WriteOptions & Partial<O>;
-  }
+  };
+  return {
+    list: (resource, options) => client.list(resource, options),
+    watch: (resource, options) => client.watch(resource, options),
+    get: (resource, ref, options) => client.get(resource, ref, options),
+    create: async (resource, draft, options) => client.create(resource, draft, guarded(options)),
+    update: async (resource, object, options) => client.update(resource, object, guarded(options)),
+    patch: async (resource, ref, patch, options) => client.patch(resource, ref, patch, guarded(options)),
+    delete: async (resource, ref, options) => client.delete(resource, ref, guarded(options)),
+    deleteCollection: async (resource, options) => client.deleteCollection(resource, guarded(options)),
+  };
 }

@@ -31,24 +31,26 @@ export interface LeaseLockOptions {
  */
 export class LeaseLock {
   readonly #options: LeaseLockOptions;
-  readonly #observed: ObservedLease;
+  #lease: DeepReadonly<Lease> | undefined;
+  #spec = "";
+  /** Monotonic time at which this process last saw `#spec` change. */
+  #changedAt = 0;
   #writes = 0;
   /** Version of the lease when `observe` found it without a holder; "" if there was no lease. Undefined once it has changed. */
   #freeVersion: string | undefined;
 
   constructor(options: LeaseLockOptions) {
     this.#options = options;
-    this.#observed = new ObservedLease(options.clock, options.leaseDurationMs);
   }
 
   /** The lease as it was last read. */
   get lease(): DeepReadonly<Lease> | undefined {
-    return this.#observed.lease;
+    return this.#lease;
   }
 
   /** The holder as it was last read; empty if there is none. */
   get holder(): string {
-    return this.#observed.holder;
+    return this.#lease?.spec?.holderIdentity ?? "";
   }
 
   /** After the first successful `take`: whether the lease had no holder between `observe` and this `take`. */
@@ -67,7 +69,7 @@ export class LeaseLock {
     const lease = await this.#read(signal);
     // Every holder changes the version, and the write below requires the version of this read.
     if (versionOf(lease) !== this.#freeVersion) this.#freeVersion = undefined;
-    if (!this.#isHolder() && !this.#observed.isFree()) return false;
+    if (!this.#isHolder() && !this.#isFree()) return false;
     try {
       if (lease) await this.#write(this.#isHolder() ? this.#renewal() : this.#acquisition(), signal);
       else await this.#create(signal);
@@ -107,18 +109,36 @@ export class LeaseLock {
   }
 
   #isHolder(): boolean {
-    return this.#observed.holder === this.#options.identity;
+    return this.holder === this.#options.identity;
+  }
+
+  /** Whether there is no holder, or the holder has not renewed the lease for its duration. Uses only the monotonic clock. */
+  #isFree(): boolean {
+    if (this.holder === "") return true;
+    const { clock, leaseDurationMs } = this.#options;
+    const { leaseDurationSeconds } = this.#lease?.spec ?? {};
+    const durationMs = leaseDurationSeconds === undefined ? leaseDurationMs : leaseDurationSeconds * 1_000;
+    return clock.monotonic() - this.#changedAt > durationMs;
+  }
+
+  /** As in client-go, only a new spec counts as a renewal. A new label does not. */
+  #remember(lease: DeepReadonly<Lease>, spec: string = JSON.stringify(lease.spec ?? {})): void {
+    this.#lease = lease;
+    if (spec === this.#spec) return;
+    this.#spec = spec;
+    this.#changedAt = this.#options.clock.monotonic();
   }
 
   async #read(signal: AbortSignal): Promise<DeepReadonly<Lease> | undefined> {
     try {
       const lease = await this.#options.client.get(resources.leases, this.#options.lease, { signal });
       validateLease(lease);
-      this.#observed.update(lease);
+      this.#remember(lease);
       return lease;
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      this.#observed.notFound();
+      // Keeps a deleted lease: its holder may not know yet that it was deleted, and continues until its renew deadline.
+      if (this.#lease) this.#remember(this.#lease, "not found");
       return undefined;
     }
   }
@@ -127,13 +147,13 @@ export class LeaseLock {
     const { client, lease } = this.#options;
     const { namespace, name } = lease;
     const draft = { metadata: { name, ...(namespace && { namespace }) }, spec: this.#acquisition(0) };
-    this.#observed.update(await client.create(resources.leases, draft, { signal }));
+    this.#remember(await client.create(resources.leases, draft, { signal }));
   }
 
   async #write(spec: LeaseSpec, signal: AbortSignal): Promise<void> {
     const { client, lease } = this.#options;
-    const options = { signal, resourceVersion: this.#observed.version };
-    this.#observed.update(await client.patch(resources.leases, lease, { type: "merge", body: { spec } }, options));
+    const options = { signal, resourceVersion: versionOf(this.#lease) };
+    this.#remember(await client.patch(resources.leases, lease, { type: "merge", body: { spec } }, options));
   }
 
   #renewal(time: string = this.#now()): LeaseSpec {
@@ -141,7 +161,7 @@ export class LeaseLock {
     return { holderIdentity: identity, leaseDurationSeconds: Math.ceil(leaseDurationMs / 1_000), renewTime: time };
   }
 
-  #acquisition(leaseTransitions: number = this.#observed.transitions + 1): LeaseSpec {
+  #acquisition(leaseTransitions: number = (this.#lease?.spec?.leaseTransitions ?? 0) + 1): LeaseSpec {
     const time = this.#now();
     return { ...this.#renewal(time), acquireTime: time, leaseTransitions };
   }
@@ -160,62 +180,6 @@ export class LeaseLock {
     this.#writes += 1;
     const time = new Date(this.#options.clock.now()).toISOString();
     return time.replace("Z", `${String(this.#writes % 1_000).padStart(3, "0")}Z`);
-  }
-}
-
-/** The lease as this process has read it, and when it last changed. */
-class ObservedLease {
-  readonly #clock: Clock;
-  /** For a lease without a duration. */
-  readonly #defaultDurationMs: number;
-  #lease: DeepReadonly<Lease> | undefined;
-  #spec = "";
-  #changedAt = 0;
-
-  constructor(clock: Clock, defaultDurationMs: number) {
-    this.#clock = clock;
-    this.#defaultDurationMs = defaultDurationMs;
-  }
-
-  get lease(): DeepReadonly<Lease> | undefined {
-    return this.#lease;
-  }
-
-  get holder(): string {
-    return this.#lease?.spec?.holderIdentity ?? "";
-  }
-
-  get version(): string {
-    return versionOf(this.#lease);
-  }
-
-  get transitions(): number {
-    return this.#lease?.spec?.leaseTransitions ?? 0;
-  }
-
-  /** As in client-go, only a new spec counts as a renewal. A new label does not. */
-  update(lease: DeepReadonly<Lease>): void {
-    this.#lease = lease;
-    this.#setSpec(JSON.stringify(lease.spec ?? {}));
-  }
-
-  /** Keeps a deleted lease: its holder may not know yet that it was deleted, and continues until its renew deadline. */
-  notFound(): void {
-    if (this.#lease) this.#setSpec("not found");
-  }
-
-  /** Whether there is no holder, or the holder has not renewed the lease for its duration. Uses only the monotonic clock. */
-  isFree(): boolean {
-    if (this.holder === "") return true;
-    const { leaseDurationSeconds } = this.#lease?.spec ?? {};
-    const durationMs = leaseDurationSeconds === undefined ? this.#defaultDurationMs : leaseDurationSeconds * 1_000;
-    return this.#clock.monotonic() - this.#changedAt > durationMs;
-  }
-
-  #setSpec(spec: string): void {
-    if (spec === this.#spec) return;
-    this.#spec = spec;
-    this.#changedAt = this.#clock.monotonic();
   }
 }
 
@@ -240,21 +204,11 @@ function validateLease(lease: DeepReadonly<Lease>): void {
 }
 
 /**
- * Measures elapsed time with the wall clock and the monotonic clock, and returns the longer time. The monotonic clock stops while a
- * machine is suspended, and the wall clock can be set back.
+ * Returns a function that measures the milliseconds since this call with the wall clock and the monotonic clock, and returns the longer
+ * time. The monotonic clock stops while a machine is suspended, and the wall clock can be set back.
  */
-export class Stopwatch {
-  readonly #clock: Clock;
-  readonly #wall: number;
-  readonly #monotonic: number;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#wall = clock.now();
-    this.#monotonic = clock.monotonic();
-  }
-
-  elapsedMs(): number {
-    return Math.max(this.#clock.now() - this.#wall, this.#clock.monotonic() - this.#monotonic);
-  }
+export function startStopwatch(clock: Clock): () => number {
+  const wall = clock.now();
+  const monotonic = clock.monotonic();
+  return () => Math.max(clock.now() - wall, clock.monotonic() - monotonic);
 }
