@@ -17,30 +17,14 @@ import {
 } from "../kube/index.ts";
 import type { Source, SourceOptions } from "./api.ts";
 
-/** The part of an informer that controllers use. Several controllers can share one. */
-export type SharedCache<T extends KubeObject = KubeObject> = Pick<
-  Informer<T>,
-  | "addHandler"
-  | "hasSynced"
-  | "isDelivering"
-  | "lastStoreSyncResourceVersion"
-  | "lister"
-  | "onRewind"
-  | "readVersion"
-  | "relist"
-  | "when"
-  | "whenAtVersion"
-  | "whenSelectorRejected"
-  | "whenSynced"
->;
-
 /** One resource type that a controller caches. */
 export interface CachedResource {
   readonly resource: Resource;
   readonly scope: Scope;
   /** `batch/jobs`, or `/pods` for the core group. */
   readonly groupResource: string;
-  readonly cache: SharedCache;
+  /** Several controllers can share it. */
+  readonly cache: Informer;
   readonly matchesSelector: LabelMatcher;
 }
 
@@ -77,7 +61,7 @@ export class ControllerCaches {
   constructor(
     controller: string,
     sources: Iterable<Pick<CachedResource, "resource" | "scope">>,
-    cacheOf: (resource: Resource, scope: Scope) => SharedCache,
+    cacheOf: (resource: Resource, scope: Scope) => Informer,
   ) {
     this.#controller = controller;
     for (const { resource, scope } of sources) {
@@ -148,7 +132,7 @@ export class ControllerCaches {
     );
   }
 
-  #add(resource: Resource, scope: Scope, cache: SharedCache): void {
+  #add(resource: Resource, scope: Scope, cache: Informer): void {
     const groupResource = groupResourceOf(resource);
     const matchesSelector = parseLabelSelector(scope.labelSelector ?? "");
     this.#byGroupResource.set(groupResource, { resource, scope, groupResource, cache, matchesSelector });

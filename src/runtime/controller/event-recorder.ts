@@ -10,6 +10,7 @@ import {
 } from "../base/index.ts";
 import {
   type DeepReadonly,
+  type Draft,
   type KubeObject,
   type Resource,
   isAlreadyExists,
@@ -154,7 +155,7 @@ export class EventRecorder {
     return true;
   }
 
-  #draftOf({ ref, involvedObject, type, reason, message, firstAt, lastAt, count }: CountedEvent): EventDraft {
+  #draftOf({ ref, involvedObject, type, reason, message, firstAt, lastAt, count }: CountedEvent): Draft {
     return {
       metadata: ref,
       involvedObject,
@@ -168,11 +169,6 @@ export class EventRecorder {
       reportingComponent: this.#component,
     };
   }
-}
-
-interface EventDraft {
-  metadata: { name: string; namespace: string };
-  [field: string]: unknown;
 }
 
 /** metav1.Time has no fractions of a second. */

@@ -125,15 +125,8 @@ export const recoveredTriggers: MetricDefinition<"controller" | "trigger"> = {
 };
 
 /** `changed`: the reconcile has written something. `skipped`: a cache was stale. */
-export type ReconcileOutcome = "changed" | "unchanged" | "skipped" | "error" | "terminal_error";
-
-export const reconcileOutcomes: readonly ReconcileOutcome[] = [
-  "changed",
-  "unchanged",
-  "skipped",
-  "error",
-  "terminal_error",
-];
+export const reconcileOutcomes = ["changed", "unchanged", "skipped", "error", "terminal_error"] as const;
+export type ReconcileOutcome = (typeof reconcileOutcomes)[number];
 
 export const reconcilesTotal: MetricDefinition<"controller" | "result"> = {
   name: "stalewatch_reconciles_total",
@@ -160,7 +153,8 @@ export const eventsTotal: MetricDefinition<"controller" | "result"> = {
  * Result of a requeue. `fired`: it triggered a reconcile when it was due. `superseded`: another event came first. `dropped`: the
  * controller stopped first.
  */
-export type RequeueOutcome = "fired" | "superseded" | "dropped";
+export const requeueOutcomes = ["fired", "superseded", "dropped"] as const;
+export type RequeueOutcome = (typeof requeueOutcomes)[number];
 
 const intervalLabels = { ...controllerLabel, interval: "open" } as const;
 
@@ -168,7 +162,7 @@ export const requeuesTotal: MetricDefinition<"controller" | "interval" | "outcom
   name: "requeues_total",
   type: "counter",
   help: "Total requeues by result: fired on time, superseded by an earlier event, or dropped at shutdown.",
-  labels: { ...intervalLabels, outcome: ["fired", "superseded", "dropped"] },
+  labels: { ...intervalLabels, outcome: requeueOutcomes },
   stability: "BETA",
 };
 

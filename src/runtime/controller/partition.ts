@@ -1,8 +1,8 @@
 import type { SpanContext } from "../base/index.ts";
-import type { HandlerRegistration } from "../cache/index.ts";
+import type { HandlerRegistration, Informer } from "../cache/index.ts";
 import type { KubeObject, Resource, Scope } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
-import { ControllerCaches, isSharedSource, type SharedCache, sourceOptions } from "./caches.ts";
+import { ControllerCaches, isSharedSource, sourceOptions } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import { ConsistencyGate } from "./consistency/gate.ts";
 import { EventSources } from "./event-sources.ts";
@@ -18,7 +18,7 @@ export interface PartitionOptions extends Omit<ReconcileRunnerOptions, "caches" 
   readonly queue: PriorityQueue;
   readonly waitsForOwnWrites: boolean;
   readonly syncPeriodMs: number;
-  readonly cacheOf: (resource: Resource, scope: Scope) => SharedCache;
+  readonly cacheOf: (resource: Resource, scope: Scope) => Informer;
   readonly enqueue: (key: string, type: TriggerType, span?: SpanContext) => void;
   readonly sourcesOf: (key: string) => EventSources | undefined;
 }

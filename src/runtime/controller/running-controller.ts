@@ -1,4 +1,5 @@
 import { type Env, errorFields, formatDuration, type SpanContext } from "../base/index.ts";
+import type { Informer } from "../cache/index.ts";
 import {
   isConflict,
   type KubeObject,
@@ -10,7 +11,7 @@ import {
   type Writer,
 } from "../kube/index.ts";
 import type { ControllerOptions } from "./api.ts";
-import { type CachedResource, resourceOf, type SharedCache } from "./caches.ts";
+import { type CachedResource, resourceOf } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import type { PassOutcome } from "./deprecated.ts";
 import { EventRecorder } from "./event-recorder.ts";
@@ -29,7 +30,7 @@ import { type IntervalAccount, RequeueTracker } from "./requeue/tracker.ts";
 export interface ControllerHost {
   readonly client: LiveReader & Writer;
   /** Returns the shared cache of a resource type and scope. */
-  cacheOf(resource: Resource, scope: Scope): SharedCache;
+  cacheOf(resource: Resource, scope: Scope): Informer;
   /** Whether controllers of this kind wait until the caches contain their own writes. */
   waitsForOwnWrites(kind: string): boolean;
   /** Time between resyncs, and between sweeps, in milliseconds; 0 disables them. */
@@ -46,7 +47,6 @@ export interface RunningControllerOptions {
   readonly concurrency: number;
   readonly timeoutMs: number | undefined;
   readonly rateLimiter: RateLimiter;
-  readonly host: ControllerHost;
 }
 
 /** State of a controller at one moment. */
@@ -116,7 +116,10 @@ export class RunningController {
   #startedAt: number | undefined;
   #hasIgnoredKey = false;
 
-  constructor({ name, options, intervals, concurrency, timeoutMs, rateLimiter, host }: RunningControllerOptions) {
+  constructor(
+    { name, options, intervals, concurrency, timeoutMs, rateLimiter }: RunningControllerOptions,
+    host: ControllerHost,
+  ) {
     const { env, client, writeSpans } = host;
     const resource = resourceOf(options.for);
     this.everyReplica = options.everyReplica === true;

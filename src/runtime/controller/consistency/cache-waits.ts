@@ -34,19 +34,16 @@ interface WaitingKey {
   readonly waits: Map<string, Wait>;
 }
 
-export interface CacheWaitsOptions {
-  clock: Clock;
-  /** Called when all caches of a key have caught up, with the span of the first skipped reconcile. */
-  onCaughtUp: (key: string, skipped: SpanContext | undefined) => void;
-}
+/** Called when all caches of a key have caught up, with the span of the first skipped reconcile. */
+export type CaughtUpListener = (key: string, skipped: SpanContext | undefined) => void;
 
 /** Keys whose reconcile was skipped, and the caches that they wait for. A second skip continues the first wait. */
 export class CacheWaits {
   readonly #clock: Clock;
-  readonly #onCaughtUp: CacheWaitsOptions["onCaughtUp"];
+  readonly #onCaughtUp: CaughtUpListener;
   readonly #keys: Map<string, WaitingKey> = new Map();
 
-  constructor({ clock, onCaughtUp }: CacheWaitsOptions) {
+  constructor(clock: Clock, onCaughtUp: CaughtUpListener) {
     this.#clock = clock;
     this.#onCaughtUp = onCaughtUp;
   }

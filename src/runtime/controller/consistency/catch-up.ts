@@ -1,6 +1,7 @@
 import { type Env, getOrCreate, isAbort, messageOf, sleep } from "../../base/index.ts";
+import type { Informer } from "../../cache/index.ts";
 import { resourceName } from "../../kube/index.ts";
-import type { CachedResource, SharedCache } from "../caches.ts";
+import type { CachedResource } from "../caches.ts";
 import { LagRequeue } from "../requeue/intervals.ts";
 
 /** A cache of an active type receives an event sooner. */
@@ -17,7 +18,7 @@ export type CatchUp = (caches: Iterable<CachedResource>) => Promise<unknown>;
  */
 export function createCatchUp(env: Env, signal: AbortSignal): CatchUp {
   // Controllers share caches.
-  const started = new Map<SharedCache, Promise<void>>();
+  const started = new Map<Informer, Promise<void>>();
   const once = (cached: CachedResource): Promise<void> =>
     getOrCreate(started, cached.cache, () => catchUpOne(cached, env, signal));
   return (caches) => Promise.all([...caches].map(once));

@@ -10,7 +10,7 @@ import {
 } from "../../kube/index.ts";
 import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
-import { CacheWaits, type Skip, type StaleCache } from "./cache-waits.ts";
+import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
 import { ConsistencyStore, type OwnerKey, PendingDeletes, UnconfirmedWrites } from "./own-writes.ts";
 
 /** A bookmark arrives about once a minute. A cache that takes longer to catch up may have lost an event. */
@@ -21,8 +21,7 @@ export interface ConsistencyGateOptions {
   caches: ControllerCaches;
   /** Value of the feature gate. If false, every key is ready. */
   enabled: boolean;
-  /** Called when the caches of a skipped key have caught up, with the span of the first skipped reconcile. */
-  onCaughtUp: (key: string, skipped: SpanContext | undefined) => void;
+  onCaughtUp: CaughtUpListener;
   env: Env;
 }
 
@@ -56,7 +55,7 @@ export class ConsistencyGate {
     this.#writes = new ConsistencyStore({
       stores: new Map([...caches].map(({ groupResource, cache }) => [groupResource, cache])),
     });
-    this.#waits = new CacheWaits({ clock: env.clock, onCaughtUp });
+    this.#waits = new CacheWaits(env.clock, onCaughtUp);
     const skips = env.meter.counter(staleSyncSkips);
     const waits = env.meter.histogram(staleSyncWait);
     for (const cached of caches) {

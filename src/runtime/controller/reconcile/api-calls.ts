@@ -13,7 +13,7 @@ import {
   type WatchEvent,
   type WatchOptions,
 } from "../../kube/index.ts";
-import { objectAttributes } from "./tracing.ts";
+import { objectAttributes, versionKey } from "./tracing.ts";
 
 /** Shared state of the API calls of one reconcile: its signal, its span, and the versions that it has seen. */
 export class ReconcileCalls {
@@ -50,11 +50,11 @@ export class ReconcileCalls {
 
   /** Remembers a version. A response with a known version means that a write changed nothing. */
   saw(resource: Resource, version: string | undefined): void {
-    if (version) (this.#seen ??= new Set()).add(`${resource.group}/${resource.resource}@${version}`);
+    if (version) (this.#seen ??= new Set()).add(versionKey(resource, version));
   }
 
   hasSeen(resource: Resource, version: string): boolean {
-    return this.#seen?.has(`${resource.group}/${resource.resource}@${version}`) ?? false;
+    return this.#seen?.has(versionKey(resource, version)) ?? false;
   }
 
   /** Makes the call end with the reconcile's signal, too. */

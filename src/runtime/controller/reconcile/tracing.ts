@@ -1,4 +1,11 @@
-import { type Attributes, BoundedMap, type Span, type SpanContext, type Tracer } from "../../base/index.ts";
+import {
+  type Attributes,
+  BoundedMap,
+  getOrCreate,
+  type Span,
+  type SpanContext,
+  type Tracer,
+} from "../../base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -7,6 +14,7 @@ import {
   type Resource,
   resourceName,
 } from "../../kube/index.ts";
+import { groupResourceOf } from "../caches.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
 import type { QueueEntry } from "../queue/triggers.ts";
 import type { ReconcileCompletion } from "./completion.ts";
@@ -151,10 +159,8 @@ export class WriteSpans {
   readonly #inFlight: Map<string, Set<Promise<void>>> = new Map();
 
   /** Call this before a write. Call the returned function after the response, and after `wrote`. */
-  sending({ group, resource }: Resource): () => void {
-    const groupResource = `${group}/${resource}`;
-    const inFlight = this.#inFlight.get(groupResource) ?? new Set();
-    this.#inFlight.set(groupResource, inFlight);
+  sending(resource: Resource): () => void {
+    const inFlight = getOrCreate(this.#inFlight, groupResourceOf(resource), () => new Set());
     const { promise, resolve } = Promise.withResolvers<void>();
     inFlight.add(promise);
     return () => {
@@ -173,13 +179,13 @@ export class WriteSpans {
   }
 
   /** Resolves when all current writes to this resource type have a response. Undefined if there are none. */
-  responses({ group, resource }: Resource): Promise<unknown> | undefined {
-    const inFlight = this.#inFlight.get(`${group}/${resource}`);
+  responses(resource: Resource): Promise<unknown> | undefined {
+    const inFlight = this.#inFlight.get(groupResourceOf(resource));
     return inFlight && inFlight.size > 0 ? Promise.all(inFlight) : undefined;
   }
 }
 
-function versionKey({ group, resource }: Resource, version: string): string {
+export function versionKey({ group, resource }: Resource, version: string): string {
   return `${group}/${resource}@${version}`;
 }
 

@@ -1,9 +1,10 @@
-import type { Counter, Histogram, Meter } from "../../base/index.ts";
+import { type Counter, type Histogram, type Meter, recordOf } from "../../base/index.ts";
 import {
   requeueDelaySeconds,
   requeueIntervalSeconds,
   requeueLatenessSeconds,
   type RequeueOutcome,
+  requeueOutcomes,
   requeuesTotal,
 } from "../metrics.ts";
 import type { DelayedAdd } from "../queue/triggers.ts";
@@ -112,11 +113,7 @@ export class RequeueTracker {
     return {
       delaySeconds: this.#meter.histogram(requeueDelaySeconds).labels(labels),
       latenessSeconds: this.#meter.histogram(requeueLatenessSeconds).labels(labels),
-      outcomes: {
-        fired: requeues.labels({ ...labels, outcome: "fired" }),
-        superseded: requeues.labels({ ...labels, outcome: "superseded" }),
-        dropped: requeues.labels({ ...labels, outcome: "dropped" }),
-      },
+      outcomes: recordOf(requeueOutcomes, (outcome) => requeues.labels({ ...labels, outcome })),
     };
   }
 
