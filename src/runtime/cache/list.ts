@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../base/index.ts";
+import type { Clock, Env, Timer } from "../base/index.ts";
 import {
   ApiError,
   type DeepReadonly,
@@ -22,7 +22,7 @@ export interface ListSource<T extends KubeObject> {
   readonly scope: Scope;
   readonly validator: ObjectValidator<T>;
   readonly store: Store<T>;
-  readonly clock: Clock;
+  readonly env: Env;
 }
 
 export interface CompleteList<T extends KubeObject> {
@@ -56,10 +56,10 @@ export async function listByWatch<T extends KubeObject>(
   open: (signal: AbortSignal) => AsyncIterable<readonly WatchEvent<T>[]>,
   signal: AbortSignal,
 ): Promise<CompleteList<T>> {
-  const { resource, clock } = source;
+  const { resource, env } = source;
   const draft = source.store.draft();
   const idle = new AbortController();
-  const timer = new IdleTimer(clock, MAX_IDLE_MS, () => idle.abort(idleTimeout(resource)));
+  const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => idle.abort(idleTimeout(resource)));
   const stream = open(AbortSignal.any([signal, idle.signal]))[Symbol.asyncIterator]();
   try {
     for (;;) {

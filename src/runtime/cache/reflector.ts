@@ -1,36 +1,19 @@
-import { type BackoffOptions, type Env, messageOf } from "../base/index.ts";
-import {
-  ApiError,
-  compareVersions,
-  isTooManyRequests,
-  type KubeObject,
-  type ListerWatcher,
-  type Resource,
-  type Scope,
-  type WatchEvent,
-} from "../kube/index.ts";
+import { type BackoffOptions, messageOf } from "../base/index.ts";
+import { ApiError, compareVersions, isTooManyRequests, type KubeObject, type WatchEvent } from "../kube/index.ts";
 import type { InformerState, RelistRequest } from "./api.ts";
 import type { Delta, DeltaQueue } from "./delta-queue.ts";
 import { type CompleteList, IdleTimer, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
 import { type CacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
-import type { ObjectValidator } from "./object-validator.ts";
 import { requestedDelay, Retries } from "./retries.ts";
-import type { Store } from "./store.ts";
 import { WatchLog } from "./watch-log.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
 /** The API server sends about one bookmark per minute. After three missing ones, the connection is considered dead. */
 const MAX_IDLE_MS = 200_000;
 
-export interface ReflectorOptions<T extends KubeObject> {
-  readonly client: ListerWatcher;
-  readonly resource: Resource<T>;
-  readonly scope: Scope;
-  readonly env: Env;
+export interface ReflectorOptions<T extends KubeObject> extends ListSource<T> {
   readonly backoff: Partial<BackoffOptions>;
-  readonly validator: ObjectValidator<T>;
   readonly counters: CacheCounters;
-  readonly store: Store<T>;
   readonly deltas: DeltaQueue<T>;
 }
 
@@ -92,7 +75,6 @@ interface Progress {
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly #options: ReflectorOptions<T>;
-  readonly #source: ListSource<T>;
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
   readonly #log: WatchLog;
@@ -113,7 +95,6 @@ export class Reflector<T extends KubeObject> {
   constructor(options: ReflectorOptions<T>) {
     const { env } = options;
     this.#options = options;
-    this.#source = { ...options, clock: env.clock };
     this.#retries = new Retries(options);
     this.#restarts = new WatchRestarts(this.#retries, env);
     this.#log = WatchLog.of(options.client, env);
@@ -161,7 +142,7 @@ export class Reflector<T extends KubeObject> {
 
   /** Returns the current resourceVersion on the API server. */
   readVersion(signal: AbortSignal): Promise<string> {
-    return readVersion(this.#source, signal);
+    return readVersion(this.#options, signal);
   }
 
   /** Does the work of a state, and returns the next one. */
@@ -188,7 +169,7 @@ export class Reflector<T extends KubeObject> {
   async #list(state: Listing): Promise<State<T>> {
     this.#request = undefined;
     const list =
-      (await this.#listByWatch()) ?? (await listPages(this.#source, this.#attempt.signal, () => this.#succeeded()));
+      (await this.#listByWatch()) ?? (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded()));
     await this.#replace(list, state);
     return { name: "watching", version: list.version, stream: list.watch };
   }
@@ -198,7 +179,7 @@ export class Reflector<T extends KubeObject> {
     if (!this.#supportsWatchList) return undefined;
     const { signal } = this.#attempt;
     try {
-      return await listByWatch(this.#source, (limited) => this.#openWatch("", limited), signal);
+      return await listByWatch(this.#options, (limited) => this.#openWatch("", limited), signal);
     } catch (thrown) {
       if (signal.aborted || isTooManyRequests(thrown) || requestedDelay(thrown) > 0) throw thrown;
       this.#countListFailure(thrown);
