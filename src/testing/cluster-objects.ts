@@ -1,7 +1,13 @@
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef, refOf } from "../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
-import type { ResourceRef, ResourceRegistry, ServedResource, StoredObject } from "./storage/served-resource.ts";
+import {
+  NAMESPACES,
+  type ResourceRef,
+  type ResourceRegistry,
+  type ServedResource,
+  type StoredObject,
+} from "./storage/served-resource.ts";
 import type { ChangeType, Store } from "./storage/store.ts";
 import { copyJson, type Fields, mergePatch } from "./storage/values.ts";
 
@@ -71,9 +77,7 @@ export class ClusterObjects {
 
   /** Sorted by key. */
   list<T extends KubeObject>(resource: TypedResourceRef<T>, namespace?: string): T[] {
-    const all = this.#store.table(this.#kinds.require(resource)).sorted();
-    const wanted = namespace === undefined ? all : all.filter(({ metadata }) => metadata.namespace === namespace);
-    return wanted.map((object) => copyOf(object) as T);
+    return this.where(resource, ({ metadata }) => namespace === undefined || metadata.namespace === namespace);
   }
 
   /** Returns matching objects, sorted by key. `matches` receives the stored objects and must not keep or change them. */
@@ -111,7 +115,7 @@ export class ClusterObjects {
   }
 
   #ensureNamespace(name: string): void {
-    const namespaces = this.#kinds.require({ group: "", resource: "namespaces" });
+    const namespaces = this.#kinds.require(NAMESPACES);
     if (!this.#store.table(namespaces).get(name)) {
       this.#writer.create(namespaces, undefined, { metadata: { name } }, TRUSTED);
     }

@@ -20,12 +20,12 @@ import { builtInResources } from "./resources/built-in.ts";
 import { cleanNamespaces, collectGarbage } from "./storage/garbage-collector.ts";
 import { ObjectDeleter } from "./storage/object-deleter.ts";
 import { ObjectWriter } from "./storage/object-writer.ts";
-import { type ResourceRef, ResourceRegistry, type ResourceDefinition } from "./storage/served-resource.ts";
+import { NAMESPACES, type ResourceRef, ResourceRegistry, type ResourceDefinition } from "./storage/served-resource.ts";
 import { type ChangeType, Store } from "./storage/store.ts";
 import { HttpListener, kubeconfigFor } from "./transport/http-listener.ts";
 import { InProcessTransport } from "./transport/in-process-transport.ts";
 import { Replica } from "./watching/replica.ts";
-import { WatchFaults, OpenWatches, WatchStream } from "./watching/watch-stream.ts";
+import { OpenWatches } from "./watching/watch-stream.ts";
 
 export interface ClusterOptions extends StateOptions {
   /** Defaults to a new VirtualClock or, with `http`, to the system clock. */
@@ -52,7 +52,9 @@ export interface Commit {
  */
 export class EmbeddedCluster implements AsyncDisposable {
   readonly clock: Clock;
-  readonly #parts: ServerParts;
+  readonly #backend: Backend;
+  readonly #faults: FaultControl;
+  readonly #objects: ClusterObjects;
   readonly #activity: Activity;
   readonly #transports: Set<Transport> = new Set();
   readonly #listeners: HttpListener[] = [];
@@ -63,7 +65,9 @@ export class EmbeddedCluster implements AsyncDisposable {
     const activity = new Activity(clock);
     this.clock = clock;
     this.#activity = activity;
-    this.#parts = assembleServer(clock, activity, options);
+    this.#backend = createBackend(clock, activity, options);
+    this.#faults = new FaultControl(this.#backend);
+    this.#objects = new ClusterObjects(this.#backend);
     if (clock instanceof VirtualClock) this.#stopProbe = clock.addBusyProbe(() => activity.hasBusyReaders);
     for (const name of ["default", "kube-node-lease", "kube-public", "kube-system"]) {
       this.objects.create(NAMESPACES, { metadata: { name } });
@@ -86,16 +90,16 @@ export class EmbeddedCluster implements AsyncDisposable {
 
   /** Direct access to the stored objects. */
   get objects(): ClusterObjects {
-    return this.#parts.objects;
+    return this.#objects;
   }
 
   get faults(): FaultControl {
-    return this.#parts.faults;
+    return this.#faults;
   }
 
   /** The API servers. You can change the `lagMs` of each at any time. */
   get replicas(): readonly Replica[] {
-    return this.#parts.replicas;
+    return this.#backend.replicas;
   }
 
   /** `http://127.0.0.1:PORT` of the first API server. Undefined without `http`. */
@@ -141,7 +145,7 @@ export class EmbeddedCluster implements AsyncDisposable {
 
   /** Serves a custom resource type from now on. */
   register(definition: ResourceDefinition): void {
-    this.#parts.backend.resources.register(definition);
+    this.#backend.resources.register(definition);
   }
 
   /**
@@ -149,38 +153,35 @@ export class EmbeddedCluster implements AsyncDisposable {
    * again.
    */
   forbid(denial: Denial): () => void {
-    return this.#parts.backend.access.forbid(denial);
+    return this.#backend.access.forbid(denial);
   }
 
   /** The resourceVersion of the latest write to any resource type. */
   currentVersion(): string {
-    const { store } = this.#parts.backend;
+    const { store } = this.#backend;
     return store.scale.text(store.revision);
   }
 
   /** Deletes the history, as etcd compaction does: watches and pages that start at an older version get 410. */
   compact(): void {
-    const { store } = this.#parts.backend;
+    const { store } = this.#backend;
     store.compact(store.revision);
   }
 
   /** Returns the writes to a resource type that are still in the history, oldest first. */
   commits(resource: ResourceRef): readonly Commit[] {
-    const { store, resources } = this.#parts.backend;
+    const { store, resources } = this.#backend;
     const served = resources.require(resource);
-    const commits: Commit[] = [];
-    for (const change of store.changesSince(store.compacted)) {
-      if (change.resource !== served) continue;
-      const { type, key, at } = change;
-      commits.push({ version: store.scale.text(change.revision), type, key, at });
-    }
-    return commits;
+    return store
+      .changesSince(store.compacted)
+      .filter((change) => change.resource === served)
+      .map(({ revision, type, key, at }) => ({ version: store.scale.text(revision), type, key, at }));
   }
 
   /** Returns the number of open watches, of one resource type or of all. */
   openWatches(resource?: ResourceRef): number {
-    const { hub, backend } = this.#parts;
-    return hub.of(resource && backend.resources.require(resource)).length;
+    const { watches, resources } = this.#backend;
+    return watches.of(resource && resources.require(resource)).length;
   }
 
   /**
@@ -194,7 +195,7 @@ export class EmbeddedCluster implements AsyncDisposable {
 
   /** Closes all streams and connections. */
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const stream of this.#parts.hub.of()) stream.disconnect();
+    for (const stream of this.#backend.watches.of()) stream.disconnect();
     await Promise.all([...this.#transports, ...this.#listeners].map((end) => end.close()));
     this.#stopProbe?.();
   }
@@ -202,14 +203,12 @@ export class EmbeddedCluster implements AsyncDisposable {
   #handle(request: ServerRequest): Promise<ServerResponse> {
     if (this.faults.isUnreachable) return Promise.reject(connectionRefused());
     return this.#activity.duringRequest(async () => {
-      const response = await handleRequest(this.#parts.backend, request);
+      const response = await handleRequest(this.#backend, request);
       if (this.faults.isUnreachable) throw connectionReset();
       return response;
     });
   }
 }
-
-const NAMESPACES: ResourceRef = { group: "", resource: "namespaces" };
 
 export interface StateOptions {
   /** Source of UIDs, generated names and timeouts. Defaults to a seeded generator, so that test runs repeat. */
@@ -228,31 +227,20 @@ export interface StateOptions {
   users?: Readonly<Record<string, string>>;
 }
 
-/** The connected parts of an embedded cluster. */
-export interface ServerParts {
-  readonly backend: Backend;
-  readonly hub: OpenWatches;
-  readonly faults: FaultControl;
-  readonly objects: ClusterObjects;
-  readonly replicas: readonly Replica[];
-}
-
-function assembleServer(clock: Clock, activity: Activity, options: StateOptions): ServerParts {
+function createBackend(clock: Clock, activity: Activity, options: StateOptions): Backend {
   const { historySize = 10_000, baseVersion = 0n, progressNotifyMs = 5_000 } = options;
   const random = options.random ?? seededRandom(1);
   const store = new Store({ clock, historySize, baseVersion });
   const resources = new ResourceRegistry(builtInResources);
   const writer = new ObjectWriter(store, { clock, random });
   const deleter = new ObjectDeleter(store, clock);
-  const hub = new OpenWatches();
+  const watches = new OpenWatches(store, clock);
   const replicas = Array.from({ length: options.replicas ?? 1 }, () => new Replica(store, clock, progressNotifyMs));
-  const watchFaults = new WatchFaults();
   const requestFaults = new RequestFaults(clock, (replica) => replicas.indexOf(replica));
   const storage = { clock, store, resources, writer, deleter };
 
   store.onChange((change) => {
-    if (watchFaults.consumeDrop(change.resource)) change.lost = true;
-    hub.dispatch(change);
+    watches.dispatch(change);
     activity.note();
   });
   if (options.garbageCollector ?? true) {
@@ -260,24 +248,14 @@ function assembleServer(clock: Clock, activity: Activity, options: StateOptions)
     cleanNamespaces(storage);
   }
 
-  const backend: Backend = {
+  return {
     ...storage,
     random,
     access: new AccessRules(),
-    faults: requestFaults,
+    replicas,
+    watches,
+    requestFaults,
     users: new Map(Object.entries(options.users ?? {})),
     noteActivity: () => activity.note(),
-    openWatch(setup) {
-      const stream = new WatchStream(setup, {
-        clock,
-        store,
-        faults: watchFaults.of(setup.resource),
-        onClose: (closed) => hub.delete(closed),
-      });
-      hub.add(stream);
-      return stream;
-    },
   };
-  const faults = new FaultControl({ store, resources, hub, watchFaults, requestFaults });
-  return { backend, hub, faults, objects: new ClusterObjects(storage), replicas };
 }

@@ -57,6 +57,10 @@ export function badRequest(message: string): StatusError {
   return new StatusError(400, "BadRequest", message);
 }
 
+export function namespaceMismatch(): StatusError {
+  return badRequest("the namespace of the provided object does not match the namespace sent on the request");
+}
+
 export function notFound(resource: ServedResource, name: string): StatusError {
   return new StatusError(404, "NotFound", `${resource.id} "${name}" not found`, detailsOf(resource, name));
 }
@@ -116,23 +120,18 @@ export function unsupportedMediaType(message: string): StatusError {
 }
 
 /** Has the code of a Node socket error, so that clients handle the in-process transport like a real one. */
-class ConnectionError extends Error {
-  readonly code: string;
-
-  constructor(code: string, message: string) {
-    super(message);
-    this.code = code;
-  }
+function connectionError(code: string, message: string): Error {
+  return Object.assign(new Error(message), { code });
 }
 
 export function connectionReset(): Error {
-  return new ConnectionError("ECONNRESET", "read ECONNRESET");
+  return connectionError("ECONNRESET", "read ECONNRESET");
 }
 
 export function connectionRefused(): Error {
-  return new ConnectionError("ECONNREFUSED", "connect ECONNREFUSED (embedded API server)");
+  return connectionError("ECONNREFUSED", "connect ECONNREFUSED (embedded API server)");
 }
 
 export function idleTimeout(waitedMs: number): Error {
-  return new ConnectionError("ETIMEDOUT", `no data received for ${waitedMs} ms`);
+  return connectionError("ETIMEDOUT", `no data received for ${waitedMs} ms`);
 }

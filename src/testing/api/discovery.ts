@@ -1,5 +1,6 @@
-import { type Field, type KubeObject, message, objectMetaShape, shape, type Shape } from "../../runtime/kube/index.ts";
+import type { Field, Shape } from "../../runtime/kube/index.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
+import { metadataOnlyShape } from "../wire/shapes.ts";
 import { SUBRESOURCES } from "./subresources.ts";
 
 /** The release whose behavior this server reproduces. */
@@ -148,7 +149,7 @@ function operations({ group, version, kind }: ServedResource): object {
 
 /** Describes the fields that this server knows. It stores all other fields unchanged. */
 function schemaOf({ group, version, kind, shape: known }: ServedResource): object {
-  const { properties } = objectSchema(known ?? metadataOnly);
+  const { properties } = objectSchema(known ?? metadataOnlyShape);
   return {
     type: "object",
     description: `${kind}, with the fields that the embedded API server knows. It also stores others.`,
@@ -161,8 +162,6 @@ function schemaOf({ group, version, kind, shape: known }: ServedResource): objec
     "x-kubernetes-group-version-kind": [{ group, version, kind }],
   };
 }
-
-const metadataOnly: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, objectMetaShape) });
 
 const SCALARS: Readonly<Record<Exclude<Field["type"], "message">, object>> = {
   string: { type: "string" },

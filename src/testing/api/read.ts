@@ -1,12 +1,12 @@
 import { parseJson } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
-import { badRequest, expired, notFound, type StatusError, tooLargeVersion } from "../errors.ts";
+import { badRequest, expired, notFound, tooLargeVersion } from "../errors.ts";
 import { fieldsOf } from "../resources/fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
-import type { Store } from "../storage/store.ts";
+import { countLeading, type Store } from "../storage/store.ts";
 import type { Replica } from "../watching/replica.ts";
 import type { WatchSetup, WatchStream } from "../watching/watch-stream.ts";
-import type { Codec, ListMeta } from "../wire/codec.ts";
+import type { ListMeta } from "../wire/codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { invalidListVersion, type ReadOptions, type Selection, invalidVersion } from "./read-options.ts";
 import type { Backend } from "./backend.ts";
@@ -60,7 +60,9 @@ export async function list(store: Store, replica: Replica, request: ListRequest)
   const all = store.read(resource, position.revision);
   const items: StoredObject[] = [];
   let remaining = 0;
-  for (let index = position.after === undefined ? 0 : indexAfter(all, position.after); index < all.length; index += 1) {
+  const { after } = position;
+  const start = after === undefined ? 0 : countLeading(all, ({ metadata }) => keyOf(metadata) <= after);
+  for (let index = start; index < all.length; index += 1) {
     const object = all[index] as StoredObject;
     if (namespace !== undefined && object.metadata.namespace !== namespace) continue;
     if (position.limit > 0 && items.length === position.limit) {
@@ -151,34 +153,15 @@ function decodeToken(token: string): { rv: string; start: string } {
   throw badRequest("invalid continue token: continue key is not valid");
 }
 
-/** Returns the index of the first object after `key`. */
-function indexAfter(all: readonly StoredObject[], key: string): number {
-  let low = 0;
-  let high = all.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (keyOf((all[middle] as StoredObject).metadata) <= key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Without timeoutSeconds, a watch lasts for 30 to 60 minutes (kube-apiserver --min-request-timeout). */
 const MIN_TIMEOUT_MS = 1_800_000;
 
-interface WatchRequest {
-  readonly resource: ServedResource;
-  readonly selection: Selection;
-  readonly options: ReadOptions;
-  readonly codec: Codec;
-}
-
-type WatchServices = Pick<Backend, "store" | "random" | "openWatch">;
+type WatchRequest = Pick<WatchSetup, "resource" | "selection" | "codec"> & { readonly options: ReadOptions };
 
 /** Opens a watch. Like kube-apiserver, reports errors that occur after validation as an ERROR event in the stream. */
-export async function watch(services: WatchServices, replica: Replica, request: WatchRequest): Promise<WatchStream> {
+export async function watch(backend: Backend, replica: Replica, request: WatchRequest): Promise<WatchStream> {
   const { resource, codec, selection, options } = request;
-  const { store, random } = services;
+  const { store, random, watches } = backend;
   const { resourceVersion: asked, allowWatchBookmarks: bookmarks, timeoutSeconds } = options;
   const wanted = asked === "" ? 0 : store.scale.revision(asked);
   if (wanted === undefined) throw invalidVersion(asked);
@@ -186,8 +169,8 @@ export async function watch(services: WatchServices, replica: Replica, request: 
   const setup: WatchSetup = { resource, codec, selection, replica, bookmarks, timeoutMs };
   const fromState =
     asked === "" || asked === "0" ? options.sendInitialEvents !== false : options.sendInitialEvents === true;
-  if (fromState) return fromPresentState(services, setup, options, wanted);
-  const stream = services.openWatch(setup);
+  if (fromState) return fromPresentState(backend, setup, options, wanted);
+  const stream = watches.open(setup);
   const start = asked === "" || asked === "0" ? replica.horizon : wanted;
   if (start < store.compacted) {
     stream.endWithError(expired(`too old resource version: ${asked} (${store.scale.text(store.compacted)})`).status);
@@ -196,22 +179,18 @@ export async function watch(services: WatchServices, replica: Replica, request: 
 }
 
 async function fromPresentState(
-  services: WatchServices,
+  backend: Backend,
   setup: WatchSetup,
   { resourceVersion: asked, sendInitialEvents = false }: ReadOptions,
   wanted: number,
 ): Promise<WatchStream> {
   const { resource, replica, bookmarks } = setup;
-  const { store } = services;
-  let failure: StatusError | undefined;
-  let read = 0;
-  if (asked === "") read = await consistentRevision(store, replica, resource);
-  else if (asked !== "0" && !(await replica.catchUp(wanted))) {
-    failure = tooLargeVersion(asked, store.scale.text(replica.horizon));
-  }
-  const stream = services.openWatch(setup);
-  if (failure) {
-    stream.endWithError(failure.status);
+  const { store, watches } = backend;
+  const read = asked === "" ? await consistentRevision(store, replica, resource) : 0;
+  const isTooLarge = asked !== "" && asked !== "0" && !(await replica.catchUp(wanted));
+  const stream = watches.open(setup);
+  if (isTooLarge) {
+    stream.endWithError(tooLargeVersion(asked, store.scale.text(replica.horizon)).status);
     return stream;
   }
   // If the replica lags too far behind for a consistent read, the store answers it.

@@ -29,11 +29,11 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
     resource = path && backend.resources.find(path.group, path.version, path.resource);
     if (!path || !resource) return await answerOther(backend, request, path, user);
     const target = { resource, path, verb: verbOf(request.method, resource, path) };
-    const faulted = await backend.faults.before(target, request.replica);
+    const faulted = await backend.requestFaults.before(target, request.replica);
     if (faulted) throw faulted;
     backend.access.check({ ...path, user, verb: target.verb });
     const response = answerSubresource(backend, request, target) ?? (await answer(backend, request, target));
-    backend.faults.after(target, request.replica);
+    backend.requestFaults.after(target, request.replica);
     return response;
   } catch (error) {
     if (error instanceof StatusError) return errorResponse(backend, error, request, resource);
@@ -98,8 +98,7 @@ async function answerOther(
 }
 
 function hasVersion(resources: ResourceRegistry, { group, version }: ApiPath): boolean {
-  for (const resource of resources.all()) if (resource.group === group && resource.version === version) return true;
-  return false;
+  return resources.all().some((resource) => resource.group === group && resource.version === version);
 }
 
 /** Throws 401 for an unknown token. */

@@ -1,9 +1,18 @@
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
-import { badRequest, conflict, detailsOf, invalid, invalidOptions, notFound, StatusError } from "../errors.ts";
+import {
+  badRequest,
+  conflict,
+  detailsOf,
+  invalid,
+  invalidOptions,
+  namespaceMismatch,
+  notFound,
+  StatusError,
+} from "../errors.ts";
 import { changedFields } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
-import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
+import { NAMESPACES, type ServedResource, type StoredObject } from "../storage/served-resource.ts";
 import { copyJson } from "../storage/values.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { deleteOptionsShape } from "../wire/shapes.ts";
@@ -112,9 +121,7 @@ function checkIdentity(ref: ObjectRef, name: string, namespace: string | undefin
   if (name !== ref.name) {
     throw badRequest(`the name of the object (${name}) does not match the name on the URL (${ref.name})`);
   }
-  if (namespace && namespace !== ref.namespace) {
-    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
-  }
+  if (namespace && namespace !== ref.namespace) throw namespaceMismatch();
 }
 
 /** Handles DELETE of one object. Returns the object if finalizers or a grace period keep it, otherwise a Status. */
@@ -170,7 +177,7 @@ function requireNamespace(
   name: string,
   draft: Record<string, unknown>,
 ): void {
-  const namespaces = resources.require({ group: "", resource: "namespaces" });
+  const namespaces = resources.require(NAMESPACES);
   const namespace = store.table(namespaces).get(name);
   if (!namespace) throw notFound(namespaces, name);
   if (!namespace.metadata.deletionTimestamp) return;

@@ -1,8 +1,8 @@
+import type { Backend } from "../api/backend.ts";
 import { expired, StatusError } from "../errors.ts";
-import type { ResourceRef, ResourceRegistry } from "../storage/served-resource.ts";
-import type { Store } from "../storage/store.ts";
-import type { DeliveryFaults, WatchFaults, OpenWatches } from "../watching/watch-stream.ts";
-import type { RequestFault, RequestFaults, RequestMatch } from "./request-faults.ts";
+import type { ResourceRef } from "../storage/served-resource.ts";
+import type { DeliveryFaults, WatchStream } from "../watching/watch-stream.ts";
+import type { RequestFault, RequestMatch } from "./request-faults.ts";
 
 export interface Failure {
   /** Defaults to all requests. */
@@ -30,13 +30,7 @@ const REASONS: Readonly<Record<number, string>> = {
   504: "Timeout",
 };
 
-interface FaultServices {
-  readonly store: Store;
-  readonly resources: ResourceRegistry;
-  readonly hub: OpenWatches;
-  readonly watchFaults: WatchFaults;
-  readonly requestFaults: RequestFaults;
-}
+type FaultServices = Pick<Backend, "store" | "resources" | "watches" | "requestFaults">;
 
 /** Injects faults while clients run. Faults of a resource type affect its watches on every replica. */
 export class FaultControl {
@@ -146,11 +140,11 @@ export class FaultControl {
   }
 
   #delivery(resource: ResourceRef): DeliveryFaults {
-    return this.#services.watchFaults.of(this.#services.resources.require(resource));
+    return this.#services.watches.faultsOf(this.#services.resources.require(resource));
   }
 
-  #streams(resource: ResourceRef | undefined): ReturnType<OpenWatches["of"]> {
-    const { hub, resources } = this.#services;
-    return hub.of(resource && resources.require(resource));
+  #streams(resource: ResourceRef | undefined): readonly WatchStream[] {
+    const { watches, resources } = this.#services;
+    return watches.of(resource && resources.require(resource));
   }
 }

@@ -83,19 +83,9 @@ export class RequestFaults {
   }
 }
 
-function fits(match: RequestMatch, { resource, path, verb }: Target, replica: number): boolean {
+function fits(match: RequestMatch, { path, verb }: Target, replica: number): boolean {
   const { verb: verbs, ...rest } = match;
   if (verbs !== undefined && !(Array.isArray(verbs) ? verbs.includes(verb) : verbs === verb)) return false;
-  const { namespace, name, subresource } = path;
-  const is: RequestMatchFields = {
-    group: resource.group,
-    resource: resource.plural,
-    namespace,
-    name,
-    subresource,
-    replica,
-  };
-  return Object.entries(rest).every(([field, value]) => is[field as keyof RequestMatchFields] === value);
+  const actual: Record<string, unknown> = { ...path, replica };
+  return Object.entries(rest).every(([field, value]) => actual[field] === value);
 }
-
-type RequestMatchFields = { [K in Exclude<keyof RequestMatch, "verb">]-?: RequestMatch[K] | undefined };

@@ -5,20 +5,12 @@ import {
   type StoredObject,
 } from "../storage/served-resource.ts";
 import { objectShapes } from "../wire/shapes.ts";
-import { defaults, fieldsOf, itemsOf, mapAt, textOf } from "./fields.ts";
+import { defaults, fieldsOf, itemsOf, mapAt, textAt } from "./fields.ts";
 import { cronJobRules, jobRules } from "./jobs.ts";
 import { podRules } from "./pods.ts";
 import { workloads } from "./workloads.ts";
 
-const path =
-  (...steps: string[]) =>
-  (object: StoredObject): string => {
-    let at: unknown = object;
-    for (const step of steps) at = fieldsOf(at)[step];
-    return typeof at === "boolean" ? String(at) : textOf(at);
-  };
-
-const involved = (field: string): ((event: StoredObject) => string) => path("involvedObject", field);
+const involved = (field: string): ((event: StoredObject) => string) => textAt("involvedObject", field);
 
 const eventRules: ResourceRules = {
   selectable: {
@@ -29,16 +21,16 @@ const eventRules: ResourceRules = {
     "involvedObject.apiVersion": involved("apiVersion"),
     "involvedObject.resourceVersion": involved("resourceVersion"),
     "involvedObject.fieldPath": involved("fieldPath"),
-    reason: path("reason"),
-    type: path("type"),
-    source: path("source", "component"),
-    reportingComponent: path("reportingComponent"),
+    reason: textAt("reason"),
+    type: textAt("type"),
+    source: textAt("source", "component"),
+    reportingComponent: textAt("reportingComponent"),
   },
   columns: [
-    { name: "Type", cell: path("type") },
-    { name: "Reason", cell: path("reason") },
+    { name: "Type", cell: textAt("type") },
+    { name: "Reason", cell: textAt("reason") },
     { name: "Object", cell: (event) => `${involved("kind")(event).toLowerCase()}/${involved("name")(event)}` },
-    { name: "Message", cell: path("message") },
+    { name: "Message", cell: textAt("message") },
   ],
 };
 
@@ -50,20 +42,20 @@ const namespaceRules: ResourceRules = {
     defaults(mapAt(namespace, "status"), { phase: "Active" });
   },
   terminating: (namespace) => ({ ...namespace, status: { ...fieldsOf(namespace["status"]), phase: "Terminating" } }),
-  selectable: { "status.phase": path("status", "phase"), name: path("metadata", "name") },
+  selectable: { "status.phase": textAt("status", "phase"), name: textAt("metadata", "name") },
   returnsDeleted: true,
-  columns: [{ name: "Status", cell: path("status", "phase") }],
+  columns: [{ name: "Status", cell: textAt("status", "phase") }],
 };
 
 const nodeRules: ResourceRules = {
   prepareCreate: (node) => defaults(node, { spec: {} }),
-  selectable: { "spec.unschedulable": path("spec", "unschedulable") },
+  selectable: { "spec.unschedulable": textAt("spec", "unschedulable") },
 };
 
 const secretRules: ResourceRules = {
   prepareCreate: (secret) => defaults(secret, { type: "Opaque" }),
-  selectable: { type: path("type") },
-  columns: [{ name: "Type", cell: path("type") }],
+  selectable: { type: textAt("type") },
+  columns: [{ name: "Type", cell: textAt("type") }],
 };
 
 const serviceRules: ResourceRules = {

@@ -15,6 +15,14 @@ export function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
+/** Returns a function that reads a string or a boolean as text, for field selectors and columns. */
+export function textAt(...steps: string[]): (object: Fields) => string {
+  return (object) => {
+    const value = steps.reduce<unknown>((parent, step) => fieldsOf(parent)[step], object);
+    return typeof value === "boolean" ? String(value) : textOf(value);
+  };
+}
+
 export function numberOf(value: unknown, otherwise: number): number {
   return typeof value === "number" ? value : otherwise;
 }
@@ -36,9 +44,6 @@ export function required(field: string, detail?: string): FieldCause {
 }
 
 export function immutable(field: string, value: unknown): FieldCause {
-  return { reason: "FieldValueInvalid", message: `Invalid value: ${shown(value)}: field is immutable`, field };
-}
-
-function shown(value: unknown): string {
-  return JSON.stringify(value ?? null);
+  const message = `Invalid value: ${JSON.stringify(value ?? null)}: field is immutable`;
+  return { reason: "FieldValueInvalid", message, field };
 }

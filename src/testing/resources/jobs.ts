@@ -2,7 +2,7 @@ import type { Fields } from "../storage/values.ts";
 import { isDeepStrictEqual } from "node:util";
 import { formatDuration } from "../../runtime/base/index.ts";
 import type { FieldCause, ResourceRules, StoredObject } from "../storage/served-resource.ts";
-import { defaults, fieldsOf, immutable, itemsOf, mapAt, numberOf, required, textOf } from "./fields.ts";
+import { defaults, fieldsOf, immutable, itemsOf, mapAt, numberOf, required, textAt, textOf } from "./fields.ts";
 import { defaultPodSpec, validatePodSpec } from "./pods.ts";
 
 /** Applies the defaults of batch/v1 (pkg/apis/batch/v1/defaults.go). */
@@ -126,7 +126,7 @@ export const cronJobRules: ResourceRules = {
     return [...causes, ...validateJobSpec(fieldsOf(fieldsOf(spec["jobTemplate"])["spec"]), "spec.jobTemplate.spec")];
   },
   columns: [
-    { name: "Schedule", cell: (cronJob) => textOf(fieldsOf(cronJob["spec"])["schedule"]) },
+    { name: "Schedule", cell: textAt("spec", "schedule") },
     { name: "Timezone", cell: (cronJob) => textOf(fieldsOf(cronJob["spec"])["timeZone"]) || "<none>" },
     { name: "Suspend", cell: (cronJob) => (fieldsOf(cronJob["spec"])["suspend"] === true ? "True" : "False") },
     { name: "Active", cell: (cronJob) => itemsOf(fieldsOf(cronJob["status"])["active"]).length },

@@ -1,6 +1,6 @@
 import type { Fields } from "../storage/values.ts";
 import type { FieldCause, ResourceRules, StoredObject } from "../storage/served-resource.ts";
-import { defaults, fieldsOf, itemsOf, mapAt, numberOf, required, textOf } from "./fields.ts";
+import { defaults, fieldsOf, itemsOf, mapAt, numberOf, required, textAt, textOf } from "./fields.ts";
 
 const DEFAULT_GRACE_SECONDS = 30;
 
@@ -40,15 +40,6 @@ function graceSeconds(pod: StoredObject, asked: number | undefined): number {
   return asked ?? numberOf(spec["terminationGracePeriodSeconds"], DEFAULT_GRACE_SECONDS);
 }
 
-const specField =
-  (name: string) =>
-  (pod: StoredObject): string =>
-    textOf(fieldsOf(pod["spec"])[name]);
-const statusField =
-  (name: string) =>
-  (pod: StoredObject): string =>
-    textOf(fieldsOf(pod["status"])[name]);
-
 function readyCount(pod: StoredObject): string {
   const statuses = itemsOf(fieldsOf(pod["status"])["containerStatuses"]);
   const ready = statuses.filter((status) => status["ready"] === true).length;
@@ -63,7 +54,7 @@ function statusWord(pod: StoredObject): string {
     const reason = textOf(fieldsOf(state["waiting"])["reason"]) || textOf(fieldsOf(state["terminated"])["reason"]);
     if (reason) return reason;
   }
-  return statusField("reason")(pod) || statusField("phase")(pod);
+  return textAt("status", "reason")(pod) || textAt("status", "phase")(pod);
 }
 
 function restarts(pod: StoredObject): number {
@@ -80,13 +71,13 @@ export const podRules: ResourceRules = {
   },
   validate: (pod) => validatePodSpec(fieldsOf(pod["spec"]), "spec"),
   selectable: {
-    "spec.nodeName": specField("nodeName"),
-    "spec.restartPolicy": specField("restartPolicy"),
-    "spec.schedulerName": specField("schedulerName"),
-    "spec.serviceAccountName": specField("serviceAccountName"),
-    "status.phase": statusField("phase"),
-    "status.podIP": statusField("podIP"),
-    "status.nominatedNodeName": statusField("nominatedNodeName"),
+    "spec.nodeName": textAt("spec", "nodeName"),
+    "spec.restartPolicy": textAt("spec", "restartPolicy"),
+    "spec.schedulerName": textAt("spec", "schedulerName"),
+    "spec.serviceAccountName": textAt("spec", "serviceAccountName"),
+    "status.phase": textAt("status", "phase"),
+    "status.podIP": textAt("status", "podIP"),
+    "status.nominatedNodeName": textAt("status", "nominatedNodeName"),
   },
   graceSeconds,
   returnsDeleted: true,

@@ -1,8 +1,14 @@
-import type { Clock } from "../../runtime/base/index.ts";
+import { type Clock, getOrCreate, type Timer } from "../../runtime/base/index.ts";
 import { keyOf, type OwnerReference } from "../../runtime/kube/index.ts";
 import { type DeleteOptions, FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
-import type { ResourceRegistry, ServedResource, StoredObject } from "./served-resource.ts";
+import {
+  NAMESPACES,
+  type ResourceRegistry,
+  type ServedResource,
+  type StoredMeta,
+  type StoredObject,
+} from "./served-resource.ts";
 import type { Change, Store } from "./store.ts";
 
 export interface Storage {
@@ -35,10 +41,11 @@ class GarbageCollector {
   /** Dependents by the UID of their owner. */
   readonly #dependents: Map<string, Map<string, Item>> = new Map();
   readonly #waiting: Map<string, Item> = new Map();
-  #scheduled = false;
+  readonly #scheduleWork: () => void;
 
   constructor(services: Storage) {
     this.#services = services;
+    this.#scheduleWork = deferred(services.clock, () => this.#work());
     services.store.onChange((change) => this.#notice(change));
     services.store.onRollback(() => this.#index());
   }
@@ -54,9 +61,7 @@ class GarbageCollector {
 
   #addDependent(item: Item, { metadata }: StoredObject): void {
     for (const { uid } of metadata.ownerReferences ?? []) {
-      const there = this.#dependents.get(uid);
-      if (there) there.set(idOf(item), item);
-      else this.#dependents.set(uid, new Map([[idOf(item), item]]));
+      getOrCreate(this.#dependents, uid, () => new Map()).set(idOf(item), item);
     }
   }
 
@@ -82,13 +87,10 @@ class GarbageCollector {
 
   #enqueue(item: Item): void {
     this.#waiting.set(idOf(item), item);
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#services.clock.setTimer(() => this.#work(), 0, { unref: true });
+    this.#scheduleWork();
   }
 
   #work(): void {
-    this.#scheduled = false;
     const items = [...this.#waiting.values()];
     this.#waiting.clear();
     for (const item of items) {
@@ -159,25 +161,33 @@ class GarbageCollector {
     this.#services.deleter.delete(resource, object.metadata, options);
   }
 
-  #dropOwners({ resource, key }: Item, drop: (reference: OwnerReference) => boolean): void {
-    const object = this.#services.store.table(resource).get(key);
-    if (!object) return;
-    const change = (current: StoredObject): StoredObject => {
-      const ownerReferences = (current.metadata.ownerReferences ?? []).filter((reference) => !drop(reference));
-      return { ...current, metadata: { ...current.metadata, ownerReferences } };
-    };
-    this.#services.writer.update(resource, object.metadata, change, BY);
+  #dropOwners(item: Item, drop: (reference: OwnerReference) => boolean): void {
+    this.#update(item, ({ ownerReferences = [] }) => ({
+      ownerReferences: ownerReferences.filter((reference) => !drop(reference)),
+    }));
   }
 
-  #dropFinalizer({ resource, key }: Item, finalizer: string): void {
+  #dropFinalizer(item: Item, finalizer: string): void {
+    this.#update(item, ({ finalizers = [] }) => ({ finalizers: finalizers.filter((other) => other !== finalizer) }));
+  }
+
+  /** Changes the metadata of an object, if it still exists. */
+  #update({ resource, key }: Item, change: (metadata: StoredMeta) => Partial<StoredMeta>): void {
     const object = this.#services.store.table(resource).get(key);
     if (!object) return;
-    const change = (current: StoredObject): StoredObject => {
-      const finalizers = (current.metadata.finalizers ?? []).filter((candidate) => candidate !== finalizer);
-      return { ...current, metadata: { ...current.metadata, finalizers } };
-    };
-    this.#services.writer.update(resource, object.metadata, change, BY);
+    const metadata = { ...object.metadata, ...change(object.metadata) };
+    this.#services.writer.update(resource, metadata, () => ({ ...object, metadata }), BY);
   }
+}
+
+/** Returns a function that starts `work` in a timer. Calls before the timer fires share it. */
+function deferred(clock: Clock, work: () => void): () => void {
+  let timer: Timer | undefined;
+  const run = (): void => {
+    timer = undefined;
+    work();
+  };
+  return () => void (timer ??= clock.setTimer(run, 0, { unref: true }));
 }
 
 function idOf({ resource, key }: Item): string {
@@ -194,55 +204,35 @@ function awaitsCollector({ metadata }: StoredObject): boolean {
  * change.
  */
 export function cleanNamespaces(services: Storage): void {
-  void new NamespaceCleaner(services);
+  const { clock, resources, store } = services;
+  const namespaces = resources.require(NAMESPACES);
+  const terminating = new Set<string>();
+  const scheduleWork = deferred(clock, () => {
+    for (const name of terminating) {
+      if (!emptyNamespace(services, name)) continue;
+      const namespace = store.table(namespaces).get(name);
+      terminating.delete(name);
+      if (namespace) store.remove(namespaces, name, namespace);
+    }
+  });
+  store.onChange(({ resource, type, object }) => {
+    const { name, namespace, deletionTimestamp } = object.metadata;
+    if (resource === namespaces && deletionTimestamp && type !== "DELETED") terminating.add(name);
+    else if (!namespace || !terminating.has(namespace)) return;
+    scheduleWork();
+  });
 }
 
-class NamespaceCleaner {
-  readonly #services: Storage;
-  readonly #terminating: Set<string> = new Set();
-  #scheduled = false;
-
-  constructor(services: Storage) {
-    this.#services = services;
-    services.store.onChange((change) => this.#notice(change));
-  }
-
-  #notice({ resource, type, object }: Change): void {
-    const { name, namespace, deletionTimestamp } = object.metadata;
-    if (resource.id === "namespaces" && deletionTimestamp && type !== "DELETED") this.#terminating.add(name);
-    else if (!namespace || !this.#terminating.has(namespace)) return;
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#services.clock.setTimer(() => this.#work(), 0, { unref: true });
-  }
-
-  #work(): void {
-    this.#scheduled = false;
-    for (const namespace of this.#terminating) {
-      if (this.#empty(namespace)) this.#remove(namespace);
+/** Deletes the remaining objects. Returns true if none is left. */
+function emptyNamespace({ resources, store, deleter }: Storage, namespace: string): boolean {
+  let left = 0;
+  for (const resource of resources.all()) {
+    if (!resource.namespaced) continue;
+    for (const { metadata } of store.table(resource).sorted()) {
+      if (metadata.namespace !== namespace) continue;
+      if (metadata.deletionTimestamp) left += 1;
+      else if (!deleter.delete(resource, metadata, { propagationPolicy: "Background" }).gone) left += 1;
     }
   }
-
-  /** Deletes the remaining objects. Returns true if none is left. */
-  #empty(namespace: string): boolean {
-    const { resources, store, deleter } = this.#services;
-    let left = 0;
-    for (const resource of resources.all()) {
-      if (!resource.namespaced) continue;
-      for (const { metadata } of store.table(resource).sorted()) {
-        if (metadata.namespace !== namespace) continue;
-        if (metadata.deletionTimestamp) left += 1;
-        else if (!deleter.delete(resource, metadata, { propagationPolicy: "Background" }).gone) left += 1;
-      }
-    }
-    return left === 0;
-  }
-
-  #remove(name: string): void {
-    const { resources, store } = this.#services;
-    const resource = resources.require({ group: "", resource: "namespaces" });
-    const namespace: StoredObject | undefined = store.table(resource).get(name);
-    this.#terminating.delete(name);
-    if (namespace) store.remove(resource, name, namespace);
-  }
+  return left === 0;
 }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Clock, Random } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
-import { alreadyExists, badRequest, conflict, invalid, notFound, StatusError } from "../errors.ts";
+import { alreadyExists, conflict, invalid, namespaceMismatch, notFound, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
 import type { FieldCause, ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";
@@ -81,8 +81,11 @@ export class ObjectWriter {
   #merged(resource: ServedResource, current: StoredObject, wanted: StoredObject, options: WriteOptions): StoredObject {
     const old = current.metadata;
     const keepsMetadata = options.subresource === "status" && resource.custom;
-    const metadata: StoredMeta = { ...(keepsMetadata ? old : wanted.metadata), ...systemFields(old) };
-    for (const field of SYSTEM_FIELDS) if (old[field] === undefined) delete metadata[field];
+    const metadata: StoredMeta = { ...(keepsMetadata ? old : wanted.metadata) };
+    for (const field of SYSTEM_FIELDS) {
+      if (old[field] === undefined) delete metadata[field];
+      else Object.assign(metadata, { [field]: old[field] });
+    }
     dropEmpty(metadata);
     if (options.subresource === "status") {
       return resource.custom
@@ -143,12 +146,6 @@ const SYSTEM_FIELDS = [
   "managedFields",
 ] as const;
 
-function systemFields(metadata: StoredMeta): Partial<StoredMeta> {
-  const kept: Record<string, unknown> = {};
-  for (const field of SYSTEM_FIELDS) if (metadata[field] !== undefined) kept[field] = metadata[field];
-  return kept;
-}
-
 /** Removes empty maps and lists, which mean the same as missing ones. */
 function dropEmpty(metadata: StoredMeta): void {
   for (const field of ["labels", "annotations", "ownerReferences", "finalizers"] as const) {
@@ -194,8 +191,4 @@ function versionConflict(store: Store, resource: ServedResource, name: string, v
   }
   const why = "the object has been modified; please apply your changes to the latest version and try again";
   return conflict(resource, name, why);
-}
-
-function namespaceMismatch(): StatusError {
-  return badRequest("the namespace of the provided object does not match the namespace sent on the request");
 }

@@ -91,6 +91,8 @@ export interface ResourceRef {
   readonly resource: string;
 }
 
+export const NAMESPACES: ResourceRef = { group: "", resource: "namespaces" };
+
 /** The resource types that this server serves. */
 export class ResourceRegistry {
   readonly #byId: Map<string, ServedResource> = new Map();
@@ -122,7 +124,7 @@ export class ResourceRegistry {
     this.#byId.set(resource.id, known);
   }
 
-  all(): Iterable<ServedResource> {
+  all(): MapIterator<ServedResource> {
     return this.#byId.values();
   }
 
@@ -133,7 +135,7 @@ export class ResourceRegistry {
   }
 
   byKind(apiVersion: string, kind: string): ServedResource | undefined {
-    return [...this.#byId.values()].find((candidate) => candidate.kind === kind && candidate.apiVersion === apiVersion);
+    return this.all().find((candidate) => candidate.kind === kind && candidate.apiVersion === apiVersion);
   }
 
   /** Throws `RESOURCE_NOT_SERVED` if the type is unknown. */

@@ -1,4 +1,4 @@
-import type { Clock } from "../../runtime/base/index.ts";
+import { type Clock, getOrCreate } from "../../runtime/base/index.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
 
 export interface StoreOptions {
@@ -41,9 +41,7 @@ export class Store {
   }
 
   table(resource: ServedResource): ObjectTable {
-    let table = this.#tables.get(resource.id);
-    if (!table) this.#tables.set(resource.id, (table = new ObjectTable()));
-    return table;
+    return getOrCreate(this.#tables, resource.id, () => new ObjectTable());
   }
 
   /** Stores `object` and sets its resourceVersion. */
@@ -63,10 +61,8 @@ export class Store {
   }
 
   /** Returns the changes after a revision, oldest first, as far as they are not compacted. */
-  *changesSince(after: number): Iterable<Change> {
-    for (let index = Math.max(after - this.#compacted, 0); index < this.#log.length; index += 1) {
-      yield this.#log[index] as Change;
-    }
+  changesSince(after: number): readonly Change[] {
+    return this.#log.slice(Math.max(after - this.#compacted, 0));
   }
 
   /** Returns the objects as of `revision`, sorted by key. */
@@ -83,14 +79,7 @@ export class Store {
 
   /** Returns the latest revision at a monotonic time. */
   revisionAt(monotonicMs: number): number {
-    let low = 0;
-    let high = this.#log.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#log[middle] as Change).monotonicAt <= monotonicMs) low = middle + 1;
-      else high = middle;
-    }
-    return this.#compacted + low;
+    return this.#compacted + countLeading(this.#log, ({ monotonicAt }) => monotonicAt <= monotonicMs);
   }
 
   /** Returns the revision of the last change to the resource type, at most `upTo`. 0 if unknown. */
@@ -142,8 +131,7 @@ export class Store {
   /** Returns the earlier state of each key that changed after `revision`. */
   #undo(resource: ServedResource, revision: number): Map<string, StoredObject | undefined> {
     const undone = new Map<string, StoredObject | undefined>();
-    for (let index = this.#log.length - 1; index >= Math.max(revision - this.#compacted, 0); index -= 1) {
-      const change = this.#log[index] as Change;
+    for (const change of this.changesSince(revision).toReversed()) {
       if (change.resource === resource) undone.set(change.key, change.previous);
     }
     return undone;
@@ -199,6 +187,18 @@ export class ObjectTable {
     }
     return inOrder(objects);
   }
+}
+
+/** Counts the matching items by binary search. They must come before all others. */
+export function countLeading<T>(items: readonly T[], matches: (item: T) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (matches(items[middle] as T)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function inOrder(objects: ReadonlyMap<string, StoredObject>): StoredObject[] {

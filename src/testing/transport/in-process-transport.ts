@@ -44,30 +44,26 @@ export class InProcessTransport implements Transport {
     return Promise.resolve();
   }
 
-  #body({ body }: ServerResponse, watcher: IdleWatch): AsyncIterable<Uint8Array> {
-    const services = this.#services;
-    return {
-      async *[Symbol.asyncIterator]() {
-        const chunks = (body instanceof Uint8Array ? single(body) : body)[Symbol.asyncIterator]();
+  async *#body({ body }: ServerResponse, watcher: IdleWatch): AsyncIterable<Uint8Array> {
+    const { activity } = this.#services;
+    const chunks = (body instanceof Uint8Array ? single(body) : body)[Symbol.asyncIterator]();
+    try {
+      for (;;) {
+        const { done, value } = await watcher.race(chunks.next());
+        activity.note();
+        if (done) return;
+        activity.countReader(1);
         try {
-          for (;;) {
-            const { done, value } = await watcher.race(chunks.next());
-            services.activity.note();
-            if (done) return;
-            services.activity.countReader(1);
-            try {
-              yield value;
-            } finally {
-              services.activity.countReader(-1);
-            }
-          }
+          yield value;
         } finally {
-          watcher.stop();
-          await chunks.return?.();
-          services.activity.note();
+          activity.countReader(-1);
         }
-      },
-    };
+      }
+    } finally {
+      watcher.stop();
+      await chunks.return?.();
+      activity.note();
+    }
   }
 }
 
@@ -114,16 +110,8 @@ class IdleWatch {
         const waitedMs = this.#idleMs;
         this.#timer = this.#clock.setTimer(() => this.#giveUp?.(idleTimeout(waitedMs)), waitedMs);
       }
-      work.then(
-        (value) => {
-          finish();
-          resolve(value);
-        },
-        (error: unknown) => {
-          finish();
-          reject(error);
-        },
-      );
+      work.then(finish, finish);
+      work.then(resolve, reject);
     });
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../runtime/base/index.ts";
+import { type Clock, getOrCreate, type Timer } from "../../runtime/base/index.ts";
 import type { Selection } from "../api/read-options.ts";
 import { type ApiStatus, connectionReset } from "../errors.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
@@ -214,23 +214,36 @@ export class WatchStream {
   }
 }
 
-/** The open watches by resource type. */
+/** The open watches, and the faults in their delivery, by resource type. */
 export class OpenWatches {
+  readonly #store: Store;
+  readonly #clock: Clock;
   readonly #streams: Map<string, Set<WatchStream>> = new Map();
+  readonly #faults: Map<string, DeliveryFaults> = new Map();
 
-  add(stream: WatchStream): void {
-    const { id } = stream.resource;
-    const there = this.#streams.get(id);
-    if (there) there.add(stream);
-    else this.#streams.set(id, new Set([stream]));
+  constructor(store: Store, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
   }
 
-  delete(stream: WatchStream): void {
-    this.#streams.get(stream.resource.id)?.delete(stream);
+  open(setup: WatchSetup): WatchStream {
+    const streams = getOrCreate(this.#streams, setup.resource.id, () => new Set());
+    const onClose = (closed: WatchStream): void => void streams.delete(closed);
+    const faults = this.faultsOf(setup.resource);
+    const stream = new WatchStream(setup, { clock: this.#clock, store: this.#store, faults, onClose });
+    streams.add(stream);
+    return stream;
   }
 
   dispatch(change: Change): void {
+    const faults = this.faultsOf(change.resource);
+    change.lost = faults.drops > 0;
+    if (change.lost) faults.drops -= 1;
     for (const stream of this.of(change.resource)) stream.offer(change);
+  }
+
+  faultsOf({ id }: ServedResource): DeliveryFaults {
+    return getOrCreate(this.#faults, id, () => ({ ...NO_FAULTS }));
   }
 
   /** Returns the open watches of one resource type or of all. */
@@ -249,22 +262,4 @@ export interface DeliveryFaults {
   drops: number;
 }
 
-export class WatchFaults {
-  readonly #byType: Map<string, DeliveryFaults> = new Map();
-
-  of({ id }: ServedResource): DeliveryFaults {
-    const known = this.#byType.get(id);
-    if (known) return known;
-    const none = { delayMs: 0, withholdsBookmarks: false, omitsInitialEventsEnd: false, drops: 0 };
-    this.#byType.set(id, none);
-    return none;
-  }
-
-  /** Returns true if the next change must be dropped. */
-  consumeDrop(resource: ServedResource): boolean {
-    const faults = this.of(resource);
-    const isDropped = faults.drops > 0;
-    if (isDropped) faults.drops -= 1;
-    return isDropped;
-  }
-}
+const NO_FAULTS: DeliveryFaults = { delayMs: 0, withholdsBookmarks: false, omitsInitialEventsEnd: false, drops: 0 };
