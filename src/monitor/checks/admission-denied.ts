@@ -4,6 +4,7 @@ import { type Check, describeThresholds } from "./definition.ts";
 import {
   type AgeThresholds,
   criticalAfter,
+  kubectl,
   type NextStep,
   quoted,
   type RawFinding,
@@ -124,7 +125,7 @@ function denialOf({ by, name, text }: Rejection, job: DeepReadonly<Job>): Denial
         reason: "LimitRangeDenied",
         message: `The pods violate a limit per ${printed} in namespace ${where}`,
         steps: [
-          { text: "Read the limits.", command: shell`kubectl -n ${namespace} describe limitrange` },
+          { text: "Read the limits.", command: kubectl(job)`describe limitrange` },
           templateStep(job, "Change the requests or limits"),
         ],
       };

@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { waitingContainers, waitingLine } from "../objects/index.ts";
-import { firstLines, quoted, readEvents, shell, warningAfter } from "../findings/index.ts";
+import { firstLines, kubectl, quoted, readEvents, warningAfter } from "../findings/index.ts";
 
 const REASONS = {
   CreateContainerConfigError: "CreateContainerConfigError",
@@ -34,7 +34,6 @@ export const containerConfig: Check<Job> = {
     const waiting = waitingContainers(cluster.podsOf(job.metadata.uid), REASONS);
     const [first] = waiting;
     if (!first) return undefined;
-    const { namespace = "" } = job.metadata;
     return {
       reason: first.reason,
       sinceMs: first.sinceMs,
@@ -44,7 +43,7 @@ export const containerConfig: Check<Job> = {
       evidence: firstLines(waiting.map(waitingLine)),
       next: [
         readEvents("Pod", first.pod),
-        { text: "Check which ConfigMaps exist.", command: shell`kubectl -n ${namespace} get configmaps` },
+        { text: "Check which ConfigMaps exist.", command: kubectl(job)`get configmaps` },
       ],
     };
   },

@@ -1,7 +1,7 @@
 import { type DeepReadonly, isFinishedPod, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { type ClusterView, eventLine, evictionsOf, gistOf, lastMs, startedSince } from "../objects/index.ts";
-import { firstLines, quoted, shell } from "../findings/index.ts";
+import { firstLines, kubectl, quoted } from "../findings/index.ts";
 
 /** The API server keeps events for this long by default. */
 const WINDOW_MS = 60 * 60_000;
@@ -35,7 +35,6 @@ export const evictionLoop: Check<Job> = {
     const [latest, oldest] = [evictions[0], evictions.at(-1)];
     const needed = MIN_EVICTIONS * (index ? 1 : (job.spec.parallelism ?? 1));
     if (!latest || !oldest || evictions.length < needed) return undefined;
-    const { namespace = "" } = job.metadata;
     return {
       reason: "EvictedRepeatedly",
       sinceMs: lastMs(oldest),
@@ -46,7 +45,7 @@ export const evictionLoop: Check<Job> = {
       next: [
         {
           text: "Read who evicts the pods.",
-          command: shell`kubectl -n ${namespace} get events --field-selector ${`reason=${latest.reason}`}`,
+          command: kubectl(job)`get events --field-selector ${`reason=${latest.reason}`}`,
         },
         { text: "Protect the pods, for example with karpenter.sh/do-not-disrupt, or save checkpoints." },
       ],

@@ -10,10 +10,10 @@ import type { Check } from "./definition.ts";
 import {
   bySinceAndPod,
   firstLines,
+  kubectl,
   latestOf,
   nameOf,
   readEvents,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -57,7 +57,6 @@ export const initContainer: Check<Job> = {
       .toSorted(bySinceAndPod);
     const [first] = blocked;
     if (!first) return undefined;
-    const { namespace = "" } = job.metadata;
     const { name } = first.pod.metadata;
     const { name: container, state, lastState } = first.status;
     const exit =
@@ -65,7 +64,7 @@ export const initContainer: Check<Job> = {
         ? undefined
         : (state?.terminated ?? lastState?.terminated);
     const words = exit && wordsAboutExit(first.pod, exit, cluster);
-    const command = shell`kubectl -n ${namespace} logs ${name} -c ${container}`;
+    const command = kubectl(job)`logs ${name} -c ${container}`;
     return {
       reason: first.reason,
       sinceMs: first.sinceMs,

@@ -12,6 +12,7 @@ import {
 } from "../objects/index.ts";
 import {
   describeObject,
+  mergePatch,
   nameOf,
   type NextStep,
   quoted,
@@ -103,17 +104,13 @@ interface Obstacle extends Pick<RawFinding, "reason" | "message" | "cause"> {
 }
 
 function deactivation(workload: DeepReadonly<Workload>): Obstacle {
-  const { namespace = "", name } = workload.metadata;
   const condition = conditionOf(workload, "Evicted");
   const why = quoted(condition?.message).replace(/^The workload is deactivated/, "");
   return {
     reason: "Deactivated",
     message: `The Workload is deactivated${/^\w/.test(why) ? ": " : ""}${why}`,
     condition,
-    step: {
-      text: "Activate the Workload if the Job should run.",
-      command: shell`kubectl -n ${namespace} patch workload ${name} --type=merge -p ${'{"spec":{"active":true}}'}`,
-    },
+    step: mergePatch("workload", workload, "Activate the Workload if the Job should run.", { spec: { active: true } }),
   };
 }
 

@@ -12,10 +12,10 @@ import type { Check } from "./definition.ts";
 import { type ClusterView, conditionOf, finishedSince, type Workload } from "../objects/index.ts";
 import {
   describeObject,
+  kubectl,
   latestOf,
   nameOf,
   type RawFinding,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -75,7 +75,7 @@ function leakOf(
     ],
     next: [
       describeObject("workload", workload, "Check the Workload."),
-      { text: "Delete it to release its quota.", command: shell`kubectl -n ${namespace} delete workload ${name}` },
+      { text: "Delete it to release its quota.", command: kubectl(workload)`delete workload ${name}` },
     ],
     ...(clusterQueue ? { cause: `clusterqueue ${clusterQueue}` } : {}),
   };

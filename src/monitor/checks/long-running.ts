@@ -2,7 +2,7 @@ import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { type ClusterView, runDuration } from "../objects/index.ts";
-import { type AgeThresholds, nameOf, readLog, shell, type Since, sinceOf, warningAfter } from "../findings/index.ts";
+import { type AgeThresholds, kubectl, nameOf, readLog, type Since, sinceOf, warningAfter } from "../findings/index.ts";
 
 /** The default of successfulJobsHistoryLimit. Fewer runs are not representative. */
 const MIN_RUNS = 3;
@@ -41,7 +41,6 @@ export const longRunning: Check<Job> = {
     if (!since || now - since.sinceMs < MIN_WARNING_MS) return undefined;
     const history = historyOf(job, cluster);
     if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
-    const { namespace = "" } = job.metadata;
     const { startTime = "", active, ready } = job.status;
     const owner = controllerOf(job);
     const usual = formatDuration(history.p95Ms);
@@ -56,10 +55,7 @@ export const longRunning: Check<Job> = {
       ],
       next: [
         readLog(job),
-        {
-          text: "Compare the Job with earlier runs.",
-          command: shell`kubectl -n ${namespace} get jobs --sort-by=.status.startTime`,
-        },
+        { text: "Compare the Job with earlier runs.", command: kubectl(job)`get jobs --sort-by=.status.startTime` },
       ],
     };
   },

@@ -6,9 +6,9 @@ import {
   lastSeen,
   latestOf,
   nameOf,
+  patchCronJob,
   quoted,
   readEvents,
-  shell,
   type Since,
   warningAfter,
 } from "../findings/index.ts";
@@ -48,7 +48,6 @@ export const missedRuns: Check<CronJob> = {
       .flatMap((event) => dated(event, last))
       .toSorted(bySince);
     if (!first) return undefined;
-    const { namespace = "", name } = cronJob.metadata;
     const { schedule, startingDeadlineSeconds } = cronJob.spec;
     return {
       reason: "TooManyMissedTimes",
@@ -62,10 +61,7 @@ export const missedRuns: Check<CronJob> = {
       ],
       next: [
         readEvents("CronJob", cronJob),
-        {
-          text: "Limit how long a missed run counts.",
-          command: shell`kubectl -n ${namespace} patch cronjob ${name} -p ${'{"spec":{"startingDeadlineSeconds":600}}'}`,
-        },
+        patchCronJob(cronJob, "Limit how long a missed run counts.", { startingDeadlineSeconds: 600 }),
       ],
     };
   },

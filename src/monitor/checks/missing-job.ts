@@ -1,7 +1,7 @@
 import { keyOf, resources } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { isBehind, isPaused, ownerEvents, type OwnerObject, type OwnerRules, textAt } from "../objects/index.ts";
-import { nameOf, quoted, shell, warningAfter } from "../findings/index.ts";
+import { kubectl, nameOf, quoted, warningAfter } from "../findings/index.ts";
 
 export function missingJob(rules: OwnerRules): Check<OwnerObject> {
   return {
@@ -41,7 +41,7 @@ export function missingJob(rules: OwnerRules): Check<OwnerObject> {
           ownerEvents(owner, rules),
           {
             text: "Read the Job's events.",
-            command: shell`kubectl -n ${namespace} get events --field-selector involvedObject.name=${active}`,
+            command: kubectl(owner)`get events --field-selector involvedObject.name=${active}`,
           },
         ],
       };

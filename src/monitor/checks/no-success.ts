@@ -3,11 +3,11 @@ import type { Check } from "./definition.ts";
 import {
   nameOf,
   type NextStep,
+  patchCronJob,
   quoted,
   readEvents,
   rfc3339,
   runByHand,
-  shell,
   warningAfter,
 } from "../findings/index.ts";
 import { observedFacts, ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "../objects/index.ts";
@@ -57,20 +57,18 @@ interface Explanation {
 }
 
 function explain(cronJob: DeepReadonly<CronJob>, deletedBy: UnsuccessfulRuns["deletedBy"]): Explanation {
-  const { namespace = "", name } = cronJob.metadata;
-  const patch = (text: string, spec: object): NextStep => {
-    return { text, command: shell`kubectl -n ${namespace} patch cronjob ${name} -p ${JSON.stringify({ spec })}` };
-  };
   if (deletedBy === "replace") {
     return {
       why: "concurrencyPolicy Replace deletes each one that is still active when the next is due",
-      step: patch("Let a run finish: use Forbid, or a longer interval.", { concurrencyPolicy: "Forbid" }),
+      step: patchCronJob(cronJob, "Let a run finish: use Forbid, or a longer interval.", {
+        concurrencyPolicy: "Forbid",
+      }),
     };
   }
   if (deletedBy === "historyLimit") {
     return {
       why: "failedJobsHistoryLimit 0 deletes the failed Jobs",
-      step: patch("Keep the next failed Job, so that it shows why.", { failedJobsHistoryLimit: 1 }),
+      step: patchCronJob(cronJob, "Keep the next failed Job, so that it shows why.", { failedJobsHistoryLimit: 1 }),
     };
   }
   const ttl = ttlOf(cronJob);

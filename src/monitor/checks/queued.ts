@@ -16,7 +16,7 @@ import {
   waitOf,
   type Workload,
 } from "../objects/index.ts";
-import { nameOf, quoted, shell } from "../findings/index.ts";
+import { kubectl, nameOf, quoted } from "../findings/index.ts";
 
 const info: CheckInfo = {
   id: "queued",
@@ -43,7 +43,6 @@ export const queued: Check<Job> = {
     const wait = kueueWaitOf(job, cluster, now);
     if (!wait || !isQueued(job, wait, cluster)) return undefined;
     const { held, workload, queue, ...since } = wait;
-    const { namespace = "" } = job.metadata;
     const where = queue === undefined ? "Kueue" : `LocalQueue ${oneLine(queue)}`;
     const state = held === "pod" ? `its pods have the gate ${ADMISSION_GATE}` : "spec.suspend true";
     return {
@@ -56,18 +55,11 @@ export const queued: Check<Job> = {
       next: [
         {
           text: "Check why there is no quota yet.",
-          command: workload
-            ? shell`kubectl -n ${namespace} describe workload ${workload.metadata.name}`
-            : shell`kubectl -n ${namespace} get workloads`,
+          command: workload ? kubectl(job)`describe workload ${workload.metadata.name}` : kubectl(job)`get workloads`,
         },
         ...(queue === undefined
           ? []
-          : [
-              {
-                text: "Check the queue.",
-                command: shell`kubectl -n ${namespace} describe localqueue ${queue}`,
-              },
-            ]),
+          : [{ text: "Check the queue.", command: kubectl(job)`describe localqueue ${queue}` }]),
       ],
       state: "queued",
     };

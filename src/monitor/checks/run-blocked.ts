@@ -1,7 +1,7 @@
 import { formatDuration, omitUndefined } from "../../runtime/base/index.ts";
 import type { CronJob } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { firstLines, nameOf, quoted, readEvents, rfc3339, shell, warningAfter } from "../findings/index.ts";
+import { firstLines, kubectl, nameOf, quoted, readEvents, rfc3339, warningAfter } from "../findings/index.ts";
 import {
   activeRuns,
   CONTROLLER_GRACE_MS,
@@ -46,7 +46,6 @@ export const runBlocked: Check<CronJob> = {
     const { since, graceMs, doubtUntilMs } = overdue;
     const runs = activeRuns(cronJob, cluster);
     const longest = longestRun(facts);
-    const { namespace = "" } = cronJob.metadata;
     const active = runs.map(({ entry }) => `Job ${quoted(entry.name)}`);
     return {
       reason: "JobAlreadyActive",
@@ -62,7 +61,7 @@ export const runBlocked: Check<CronJob> = {
       next: [
         {
           text: "Check why the active Job does not finish.",
-          command: shell`kubectl -n ${namespace} describe job ${runs[0]?.entry.name ?? ""}`,
+          command: kubectl(cronJob)`describe job ${runs[0]?.entry.name ?? ""}`,
         },
         readEvents("CronJob", cronJob),
       ],

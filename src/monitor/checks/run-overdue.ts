@@ -32,6 +32,7 @@ import {
   controllerCause,
   controllerSteps,
   criticalAfter,
+  kubectl,
   lastSeen,
   nameOf,
   quoted,
@@ -39,7 +40,6 @@ import {
   readEvents,
   rfc3339,
   runByHand,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -104,7 +104,7 @@ export const runOverdue: Check<CronJob> = {
 function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: string): RawFinding | undefined {
   const since = lastRun(cronJob);
   if (!since) return undefined;
-  const { namespace = "", name } = cronJob.metadata;
+  const { name } = cronJob.metadata;
   const { schedule, timeZone } = cronJob.spec;
   return {
     reason,
@@ -114,7 +114,7 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", timeZone ${timeZone === undefined ? "not set" : `"${quoted(timeZone)}"`}`,
     ],
     next: [
-      { text: "Correct the schedule.", command: shell`kubectl -n ${namespace} edit cronjob ${name}` },
+      { text: "Correct the schedule.", command: kubectl(cronJob)`edit cronjob ${name}` },
       readEvents("CronJob", cronJob),
     ],
   };
@@ -165,14 +165,14 @@ function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: bool
     const next = [readEvents("CronJob", cronJob), ...controllerSteps];
     return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
   }
-  const { namespace = "", name } = cronJob.metadata;
+  const { name } = cronJob.metadata;
   const deadline = formatDuration((cronJob.spec.startingDeadlineSeconds ?? 0) * 1_000);
   return {
     reason: "RunSkipped",
     message: `${due} missed its starting deadline of ${deadline}, and will not be made up`,
     next: [
       runByHand(cronJob, "Start the run by hand, and then increase startingDeadlineSeconds."),
-      { text: "Increase startingDeadlineSeconds.", command: shell`kubectl -n ${namespace} edit cronjob ${name}` },
+      { text: "Increase startingDeadlineSeconds.", command: kubectl(cronJob)`edit cronjob ${name}` },
       ...controllerSteps,
     ],
   };
@@ -202,7 +202,6 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
         return sinceMs <= now && isIdle(owner, schedule, rules, cluster);
       });
       if (!due) return undefined;
-      const { namespace = "" } = owner.metadata;
       const { schedule, sinceMs, sinceSource, intervalMs, last } = due;
       return {
         reason: "ScheduleOverdue",
@@ -212,10 +211,7 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
         evidence: [`${schedule.every} ${intervalMs / 1_000}, ${schedule.last} ${quoted(last)}`],
         next: [
           ownerEvents(owner, rules),
-          {
-            text: "Check its latest Jobs.",
-            command: shell`kubectl -n ${namespace} get jobs --sort-by=.metadata.creationTimestamp`,
-          },
+          { text: "Check its latest Jobs.", command: kubectl(owner)`get jobs --sort-by=.metadata.creationTimestamp` },
         ],
       };
     },

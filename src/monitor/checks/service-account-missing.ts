@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { attemptsFrom, rejectionFacts, rejectionOf } from "../objects/index.ts";
-import { readEvents, shell, warningAfter } from "../findings/index.ts";
+import { kubectl, readEvents, warningAfter } from "../findings/index.ts";
 
 export const serviceAccountMissing: Check<Job> = {
   id: "service-account-missing",
@@ -31,10 +31,7 @@ export const serviceAccountMissing: Check<Job> = {
       ...rejectionFacts(rejection),
       message: `ServiceAccount ${account} does not exist`,
       next: [
-        {
-          text: "Check which ServiceAccounts exist.",
-          command: shell`kubectl -n ${namespace} get serviceaccounts`,
-        },
+        { text: "Check which ServiceAccounts exist.", command: kubectl(job)`get serviceaccounts` },
         readEvents("Job", job),
       ],
       cause: `serviceaccount ${account}`,

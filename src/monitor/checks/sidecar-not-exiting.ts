@@ -4,9 +4,9 @@ import type { Check } from "./definition.ts";
 import {
   bySinceAndPod,
   firstLines,
+  kubectl,
   latestOf,
   nameOf,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -45,12 +45,11 @@ export const sidecarNotExiting: Check<Job> = {
       .toSorted(bySinceAndPod);
     const [first] = pods;
     if (!first) return undefined;
-    const { namespace = "" } = job.metadata;
     const { name } = first.pod.metadata;
     const [sidecar = ""] = first.running;
     const { failed } = first;
     const ended = failed ? `${oneLine(failed.name)} ${describeExit(failed)}` : `${list(first.finished)} has finished`;
-    const command = shell`kubectl -n ${namespace} logs ${name} -c ${sidecar} --tail=50`;
+    const command = kubectl(job)`logs ${name} -c ${sidecar} --tail=50`;
     return {
       reason: failed ? "ContainerFailed" : "SidecarRunning",
       sinceMs: first.sinceMs,
@@ -65,10 +64,7 @@ export const sidecarNotExiting: Check<Job> = {
         ...(failed
           ? stepsAfterExit(first.pod, failed.name, failed, false)
           : [{ text: "Read the log of the sidecar.", command }]),
-        {
-          text: "Stop the process of the sidecar.",
-          command: shell`kubectl -n ${namespace} exec ${name} -c ${sidecar} -- kill 1`,
-        },
+        { text: "Stop the process of the sidecar.", command: kubectl(job)`exec ${name} -c ${sidecar} -- kill 1` },
       ],
     };
   },

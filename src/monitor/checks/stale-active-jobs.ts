@@ -18,11 +18,11 @@ import {
   controllerSteps,
   criticalAfter,
   firstLines,
+  kubectl,
   nameOf,
   printObject,
   quoted,
   type RawFinding,
-  shell,
   type Since,
   sinceOf,
 } from "../findings/index.ts";
@@ -140,12 +140,12 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
 }
 
 function stepsFor(cronJob: DeepReadonly<CronJob>): RawFinding["next"] {
-  const { namespace = "", name } = cronJob.metadata;
+  const { name } = cronJob.metadata;
   return [
     printObject("cronjob", cronJob, "Compare status.active with the Jobs.", ".status"),
     {
       text: "Change the CronJob, so that its controller reconciles it.",
-      command: shell`kubectl -n ${namespace} annotate cronjob ${name} reconcile=now --overwrite`,
+      command: kubectl(cronJob)`annotate cronjob ${name} reconcile=now --overwrite`,
     },
     ...controllerSteps,
   ];

@@ -16,12 +16,12 @@ import {
 } from "../objects/index.ts";
 import {
   criticalAfter,
+  kubectl,
   nameOf,
   printObject,
   quoted,
   type RawFinding,
   rfc3339,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -98,7 +98,7 @@ const OWNER_LABELS = {
 function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
   const holder = holderOf(lease, cluster, now);
   if (holder === undefined || typeof holder === "string") return undefined;
-  const { namespace = "", labels } = lease.metadata;
+  const { labels } = lease.metadata;
   const ownerKind = labels?.[OWNER_LABELS.kind];
   const ownerName = labels?.[OWNER_LABELS.name];
   return {
@@ -108,7 +108,7 @@ function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
       readLease(lease),
       {
         text: "Check that its holder no longer runs.",
-        command: shell`kubectl -n ${namespace} get job,pod ${lease.spec.holderIdentity ?? ""}`,
+        command: kubectl(lease)`get job,pod ${lease.spec.holderIdentity ?? ""}`,
       },
     ],
     ...(ownerKind !== undefined && ownerName !== undefined ? { owner: { kind: ownerKind, name: ownerName } } : {}),
@@ -120,7 +120,6 @@ function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
   const from = leaderFrom(lease);
   if (!expiry || from === undefined || now < from) return undefined;
   if (!isAlwaysHeld(lease) && !hasRunningHolder(lease, cluster)) return undefined;
-  const { namespace = "" } = lease.metadata;
   const leader = quoted(lease.spec.holderIdentity);
   return {
     reason: "LeaseNotRenewed",
@@ -128,10 +127,7 @@ function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
     thresholds: LEADER_THRESHOLDS,
     message: `The lease expired at ${rfc3339(expiry.sinceMs)}, and there is no new leader${leader && ` after ${leader}`}`,
     evidence: [leaseLine(lease)],
-    next: [
-      readLease(lease),
-      { text: "Check the pods of the component.", command: shell`kubectl -n ${namespace} get pods -o wide` },
-    ],
+    next: [readLease(lease), { text: "Check the pods of the component.", command: kubectl(lease)`get pods -o wide` }],
     cause: `leader of ${nameOf("Lease", lease)}`,
   };
 }
@@ -192,10 +188,7 @@ export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
         evidence: [quoted(lock.text)],
         next: [
           ownerEvents(owner, rules),
-          {
-            text: "Check that the lock holder no longer runs.",
-            command: shell`kubectl -n ${namespace} get pod ${lock.pod} -o wide`,
-          },
+          { text: "Check that the lock holder no longer runs.", command: kubectl(owner)`get pod ${lock.pod} -o wide` },
         ],
       };
     },

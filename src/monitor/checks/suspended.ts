@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { conditionOf, suspendedSince } from "../objects/index.ts";
-import { nameOf, quoted, shell } from "../findings/index.ts";
+import { kubectl, mergePatch, nameOf, quoted } from "../findings/index.ts";
 
 export const suspended: Check<Job> = {
   id: "suspended",
@@ -29,7 +29,7 @@ export const suspended: Check<Job> = {
   evaluate(job) {
     const since = suspendedSince(job);
     if (!since) return undefined;
-    const { namespace = "", name } = job.metadata;
+    const { name } = job.metadata;
     const condition = conditionOf(job, "Suspended");
     return {
       reason: "Suspended",
@@ -39,14 +39,8 @@ export const suspended: Check<Job> = {
         `${nameOf("Job", job)}: spec.suspend true, ${condition ? `Suspended=True: ${quoted(condition.message)}` : "no condition Suspended"}`,
       ],
       next: [
-        {
-          text: "Find out who suspended it.",
-          command: shell`kubectl -n ${namespace} get job ${name} -o yaml --show-managed-fields`,
-        },
-        {
-          text: "Resume it.",
-          command: shell`kubectl -n ${namespace} patch job ${name} --type=merge -p ${'{"spec":{"suspend":false}}'}`,
-        },
+        { text: "Find out who suspended it.", command: kubectl(job)`get job ${name} -o yaml --show-managed-fields` },
+        mergePatch("job", job, "Resume it.", { spec: { suspend: false } }),
       ],
     };
   },

@@ -6,7 +6,7 @@ import {
   describeObject,
   firstLines,
   nameOf,
-  shell,
+  patchCronJob,
   type Since,
   sinceOf,
   warningAfter,
@@ -55,7 +55,6 @@ export const tooManyJobs: Check<CronJob> = {
     // The oldest Job that exceeds the limit shows since when there are too many.
     const first = jobs[max];
     if (!first) return undefined;
-    const { namespace = "" } = cronJob.metadata;
     return {
       reason: jobs === waiting ? "JobsNotStarting" : "HistoryLimitExceeded",
       sinceMs: first.sinceMs,
@@ -67,10 +66,7 @@ export const tooManyJobs: Check<CronJob> = {
       evidence: firstLines(jobs.map(({ job }) => nameOf("Job", job))),
       next: [
         describeObject("job", first.job, "Check one of the Jobs."),
-        {
-          text: "Suspend the CronJob.",
-          command: shell`kubectl -n ${namespace} patch cronjob ${cronJob.metadata.name} -p ${'{"spec":{"suspend":true}}'}`,
-        },
+        patchCronJob(cronJob, "Suspend the CronJob.", { suspend: true }),
       ],
     };
   },

@@ -1,6 +1,6 @@
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { nameOf, shell, sinceOf, warningAfter } from "../findings/index.ts";
+import { kubectl, mergePatch, nameOf, sinceOf, warningAfter } from "../findings/index.ts";
 import { podSelectorOf } from "../objects/index.ts";
 
 /** Multiple of the number of pods that the spec explains. */
@@ -36,7 +36,6 @@ export const tooManyPods: Check<Job> = {
       "creationTimestamp of the first pod that exceeds the limit",
     );
     if (!since) return undefined;
-    const { namespace = "", name } = job.metadata;
     const { parallelism = DEFAULTS.parallelism, backoffLimit = DEFAULTS.backoffLimit } = job.spec;
     const { active = 0, failed = 0 } = job.status;
     return {
@@ -45,13 +44,10 @@ export const tooManyPods: Check<Job> = {
       message: `More than ${max} pods have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
       evidence: [`${nameOf("Job", job)}: ${unsuccessful.length} pods, active ${active}, failed ${failed}`],
       next: [
-        {
-          text: "Suspend the Job.",
-          command: shell`kubectl -n ${namespace} patch job ${name} --type=merge -p ${'{"spec":{"suspend":true}}'}`,
-        },
+        mergePatch("job", job, "Suspend the Job.", { spec: { suspend: true } }),
         {
           text: "Check what happens to its pods.",
-          command: shell`kubectl -n ${namespace} get pods -l ${podSelectorOf(job)} --sort-by=.metadata.creationTimestamp`,
+          command: kubectl(job)`get pods -l ${podSelectorOf(job)} --sort-by=.metadata.creationTimestamp`,
         },
       ],
     };

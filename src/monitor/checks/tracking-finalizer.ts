@@ -4,10 +4,10 @@ import type { Check, CheckInfo } from "./definition.ts";
 import {
   firstLines,
   latestOf,
+  mergePatch,
   nameOf,
   printObject,
   type RawFinding,
-  shell,
   type Since,
   sinceOf,
   warningAfter,
@@ -102,12 +102,8 @@ function podLine(pod: DeepReadonly<Pod>): string {
 }
 
 function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
-  const { namespace = "", name } = pod.metadata;
   return [
     printObject("pod", pod, "Check which finalizers the pod has.", ".metadata.finalizers"),
-    {
-      text: "Remove all of them, if there is no other one.",
-      command: shell`kubectl -n ${namespace} patch pod ${name} --type=merge -p ${'{"metadata":{"finalizers":null}}'}`,
-    },
+    mergePatch("pod", pod, "Remove all of them, if there is no other one.", { metadata: { finalizers: null } }),
   ];
 }

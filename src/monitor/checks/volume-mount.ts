@@ -17,12 +17,12 @@ import {
   bySince,
   firstLines,
   firstSeen,
+  kubectl,
   latestOf,
   nameOf,
   quoted,
   type RawFinding,
   readEvents,
-  shell,
   warningAfter,
 } from "../findings/index.ts";
 
@@ -131,10 +131,7 @@ function resolves(event: DeepReadonly<Event>, failure: DeepReadonly<Event>): boo
 function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
   return [
     readEvents("Pod", pod),
-    {
-      text: "Check the volume claims.",
-      command: shell`kubectl -n ${pod.metadata.namespace ?? ""} get persistentvolumeclaims`,
-    },
+    { text: "Check the volume claims.", command: kubectl(pod)`get persistentvolumeclaims` },
   ];
 }
 

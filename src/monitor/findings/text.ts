@@ -12,14 +12,19 @@ export function shell(template: TemplateStringsArray, ...values: readonly string
   return template.map((text, index) => text + (index < values.length ? shellWord(values[index] ?? "") : "")).join("");
 }
 
+/** Like `shell`, for the arguments of kubectl in the namespace of an object. */
+export function kubectl({ metadata: { namespace = "" } }: DeepReadonly<KubeObject>): typeof shell {
+  return (...args) => `kubectl -n ${shellWord(namespace)} ${shell(...args)}`;
+}
+
 function shellWord(text: string): string {
   const printable = oneLine(text);
   return /^[\w./:@=-]+$/.test(printable) ? printable : `'${printable.replaceAll("'", `'\\''`)}'`;
 }
 
 /** A step that runs `kubectl describe`. */
-export function describeObject(resource: string, { metadata }: DeepReadonly<KubeObject>, text: string): NextStep {
-  return { text, command: shell`kubectl -n ${metadata.namespace ?? ""} describe ${resource} ${metadata.name}` };
+export function describeObject(resource: string, object: DeepReadonly<KubeObject>, text: string): NextStep {
+  return { text, command: kubectl(object)`describe ${resource} ${object.metadata.name}` };
 }
 
 /** A step that prints an object as YAML, or only a field such as `.status`. */
@@ -29,9 +34,8 @@ export function printObject(
   text: string,
   field?: string,
 ): NextStep {
-  const { namespace = "", name } = object.metadata;
   const format = field === undefined ? "yaml" : `jsonpath={${field}}`;
-  return { text, command: `${shell`kubectl -n ${namespace} get ${resource} ${name}`} -o ${format}` };
+  return { text, command: `${kubectl(object)`get ${resource} ${object.metadata.name}`} -o ${format}` };
 }
 
 /** A step that shows the conditions and events of an object. */
@@ -46,6 +50,17 @@ export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job
 /** A step that starts a run of a CronJob. */
 export function runByHand({ metadata: { namespace = "", name } }: DeepReadonly<KubeObject>, text: string): NextStep {
   return { text, command: shell`kubectl -n ${namespace} create job ${`${name}-manual`} --from=${`cronjob/${name}`}` };
+}
+
+/** A step that changes the spec of a CronJob. */
+export function patchCronJob(cronJob: DeepReadonly<KubeObject>, text: string, spec: object): NextStep {
+  return { text, command: kubectl(cronJob)`patch cronjob ${cronJob.metadata.name} -p ${JSON.stringify({ spec })}` };
+}
+
+/** A step that applies a JSON merge patch. */
+export function mergePatch(resource: string, object: DeepReadonly<KubeObject>, text: string, patch: object): NextStep {
+  const { name } = object.metadata;
+  return { text, command: kubectl(object)`patch ${resource} ${name} --type=merge -p ${JSON.stringify(patch)}` };
 }
 
 const MAX_LINES = 5;

@@ -1,6 +1,6 @@
 import type { DeepReadonly, Event, Pod } from "../../runtime/kube/index.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { type NextStep, quoted, readEvents, shell } from "../findings/index.ts";
+import { kubectl, type NextStep, quoted, readEvents } from "../findings/index.ts";
 import { latestFirst } from "./pod-events.ts";
 
 /** How a run of a container ended. */
@@ -85,11 +85,11 @@ export function stepsAfterExit(
   previous: boolean,
   words = "",
 ): readonly NextStep[] {
-  const { namespace = "", name } = pod.metadata;
+  const { name } = pod.metadata;
   const probe = failedProbe(exit, words);
   if (probe) return [{ ...readEvents("Pod", pod), text: `Correct or remove the ${probe} where the Job comes from.` }];
   if (hasTellingLog(exit)) {
-    const command = shell`kubectl -n ${namespace} logs ${name} -c ${container} --tail=50`;
+    const command = kubectl(pod)`logs ${name} -c ${container} --tail=50`;
     const text = "Read the log of the failed container.";
     return [{ text, command: previous ? `${command} --previous` : command }, readEvents("Pod", pod)];
   }

@@ -1,6 +1,6 @@
 import { formatDuration, pluralize } from "../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import { nameOf, type NextStep, quoted, type RawFinding, readEvents, shell } from "../findings/index.ts";
+import { kubectl, nameOf, type NextStep, quoted, type RawFinding, readEvents } from "../findings/index.ts";
 import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "./container-exit.ts";
 import { isDeleting } from "./job.ts";
 import type { ContainerFailure, LastWords, PodFailure } from "./cluster-view.ts";
@@ -126,17 +126,17 @@ function remedyForEviction({ message }: Pick<LastWords, "message">): string {
 
 /** A Job that its TTL has removed leaves only its events. */
 function readJob(job: DeepReadonly<Job>, verb: "describe" | "get" = "describe"): NextStep {
-  const { namespace = "", name } = job.metadata;
+  const { name } = job.metadata;
   if (isDeleting(job)) return readEventsAbout(job, name);
   const step = readEvents("Job", job);
-  return verb === "get" ? { ...step, command: shell`kubectl -n ${namespace} get job ${name} -o yaml` } : step;
+  return verb === "get" ? { ...step, command: kubectl(job)`get job ${name} -o yaml` } : step;
 }
 
 /** Works for a deleted object too. */
-function readEventsAbout({ metadata: { namespace = "" } }: DeepReadonly<Job>, name: string): NextStep {
+function readEventsAbout(job: DeepReadonly<Job>, name: string): NextStep {
   return {
     text: `Read the events of ${quoted(name)}, which expire after an hour.`,
-    command: shell`kubectl -n ${namespace} get events --field-selector ${`involvedObject.name=${name}`}`,
+    command: kubectl(job)`get events --field-selector ${`involvedObject.name=${name}`}`,
   };
 }
 
