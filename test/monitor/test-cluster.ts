@@ -2,6 +2,7 @@ import { type ClusterView, Snapshot } from "../../src/monitor/objects/index.ts";
 import type { LastWords } from "../../src/monitor/objects/cluster-view.ts";
 import { lastWordsIn } from "../../src/monitor/objects/run-events.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
+import { observedAt, type Since } from "../../src/monitor/findings/index.ts";
 
 /** A snapshot as checks see it. Remembers observed states between evaluations, as an evaluator does. */
 export class TestCluster extends Snapshot implements ClusterView {
@@ -23,15 +24,15 @@ export class TestCluster extends Snapshot implements ClusterView {
     return undefined;
   }
 
-  unchangedSince({ metadata }: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
+  unchangedSince({ metadata }: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
     const key = `${metadata.uid} ${what}`;
     const before = this.#states.get(key);
-    if (before && before.token === token) return before.sinceMs;
+    if (before && before.token === token) return observedAt(before.sinceMs);
     this.#states.set(key, { token, sinceMs: now });
-    return now;
+    return observedAt(now);
   }
 
   seenSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
-    return this.unchangedSince(object, what, token, now);
+    return this.unchangedSince(object, what, token, now).sinceMs;
   }
 }

@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { waitingContainers, waitingLine } from "../objects/index.ts";
-import { firstLines, kubectl, quoted, readEvents, warningAfter } from "../findings/index.ts";
+import { firstLines, kubectl, quoted, readEvents, sinceIn, warningAfter } from "../findings/index.ts";
 
 const REASONS = {
   CreateContainerConfigError: "CreateContainerConfigError",
@@ -36,8 +36,7 @@ export const containerConfig: Check<Job> = {
     if (!first) return undefined;
     return {
       reason: first.reason,
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       message: `Container ${first.container} cannot be created${first.message && `: ${quoted(first.message)}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),

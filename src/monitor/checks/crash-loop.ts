@@ -23,6 +23,7 @@ import {
   type RawFinding,
   readEvents,
   readLog,
+  sinceIn,
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
@@ -81,8 +82,7 @@ function crashingContainer(
   const words = wordsAboutExit(first.pod, exit, cluster);
   return {
     reason: "CrashLoop",
-    sinceMs: first.sinceMs,
-    sinceSource: first.sinceSource,
+    ...sinceIn(first),
     untilMs: Math.min(...crashing.map(({ status }) => recoveredAt(status))),
     message: `Container ${oneLine(first.status.name)} has crashed more than ${MAX_FAILURES} times${exit.exitCode ? `: it ${describeExit(exit, words)}` : ""}`,
     pods: crashing.map(({ pod }) => pod),

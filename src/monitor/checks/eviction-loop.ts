@@ -1,7 +1,7 @@
 import { type DeepReadonly, isFinishedPod, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { type ClusterView, eventLine, evictionsOf, gistOf, lastMs, startedSince } from "../objects/index.ts";
-import { firstLines, kubectl, quoted } from "../findings/index.ts";
+import { firstLines, infoAfter, kubectl, quoted } from "../findings/index.ts";
 
 /** The API server keeps events for this long by default. */
 const WINDOW_MS = 60 * 60_000;
@@ -25,7 +25,7 @@ export const evictionLoop: Check<Job> = {
     'Protect the pods with the annotation `karpenter.sh/do-not-disrupt: "true"` or `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`, or with a higher priority.',
     "Save checkpoints, so that a new pod continues the work.",
   ],
-  thresholds: { infoMs: 0, warningMs: Number.POSITIVE_INFINITY, criticalMs: Number.POSITIVE_INFINITY },
+  thresholds: infoAfter(0),
   sources: ["https://kubernetes.io/docs/tasks/job/pod-failure-policy/"],
   reasons: { EvictedRepeatedly: "its pods are evicted again and again" },
   evaluate(job, cluster, now) {

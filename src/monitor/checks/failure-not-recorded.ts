@@ -17,10 +17,9 @@ import {
   graceEndOf,
   inGraceUntil,
   isTerminating,
+  lingeringFacts,
   lingeringLine,
   lingeringPods,
-  lingeringSteps,
-  nodeCause,
   nodeClause,
   nodeOf,
 } from "../objects/index.ts";
@@ -81,16 +80,15 @@ export function endingCheck(
       const lingering = lingeringPods(pods, now);
       const [first] = lingering;
       return {
-        ...since,
         ...(first
           ? {
               reason: "PodsTerminating",
               thresholds: warningAfter(GRACE_MS),
               message: `${nameOf("Pod", first.pod)} still runs after its grace period${nodeClause(nodeOf(first.pod, cluster))}`,
-              next: lingeringSteps(first),
-              ...nodeCause(first.pod),
+              ...lingeringFacts(first),
             }
           : { ...unrecorded(uncounted, terminal), next: controllerSteps, cause: controllerCause.job }),
+        ...since,
         evidence: [
           `${nameOf("Job", job)}: ${interim}=True (${oneLine(decided.reason ?? "no reason")}), terminating ${job.status.terminating ?? 0}, uncounted ${uncounted}`,
           ...firstLines(lingering.map(lingeringLine)),

@@ -9,7 +9,7 @@ import {
   waitingContainers,
   waitingLine,
 } from "../objects/index.ts";
-import { describeObject, firstLines, printObject, warningAfter } from "../findings/index.ts";
+import { describeObject, firstLines, printObject, sinceIn, warningAfter } from "../findings/index.ts";
 
 /**
  * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
@@ -63,8 +63,7 @@ export const imagePull: Check<Job> = {
     const why = problem?.why ?? gistOf(error);
     return {
       reason: first.reason,
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       untilMs: lookupMs,
       message: `Image ${first.image} cannot be pulled${why && `: ${why}`}`,
       pods: waiting.map(({ pod }) => pod),

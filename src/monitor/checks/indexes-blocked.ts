@@ -51,7 +51,7 @@ function stoppedSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number)
   if (since) return since;
   const { completedIndexes = "", failedIndexes = "", failed = 0 } = job.status;
   const token = `${completedIndexes} ${failedIndexes} ${failed}`;
-  return { sinceMs: cluster.unchangedSince(job, "indexes", token, now), sinceSource: "observed" };
+  return cluster.unchangedSince(job, "indexes", token, now);
 }
 
 /** Counts the indexes in a list such as `1,3-5,7`. Ignores invalid parts. */

@@ -15,6 +15,7 @@ import {
   nameOf,
   readEvents,
   type Since,
+  sinceIn,
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
@@ -67,8 +68,7 @@ export const initContainer: Check<Job> = {
     const command = kubectl(job)`logs ${name} -c ${container}`;
     return {
       reason: first.reason,
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       message: `${PROBLEMS[first.reason](oneLine(container))}${exit ? `: it ${describeExit(exit, words)}` : ""}`,
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),

@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { controllerCause, controllerSteps, criticalAfter, nameOf, readEvents, sinceOf } from "../findings/index.ts";
-import { hasEmptyStatus, isManagedElsewhere, isSuspended, lastRejectionOf } from "../objects/index.ts";
+import { controllerCause, controllerSteps, criticalAfter, nameOf, readEvents } from "../findings/index.ts";
+import { createdSince, hasEmptyStatus, isManagedElsewhere, isSuspended, lastRejectionOf } from "../objects/index.ts";
 
 export const jobIgnored: Check<Job> = {
   id: "job-ignored",
@@ -26,7 +26,7 @@ export const jobIgnored: Check<Job> = {
   reasons: { StatusEmpty: "the Job controller has not started it" },
   evaluate(job, cluster, now) {
     const pods = cluster.podsOf(job.metadata.uid);
-    const since = sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp");
+    const since = createdSince(job);
     if (!since || !hasEmptyStatus(job) || pods.length > 0 || isSuspended(job) || isManagedElsewhere(job)) {
       return undefined;
     }

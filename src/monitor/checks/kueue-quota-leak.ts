@@ -93,10 +93,6 @@ function jobOf(
 
 /** The garbage collector deletes the Workload of a deleted Job. If it does not, the API has no time for the Job's deletion. */
 function jobDeletedSince(workload: DeepReadonly<Workload>, leak: string, cluster: ClusterView, now: number): Since {
-  return (
-    sinceOf(workload.metadata.deletionTimestamp, "Workload metadata.deletionTimestamp") ?? {
-      sinceMs: cluster.unchangedSince(workload, "deleted Job", leak, now),
-      sinceSource: "observed",
-    }
-  );
+  const deleted = sinceOf(workload.metadata.deletionTimestamp, "Workload metadata.deletionTimestamp");
+  return deleted ?? cluster.unchangedSince(workload, "deleted Job", leak, now);
 }

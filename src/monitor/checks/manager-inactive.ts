@@ -1,8 +1,8 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { nameOf, printObject, sinceOf, warningAfter } from "../findings/index.ts";
-import { hasEmptyStatus, isManagedElsewhere } from "../objects/index.ts";
+import { nameOf, printObject, warningAfter } from "../findings/index.ts";
+import { createdSince, hasEmptyStatus, isManagedElsewhere } from "../objects/index.ts";
 
 export const managerInactive: Check<Job> = {
   id: "manager-inactive",
@@ -24,7 +24,7 @@ export const managerInactive: Check<Job> = {
   ],
   reasons: { ManagerInactive: "the controller in spec.managedBy has never updated its status" },
   evaluate(job, cluster) {
-    const since = sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp");
+    const since = createdSince(job);
     if (!since || !isManagedElsewhere(job) || !hasEmptyStatus(job)) return undefined;
     if (cluster.podsOf(job.metadata.uid).length > 0) return undefined;
     const manager = oneLine(job.spec.managedBy ?? "");

@@ -3,16 +3,16 @@ import type { Check } from "./definition.ts";
 import {
   bySince,
   firstSeen,
-  lastSeen,
   latestOf,
   nameOf,
   patchCronJob,
   quoted,
   readEvents,
   type Since,
+  sinceIn,
   warningAfter,
 } from "../findings/index.ts";
-import { type CronJobFacts, isBlocked, missedFrom, observedFacts } from "../objects/index.ts";
+import { type CronJobFacts, eventLine, isBlocked, lastMs, missedFrom, observedFacts } from "../objects/index.ts";
 
 /** Event reasons since Kubernetes 1.21 and before. */
 const REASONS: ReadonlySet<string> = new Set(["TooManyMissedTimes", "FailedNeedsStart"]);
@@ -44,19 +44,18 @@ export const missedRuns: Check<CronJob> = {
     if (!missed || now < missed.tooManyMs) return undefined;
     const { last, untilMs } = missed;
     const [first] = (cluster.eventsAbout(cronJob) ?? [])
-      .filter((event) => REASONS.has(event.reason ?? "") && (lastSeen(event)?.sinceMs ?? 0) > last.sinceMs)
+      .filter((event) => REASONS.has(event.reason ?? "") && lastMs(event) > last.sinceMs)
       .flatMap((event) => dated(event, last))
       .toSorted(bySince);
     if (!first) return undefined;
     const { schedule, startingDeadlineSeconds } = cronJob.spec;
     return {
       reason: "TooManyMissedTimes",
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       untilMs,
       message: `The CronJob has missed more than 100 runs since ${quoted(cronJob.status.lastScheduleTime) || "its creation"}`,
       evidence: [
-        `Event ${quoted(first.event.reason)}: ${quoted(first.event.message)}`,
+        eventLine(first.event),
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", startingDeadlineSeconds ${startingDeadlineSeconds ?? "not set"}`,
       ],
       next: [

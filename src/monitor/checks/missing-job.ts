@@ -33,8 +33,7 @@ export function missingJob(rules: OwnerRules): Check<OwnerObject> {
       return {
         reason: "ActiveJobNotFound",
         // The API has no time for a deleted Job. Any change of the owner restarts the age.
-        sinceMs: cluster.unchangedSince(owner, "active Job gone", `${resourceVersion} ${active}`, now),
-        sinceSource: "observed",
+        ...cluster.unchangedSince(owner, "active Job gone", `${resourceVersion} ${active}`, now),
         message: `Job ${quoted(keyOf({ namespace, name: active }))} does not exist`,
         evidence: [`${nameOf(rules.resource.kind, owner)}: ${rules.activeJob} ${quoted(active)}`],
         next: [

@@ -106,8 +106,8 @@ function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
 
 /** The end of a pod changes the status, and so the resourceVersion. */
 function observedBackoffEnd(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since {
-  const changedMs = cluster.unchangedSince(job, "no pods", job.metadata.resourceVersion, now);
-  return { sinceMs: changedMs + MAX_BACKOFF_MS, sinceSource: "observed" };
+  const changed = cluster.unchangedSince(job, "no pods", job.metadata.resourceVersion, now);
+  return { ...changed, sinceMs: changed.sinceMs + MAX_BACKOFF_MS };
 }
 
 /** The Job has started, its finished pods are counted, and more pods must succeed. */

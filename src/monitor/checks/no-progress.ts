@@ -49,6 +49,9 @@ const DELEGATED_STEP_MS = 60 * 60_000;
 const POD_PENDING_MS = 10_000;
 const JOB_PENDING_MS = 30_000;
 
+/** The name under which the age of a step is observed. */
+const STATE = "no progress";
+
 export const noProgress: Check<Job> = {
   id: "no-progress",
   title: "Job makes no progress",
@@ -151,11 +154,7 @@ function mayPull({ step, container }: PodStep): boolean {
 }
 
 function sinceOfStep(job: DeepReadonly<Job>, { since, step }: PodStep, cluster: ClusterView, now: number): Since {
-  return since ?? startedSince(job) ?? observedSince(job, step, cluster, now);
-}
-
-function observedSince(job: DeepReadonly<Job>, state: string, cluster: ClusterView, now: number): Since {
-  return { sinceMs: cluster.unchangedSince(job, "no progress", state, now), sinceSource: "observed" };
+  return since ?? startedSince(job) ?? cluster.unchangedSince(job, STATE, step, now);
 }
 
 function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
@@ -164,7 +163,7 @@ function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): 
   if ((job.spec.parallelism === 0 && !isDone) || inGraceUntil(pods, now) !== undefined) return undefined;
   const counts = countsOf(job);
   const evidence = [`${nameOf("Job", job)}: ${counts}, ${pods.length} pods`];
-  const observed = (): Since => observedSince(job, `${job.status.startTime} ${counts}`, cluster, now);
+  const observed = (): Since => cluster.unchangedSince(job, STATE, `${job.status.startTime} ${counts}`, now);
   if (isManagedElsewhere(job))
     return hasRemoteWork(job) ? undefined : { ...stalledManager(job), ...observed(), evidence };
   if (hasUnreadPods(job, cluster))

@@ -3,12 +3,11 @@ import type { Check, CheckInfo } from "./definition.ts";
 import {
   type ClusterView,
   hasLostNode,
+  lingeringFacts,
   lingeringLine,
   type LingeringPod,
   lingeringPods,
-  lingeringSteps,
   nextGraceEnd,
-  nodeCause,
   nodeClause,
   nodeOf,
 } from "../objects/index.ts";
@@ -63,12 +62,9 @@ function findingOf(pods: readonly LingeringPod[], cluster: ClusterView): RawFind
   const isLost = node ? node.problem !== undefined : hasLostNode(first.pod);
   return {
     reason: isLost ? "NodeLost" : "GracePeriodExceeded",
-    sinceMs: first.sinceMs,
-    sinceSource: first.sinceSource,
     message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
     pods: pods.map(({ pod }) => pod),
     evidence: firstLines(pods.map(lingeringLine)),
-    next: lingeringSteps(first),
-    ...nodeCause(first.pod),
+    ...lingeringFacts(first),
   };
 }

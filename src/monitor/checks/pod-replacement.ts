@@ -2,11 +2,10 @@ import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import {
   isSuspended,
+  lingeringFacts,
   lingeringLine,
   lingeringPods,
-  lingeringSteps,
   nextGraceEnd,
-  nodeCause,
   nodeClause,
   nodeOf,
 } from "../objects/index.ts";
@@ -49,15 +48,12 @@ export const podReplacement: Check<Job> = {
     const node = nodeOf(first.pod, cluster);
     return {
       reason: node?.problem ? "NodeLost" : "GracePeriodExceeded",
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
       message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
       evidence: [
         `${nameOf("Job", job)}: active 0, terminating ${terminating}, podReplacementPolicy ${podReplacementPolicy ?? "not set"}`,
         ...firstLines(pods.map(lingeringLine)),
       ],
-      next: lingeringSteps(first),
-      ...nodeCause(first.pod),
+      ...lingeringFacts(first),
     };
   },
 };

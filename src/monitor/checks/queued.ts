@@ -16,7 +16,7 @@ import {
   waitOf,
   type Workload,
 } from "../objects/index.ts";
-import { kubectl, nameOf, quoted } from "../findings/index.ts";
+import { infoAfter, kubectl, nameOf, quoted } from "../findings/index.ts";
 
 const info: CheckInfo = {
   id: "queued",
@@ -32,7 +32,7 @@ const info: CheckInfo = {
     "If the Job waits longer than usual, check what uses the quota of its ClusterQueue.",
     "For an owner, read the condition that names what it waits for.",
   ],
-  thresholds: { infoMs: 0, warningMs: Number.POSITIVE_INFINITY, criticalMs: Number.POSITIVE_INFINITY },
+  thresholds: infoAfter(0),
   sources: ["https://kueue.sigs.k8s.io/docs/concepts/workload/"],
   reasons: { Queued: "it waits for quota", Waiting: "it waits for a lease or a dependency" },
 };

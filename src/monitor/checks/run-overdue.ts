@@ -10,6 +10,7 @@ import {
   isPaused,
   isRunning,
   jobsOfOwner,
+  lastMs,
   lastRun,
   missedFrom,
   observedFacts,
@@ -33,7 +34,6 @@ import {
   controllerSteps,
   criticalAfter,
   kubectl,
-  lastSeen,
   nameOf,
   quoted,
   type RawFinding,
@@ -41,6 +41,7 @@ import {
   rfc3339,
   runByHand,
   type Since,
+  sinceIn,
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
@@ -180,33 +181,25 @@ function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: bool
 
 function newestRejection(events: readonly DeepReadonly<Event>[], after: number): DeepReadonly<Event> | undefined {
   return events
-    .filter((event) => event.reason === "FailedCreate" && seenMs(event) >= after)
-    .toSorted((a, b) => seenMs(b) - seenMs(a) || compareText(a.metadata.name, b.metadata.name))[0];
-}
-
-function seenMs(event: DeepReadonly<Event>): number {
-  return lastSeen(event)?.sinceMs ?? 0;
+    .filter((event) => event.reason === "FailedCreate" && lastMs(event) >= after)
+    .toSorted((a, b) => lastMs(b) - lastMs(a) || compareText(a.metadata.name, b.metadata.name))[0];
 }
 
 /** For work that an owner's controller repeats, such as drift checks. */
 export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
   return {
     ...info,
-    startsAt(owner) {
-      const times = dueTimes(owner, rules).map(({ sinceMs }) => sinceMs);
-      return times.length > 0 ? Math.min(...times) : undefined;
-    },
+    startsAt: (owner) => dueTimes(owner, rules)[0]?.sinceMs,
     evaluate(owner, cluster, now) {
       if (isPaused(owner) || waitOf(owner, rules)) return undefined;
       const due = dueTimes(owner, rules).find(({ sinceMs, schedule }) => {
         return sinceMs <= now && isIdle(owner, schedule, rules, cluster);
       });
       if (!due) return undefined;
-      const { schedule, sinceMs, sinceSource, intervalMs, last } = due;
+      const { schedule, sinceMs, intervalMs, last } = due;
       return {
         reason: "ScheduleOverdue",
-        sinceMs,
-        sinceSource,
+        ...sinceIn(due),
         message: `The ${schedule.name} that was due at ${rfc3339(sinceMs)} has not run`,
         evidence: [`${schedule.every} ${intervalMs / 1_000}, ${schedule.last} ${quoted(last)}`],
         next: [

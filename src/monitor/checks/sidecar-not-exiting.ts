@@ -8,6 +8,7 @@ import {
   latestOf,
   nameOf,
   type Since,
+  sinceIn,
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
@@ -52,8 +53,7 @@ export const sidecarNotExiting: Check<Job> = {
     const command = kubectl(job)`logs ${name} -c ${sidecar} --tail=50`;
     return {
       reason: failed ? "ContainerFailed" : "SidecarRunning",
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       message: `Container ${ended}, but ${list(first.running)} still runs`,
       evidence: firstLines(
         pods.map(

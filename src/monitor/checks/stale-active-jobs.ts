@@ -5,6 +5,7 @@ import {
   type ActiveRun,
   activeRuns,
   type ClusterView,
+  createdSince,
   finishedSince,
   isBlocked,
   isStaleEntry,
@@ -24,7 +25,7 @@ import {
   quoted,
   type RawFinding,
   type Since,
-  sinceOf,
+  sinceIn,
 } from "../findings/index.ts";
 
 export const staleActiveJobs: Check<CronJob> = {
@@ -65,8 +66,7 @@ export const staleActiveJobs: Check<CronJob> = {
     const { entry, job } = first.run;
     return {
       reason: job ? "JobFinished" : "JobNotFound",
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       message: `The status lists Job ${quoted(entry.name)} as active, but it ${job ? "has finished" : "does not exist"}`,
       evidence: firstLines(stale.map(({ run }) => entryLine(run))),
       next: stepsFor(cronJob),
@@ -88,9 +88,8 @@ function staleSince(
   const finished = job && finishedSince(job);
   if (finished) return finished;
   const state = [cronJob, `stale entry ${entry.uid}`, "absent", now] as const;
-  const sinceMs = cluster.unchangedSince(...state);
-  const blocked = blockedSince(cronJob, cluster, cluster.seenSince(...state), now);
-  return blocked ?? { sinceMs, sinceSource: "observed" };
+  const observed = cluster.unchangedSince(...state);
+  return blockedSince(cronJob, cluster, cluster.seenSince(...state), now) ?? observed;
 }
 
 /** Returns when the blocked run was due, if that was before `seenMs` whatever the zone of the controller is. */
@@ -120,15 +119,14 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
   const missing = cluster.jobsOf(cronJob.metadata.uid).flatMap((job) => {
     const dueMs = scheduledMs(job.metadata.name, cronJob);
     if (!(dueMs > last) || listed.has(job.metadata.uid)) return [];
-    const since = sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp");
+    const since = createdSince(job);
     return since && dueMs <= since.sinceMs ? { job, ...since } : [];
   });
   const [first] = missing.toSorted((a, b) => bySince(a, b) || compareText(a.job.metadata.name, b.job.metadata.name));
   if (!first) return undefined;
   return {
     reason: "JobNotInStatus",
-    sinceMs: first.sinceMs,
-    sinceSource: first.sinceSource,
+    ...sinceIn(first),
     message: `The CronJob has started ${nameOf("Job", first.job)}, but its status does not list it`,
     evidence: [
       `${nameOf("CronJob", cronJob)}: lastScheduleTime ${quoted(lastScheduleTime) || "not set"}, ${active.length} active`,

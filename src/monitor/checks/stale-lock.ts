@@ -23,6 +23,7 @@ import {
   type RawFinding,
   rfc3339,
   type Since,
+  sinceIn,
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
@@ -181,10 +182,9 @@ export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
       const { namespace = "" } = owner.metadata;
       const state = holderPodState([lock.pod], namespace, lock, cluster);
       if (state === undefined || state === "alive") return undefined;
-      const { sinceMs, sinceSource } = lock;
       const message = `The lock holder, pod ${lock.pod}, does not exist`;
       return {
-        ...(state === "none" ? { reason: "HolderNotFound", sinceMs, sinceSource, message } : state),
+        ...(state === "none" ? { reason: "HolderNotFound", ...sinceIn(lock), message } : state),
         evidence: [quoted(lock.text)],
         next: [
           ownerEvents(owner, rules),

@@ -57,20 +57,17 @@ export const staleStatus: Check<Job> = {
       (hasUnfinishedPods(job, cluster) ? undefined : activeMismatch(job, cluster, now)) ??
       terminatingMismatch(job, cluster, now);
     if (!mismatch) return undefined;
-    const { reason, sinceMs, sinceSource, message, pods = [] } = mismatch;
+    const { pods = [], ...finding } = mismatch;
     const { active = 0, succeeded = 0, failed = 0, terminating = 0 } = job.status;
     return {
-      reason,
-      sinceMs,
-      sinceSource,
-      message,
+      ...finding,
       evidence: [
         `${nameOf("Job", job)}: active ${active}, succeeded ${succeeded}, failed ${failed}, terminating ${terminating}`,
         ...firstLines(pods),
       ],
       next: [listPods(job, "Compare the pods with the Job's status."), ...controllerSteps],
       cause: controllerCause.job,
-      ...(job.spec.manualSelector && { pendingUntilMs: sinceMs + LOOKED_UP_PODS_MS }),
+      ...(job.spec.manualSelector && { pendingUntilMs: finding.sinceMs + LOOKED_UP_PODS_MS }),
     };
   },
 };
@@ -95,8 +92,7 @@ function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: numbe
   return {
     reason: "PodsDeleted",
     // The API has no time for deleted pods. Any update of the Job restarts the age.
-    sinceMs: cluster.unchangedSince(job, "pods gone", `${job.metadata.resourceVersion} ${active}`, now),
-    sinceSource: "observed",
+    ...cluster.unchangedSince(job, "pods gone", `${job.metadata.resourceVersion} ${active}`, now),
     message: `The status counts ${pluralize(active, "active pod")}, but none exists`,
   };
 }
@@ -108,8 +104,7 @@ function terminatingMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: 
   if (existing >= terminating) return undefined;
   return {
     reason: "TerminatingPodsDeleted",
-    sinceMs: cluster.unchangedSince(job, "terminating pods gone", `${job.metadata.resourceVersion} ${existing}`, now),
-    sinceSource: "observed",
+    ...cluster.unchangedSince(job, "terminating pods gone", `${job.metadata.resourceVersion} ${existing}`, now),
     message: `The status counts ${pluralize(terminating, "terminating pod")}, but ${existing || "none"} exist${existing > 1 ? "" : "s"}`,
   };
 }

@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { conditionOf, suspendedSince } from "../objects/index.ts";
-import { kubectl, mergePatch, nameOf, quoted } from "../findings/index.ts";
+import { infoAfter, kubectl, mergePatch, nameOf, quoted } from "../findings/index.ts";
 
 export const suspended: Check<Job> = {
   id: "suspended",
@@ -15,11 +15,7 @@ export const suspended: Check<Job> = {
     "Ask the Job's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",
   ],
-  thresholds: {
-    infoMs: 24 * 60 * 60_000,
-    warningMs: Number.POSITIVE_INFINITY,
-    criticalMs: Number.POSITIVE_INFINITY,
-  },
+  thresholds: infoAfter(24 * 60 * 60_000),
   sources: [
     "https://github.com/kubernetes/kube-state-metrics/issues/2511",
     "https://github.com/giantswarm/prometheus-rules",

@@ -8,10 +8,10 @@ import {
   nameOf,
   patchCronJob,
   type Since,
-  sinceOf,
+  sinceIn,
   warningAfter,
 } from "../findings/index.ts";
-import { finishedSince, isSuspended } from "../objects/index.ts";
+import { createdSince, finishedSince, isSuspended } from "../objects/index.ts";
 
 /** Kubernetes' defaults. */
 const DEFAULT_LIMITS = { successful: 3, failed: 1 };
@@ -57,8 +57,7 @@ export const tooManyJobs: Check<CronJob> = {
     if (!first) return undefined;
     return {
       reason: jobs === waiting ? "JobsNotStarting" : "HistoryLimitExceeded",
-      sinceMs: first.sinceMs,
-      sinceSource: first.sinceSource,
+      ...sinceIn(first),
       message:
         jobs === waiting
           ? `More than ${max} Jobs have no ready pod`
@@ -74,10 +73,6 @@ export const tooManyJobs: Check<CronJob> = {
 
 function isNotStarting(job: DeepReadonly<Job>): boolean {
   return !isFinishedJob(job) && !isSuspended(job) && (job.status.ready ?? 0) === 0;
-}
-
-function createdSince({ metadata }: DeepReadonly<Job>): Since | undefined {
-  return sinceOf(metadata.creationTimestamp, "Job metadata.creationTimestamp");
 }
 
 type DatedJob = Since & { readonly job: DeepReadonly<Job> };

@@ -33,8 +33,7 @@ export const uncountedPods: Check<Job> = {
       .toSorted(byName);
     return {
       reason: "UncountedPods",
-      sinceMs: cluster.unchangedSince(job, "uncounted pods", uids.join(" "), now),
-      sinceSource: "observed",
+      ...cluster.unchangedSince(job, "uncounted pods", uids.join(" "), now),
       message: `The status does not count ${succeeded.length} successful and ${failed.length} failed pods`,
       evidence: [
         `${nameOf("Job", job)}: uncounted ${oneLine(uids.slice(0, 3).join(" "))}${uids.length > 3 ? " …" : ""}`,

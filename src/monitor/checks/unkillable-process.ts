@@ -2,11 +2,10 @@ import type { Job, Pod } from "../../runtime/kube/index.ts";
 import type { Check, CheckInfo } from "./definition.ts";
 import {
   type ClusterView,
+  lingeringFacts,
   lingeringLine,
   type LingeringPod,
   lingeringPods,
-  lingeringSteps,
-  nodeCause,
   nodeOf,
 } from "../objects/index.ts";
 import { firstLines, nameOf, type RawFinding, warningAfter } from "../findings/index.ts";
@@ -57,11 +56,8 @@ function findingOf(pods: readonly LingeringPod[], cluster: ClusterView, now: num
   if (!node || node.problem) return undefined;
   return {
     reason: "UnkillableProcess",
-    sinceMs: first.sinceMs,
-    sinceSource: first.sinceSource,
     message: `${nameOf("Pod", first.pod)} has not terminated for more than a day, although node ${node.name} is ready`,
     evidence: firstLines(pods.map(lingeringLine)),
-    next: lingeringSteps(first),
-    ...nodeCause(first.pod),
+    ...lingeringFacts(first),
   };
 }

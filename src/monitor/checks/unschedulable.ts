@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { announcedNode, claimProblem, unschedulablePods } from "../objects/index.ts";
-import { firstLines, nameOf, quoted, readEvents, warningAfter } from "../findings/index.ts";
+import { firstLines, nameOf, quoted, readEvents, sinceIn, warningAfter } from "../findings/index.ts";
 
 /** The scheduler adds why preemption does not help, which would displace the reasons before it. */
 const NO_VICTIMS = / (no new claims to deallocate, )?preemption: .*/s;
@@ -35,13 +35,11 @@ export const unschedulable: Check<Job> = {
     const pods = unschedulablePods(job, cluster).filter(({ condition }) => !claimProblem(condition));
     const [first] = pods;
     if (!first) return undefined;
-    const { sinceMs, sinceSource } = first;
     const why = quoted(first.condition.message?.replace(NO_VICTIMS, ""));
     const obstacle = ONE_OBSTACLE.exec(why)?.[1];
     return {
       reason: "Unschedulable",
-      sinceMs,
-      sinceSource,
+      ...sinceIn(first),
       ...announcedNode(cluster.eventsAbout(first.pod) ?? [], now),
       pods: pods.map(({ pod }) => pod),
       message: `No node fits the pod: ${why}`,

@@ -23,6 +23,7 @@ import {
   quoted,
   type RawFinding,
   readEvents,
+  sinceIn,
   warningAfter,
 } from "../findings/index.ts";
 
@@ -71,8 +72,7 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
   const message = quoted(first.condition.message);
   return {
     reason,
-    sinceMs: first.sinceMs,
-    sinceSource: first.sinceSource,
+    ...sinceIn(first),
     message: `The pod waits for a volume claim: ${message}`,
     pods: waiting.map(({ pod }) => pod),
     evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],

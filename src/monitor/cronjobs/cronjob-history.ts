@@ -8,17 +8,15 @@ import {
 } from "../../runtime/base/index.ts";
 import type { InformerEvent } from "../../runtime/cache/index.ts";
 import {
-  apiVersionOf,
   controllerOf,
   type CronJob,
   type DeepReadonly,
   isFinishedJob,
   type Job,
   keyOf,
-  resources,
 } from "../../runtime/kube/index.ts";
 import type { ObservedState } from "../evaluation/index.ts";
-import { cronJobFacts, type CronJobRun, runOf } from "../objects/index.ts";
+import { cronJobFacts, type CronJobRun, isRunOfCronJob, runOf } from "../objects/index.ts";
 import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
 
@@ -84,7 +82,7 @@ export class CronJobHistory {
   onJob(event: InformerEvent<Job>, now: number): void {
     const { object: job } = event;
     const owner = controllerOf(job);
-    if (owner?.kind !== resources.cronJobs.kind || owner.apiVersion !== apiVersionOf(resources.cronJobs)) return;
+    if (!owner || !isRunOfCronJob(job)) return;
     if (event.type === "delete") return this.#onDeletedJob(job, owner.uid, now);
     const wasFinished = event.type === "update" && isFinishedJob(event.old);
     const [entry, run] = [this.#entryOf(owner.uid), runOf(job)];

@@ -26,6 +26,7 @@ import {
   type Finding,
   type FindingState,
   nameOf,
+  nextAfter,
   nextThresholdAt,
   pendingSeverity,
   type RawFinding,
@@ -84,7 +85,7 @@ export function evaluateObject<T extends KubeObject>(
       times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs);
       times.push(raw.infoFromMs, raw.pendingUntilMs);
       if (finding.state !== "pending") {
-        return { finding, dueAt: earliest(times, now), isWhole: isWhole && check === order.at(-1)?.checks.at(-1) };
+        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && check === order.at(-1)?.checks.at(-1) };
       }
       pending ??= finding;
       young.push(raw);
@@ -92,7 +93,7 @@ export function evaluateObject<T extends KubeObject>(
       break;
     }
   }
-  return { finding: pending, dueAt: earliest(times, now), isWhole };
+  return { finding: pending, dueAt: nextAfter(now, times), isWhole };
 }
 
 function* stagesOf<T extends KubeObject>(
@@ -106,11 +107,6 @@ function* stagesOf<T extends KubeObject>(
     yield stage;
     isAfterFinal ||= stage.final;
   }
-}
-
-function earliest(times: readonly (number | undefined)[], now: number): number | undefined {
-  const ahead = times.filter((at) => at !== undefined && at > now && Number.isFinite(at)) as number[];
-  return ahead.length > 0 ? Math.min(...ahead) : undefined;
 }
 
 interface Circumstances {

@@ -25,7 +25,7 @@ import {
   waitingPods,
 } from "../objects/index.ts";
 import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
-import type { Finding, ThresholdRules } from "../findings/index.ts";
+import { type Finding, OBSERVED, observedAt, type Since, type ThresholdRules } from "../findings/index.ts";
 import type { Findings, TypeFindings } from "./open-findings.ts";
 import { isUndecodable } from "./unread.ts";
 import {
@@ -221,9 +221,6 @@ function earlier(a: number | undefined, b: number | undefined): number | undefin
   return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
 }
 
-/** The source of ages that the API has no timestamp for. */
-const OBSERVED = "observed";
-
 /** A problem may be a second old, so it is not urgent. */
 function withoutAge(finding: Finding): Finding {
   return { ...finding, severity: "info", since: null, sinceSource: "unknown", ageSeconds: null };
@@ -370,10 +367,10 @@ class EvaluationView implements ClusterView {
     return this.#objects.ownerOf(object);
   }
 
-  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
-    if (this.#states) return this.#states.unchangedSince(what, token, now);
+  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
+    if (this.#states) return observedAt(this.#states.unchangedSince(what, token, now));
     // A state ends when the object or its pods change.
-    return newestTimeIn([object, this.podsOf(object.metadata.uid)], now);
+    return observedAt(newestTimeIn([object, this.podsOf(object.metadata.uid)], now));
   }
 
   seenSince(_object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {

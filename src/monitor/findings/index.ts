@@ -19,8 +19,12 @@ export {
   firstSeen,
   lastSeen,
   latestOf,
+  nextAfter,
+  OBSERVED,
+  observedAt,
   rfc3339,
   type Since,
+  sinceIn,
   sinceOf,
 } from "./since.ts";
 export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
@@ -47,6 +51,7 @@ export {
   type AgeThresholds,
   criticalAfter,
   defaultThresholds,
+  infoAfter,
   nextThresholdAt,
   pendingSeverity,
   type Severity,

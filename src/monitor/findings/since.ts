@@ -14,6 +14,24 @@ export function sinceOf(time: Time | undefined, sinceSource: string): Since | un
   return Number.isNaN(sinceMs) ? undefined : { sinceMs, sinceSource };
 }
 
+/** The source of ages that the API has no timestamp for. */
+export const OBSERVED = "observed";
+
+export function observedAt(sinceMs: number): Since {
+  return { sinceMs, sinceSource: OBSERVED };
+}
+
+/** Leaves out all other fields, for a finding that is as old as one of its pods, Jobs or events. */
+export function sinceIn({ sinceMs, sinceSource }: Since): Since {
+  return { sinceMs, sinceSource };
+}
+
+/** Returns the first of these wall times that is still to come. */
+export function nextAfter(now: number, times: readonly (number | undefined)[]): number | undefined {
+  const ahead = times.filter((at) => at !== undefined && at > now && Number.isFinite(at)) as number[];
+  return ahead.length > 0 ? Math.min(...ahead) : undefined;
+}
+
 /** Adds a duration, which `plus` names. Returns undefined if the result is not a valid date. */
 export function afterSince(since: Since | undefined, ms: number, plus: string): Since | undefined {
   if (!since) return undefined;

@@ -1,5 +1,6 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject, LabelMatcher } from "../../runtime/kube/index.ts";
+import { nextAfter } from "./since.ts";
 
 export type Severity = "info" | "warning" | "critical";
 
@@ -9,6 +10,11 @@ export interface AgeThresholds {
   readonly infoMs?: number;
   readonly warningMs: number;
   readonly criticalMs: number;
+}
+
+/** For states that may be intended, and never raise an alert. */
+export function infoAfter(ms: number): AgeThresholds {
+  return { infoMs: ms, warningMs: Number.POSITIVE_INFINITY, criticalMs: Number.POSITIVE_INFINITY };
 }
 
 /** For problems of a workload, which its team can fix. They never become critical, because that would send a second notification. */
@@ -88,8 +94,5 @@ export function pendingSeverity({ infoMs, warningMs, criticalMs }: AgeThresholds
 /** Returns when the age reaches the next threshold, or undefined if it has passed all of them. */
 export function nextThresholdAt(sinceMs: number, now: number, thresholds: AgeThresholds): number | undefined {
   const { infoMs = Number.POSITIVE_INFINITY, warningMs, criticalMs } = thresholds;
-  const ahead = [infoMs, warningMs, criticalMs]
-    .map((ms) => sinceMs + ms)
-    .filter((at) => at > now && Number.isFinite(at));
-  return ahead.length > 0 ? Math.min(...ahead) : undefined;
+  return nextAfter(now, [sinceMs + infoMs, sinceMs + warningMs, sinceMs + criticalMs]);
 }

@@ -14,6 +14,7 @@ import {
   type Shape,
   type Time,
 } from "../../runtime/kube/index.ts";
+import type { Since } from "../findings/index.ts";
 
 /** Fields of a Node that show whether its kubelet is alive. */
 export interface Node extends KubeObject {
@@ -153,12 +154,11 @@ export interface ClusterView {
   /** The controller of this object if it is cached. Never causes a lookup. */
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
   /**
-   * Wall time in milliseconds since when the evaluated object has had this token; `now` if the token is new. For a dump, the earliest
-   * possible time. For states without an API timestamp: their findings have `sinceSource: "observed"`. `what` names the state, such as
-   * "uncounted pods".
+   * Since when the evaluated object has had this token; `now` if the token is new. For a dump, the earliest possible time. For states
+   * without an API timestamp. `what` names the state, such as "uncounted pods".
    */
-  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number;
-  /** Like `unchangedSince`, but for a dump returns `now`, not the earliest possible time. */
+  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since;
+  /** Like `unchangedSince`, as wall time in milliseconds. For a dump it returns `now`, not the earliest possible time. */
   seenSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number;
 }
 

@@ -57,6 +57,10 @@ export function createdMs({ metadata }: DeepReadonly<Job>): number {
   return Date.parse(metadata.creationTimestamp ?? "");
 }
 
+export function createdSince({ metadata }: DeepReadonly<Job>): Since | undefined {
+  return sinceOf(metadata.creationTimestamp, "Job metadata.creationTimestamp");
+}
+
 /** When the Job became Complete or Failed. */
 export function finishedSince(job: DeepReadonly<Job>): Since | undefined {
   const finished = conditionOf(job, "Complete", "Failed");
@@ -76,18 +80,12 @@ export function isRemovedByTtl(job: DeepReadonly<Job>): boolean {
 /** When the Job was suspended. If it was created suspended, the condition may be missing. */
 export function suspendedSince(job: DeepReadonly<Job>): Since | undefined {
   const suspended = conditionOf(job, "Suspended");
-  return (
-    sinceOf(suspended?.lastTransitionTime, "Job condition Suspended") ??
-    sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp")
-  );
+  return sinceOf(suspended?.lastTransitionTime, "Job condition Suspended") ?? createdSince(job);
 }
 
 /** When the Job started or resumed, or else when it was created. */
 export function startedSince(job: DeepReadonly<Job>): Since | undefined {
-  return (
-    sinceOf(job.status.startTime, "Job status.startTime") ??
-    sinceOf(job.metadata.creationTimestamp, "Job metadata.creationTimestamp")
-  );
+  return sinceOf(job.status.startTime, "Job status.startTime") ?? createdSince(job);
 }
 
 /** Returns how long a successful Job ran, in milliseconds. Undefined for all others. */

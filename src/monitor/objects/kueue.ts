@@ -7,9 +7,9 @@ import {
   type Pod,
 } from "../../runtime/kube/index.ts";
 import { type ClusterView, lookupResources, type Workload } from "./cluster-view.ts";
-import { bySince, type Since, sinceOf } from "../findings/index.ts";
+import { bySince, type Since } from "../findings/index.ts";
 import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
-import { byName } from "./pod.ts";
+import { byName, podCreated } from "./pod.ts";
 
 /** Label of a Job, its owner or a pod with its Kueue LocalQueue. */
 const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
@@ -101,7 +101,7 @@ function waitStart(job: DeepReadonly<Job>, cluster: ClusterView): WaitStart | un
     .podsOf(job.metadata.uid)
     .filter(hasAdmissionGate)
     .flatMap((pod) => {
-      const since = sinceOf(pod.metadata.creationTimestamp, "pod metadata.creationTimestamp") ?? startedSince(job);
+      const since = podCreated(pod) ?? startedSince(job);
       return since ? { since, pod, lookupMs: since.sinceMs + LOOKUP_AFTER_MS } : [];
     });
   return starts.sort((a, b) => bySince(a.since, b.since) || byName(a.pod, b.pod))[0];

@@ -5,10 +5,13 @@ import {
   bySinceAndPod,
   latestOf,
   nameOf,
+  nextAfter,
   type NextStep,
   printObject,
+  type RawFinding,
   shell,
   type Since,
+  sinceIn,
   sinceOf,
 } from "../findings/index.ts";
 import { isDeleting } from "./job.ts";
@@ -58,8 +61,7 @@ export function inGraceUntil(pods: readonly DeepReadonly<Pod>[], now: number): n
 /** Returns when the next grace period ends, or undefined if no pod is in one. */
 export function nextGraceEnd(pods: readonly DeepReadonly<Pod>[], now: number): number | undefined {
   const ends = pods.filter(isTerminating).flatMap((pod) => graceEndOf(pod)?.sinceMs ?? []);
-  const ahead = ends.filter((at) => at > now);
-  return ahead.length > 0 ? Math.min(...ahead) : undefined;
+  return nextAfter(now, ends);
 }
 
 interface NodeState {
@@ -102,10 +104,13 @@ export function lingeringLine({ pod }: LingeringPod): string {
   ].join(", ");
 }
 
-export function lingeringSteps({ pod }: LingeringPod): readonly NextStep[] {
-  const { nodeName } = pod.spec;
-  return [
-    ...(nodeName ? [{ text: "Check that the node is ready.", command: shell`kubectl describe node ${nodeName}` }] : []),
-    printObject("pod", pod, "Look for finalizers and conditions of the pod."),
-  ];
+/** The fields that all findings about a lingering pod share. */
+export function lingeringFacts(first: LingeringPod): Pick<RawFinding, keyof Since | "next" | "cause"> {
+  const { pod } = first;
+  const read = printObject("pod", pod, "Look for finalizers and conditions of the pod.");
+  return { ...sinceIn(first), next: [...checkNode(pod, "Check that the node is ready."), read], ...nodeCause(pod) };
+}
+
+export function checkNode({ spec: { nodeName } }: DeepReadonly<Pod>, text: string): readonly NextStep[] {
+  return nodeName ? [{ text, command: shell`kubectl describe node ${nodeName}` }] : [];
 }

@@ -1,4 +1,4 @@
-import { latestOf, type Since } from "../findings/index.ts";
+import { latestOf, observedAt, type Since } from "../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isBlocked, isUnchanged, lastRun } from "./cronjob.ts";
 import { finishTimes, latestMs } from "./cronjob-run.ts";
 
@@ -18,7 +18,7 @@ const MAX_GRACE_MS = 24 * 60 * 60_000;
 export function missedFrom(facts: CronJobFacts, now: number): Since | undefined {
   const { cronJob, resumedMs, unblockedMs } = facts;
   const { suspend, startingDeadlineSeconds } = cronJob.spec;
-  const from = latestOf(lastRun(cronJob), observedAt(resumedMs));
+  const from = latestOf(lastRun(cronJob), resumedMs === undefined ? undefined : observedAt(resumedMs));
   if (suspend === true || !from) return undefined;
   if (startingDeadlineSeconds === undefined || isBlocked(cronJob)) return from;
   const deadlineMs = startingDeadlineSeconds * 1_000;
@@ -34,13 +34,9 @@ export function missedFrom(facts: CronJobFacts, now: number): Since | undefined 
   const explained = latestOf(
     from,
     { sinceMs: endMs - deadlineMs, sinceSource: "end of the last run" },
-    observedAt(unblockedMs && unblockedMs - deadlineMs),
+    unblockedMs === undefined ? undefined : observedAt(unblockedMs - deadlineMs),
   );
   return explained && (resumedUnseen(facts, explained, deadlineMs, now) ?? explained);
-}
-
-function observedAt(sinceMs: number | undefined): Since | undefined {
-  return sinceMs === undefined ? undefined : { sinceMs, sinceSource: "observed" };
 }
 
 /** Runs that were skipped before the CronJob was first seen may have been suspended. If the next run is due soon, it decides. */

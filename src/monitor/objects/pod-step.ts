@@ -9,7 +9,7 @@ import {
 import { afterSince, latestOf, type Since, sinceOf } from "../findings/index.ts";
 import { isDeleting } from "./job.ts";
 import { hasLostNode } from "./lingering-pods.ts";
-import { isMarkedNotReady, isNativeSidecar, podStart } from "./pod.ts";
+import { isMarkedNotReady, isNativeSidecar, podCreated, podStart } from "./pod.ts";
 
 /** What must happen next in the life of a pod, in order. `reported`: the kubelet updates the pod's status. */
 export type StepName = "ungated" | "scheduled" | "reported" | "sandbox" | "initialized" | "started" | "finished";
@@ -57,9 +57,8 @@ function stepOnNode(pod: DeepReadonly<Pod>): PodStep | undefined {
 }
 
 function unscheduledStep(pod: DeepReadonly<Pod>): PodStep {
-  const created = sinceOf(pod.metadata.creationTimestamp, "pod metadata.creationTimestamp");
   const step = pod.spec.schedulingGates?.length || isGated(pod) ? "ungated" : "scheduled";
-  return { pod, step, since: latestOf(changeOf(pod, "PodScheduled"), created) };
+  return { pod, step, since: latestOf(changeOf(pod, "PodScheduled"), podCreated(pod)) };
 }
 
 /** The API server sets this reason, and only the scheduler replaces it. */

@@ -44,26 +44,24 @@ export function isNativeSidecar({ spec }: DeepReadonly<Pod>, name: string): bool
   return spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
 }
 
+export function podCreated({ metadata }: DeepReadonly<Pod>): Since | undefined {
+  return sinceOf(metadata.creationTimestamp, "pod metadata.creationTimestamp");
+}
+
 /** When the kubelet accepted the pod, or else when the pod was created. */
-export function podStart({ status, metadata }: DeepReadonly<Pod>): Since | undefined {
-  return (
-    sinceOf(status.startTime, "pod status.startTime") ??
-    sinceOf(metadata.creationTimestamp, "pod metadata.creationTimestamp")
-  );
+export function podStart(pod: DeepReadonly<Pod>): Since | undefined {
+  return sinceOf(pod.status.startTime, "pod status.startTime") ?? podCreated(pod);
 }
 
 /** When the last container of a finished pod terminated. For a pod without one, such as an evicted pod, its last condition change. */
-export function endOf({ metadata, status }: DeepReadonly<Pod>): Since | undefined {
+export function endOf(pod: DeepReadonly<Pod>): Since | undefined {
+  const { status } = pod;
   const statuses = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   const ended = statuses.map(({ state }) =>
     sinceOf(state?.terminated?.finishedAt, "pod status: end of its containers"),
   );
   const changed = status.conditions?.map(({ lastTransitionTime }) => sinceOf(lastTransitionTime, "pod conditions"));
-  return (
-    latestOf(...ended) ??
-    latestOf(...(changed ?? [])) ??
-    sinceOf(metadata.creationTimestamp, "pod metadata.creationTimestamp")
-  );
+  return latestOf(...ended) ?? latestOf(...(changed ?? [])) ?? podCreated(pod);
 }
 
 /**

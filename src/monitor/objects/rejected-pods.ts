@@ -12,10 +12,10 @@ import {
   rfc3339,
   shell,
   type Since,
-  sinceOf,
+  sinceIn,
 } from "../findings/index.ts";
 import { startedSince } from "./job.ts";
-import { hasUnfinishedPods } from "./pod.ts";
+import { hasUnfinishedPods, podCreated } from "./pod.ts";
 
 /** What in the API server rejects a pod. */
 type RejectedBy =
@@ -47,14 +47,10 @@ export interface Rejection extends Since {
 
 /** The fields that all findings about a rejection share. */
 export function rejectionFacts(rejection: Rejection): Pick<RawFinding, keyof Since | "untilMs" | "evidence"> {
-  const { sinceMs, sinceSource, untilMs } = rejection;
+  const { untilMs, last } = rejection;
   const line = rejectionLine(rejection);
-  if (untilMs !== undefined) return { sinceMs, sinceSource, untilMs, evidence: [line] };
-  return {
-    sinceMs,
-    sinceSource,
-    evidence: [line, `No event shows an attempt after ${rfc3339(rejection.last.sinceMs)}`],
-  };
+  if (untilMs !== undefined) return { ...sinceIn(rejection), untilMs, evidence: [line] };
+  return { ...sinceIn(rejection), evidence: [line, `No event shows an attempt after ${rfc3339(last.sinceMs)}`] };
 }
 
 /** A line of evidence. */
@@ -79,9 +75,7 @@ export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, no
   const created = latestOf(
     startedSince(job),
     ...attempts.filter(({ reason }) => reason === "SuccessfulCreate").map(lastSeen),
-    ...cluster
-      .podsOf(job.metadata.uid)
-      .map(({ metadata }) => sinceOf(metadata.creationTimestamp, "pod metadata.creationTimestamp")),
+    ...cluster.podsOf(job.metadata.uid).map(podCreated),
   );
   const rejections = attempts.flatMap((event) => {
     const last = lastSeen(event) ?? created;

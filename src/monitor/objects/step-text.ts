@@ -3,15 +3,13 @@ import {
   DEFAULT_SCHEDULER,
   firstLines,
   nameOf,
-  type NextStep,
   printObject,
   quoted,
   type RawFinding,
   readEvents,
   schedulerCause,
-  shell,
 } from "../findings/index.ts";
-import { nodeCause } from "./lingering-pods.ts";
+import { checkNode, nodeCause } from "./lingering-pods.ts";
 import { eventLine, gistOf, lastMs, latestFirst, runningPull } from "./pod-events.ts";
 import { podCondition, type PodStep, type StepName } from "./pod-step.ts";
 
@@ -126,8 +124,4 @@ const TEXTS: Readonly<Record<StepName, (pod: DeepReadonly<Pod>, container: strin
 
 function kubeletOf({ spec }: DeepReadonly<Pod>): string {
   return spec.nodeName ? `The kubelet of node ${quoted(spec.nodeName)}` : "The kubelet";
-}
-
-function checkNode({ spec: { nodeName } }: DeepReadonly<Pod>, text: string): readonly NextStep[] {
-  return nodeName ? [{ text, command: shell`kubectl describe node ${nodeName}` }] : [];
 }
