@@ -4,6 +4,7 @@ import {
   type Env,
   type Family,
   type Gauge,
+  getOrCreate,
   type LabelValues,
 } from "../../runtime/base/index.ts";
 import type { InformerEvent } from "../../runtime/cache/index.ts";
@@ -153,17 +154,13 @@ export class CronJobHistory {
   }
 
   #entryOf(uid: string): Entry {
-    const known = this.#entries.get(uid);
-    if (known) return known;
-    const entry: Entry = {
+    return getOrCreate(this.#entries, uid, () => ({
       cronJob: undefined,
       states: {},
       runs: new Map(),
       status: undefined,
       changesAt: Number.POSITIVE_INFINITY,
-    };
-    this.#entries.set(uid, entry);
-    return entry;
+    }));
   }
 
   #update(entry: Entry, now: number): void {

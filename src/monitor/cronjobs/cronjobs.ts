@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { type Env, noopMeter, sleep } from "../../runtime/base/index.ts";
+import { type Env, noopMeter, pause } from "../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../runtime/cache/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import { affectsOthers, asCacheOf, CachedObjects, handleEvents, skipUndecodable } from "../evaluation/index.ts";
@@ -72,7 +72,7 @@ export class CronJobs {
   async #advance(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       while (!this.#history.advance(this.#now())) await setImmediate();
-      await sleep(this.#options.env.clock, UPDATE_INTERVAL_MS, signal).catch(() => {}); // aborted: the loop ends
+      await pause(this.#options.env.clock, UPDATE_INTERVAL_MS, signal);
     }
   }
 

@@ -56,9 +56,8 @@ export async function listCluster(
   options: ListClusterOptions,
   unread: UnreadParts,
 ): Promise<Snapshot> {
-  const { cluster, userAgent, namespaces } = options;
-  return await withinTimeout(options, async (env, signal) => {
-    const client = new KubeClient({ transport: cluster.transport, env, userAgent });
+  const { namespaces } = options;
+  return await withinTimeout(options, async ({ client, signal }) => {
     const listed = new Snapshot();
     await Promise.all(types.map((resource) => listInto(listed, resource, { client, namespaces, signal, unread })));
     return listed;
@@ -70,16 +69,22 @@ export async function listCluster(
  * Rejects if Jobs cannot be listed, and with `EVALUATION_TIMEOUT`.
  */
 export async function evaluateCluster(options: EvaluateClusterOptions): Promise<ClusterEvaluation> {
-  return await withinTimeout(options, (env, signal) => evaluate(options, env, signal));
+  return await withinTimeout(options, (reader) => evaluate(options, reader));
 }
 
-async function withinTimeout<T>(
-  { cluster, timeoutMs: ms, signal, ...options }: ListClusterOptions,
-  task: (env: Env, signal: AbortSignal) => Promise<T>,
-): Promise<T> {
+interface Reader {
+  readonly client: KubeClient;
+  readonly env: Env;
+  /** Aborts when the time is over. */
+  readonly signal: AbortSignal;
+}
+
+async function withinTimeout<T>(options: ListClusterOptions, task: (reader: Reader) => Promise<T>): Promise<T> {
+  const { cluster, userAgent, timeoutMs: ms, signal } = options;
   const env = resolveEnv(options.env);
+  const client = new KubeClient({ transport: cluster.transport, env, userAgent });
   const limit = { clock: env.clock, ms, signal, timeoutError: () => timeoutError(cluster) };
-  return await withTimeout(limit, (limited) => task(env, limited));
+  return await withTimeout(limit, (limited) => task({ client, env, signal: limited }));
 }
 
 export function timeoutError({ server }: Pick<Cluster, "server">): StalewatchError {
@@ -87,9 +92,8 @@ export function timeoutError({ server }: Pick<Cluster, "server">): StalewatchErr
   return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${server} timed out`, remedy);
 }
 
-async function evaluate(options: EvaluateClusterOptions, env: Env, signal: AbortSignal): Promise<ClusterEvaluation> {
-  const { cluster, userAgent, namespaces, thresholds = [], all } = options;
-  const client = new KubeClient({ transport: cluster.transport, env, userAgent });
+async function evaluate(options: EvaluateClusterOptions, { client, env, signal }: Reader): Promise<ClusterEvaluation> {
+  const { namespaces, thresholds = [], all } = options;
   const lookUpUntil = env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
   const listed = new Snapshot();
   const notes: string[] = [];
@@ -144,10 +148,8 @@ async function evaluate(options: EvaluateClusterOptions, env: Env, signal: Abort
   return { ...answer, notes: [...notes, ...lookups.notes()], unread: unread.list(namespaces) };
 }
 
-interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces"> {
-  readonly client: KubeClient;
+interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces">, Pick<Reader, "client" | "signal"> {
   readonly unread: UnreadParts;
-  readonly signal: AbortSignal;
 }
 
 /** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
@@ -169,12 +171,9 @@ async function listInto(
   }
 }
 
-interface OwnersParts {
+interface OwnersParts extends Reader {
   readonly options: EvaluateClusterOptions;
-  readonly client: KubeClient;
-  readonly env: Env;
   readonly notes: string[];
-  readonly signal: AbortSignal;
 }
 
 /** Types that control the listed Jobs. Permissions may differ by namespace. */

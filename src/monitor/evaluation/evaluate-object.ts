@@ -1,4 +1,4 @@
-import { compareText, omitUndefined, oneLine } from "../../runtime/base/index.ts";
+import { compareText, getOrCreate, omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import {
   apiVersionOf,
   controllerOf,
@@ -224,10 +224,6 @@ export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: strin
   return { untilMs, remarks };
 }
 
-function hasSucceeded(job: DeepReadonly<Job>): boolean {
-  return conditionOf(job, "Complete") !== undefined;
-}
-
 /**
  * Returns a later run of the same CronJob that has succeeded. The stuck run is then no longer urgent, because its work is done. Returns
  * undefined for Jobs that have finished or are being deleted: what remains of them is a problem whatever a later run did.
@@ -240,22 +236,17 @@ function laterSuccessOf(
   if (!isJobType(resource)) return undefined;
   const job = object as DeepReadonly<Job>;
   if (isFinishedJob(job) || isDeleting(job) || !isRunOfCronJob(job)) return undefined;
-  const newest = newestSuccess(cluster.jobsOf(controllerOf(job)?.uid ?? ""));
+  const runs = cluster.jobsOf(controllerOf(job)?.uid ?? "");
+  const newest = getOrCreate(newestSuccesses, runs, () => newestSuccess(runs));
   return newest && createdMs(newest) > createdMs(job) ? newest : undefined;
 }
 
 /** All runs of a CronJob need the same result, and a `ClusterView` that does not change returns the same list for each. */
 const newestSuccesses: WeakMap<readonly DeepReadonly<Job>[], DeepReadonly<Job> | null> = new WeakMap();
 
-function newestSuccess(runs: readonly DeepReadonly<Job>[]): DeepReadonly<Job> | undefined {
-  const known = newestSuccesses.get(runs);
-  if (known !== undefined) return known ?? undefined;
-  let newest: DeepReadonly<Job> | undefined;
-  for (const run of runs) {
-    if (hasSucceeded(run) && !Number.isNaN(createdMs(run)) && (!newest || isNewer(run, newest))) newest = run;
-  }
-  newestSuccesses.set(runs, newest ?? null);
-  return newest;
+function newestSuccess(runs: readonly DeepReadonly<Job>[]): DeepReadonly<Job> | null {
+  const successes = runs.filter((run) => conditionOf(run, "Complete") && !Number.isNaN(createdMs(run)));
+  return successes.reduce<DeepReadonly<Job> | null>((a, b) => (!a || isNewer(b, a) ? b : a), null);
 }
 
 function isNewer(a: DeepReadonly<Job>, b: DeepReadonly<Job>): boolean {

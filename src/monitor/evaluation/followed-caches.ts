@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "../../runtime/base/index.ts";
+import { type Clock, pause } from "../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer, InformerEvent } from "../../runtime/cache/index.ts";
 import { type KubeObject, type Resource, resourceName } from "../../runtime/kube/index.ts";
 import { isUndecodable } from "./unread.ts";
@@ -22,7 +22,7 @@ export async function handleEvents({ informers, register, clock, signal }: Event
     for (const informer of informers()) {
       if (!registrations.has(informer)) registrations.set(informer, register(informer));
     }
-    await sleep(clock, POLL_MS, signal).catch(() => {}); // aborted: the loop ends
+    await pause(clock, POLL_MS, signal);
   }
   for (const registration of registrations.values()) registration?.remove();
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
 import type { Resource } from "../../runtime/kube/index.ts";
 
 /**
@@ -41,9 +42,7 @@ export class LookupQueue {
   }
 
   add(lookup: Lookup): void {
-    const family = familyOf(lookup);
-    const lookups = this.#families.get(family) ?? new Set();
-    this.#families.set(family, lookups.add(lookup));
+    getOrCreate(this.#families, familyOf(lookup), () => new Set()).add(lookup);
   }
 
   /** The list was too long, so these get shorter ones. */

@@ -3,9 +3,10 @@ import {
   type Counter,
   type Env,
   type Family,
+  getOrCreate,
   messageOf,
   omitUndefined,
-  sleep,
+  pause,
 } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
@@ -138,10 +139,7 @@ export class LookupReader {
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;
     for (const type of this.#queues.keys()) this.#start(type);
-    while (!signal.aborted) {
-      await sleep(this.#clock, REFRESH_MS, signal).catch(() => {}); // aborted: the loop ends
-      if (!signal.aborted) this.#refresh();
-    }
+    while (await pause(this.#clock, REFRESH_MS, signal)) this.#refresh();
     await this.whenIdle();
   }
 
@@ -160,9 +158,7 @@ export class LookupReader {
     if (since !== undefined) return now - since < WAIT_MS ? { waitUntil: since + WAIT_MS } : {};
     this.#pending.set(dependency, { lookup, since: now });
     const type = typeKey(lookup.resource);
-    const queue = this.#queues.get(type) ?? new LookupQueue(this.#mayListCluster);
-    this.#queues.set(type, queue);
-    queue.add(lookup);
+    getOrCreate(this.#queues, type, () => new LookupQueue(this.#mayListCluster)).add(lookup);
     this.#start(type);
     return { waitUntil: now + WAIT_MS };
   }
@@ -179,7 +175,7 @@ export class LookupReader {
     await Promise.resolve(); // the same evaluation may request more
     for (let batch = queue.take(); batch && !signal.aborted; batch = queue.take()) {
       const requests = await this.#read(batch, queue, signal);
-      if (!this.#once) await sleep(this.#clock, requests * PAUSE_MS, signal).catch(() => {}); // aborted: the loop ends
+      if (!this.#once) await pause(this.#clock, requests * PAUSE_MS, signal);
     }
     // In the same turn as the last `take`, so that no lookup is left in the queue.
     this.#reading.delete(type);

@@ -1,4 +1,4 @@
-import { type Clock, type Log, messageOf, sleep } from "../../runtime/base/index.ts";
+import { type Clock, type Log, messageOf, pause } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   deniedVerbs,
@@ -84,7 +84,7 @@ export class OwnerDiscovery {
       let delayMs = POLL_MS;
       if (this.#wanted.size > 0) {
         if (!(await this.discover(signal))) delayMs = RETRY_MS;
-        await sleep(clock, PAUSE_MS, signal).catch(() => {}); // aborted: the loop ends
+        await pause(clock, PAUSE_MS, signal);
       }
       if (this.#new === 0) await this.#wait(delayMs, signal);
     }
@@ -94,7 +94,7 @@ export class OwnerDiscovery {
   async #wait(ms: number, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();
-    await sleep(this.#options.env.clock, ms, AbortSignal.any([signal, woken.signal])).catch(() => {}); // woken or aborted
+    await pause(this.#options.env.clock, ms, AbortSignal.any([signal, woken.signal]));
     this.#wake = () => {};
   }
 

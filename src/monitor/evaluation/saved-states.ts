@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, type Env, fileProblem, isRecord, type Log, sleep } from "../../runtime/base/index.ts";
+import { type Clock, type Env, fileProblem, isRecord, type Log, pause } from "../../runtime/base/index.ts";
 import type { ObservedState, ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
@@ -82,7 +82,7 @@ export class SavedStates {
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     while (!signal.aborted) {
       await this.#save();
-      await sleep(this.#clock, SAVE_EVERY_MS, signal).catch(() => {}); // aborted: the loop ends
+      await pause(this.#clock, SAVE_EVERY_MS, signal);
     }
     await this.#save();
   }

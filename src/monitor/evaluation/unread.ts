@@ -1,4 +1,4 @@
-import { oneLine } from "../../runtime/base/index.ts";
+import { getOrCreate, oneLine } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -103,9 +103,7 @@ export class UnreadParts {
 
   #add(first: Unread): void {
     const key = `${first.what} ${first.namespace} ${first.required}`;
-    const part = this.#parts.get(key) ?? { first, messages: new Set() };
-    this.#parts.set(key, part);
-    part.messages.add(first.message);
+    getOrCreate(this.#parts, key, () => ({ first, messages: new Set<string>() })).messages.add(first.message);
   }
 
   /** Whether the Job or one of its pods could not be read. `podsRead` counts those that could. */

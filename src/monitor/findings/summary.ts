@@ -1,4 +1,4 @@
-import { compareText } from "../../runtime/base/index.ts";
+import { compareText, getOrCreate } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   type Job,
@@ -21,8 +21,7 @@ export class ObjectCounts {
   add(resource: Pick<Resource, "group" | "version" | "resource">, count: number): void {
     const { group, resource: plural } = resource;
     const name = resourceName(resource);
-    const first = this.#plurals.get(plural) ?? name;
-    this.#plurals.set(plural, first);
+    const first = getOrCreate(this.#plurals, plural, () => name);
     const key = first === name ? plural : `${plural}.${group}`;
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + count);
   }
@@ -90,9 +89,7 @@ export function groupsOf(findings: Iterable<Finding>): readonly FindingGroup[] {
   const byCause = new Map<string, Finding[]>();
   for (const finding of findings) {
     if (finding.cause === undefined || finding.state === "pending" || finding.silencedUntil !== undefined) continue;
-    const members = byCause.get(finding.cause);
-    if (members) members.push(finding);
-    else byCause.set(finding.cause, [finding]);
+    getOrCreate(byCause, finding.cause, () => []).push(finding);
   }
   return [...byCause]
     .filter(([, members]) => members.length >= MIN_MEMBERS)

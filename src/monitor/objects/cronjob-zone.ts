@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../runtime/base/index.ts";
+import { BoundedMap, getOrCreate } from "../../runtime/base/index.ts";
 import type { Schedule } from "./cron-schedule.ts";
 
 /** A zone for each offset from UTC and each rule for daylight saving time that a server is likely to have. */
@@ -30,12 +30,8 @@ export interface ZoneGuess {
  * zone explains ends the search, because the schedule has changed since. UTC stays possible for the same reason.
  */
 export function guessZone(inUtc: Schedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
-  const known = results.get(inUtc) ?? new BoundedMap<string, ZoneGuess>(MAX_RESULTS);
-  results.set(inUtc, known);
-  const key = `${fromMs} ${startTimes.join(" ")}`;
-  const guess = known.get(key) ?? compareZones(inUtc, startTimes, fromMs);
-  known.set(key, guess);
-  return guess;
+  const known = getOrCreate(results, inUtc, () => new BoundedMap(MAX_RESULTS));
+  return getOrCreate(known, `${fromMs} ${startTimes.join(" ")}`, () => compareZones(inUtc, startTimes, fromMs));
 }
 
 function compareZones(inUtc: Schedule, startTimes: readonly number[], fromMs: number): ZoneGuess {

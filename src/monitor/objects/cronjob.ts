@@ -1,4 +1,4 @@
-import { compareText } from "../../runtime/base/index.ts";
+import { compareText, getOrCreate } from "../../runtime/base/index.ts";
 import {
   type CronJob,
   type DeepReadonly,
@@ -96,9 +96,7 @@ export function observedFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterVi
 const knownRuns: WeakMap<readonly DeepReadonly<Job>[], readonly CronJobRun[]> = new WeakMap();
 
 function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
-  const runs = knownRuns.get(jobs) ?? jobs.map(runOf);
-  knownRuns.set(jobs, runs);
-  return runs;
+  return getOrCreate(knownRuns, jobs, () => jobs.map(runOf));
 }
 
 /** The default history limits keep as many. */

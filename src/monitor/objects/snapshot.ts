@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -144,25 +145,19 @@ export class Snapshot implements ObjectReader {
   }
 
   #labelIndex(resource: Resource, label: string): Index {
-    const name = resourceName(resource);
-    const indexes = this.#byLabel.get(name) ?? new Map<string, Index>();
-    this.#byLabel.set(name, indexes);
-    const known = indexes.get(label);
-    if (known) return known;
-    const index = new Index();
-    indexes.set(label, index);
-    for (const [key, object] of this.#objectsOf(resource)) {
-      const group = labelGroup(object, label);
-      if (group !== undefined) index.add(group, key, object);
-    }
-    return index;
+    const indexes = getOrCreate(this.#byLabel, resourceName(resource), () => new Map());
+    return getOrCreate(indexes, label, () => {
+      const index = new Index();
+      for (const [key, object] of this.#objectsOf(resource)) {
+        const group = labelGroup(object, label);
+        if (group !== undefined) index.add(group, key, object);
+      }
+      return index;
+    });
   }
 
   #objectsOf(resource: Type): Map<string, DeepReadonly<KubeObject>> {
-    const name = resourceName(resource);
-    const objects = this.#types.get(name) ?? new Map<string, DeepReadonly<KubeObject>>();
-    this.#types.set(name, objects);
-    return objects;
+    return getOrCreate(this.#types, resourceName(resource), () => new Map());
   }
 }
 
@@ -185,8 +180,7 @@ class Index {
   readonly #groups: Map<string, Group> = new Map();
 
   add(group: string, key: string, object: DeepReadonly<KubeObject>): void {
-    const known = this.#groups.get(group) ?? { objects: new Map(), list: undefined };
-    this.#groups.set(group, known);
+    const known = getOrCreate(this.#groups, group, () => ({ objects: new Map(), list: undefined }));
     known.objects.set(key, object);
     known.list = undefined;
   }
