@@ -10,12 +10,15 @@ import {
   type Resource,
   resources,
 } from "../../runtime/kube/index.ts";
-import { type Gap, type ObjectReader, typeKey } from "../objects/index.ts";
+import { type Gap, type LabelRef, type ObjectReader, typeKey } from "../objects/index.ts";
 import { isUndecodable } from "./unread.ts";
 import { typeOfOwner } from "./dependencies.ts";
 
+/** Events are never cached. */
+export type CacheReader = Omit<ObjectReader, "eventsAbout" | "eventsOfRun">;
+
 /** Objects in the caches of a live cluster. Unknown is what no cache holds. */
-export class CachedObjects implements ObjectReader {
+export class CachedObjects implements CacheReader {
   readonly #informers: () => Iterable<Informer>;
   /** By resource or, for owners, by type key. From their first complete list. */
   readonly #synced: Map<Resource | string, Informer> = new Map();
@@ -58,25 +61,12 @@ export class CachedObjects implements ObjectReader {
     return undefined;
   }
 
-  byLabel<T extends KubeObject>(
-    resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
-  ): readonly DeepReadonly<T>[] | undefined {
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
+    const { namespace, label, value } = ref;
     const cache = this.#cacheOf(resource);
     if (!cache || !holdsAll(cache, namespace, label)) return undefined;
     const objects = cache.lister.byLabel(label, value).filter(({ metadata }) => metadata.namespace === namespace);
     return hasUndecodable(cache.lister, objects) ? undefined : objects;
-  }
-
-  /** Events are never cached. */
-  eventsAbout(): undefined {
-    return undefined;
-  }
-
-  eventsOfRun(): undefined {
-    return undefined;
   }
 
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {

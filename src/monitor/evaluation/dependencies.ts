@@ -14,7 +14,7 @@ import {
   type Resource,
   resources,
 } from "../../runtime/kube/index.ts";
-import { isRunningNormally, seriesOf, stemOfEvent, typeKey } from "../objects/index.ts";
+import { isRunningNormally, type LabelRef, seriesOf, stemOfEvent, typeKey } from "../objects/index.ts";
 import { isUndecodable } from "./unread.ts";
 
 /**
@@ -33,7 +33,7 @@ export function byOwner(type: Type, uid: string): Dependency {
   return `${typeKey(type)} of ${uid}`;
 }
 
-export function byLabel(type: Type, namespace: string, label: string, value: string): Dependency {
+export function byLabel(type: Type, { namespace, label, value }: LabelRef): Dependency {
   return `${typeKey(type)} ${namespace} ${label}=${value}`;
 }
 
@@ -134,7 +134,7 @@ export class Dependencies {
     const owner = typeKey(resource) === JOB ? finishedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
     if (owner !== undefined) yield* this.dependentsOf(byOwner(resource, owner));
     for (const [label, value] of Object.entries(labels)) {
-      yield* this.dependentsOf(byLabel(resource, namespace, label, value));
+      yield* this.dependentsOf(byLabel(resource, { namespace, label, value }));
     }
     const about = (object as DeepReadonly<Event>).involvedObject?.uid;
     if (about !== undefined) yield* this.dependentsOf(eventsAbout(about));

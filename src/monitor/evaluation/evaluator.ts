@@ -17,6 +17,7 @@ import {
   type ClusterView,
   type Gap,
   isExplainedByStatus,
+  type LabelRef,
   type LastWords,
   type ObjectReader,
   type PodFailure,
@@ -94,12 +95,11 @@ export class Evaluator {
    */
   evaluate(object: DeepReadonly<KubeObject>, now: number): number | undefined {
     const { resource, order } = this.type;
-    const { objects, thresholds, once = false } = this.#options;
+    const { objects, thresholds, cronTimeZone, once = false } = this.#options;
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
     const events = new RememberedEvents(this.#warnings.get(key));
     const states = once ? undefined : new StateObservation(object, before);
-    const { cronTimeZone } = this.#options;
     const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
     const own = evaluateObject({ resource, object, order }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
@@ -235,6 +235,7 @@ interface ViewParts extends Pick<EvaluatorOptions, "cronTimeZone"> {
   readonly objects: ObjectReader;
   readonly runs: RunMemory;
   readonly events: RememberedEvents;
+  /** Undefined if the object is evaluated only once. */
   readonly states?: StateObservation | undefined;
   /** Wall time in milliseconds. */
   readonly now: number;
@@ -245,26 +246,17 @@ class EvaluationView implements ClusterView {
   readonly gaps: Gap[] = [];
   readonly cronTimeZone: string | undefined;
   readonly #object: DeepReadonly<KubeObject>;
-  readonly #objects: ObjectReader;
-  readonly #runs: RunMemory;
-  readonly #now: number;
-  readonly #events: RememberedEvents;
-  /** Undefined if the object is evaluated only once. */
-  readonly #states: StateObservation | undefined;
+  readonly #parts: ViewParts;
   readonly #dependencies: Set<Dependency> = new Set();
   #siblings: Dependency | undefined;
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
   #knowsPods = true;
 
-  constructor(object: DeepReadonly<KubeObject>, { objects, runs, events, states, now, cronTimeZone }: ViewParts) {
-    this.cronTimeZone = cronTimeZone;
+  constructor(object: DeepReadonly<KubeObject>, parts: ViewParts) {
+    this.cronTimeZone = parts.cronTimeZone;
     this.#object = object;
-    this.#objects = objects;
-    this.#runs = runs;
-    this.#now = now;
-    this.#events = events;
-    this.#states = states;
+    this.#parts = parts;
   }
 
   /**
@@ -276,14 +268,14 @@ class EvaluationView implements ClusterView {
   }
 
   observed(isWhole: boolean): ObservedStates | undefined {
-    return this.#states?.result(isWhole && this.gaps.length === 0);
+    return this.#parts.states?.result(isWhole && this.gaps.length === 0);
   }
 
   podsOf(uid: string): readonly DeepReadonly<Pod>[] {
     if (uid !== this.#object.metadata.uid) this.#dependencies.add(byOwner(resources.pods, uid));
     // Nearly every check reads the pods of its Job.
     if (this.#pods?.owner !== uid) {
-      const cached = this.#objects.podsOf(uid, this.#object.metadata.namespace);
+      const cached = this.#parts.objects.podsOf(uid, this.#object.metadata.namespace);
       const isUncached = cached.length === 0 && uid === this.#object.metadata.uid;
       this.#pods = { owner: uid, list: isUncached ? this.#uncachedPods() : cached };
     }
@@ -297,22 +289,24 @@ class EvaluationView implements ClusterView {
   #uncachedPods(): readonly DeepReadonly<Pod>[] {
     // Objects of other types lack the field.
     const isManual = (this.#object as Partial<DeepReadonly<Job>>).spec?.manualSelector;
-    if (!isManual || !this.#objects.uncachedPods) return [];
+    if (!isManual || !this.#parts.objects.uncachedPods) return [];
     const job = this.#object as DeepReadonly<Job>;
     const { namespace = "", uid } = job.metadata;
     const label = isExplainedByStatus(job) ? undefined : podLabelOf(job);
-    if (label) this.#dependencies.add(byLabel(resources.pods, namespace, ...label));
-    const pods = label && this.#objects.uncachedPods(namespace, ...label, this.gaps);
+    const ref = label && { namespace, label: label[0], value: label[1] };
+    if (ref) this.#dependencies.add(byLabel(resources.pods, ref));
+    const pods = ref && this.#parts.objects.uncachedPods(ref, this.gaps);
     this.#knowsPods = pods !== undefined;
     return pods?.filter((pod) => controllerOf(pod)?.uid === uid) ?? [];
   }
 
   lastFailureOf(uid: string): PodFailure | undefined {
-    return this.#runs.lastFailureOf(uid);
+    return this.#parts.runs.lastFailureOf(uid);
   }
 
   lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
-    const read = this.#runs.lastWordsAbout(job, this.#now, () => this.#objects.eventsOfRun(job, this.gaps));
+    const { runs, objects, now } = this.#parts;
+    const read = runs.lastWordsAbout(job, now, () => objects.eventsOfRun(job, this.gaps));
     // A failed lookup may be a long list, so only the next evaluation tries it again.
     const hasFailed = this.gaps.some(({ note }) => note !== undefined);
     if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));
@@ -321,40 +315,35 @@ class EvaluationView implements ClusterView {
 
   newestRunOf(series: string): number | undefined {
     this.#siblings = byOwner(resources.jobs, series);
-    return this.#runs.newestRunOf(series);
+    return this.#parts.runs.newestRunOf(series);
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {
     if (uid !== this.#object.metadata.uid) this.#siblings = byOwner(resources.jobs, uid);
     if (this.#jobs?.owner !== uid) {
-      this.#jobs = { owner: uid, list: this.#objects.jobsOf(uid, this.#object.metadata.namespace) };
+      this.#jobs = { owner: uid, list: this.#parts.objects.jobsOf(uid, this.#object.metadata.namespace) };
     }
     return this.#jobs.list;
   }
 
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined {
     this.#dependencies.add(byName(resource, ref));
-    return this.#objects.find(resource, ref, this.gaps);
+    return this.#parts.objects.find(resource, ref, this.gaps);
   }
 
-  byLabel<T extends KubeObject>(
-    resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
-  ): readonly DeepReadonly<T>[] | undefined {
-    this.#dependencies.add(byLabel(resource, namespace, label, value));
-    return this.#objects.byLabel(resource, namespace, label, value, this.gaps);
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
+    this.#dependencies.add(byLabel(resource, ref));
+    return this.#parts.objects.byLabel(resource, ref, this.gaps);
   }
 
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
     this.#dependencies.add(eventsAbout(object.metadata.uid));
-    return this.#events.complete(object.metadata.uid, this.#objects.eventsAbout(object, this.gaps));
+    return this.#parts.events.complete(object.metadata.uid, this.#parts.objects.eventsAbout(object, this.gaps));
   }
 
   eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
     this.#dependencies.add(runEventsOf(job));
-    return this.#objects.eventsOfRun(job, this.gaps);
+    return this.#parts.objects.eventsOfRun(job, this.gaps);
   }
 
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
@@ -364,17 +353,17 @@ class EvaluationView implements ClusterView {
     // The owner may have no namespace.
     this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
     if (namespace) this.#dependencies.add(byName(typeOfOwner(owner), { namespace, name: owner.name }));
-    return this.#objects.ownerOf(object);
+    return this.#parts.objects.ownerOf(object);
   }
 
   unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
-    if (this.#states) return observedAt(this.#states.unchangedSince(what, token, now));
+    if (this.#parts.states) return observedAt(this.#parts.states.unchangedSince(what, token, now));
     // A state ends when the object or its pods change.
     return observedAt(newestTimeIn([object, this.podsOf(object.metadata.uid)], now));
   }
 
   seenSince(_object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
-    return this.#states?.unchangedSince(what, token, now) ?? now;
+    return this.#parts.states?.unchangedSince(what, token, now) ?? now;
   }
 }
 

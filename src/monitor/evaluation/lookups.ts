@@ -26,11 +26,20 @@ import {
   resources,
   type Scope,
 } from "../../runtime/kube/index.ts";
-import { type Gap, type ObjectReader, ROUTINE_REASONS, stemOf, stemOfEvent, typeKey } from "../objects/index.ts";
+import {
+  type Gap,
+  type LabelRef,
+  type ObjectReader,
+  ROUTINE_REASONS,
+  stemOf,
+  stemOfEvent,
+  typeKey,
+} from "../objects/index.ts";
 import { lookupsTotal } from "./metrics.ts";
 import { describeUndecodable, pluralOf, type UnreadParts } from "./unread.ts";
 import { byLabel, byName, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
+import type { CacheReader } from "./cached-objects.ts";
 
 /** Receives changed answers. */
 export interface LookupUser {
@@ -266,7 +275,7 @@ function versionOf(answer: Answer): string {
 function dependencyOf({ resource, namespace = "", by, label = "", value }: Lookup): Dependency {
   if (by === "name") return byName(resource, { namespace, name: value });
   if (by === "stem") return eventsByStem(namespace, value);
-  return by === "label" ? byLabel(resource, namespace, label, value) : eventsAbout(value);
+  return by === "label" ? byLabel(resource, { namespace, label, value }) : eventsAbout(value);
 }
 
 function lookupScope({ namespace, by, label, value }: Lookup): Scope {
@@ -328,10 +337,10 @@ function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): 
 
 /** Cached objects, and lookups for what no cache holds. */
 export class ObjectsWithLookups implements ObjectReader {
-  readonly #cached: ObjectReader;
+  readonly #cached: CacheReader;
   readonly #lookups: LookupReader;
 
-  constructor(cached: ObjectReader, lookups: LookupReader) {
+  constructor(cached: CacheReader, lookups: LookupReader) {
     this.#cached = cached;
     this.#lookups = lookups;
   }
@@ -340,8 +349,8 @@ export class ObjectsWithLookups implements ObjectReader {
     return this.#cached.podsOf(uid, namespace);
   }
 
-  uncachedPods(namespace: string, label: string, value: string, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined {
-    return this.#lookups.read<Pod>({ resource: resources.pods, namespace, by: "label", label, value }, gaps);
+  uncachedPods(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined {
+    return this.#lookups.read<Pod>({ resource: resources.pods, by: "label", ...ref }, gaps);
   }
 
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
@@ -363,15 +372,10 @@ export class ObjectsWithLookups implements ObjectReader {
 
   byLabel<T extends KubeObject>(
     resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
+    ref: LabelRef,
     gaps: Gap[] = [],
   ): readonly DeepReadonly<T>[] | undefined {
-    return (
-      this.#cached.byLabel(resource, namespace, label, value) ??
-      this.#lookups.read<T>({ resource, namespace, by: "label", label, value }, gaps)
-    );
+    return this.#cached.byLabel(resource, ref) ?? this.#lookups.read<T>({ resource, by: "label", ...ref }, gaps);
   }
 
   eventsAbout({ metadata }: DeepReadonly<KubeObject>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {

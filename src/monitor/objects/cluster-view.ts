@@ -116,6 +116,13 @@ function workloadsOf(version: string): Resource<Workload> {
   });
 }
 
+/** Selects the objects in a namespace that have this value of a label. */
+export interface LabelRef {
+  readonly namespace: string;
+  readonly label: string;
+  readonly value: string;
+}
+
 /**
  * Gives checks read access to other objects: caches and lookups in a cluster, or the contents of a dump or recording. `undefined` means
  * unknown: a lookup is still running or is forbidden, or the dump lacks the type. A check that needs the answer then reports nothing.
@@ -140,13 +147,7 @@ export interface ClusterView {
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** Returns null if the object does not exist. Secrets are always unknown. */
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;
-  /** Objects in a namespace with this label value. */
-  byLabel<T extends KubeObject>(
-    resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
-  ): readonly DeepReadonly<T>[] | undefined;
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined;
   /** Events about this object, in no order. In a cluster this is a lookup: ask only if the object looks wrong. */
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined;
   /** Events about a Job and its pods, also deleted ones, without routine events. Includes those of Jobs with similar names. A lookup too. */
@@ -209,14 +210,12 @@ export interface Gap {
 export interface ObjectReader {
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];
   /** Looks up pods with this label value. Absent if `podsOf` knows all pods, as in a dump or recording. */
-  uncachedPods?(namespace: string, label: string, value: string, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
+  uncachedPods?(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[];
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(
     resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
+    ref: LabelRef,
     gaps?: Gap[],
   ): readonly DeepReadonly<T>[] | undefined;
   eventsAbout(object: DeepReadonly<KubeObject>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;

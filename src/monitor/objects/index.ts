@@ -4,6 +4,7 @@ export { annotationNames } from "./annotations.ts";
 export {
   type ClusterView,
   type Gap,
+  type LabelRef,
   type LastWords,
   lookupResources,
   type Node,

@@ -144,7 +144,7 @@ function workloadOfOwner(job: DeepReadonly<Job>, cluster: ClusterView): DeepRead
 }
 
 function workloadFor(uid: string, namespace: string, cluster: ClusterView): KueueWait["workload"] {
-  const workloads = cluster.byLabel(lookupResources.workloads, namespace, JOB_UID_LABEL, uid);
+  const workloads = cluster.byLabel(lookupResources.workloads, { namespace, label: JOB_UID_LABEL, value: uid });
   return workloads && (workloads.toSorted(newestFirst)[0] ?? null);
 }
 

@@ -109,7 +109,7 @@ function jobState(
   const holder = lease.spec.holderIdentity ?? "";
   const pods = job
     ? cluster.podsOf(job.metadata.uid)
-    : cluster.byLabel(resources.pods, namespace, JOB_NAME_LABEL, holder);
+    : cluster.byLabel(resources.pods, { namespace, label: JOB_NAME_LABEL, value: holder });
   // A holder that has finished never releases the lease, whether or not the lease has expired.
   const withoutExpiry = { ...lease, spec: { ...lease.spec, leaseDurationSeconds: 0 } };
   const podIsRunning = pods?.some((pod) => !isFinishedPod(pod));

@@ -12,7 +12,7 @@ import {
   resourceName,
   resources,
 } from "../../runtime/kube/index.ts";
-import type { ObjectReader, Gap } from "./cluster-view.ts";
+import type { LabelRef, ObjectReader, Gap } from "./cluster-view.ts";
 import { stemOf, stemOfEvent } from "./run-events.ts";
 
 type Type = Pick<Resource, "group" | "version" | "resource">;
@@ -96,14 +96,9 @@ export class Snapshot implements ObjectReader {
     return undefined;
   }
 
-  byLabel<T extends KubeObject>(
-    resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
-  ): readonly DeepReadonly<T>[] | undefined {
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
     if (!this.knows(resource)) return undefined;
-    const objects = this.#labelIndex(resource, label).list(`${namespace} ${value}`);
+    const objects = this.#labelIndex(resource, ref.label).list(`${ref.namespace} ${ref.value}`);
     return this.#hasUndecodable(objects) ? undefined : (objects as readonly DeepReadonly<T>[]);
   }
 

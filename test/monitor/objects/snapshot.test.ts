@@ -26,8 +26,9 @@ function watched<T extends object>(object: T, field: keyof T, seen: () => void):
 describe("a snapshot", () => {
   it("finds objects by label as they are added, updated and deleted", () => {
     const cluster = new Snapshot();
-    const find = (value: string): readonly string[] => names(cluster.byLabel(resources.jobs, "shop", "app", value));
-    expect(cluster.byLabel(resources.jobs, "shop", "app", "x")).toBeUndefined();
+    const find = (value: string): readonly string[] =>
+      names(cluster.byLabel(resources.jobs, { namespace: "shop", label: "app", value }));
+    expect(cluster.byLabel(resources.jobs, { namespace: "shop", label: "app", value: "x" })).toBeUndefined();
     cluster.set(resources.jobs, labelled("a", "x"));
     expect(find("x")).toEqual(["a"]);
     cluster.set(resources.jobs, labelled("b", "x"));
@@ -35,7 +36,7 @@ describe("a snapshot", () => {
     expect([find("x"), find("y")]).toEqual([["b"], ["a"]]);
     cluster.delete(resources.jobs, { namespace: "shop", name: "b" });
     expect([find("x"), find("y")]).toEqual([[], ["a"]]);
-    expect(cluster.byLabel(resources.jobs, "other", "app", "y")).toEqual([]);
+    expect(cluster.byLabel(resources.jobs, { namespace: "other", label: "app", value: "y" })).toEqual([]);
   });
 
   it("reads the labels of each object once, not once per search", () => {
@@ -47,7 +48,9 @@ describe("a snapshot", () => {
     }
     looks = 0;
     for (let each = 0; each < MANY; each += 1) {
-      expect(names(cluster.byLabel(resources.jobs, "shop", "app", String(each)))).toEqual([`a-${each}`]);
+      expect(names(cluster.byLabel(resources.jobs, { namespace: "shop", label: "app", value: String(each) }))).toEqual([
+        `a-${each}`,
+      ]);
     }
     expect(looks).toBeLessThanOrEqual(2 * MANY);
   });

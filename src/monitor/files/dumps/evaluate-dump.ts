@@ -8,7 +8,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import type { Gap, ObjectReader } from "../../objects/index.ts";
+import type { Gap, LabelRef, ObjectReader } from "../../objects/index.ts";
 import {
   type AnswerOptions,
   type CheckOptions,
@@ -76,13 +76,8 @@ class DatedObjects implements ObjectReader {
     return this.#from(resource, ref.namespace).find(resource, ref, gaps);
   }
 
-  byLabel<T extends KubeObject>(
-    resource: Resource<T>,
-    namespace: string,
-    label: string,
-    value: string,
-  ): readonly DeepReadonly<T>[] | undefined {
-    return this.#from(resource, namespace).byLabel(resource, namespace, label, value);
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
+    return this.#from(resource, ref.namespace).byLabel(resource, ref);
   }
 
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {

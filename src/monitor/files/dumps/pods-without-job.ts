@@ -79,7 +79,7 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
     eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),
     find: (resource, ref) => cluster.find(resource, ref),
-    byLabel: (resource, namespace, label, value) => cluster.byLabel(resource, namespace, label, value),
+    byLabel: (resource, ref) => cluster.byLabel(resource, ref),
     eventsAbout: (object) => cluster.eventsAbout(object),
     ownerOf: (object) => cluster.ownerOf(object),
     unchangedSince: (object, what, token, now) => cluster.unchangedSince(object, what, token, now),

@@ -145,7 +145,8 @@ export function jobsOfOwner(
 ): readonly DeepReadonly<Job>[] | undefined {
   const owned = cluster.jobsOf(metadata.uid);
   if (nameLabel === undefined || metadata.name.length > MAX_LABEL_LENGTH) return owned.toSorted(newestFirst);
-  const labeled = cluster.byLabel(resources.jobs, metadata.namespace ?? "", nameLabel, metadata.name);
+  const { namespace = "", name } = metadata;
+  const labeled = cluster.byLabel(resources.jobs, { namespace, label: nameLabel, value: name });
   if (!labeled) return undefined;
   const ofKind = labeled.filter(({ metadata: { labels } }) => {
     return kindLabel === undefined || labels?.[kindLabel] === resource.kind;
