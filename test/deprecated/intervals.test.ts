@@ -1,32 +1,23 @@
 import { expect, it } from "vitest";
 import { defineInterval } from "../../src/runtime/controller/index.ts";
-import { type ControllerSources, statusApp } from "../../src/runtime/status/index.ts";
+import { statusApp } from "../../src/runtime/status/index.ts";
 import { Listener } from "../../src/runtime/server/index.ts";
-import { statusOf, testEnv } from "../runtime/server/env.ts";
+import { sourcesOf, statusOf, testEnv, waitingKey } from "../runtime/server/env.ts";
 
 it("answers /api/v1/intervals with its own field names", async () => {
   const env = testEnv();
   const now = env.clock.monotonic();
   const interval = defineInterval({ name: "Approval", type: "wait", duration: "30s" });
   const counts = { requested: 15, fired: 5, superseded: 4, dropped: 3, recoveredTriggers: 1 };
-  const controllers: ControllerSources = {
-    caches: () => [],
-    delays: () => [],
-    queues: () => [],
-    lateRequeues: () => [],
-    syncPeriods: () => [],
-    requeues: () => [
-      {
-        controller: "runner",
-        accounts: [{ interval, ...counts, lateness: { mean: 12, max: 40 } }],
-        recoveredTriggers: { resync: 2, requeue: 1 },
-        waiting: () => [
-          { key: "shop/export-2", since: now, dueAt: now + 60_000 },
-          { key: "shop/export-1", interval: "Approval", since: now - 1_000, dueAt: now + 29_000 },
-        ],
-      },
+  const controllers = sourcesOf({
+    name: "runner",
+    intervals: [{ interval, ...counts, lateness: { mean: 12, max: 40 } }],
+    recoveredTriggers: { resync: 2, requeue: 1 },
+    waiting: [
+      waitingKey("shop/export-2", now, now + 60_000),
+      waitingKey("shop/export-1", now - 1_000, now + 29_000, "Approval"),
     ],
-  };
+  });
   const handler = statusApp(statusOf(controllers, env), env);
   const listener = await Listener.open({ name: "test", setBy: "--test", address: "127.0.0.1:0", handler });
   try {

@@ -1,6 +1,11 @@
 import { formatDuration, pause, resolveEnv, systemClock, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import type { CachesAnswer, CacheView, ControllerSources } from "../../runtime/status/index.ts";
+import {
+  type CachesAnswer,
+  type CacheView,
+  type ControllerSources,
+  lateRequeuesViews,
+} from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
 import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
 import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../../monitor/parts/index.ts";
@@ -127,7 +132,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
       at: new Date(env.clock.now()).toISOString(),
       caches,
       delays: sources.delays(),
-      lateRequeues: sources.lateRequeues(),
+      lateRequeues: lateRequeuesViews(sources.controllers(), env.clock.monotonic()),
     };
   });
 }

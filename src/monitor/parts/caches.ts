@@ -7,7 +7,6 @@ import {
   type ControllerSources,
   controllerStatus,
   type Routes,
-  workSources,
 } from "../../runtime/status/index.ts";
 import { publishSyncPeriods } from "../../runtime/tuning/index.ts";
 import { lagView } from "../status/index.ts";
@@ -31,7 +30,7 @@ export class CachesPart implements MonitorPart {
     const controllers = (): readonly ControllerStatus[] => monitor.part(JobsPart).controllers();
     const history = new LagHistory(() => currentCaches(monitor), clock);
     this.sources = {
-      ...workSources(controllers, clock),
+      controllers,
       caches: () => history.caches(),
       delays: () => monitor.part(ControllersPart).delays(),
     };

@@ -3,7 +3,7 @@ import type { ControllerGroup, ControllerStatus } from "../controller/index.ts";
 import type { Cluster } from "../kube/index.ts";
 import { runProcess, type Workload } from "../process/index.ts";
 import { defaultMetricsAddress, type ListenerUrls } from "../server/index.ts";
-import { cacheView, controllerStatus, managerLayout, pageAssets, unknownLag, workSources } from "../status/index.ts";
+import { cacheView, type CacheView, controllerStatus, managerLayout, pageAssets, unknownLag } from "../status/index.ts";
 import { createLog, PrometheusMeter } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import { guardTelemetry } from "./guard.ts";
@@ -44,19 +44,12 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
 function workloadOf({ options, group }: TelemetryOptions, env: Env, run: (env: Env) => Promise<void>): Workload {
   const { clock, meter } = env;
   const controllers = (): readonly ControllerStatus[] => group.status().controllers;
-  const status = controllerStatus(
-    {
-      ...workSources(controllers, clock),
-      caches: () =>
-        group
-          .status()
-          .caches.map((cache) => cacheView(cache, unknownLag("run the sidecar to measure the lag", clock.now()))),
-      delays: () => [],
-    },
-    clock,
-  );
+  const caches = (): readonly CacheView[] =>
+    group
+      .status()
+      .caches.map((cache) => cacheView(cache, unknownLag("run the sidecar to measure the lag", clock.now())));
   return {
-    parts: [status, healthChecks(options, group)],
+    parts: [controllerStatus({ controllers, caches, delays: () => [] }, clock), healthChecks(options, group)],
     page: { layout: managerLayout, assets: pageAssets },
     process: { scope: options.controllers.map(({ name }) => name).join(", ") },
     run() {

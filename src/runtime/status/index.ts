@@ -1,7 +1,7 @@
 // status/: the HTTP API and the status page.
 // Start with status-app.ts, then page/layout.ts.
 export type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, SyncPeriodAnswer } from "./answers.ts";
-export { type ControllerSources, controllerStatus, workSources } from "./controller-status.ts";
+export { type ControllerSources, controllerStatus } from "./controller-status.ts";
 export { pageAssets } from "./page-assets.ts";
 export { managerLayout } from "./page/manager-layout.ts";
 export {
@@ -12,4 +12,4 @@ export {
   type StatusSources,
   type Undated,
 } from "./status-app.ts";
-export { cacheView, type LagView, type QueueSource, type RequeuesSource, timestamp, unknownLag } from "./views.ts";
+export { cacheView, type LagView, lateRequeuesViews, timestamp, unknownLag } from "./views.ts";

@@ -5,30 +5,6 @@ import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView
 
 // The JSON of the API. Unknown values are null.
 
-/** The queue of a controller. Times are monotonic milliseconds. */
-export interface QueueSource {
-  readonly controller: string;
-  depths(): Iterable<{ readonly priority: number; readonly depth: number }>;
-  processing(): Iterable<{ readonly key: string; readonly since: number }>;
-  waiting(): Iterable<Waiting>;
-}
-
-/** The requeues of a controller. */
-export interface RequeuesSource {
-  readonly controller: string;
-  readonly accounts: readonly IntervalAccount[];
-  readonly recoveredTriggers: RequeuesView["recoveredTriggers"];
-  waiting(): Iterable<Waiting>;
-}
-
-/** A key that waits for a retry or requeue. Times are monotonic milliseconds. */
-interface Waiting {
-  readonly key: string;
-  readonly interval?: string | undefined;
-  readonly since: number;
-  readonly dueAt: number;
-}
-
 export type LagView = Omit<
   CacheView,
   "target" | "name" | "group" | "version" | "resource" | "storeResourceVersion" | "informer"
@@ -65,21 +41,6 @@ export function cacheView(status: InformerStatus, lag: LagView): CacheView {
   };
 }
 
-export function queueSource(status: ControllerStatus): QueueSource {
-  const { depthByPriority } = status.queue;
-  return {
-    controller: status.name,
-    depths: () => Object.entries(depthByPriority).map(([priority, depth]) => ({ priority: Number(priority), depth })),
-    processing: () => status.running.map(({ key, startedAt }) => ({ key, since: startedAt })),
-    waiting: () => waitingKeys(status),
-  };
-}
-
-export function requeuesSource(status: ControllerStatus): RequeuesSource {
-  const { name, intervals, recoveredTriggers } = status;
-  return { controller: name, accounts: intervals, recoveredTriggers, waiting: () => waitingKeys(status) };
-}
-
 const LATE_AFTER_MS = 1_000;
 
 /** Returns the latest controller first. `now` is monotonic time. */
@@ -88,21 +49,9 @@ export function lateRequeuesViews(controllers: readonly ControllerStatus[], now:
     const late = [...due].filter(({ trigger, dueAt }) => trigger.interval !== undefined && now - dueAt > LATE_AFTER_MS);
     if (late.length === 0) return [];
     const { key, trigger, dueAt } = late.reduce((a, b) => (b.dueAt < a.dueAt ? b : a));
-    return {
-      controller,
-      count: late.length,
-      key,
-      interval: trigger.interval ?? "",
-      lateSeconds: Math.round(now - dueAt) / 1_000,
-    };
+    return { controller, count: late.length, key, interval: trigger.interval ?? "", lateSeconds: seconds(now - dueAt) };
   });
   return views.sort((a, b) => b.lateSeconds - a.lateSeconds);
-}
-
-function* waitingKeys({ waiting }: ControllerStatus): ReturnType<QueueSource["waiting"]> {
-  for (const { key, trigger, addedAt, dueAt } of waiting) {
-    yield { key, interval: trigger.interval, since: addedAt, dueAt };
-  }
 }
 
 /** Returns null for a time that no Date can hold: a target can claim to have started at any time. */
@@ -111,13 +60,20 @@ export function timestamp(ms: number | undefined): string | null {
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
 }
 
-export function queueView(source: QueueSource, clock: Clock, limit: number, waitingLimit: number = limit): QueueView {
+export function queueView(
+  status: ControllerStatus,
+  clock: Clock,
+  limit: number,
+  waitingLimit: number = limit,
+): QueueView {
   const now = clock.monotonic();
-  const depthByPriority = [...source.depths()].sort((a, b) => b.priority - a.priority);
-  const processing = [...source.processing()].sort((a, b) => a.since - b.since);
-  const waiting = [...source.waiting()];
+  const depthByPriority = Object.entries(status.queue.depthByPriority)
+    .map(([priority, depth]) => ({ priority: Number(priority), depth }))
+    .sort((a, b) => b.priority - a.priority);
+  const processing = status.running.toSorted((a, b) => a.startedAt - b.startedAt);
+  const waiting = [...status.waiting];
   return {
-    controller: source.controller,
+    controller: status.name,
     totals: {
       depth: depthByPriority.reduce((sum, { depth }) => sum + depth, 0),
       processing: processing.length,
@@ -126,17 +82,17 @@ export function queueView(source: QueueSource, clock: Clock, limit: number, wait
     depthByPriority,
     processing: processing
       .slice(0, limit)
-      .map(({ key, since }) => ({ key, since: wallTime(since, clock), ageSeconds: seconds(now - since) })),
+      .map(({ key, startedAt }) => ({ key, since: wallTime(startedAt, clock), ageSeconds: seconds(now - startedAt) })),
     waiting: waitingLimit > 0 ? waitingViews(waiting, clock, waitingLimit) : [],
   };
 }
 
-export function requeuesView(source: RequeuesSource, clock: Clock, limit: number): RequeuesView {
-  const waiting = [...source.waiting()];
+export function requeuesView(status: ControllerStatus, clock: Clock, limit: number): RequeuesView {
+  const waiting = [...status.waiting];
   return {
-    controller: source.controller,
-    intervals: source.accounts.map(intervalView),
-    recoveredTriggers: source.recoveredTriggers,
+    controller: status.name,
+    intervals: status.intervals.map(intervalView),
+    recoveredTriggers: status.recoveredTriggers,
     totals: { waiting: waiting.length },
     waiting: waitingViews(waiting, clock, limit),
   };
@@ -155,13 +111,13 @@ function intervalView({ interval, lateness, ...account }: IntervalAccount): Inte
   };
 }
 
-function waitingViews(waiting: Iterable<Waiting>, clock: Clock, limit: number): readonly WaitingView[] {
+function waitingViews(waiting: ControllerStatus["waiting"], clock: Clock, limit: number): readonly WaitingView[] {
   const now = clock.monotonic();
   const soonest = [...waiting].sort((a, b) => a.dueAt - b.dueAt).slice(0, limit);
-  return soonest.map(({ key, interval, since, dueAt }) => ({
+  return soonest.map(({ key, trigger, addedAt, dueAt }) => ({
     key,
-    interval: interval ?? null,
-    since: wallTime(since, clock),
+    interval: trigger.interval ?? null,
+    since: wallTime(addedAt, clock),
     dueAt: wallTime(dueAt, clock),
     dueInSeconds: seconds(dueAt - now),
   }));

@@ -6,16 +6,13 @@ import { defineInterval } from "../../../src/runtime/controller/index.ts";
 import {
   type CachesAnswer,
   type CacheView,
-  type ControllerSources,
   type QueuesAnswer,
-  type QueueSource,
   type RequeuesAnswer,
-  type RequeuesSource,
   statusApp,
 } from "../../../src/runtime/status/index.ts";
 import { healthApp, type HealthChecks, Listener, metricsApp } from "../../../src/runtime/server/index.ts";
 import { DriftCheck } from "../../../src/runtime/patterns/index.ts";
-import { statusOf, testEnv } from "./env.ts";
+import { sourcesOf, statusOf, testEnv, waitingKey } from "./env.ts";
 
 const open: Listener[] = [];
 
@@ -213,14 +210,7 @@ describe("/healthz and /readyz", () => {
 });
 
 describe("/api/v1", () => {
-  const nothing: ControllerSources = {
-    caches: () => [],
-    delays: () => [],
-    queues: () => [],
-    requeues: () => [],
-    lateRequeues: () => [],
-    syncPeriods: () => [],
-  };
+  const nothing = sourcesOf();
   const cache: CacheView = {
     target: "self",
     name: "stalewatch",
@@ -241,19 +231,16 @@ describe("/api/v1", () => {
     history: [],
   };
   const now = -1_000_000 + Date.UTC(2026, 0, 2, 3, 4, 5);
-  const queue: QueueSource = {
-    controller: "jobs",
-    depths: () => [
-      { priority: -100, depth: 40 },
-      { priority: 0, depth: 2 },
+  const queue = {
+    name: "jobs",
+    queue: { depthByPriority: { [-100]: 40, 0: 2 } },
+    running: [
+      { key: "shop/b", startedAt: now - 500 },
+      { key: "shop/a", startedAt: now - 61_000 },
     ],
-    processing: () => [
-      { key: "shop/b", since: now - 500 },
-      { key: "shop/a", since: now - 61_000 },
-    ],
-    waiting: () => [
-      { key: "shop/d", since: now - 1_000, dueAt: now + 59_000, interval: "ActiveJobRequeue" },
-      { key: "shop/c", since: now - 9_000, dueAt: now - 250 },
+    waiting: [
+      waitingKey("shop/d", now - 1_000, now + 59_000, "ActiveJobRequeue"),
+      waitingKey("shop/c", now - 9_000, now - 250),
     ],
   };
 
@@ -281,7 +268,7 @@ describe("/api/v1", () => {
   });
 
   it("returns queues with ready, processed and waiting keys", async () => {
-    const app = statusApp(statusOf({ ...nothing, queues: () => [queue] }), testEnv());
+    const app = statusApp(statusOf(sourcesOf(queue)), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/queues`);
     expect(JSON.parse(answer.text) as QueuesAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
@@ -319,7 +306,7 @@ describe("/api/v1", () => {
   });
 
   it("limits the lists, but not the totals", async () => {
-    const app = statusApp(statusOf({ ...nothing, queues: () => [queue] }), testEnv());
+    const app = statusApp(statusOf(sourcesOf(queue)), testEnv());
     const answer = JSON.parse((await get(`${await serve(app)}/api/v1/queues?limit=1`)).text) as QueuesAnswer;
     expect(answer.controllers[0]?.totals).toEqual({ depth: 42, processing: 2, waiting: 2 });
     expect(answer.controllers[0]?.processing.map(({ key }) => key)).toEqual(["shop/a"]);
@@ -327,9 +314,9 @@ describe("/api/v1", () => {
   });
 
   const Approval = defineInterval({ name: "Approval", type: "wait", duration: "90s", source: "flag --approval" });
-  const requeues: RequeuesSource = {
-    controller: "runner",
-    accounts: [
+  const requeues = {
+    name: "runner",
+    intervals: [
       {
         interval: Approval,
         requested: 9,
@@ -350,11 +337,12 @@ describe("/api/v1", () => {
       },
     ],
     recoveredTriggers: { resync: 2, requeue: 1 },
-    waiting: () => queue.waiting(),
+    waiting: queue.waiting,
+    due: [],
   };
 
   it("returns the requeues of each controller by interval", async () => {
-    const app = statusApp(statusOf({ ...nothing, requeues: () => [requeues] }), testEnv());
+    const app = statusApp(statusOf(sourcesOf(requeues)), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/requeues?limit=1`);
     expect(JSON.parse(answer.text) as RequeuesAnswer).toEqual({
       at: "2026-01-02T03:04:05.000Z",
@@ -397,7 +385,7 @@ describe("/api/v1", () => {
   });
 
   it.each(["limit=-1", "limit=1.5", "limit=x", "limit=10001", "limit="])("rejects ?%s", async (query) => {
-    const url = await serve(statusApp(statusOf({ ...nothing, queues: () => [queue] }), testEnv()));
+    const url = await serve(statusApp(statusOf(sourcesOf(queue)), testEnv()));
     for (const path of ["queues", "requeues"]) {
       const answer = await get(`${url}/api/v1/${path}?${query}`);
       expect(answer.status).toBe(400);

@@ -7,6 +7,7 @@ import {
   type StatusSources,
 } from "../../../src/runtime/status/index.ts";
 import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
+import type { ControllerStatus } from "../../../src/runtime/controller/index.ts";
 import type { AppEnv } from "../../../src/runtime/server/index.ts";
 import { ManualClock } from "../telemetry/manual-clock.ts";
 
@@ -38,4 +39,14 @@ export function statusOf(
     process: { scope: "", metrics: { unreadMs: 0 } },
     signal: new AbortController().signal,
   };
+}
+
+/** A delayed key: a requeue of the interval, or else a retry. */
+export function waitingKey(key: string, addedAt: number, dueAt: number, interval?: string): object {
+  return { key, addedAt, dueAt, trigger: { interval } };
+}
+
+/** The sources of a process without caches. Its controllers have only the fields that the tested route reads. */
+export function sourcesOf(...controllers: readonly object[]): ControllerSources {
+  return { caches: () => [], delays: () => [], controllers: () => controllers as readonly ControllerStatus[] };
 }
