@@ -44,7 +44,7 @@ export class Sidecar {
 
   /**
    * Runs until the signal aborts. The state of the cluster never makes it reject. Rejects with `BAD_FEATURE_GATE`, the
-   * errors of `Listeners.open`, and internal errors.
+   * errors of `openListeners`, and internal errors.
    */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const settings = this.#options;

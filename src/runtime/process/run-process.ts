@@ -3,10 +3,11 @@ import { type ClientOptions, KubeClient } from "../kube/index.ts";
 import {
   healthApp,
   type HealthCheck,
-  Listeners,
+  type Listeners,
   type ListenerUrls,
   metricsApp,
   type MetricsSecurity,
+  openListeners,
   reviewLimits,
   standardChecks,
 } from "../server/index.ts";
@@ -46,7 +47,7 @@ const FLUSH_TIMEOUT_MS = 5_000;
 
 /**
  * Runs a workload with telemetry, and serves metrics, health checks and the API meanwhile. After its end, closes the listeners, then
- * exports the remaining traces and metrics. Rejects with the errors of the workload and of `Listeners.open`.
+ * exports the remaining traces and metrics. Rejects with the errors of the workload and of `openListeners`.
  */
 export async function runProcess(options: ProcessOptions, create: (env: Env) => Workload): Promise<void> {
   const { metrics, tracing, env: given } = options;
@@ -77,7 +78,7 @@ function listen(options: ProcessOptions, { parts, page, process }: Workload, env
     address: settings[setting],
     setBy: nameOf(setting),
   });
-  return Listeners.open({
+  return openListeners({
     listeners: {
       metrics: { ...at("metricsBindAddress"), app: metricsApp(metrics, env) },
       health: { ...at("healthProbeBindAddress"), app: healthApp(checks, env) },

@@ -6,8 +6,3 @@ export interface Page {
   readonly contentType: string;
   readonly body: Buffer;
 }
-
-/** Any error response. */
-export interface ErrorAnswer {
-  readonly error: { readonly code: string; readonly message: string };
-}

@@ -64,54 +64,41 @@ export function isSecured(
 const CLOSE_TIMEOUT_MS = 5_000;
 
 /** The open listeners of a process. */
-export class Listeners {
+export interface Listeners {
   readonly urls: ListenerUrls;
-  readonly #open: readonly Listener[];
-  readonly #certificate: ServingCertificate | undefined;
-
-  private constructor(urls: ListenerUrls, open: readonly Listener[], certificate: ServingCertificate | undefined) {
-    this.urls = urls;
-    this.#open = open;
-    this.#certificate = certificate;
-  }
-
-  /** Opens all listeners or none. Rejects with `BAD_CERTIFICATE` and the errors of `Listener.open`. */
-  static async open(options: OpenListenersOptions): Promise<Listeners> {
-    const { listeners, security, certDirSetBy, reviewer, env } = options;
-    const { metricsSecure, metricsCertDir: directory } = security;
-    const authorizer = new Authorizer(reviewer, env);
-    const open: Listener[] = [];
-    let certificate: ServingCertificate | undefined;
-    const listen = async (name: ListenerName): Promise<string | undefined> => {
-      const { address, setBy, app } = listeners[name];
-      const isSecure = isSecured(name, listeners[name], metricsSecure);
-      if (isSecure) certificate ??= await ServingCertificate.open({ directory, setBy: certDirSetBy, env });
-      const secure = isSecure ? { certificate, handler: authorizer.protect(name, app) } : { handler: app };
-      const bindAddress = parseBindAddress(address, setBy);
-      if (!isSecure && name !== "health" && bindAddress && isLoopback(bindAddress)) {
-        secure.handler = rejectForeignHosts(name, app, env);
-      }
-      const listener = await Listener.open({ name, setBy, address, ...secure, ...env });
-      if (listener) open.push(listener);
-      return listener?.url;
-    };
-    try {
-      const urls = { metrics: await listen("metrics"), health: await listen("health"), status: await listen("status") };
-      return new Listeners(urls, open, certificate);
-    } catch (error) {
-      certificate?.close();
-      await closeAll(open, 0);
-      throw error;
-    }
-  }
-
   /** Accepts no more requests, and waits a few seconds for those in progress. */
-  close(): Promise<void> {
-    this.#certificate?.close();
-    return closeAll(this.#open, CLOSE_TIMEOUT_MS);
-  }
+  close(): Promise<void>;
 }
 
-async function closeAll(listeners: readonly Listener[], timeoutMs: number): Promise<void> {
-  await Promise.all(listeners.map((listener) => listener.close(timeoutMs)));
+/** Opens all listeners or none. Rejects with `BAD_CERTIFICATE` and the errors of `Listener.open`. */
+export async function openListeners(options: OpenListenersOptions): Promise<Listeners> {
+  const { listeners, security, certDirSetBy, reviewer, env } = options;
+  const { metricsSecure, metricsCertDir: directory } = security;
+  const authorizer = new Authorizer(reviewer, env);
+  const open: Listener[] = [];
+  let certificate: ServingCertificate | undefined;
+  const listen = async (name: ListenerName): Promise<string | undefined> => {
+    const { address, setBy, app } = listeners[name];
+    const isSecure = isSecured(name, listeners[name], metricsSecure);
+    if (isSecure) certificate ??= await ServingCertificate.open({ directory, setBy: certDirSetBy, env });
+    const secure = isSecure ? { certificate, handler: authorizer.protect(name, app) } : { handler: app };
+    const bindAddress = parseBindAddress(address, setBy);
+    if (!isSecure && name !== "health" && bindAddress && isLoopback(bindAddress)) {
+      secure.handler = rejectForeignHosts(name, app, env);
+    }
+    const listener = await Listener.open({ name, setBy, address, ...secure, ...env });
+    if (listener) open.push(listener);
+    return listener?.url;
+  };
+  const close = async (timeoutMs: number): Promise<void> => {
+    certificate?.close();
+    await Promise.all(open.map((listener) => listener.close(timeoutMs)));
+  };
+  try {
+    const urls = { metrics: await listen("metrics"), health: await listen("health"), status: await listen("status") };
+    return { urls, close: () => close(CLOSE_TIMEOUT_MS) };
+  } catch (error) {
+    await close(0);
+    throw error;
+  }
 }

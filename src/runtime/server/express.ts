@@ -2,7 +2,6 @@
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from "express";
 import helmet from "helmet";
 import { type Env, messageOf } from "../base/index.ts";
-import type { ErrorAnswer } from "./api.ts";
 
 /** Responses are data: browsers must not run, embed or cache them. */
 const securityHeaders: express.RequestHandler = helmet({
@@ -44,8 +43,7 @@ export function createApp(
 }
 
 export function sendError(response: Response, status: number, code: string, message: string): void {
-  const answer: ErrorAnswer = { error: { code, message } };
-  response.status(status).json(answer);
+  response.status(status).json({ error: { code, message } });
 }
 
 /** Returns all values of a query parameter. */

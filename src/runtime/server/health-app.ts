@@ -37,7 +37,7 @@ export function standardChecks(signal: AbortSignal): HealthChecks {
 export function healthApp(checks: HealthChecks, env: AppEnv): RequestListener {
   return createApp("health", env, (app) => {
     for (const [path, checksOfPath] of Object.entries(checks) as [string, readonly HealthCheck[]][]) {
-      const list = checksOfPath.map((check) => new RunnableCheck(check, env));
+      const list = checksOfPath.map((check) => guarded(check, env));
       app.get(`/${path}`, (request, response) => runChecks(path, list, request, response));
       app.get(`/${path}/:name`, (request, response, next) => {
         const named = list.filter(({ name }) => name === request.params.name);
@@ -50,7 +50,7 @@ export function healthApp(checks: HealthChecks, env: AppEnv): RequestListener {
 
 async function runChecks(
   path: string,
-  checks: readonly RunnableCheck[],
+  checks: readonly HealthCheck[],
   request: Request,
   response: Response,
 ): Promise<void> {
@@ -59,7 +59,7 @@ async function runChecks(
   const lines = await Promise.all(
     checks.map(async (check) => {
       if (excluded.delete(check.name)) return `[+]${check.name} excluded: ok`;
-      const { ok, reason } = await check.run();
+      const { ok, reason } = await check.check();
       if (!ok) failed = true;
       const suffix = reason === undefined ? "" : `: ${oneLine(reason)}`;
       return `${ok ? "[+]" : "[-]"}${check.name} ${ok ? "ok" : "failed"}${suffix}`;
@@ -77,40 +77,28 @@ async function runChecks(
 /** The kubelet waits for 1 s by default. It would not get the reason of a check that takes longer. */
 const TIMEOUT_MS = 900;
 
-class RunnableCheck {
-  readonly #check: HealthCheck;
-  readonly #env: AppEnv;
-  #running: Promise<CheckResult> | undefined;
+/** Returns a check that always answers in time, and that runs the given one at most once at a time. */
+function guarded(check: HealthCheck, { clock, log }: AppEnv): HealthCheck {
+  let running: Promise<CheckResult> | undefined;
   /** Whether the current failure was logged. */
-  #logged = false;
-
-  constructor(check: HealthCheck, env: AppEnv) {
-    this.#check = check;
-    this.#env = env;
-  }
-
-  get name(): string {
-    return this.#check.name;
-  }
-
-  async run(): Promise<CheckResult> {
-    try {
-      const result = await this.#result();
-      this.#logged = false;
-      return result;
-    } catch (error) {
-      const reason = messageOf(error);
-      if (!this.#logged) this.#env.log.warn("Health check failed", { check: this.name, reason });
-      this.#logged = true;
-      return { ok: false, reason };
-    }
-  }
-
-  async #result(): Promise<CheckResult> {
-    const running = (this.#running ??= Promise.resolve()
-      .then(() => this.#check.check())
-      .finally(() => (this.#running = undefined)));
-    if (await endsWithin(running, TIMEOUT_MS, this.#env.clock)) return running;
-    throw new Error(`no result within ${formatDuration(TIMEOUT_MS)}`);
-  }
+  let isLogged = false;
+  return {
+    name: check.name,
+    async check() {
+      const current = (running ??= Promise.resolve()
+        .then(() => check.check())
+        .finally(() => (running = undefined)));
+      try {
+        const hasEnded = await endsWithin(current, TIMEOUT_MS, clock);
+        if (!hasEnded) throw new Error(`no result within ${formatDuration(TIMEOUT_MS)}`);
+        isLogged = false;
+        return await current;
+      } catch (error) {
+        const reason = messageOf(error);
+        if (!isLogged) log.warn("Health check failed", { check: check.name, reason });
+        isLogged = true;
+        return { ok: false, reason };
+      }
+    },
+  };
 }

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { type AddressInfo, isIPv4, isIPv6 } from "node:net";
@@ -92,7 +93,9 @@ export class Listener {
     const address = parseBindAddress(options.address, options.setBy);
     if (!address) return undefined;
     const server = createServerWith(options.certificate);
-    await bound(server, address, options);
+    await once(server.listen(address), "listening").catch((error: NodeJS.ErrnoException) => {
+      throw listenError(error, options);
+    });
     const { address: host, port } = server.address() as AddressInfo;
     const url = `${options.certificate ? "https" : "http"}://${authorityOf(address.host === undefined ? "127.0.0.1" : host, port)}`;
     (options.log ?? noopLog).info("Listening", { listener: options.name, address: authorityOf(host, port), url });
@@ -117,18 +120,6 @@ function createServerWith(certificate: ServingCertificate | undefined): Server {
   const server = createTlsServer({ ...OPTIONS, handshakeTimeout: TIMEOUTS.headersTimeout });
   certificate.addTo(server);
   return server;
-}
-
-async function bound(server: Server, address: BindAddress, options: ListenerOptions): Promise<void> {
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
-  server.once("error", reject);
-  server.listen({ port: address.port, ...(address.host === undefined ? {} : { host: address.host }) }, resolve);
-  try {
-    await promise;
-  } catch (error) {
-    throw listenError(error as NodeJS.ErrnoException, options);
-  }
-  server.off("error", reject);
 }
 
 function listenError(error: NodeJS.ErrnoException, { setBy, address }: ListenerOptions): StalewatchError {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Listeners } from "../../../src/runtime/server/index.ts";
+import { type Listeners, openListeners } from "../../../src/runtime/server/index.ts";
 import { type KeyPair, selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
 import { type TestEnv, testEnv } from "./env.ts";
 
@@ -26,7 +26,7 @@ afterEach(async () => {
 
 async function listen(metricsCertDir?: string): Promise<URL> {
   const off = { address: "0", setBy: "--test", app };
-  const listeners = await Listeners.open({
+  const listeners = await openListeners({
     listeners: { metrics: { address: ":0", setBy: "--metrics", app }, health: off, status: off },
     security: metricsCertDir === undefined ? {} : { metricsCertDir },
     certDirSetBy: "--metrics-cert-dir",

@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import { afterEach, describe, expect, it } from "vitest";
-import { Listeners, type ListenerUrls } from "../../../src/runtime/server/index.ts";
+import { type Listeners, type ListenerUrls, openListeners } from "../../../src/runtime/server/index.ts";
 import { testEnv } from "./env.ts";
 import { RawClient } from "./raw-client.ts";
 
@@ -13,7 +13,7 @@ afterEach(async () => {
 
 async function listen(address: string, metricsSecure?: boolean): Promise<ListenerUrls> {
   const settings = { address, setBy: "--test", app };
-  const listeners = await Listeners.open({
+  const listeners = await openListeners({
     listeners: { metrics: settings, health: settings, status: settings },
     security: metricsSecure === undefined ? {} : { metricsSecure },
     certDirSetBy: "--test",

@@ -3,9 +3,9 @@ import type { RequestListener } from "node:http";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   healthApp,
-  Listeners,
   type ListenerUrls,
   metricsApp,
+  openListeners,
   standardChecks,
 } from "../../../src/runtime/server/index.ts";
 import { statusApp } from "../../../src/runtime/status/index.ts";
@@ -47,20 +47,13 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
     },
     env,
   );
-  const controllers = {
-    caches: none,
-    syncPeriods: () => [],
-    delays: none,
-    requeues: none,
-    lateRequeues: none,
-    queues: () => (rendered.push("queues"), []),
-  };
+  const controllers = { caches: none, delays: none, controllers: () => (rendered.push("queues"), []) };
   const listener = (app: RequestListener): { address: string; setBy: string; app: RequestListener } => ({
     address,
     setBy: "--test",
     app,
   });
-  const listeners = await Listeners.open({
+  const listeners = await openListeners({
     listeners: {
       metrics: listener(metrics),
       health: listener(healthApp(standardChecks(new AbortController().signal), env)),

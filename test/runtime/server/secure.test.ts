@@ -2,7 +2,12 @@ import type { RequestListener } from "node:http";
 import { Agent, request } from "undici";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { systemClock, whenAborted } from "../../../src/runtime/base/index.ts";
-import { Listeners, type ListenerUrls, type MetricsSecurity } from "../../../src/runtime/server/index.ts";
+import {
+  type Listeners,
+  type ListenerUrls,
+  type MetricsSecurity,
+  openListeners,
+} from "../../../src/runtime/server/index.ts";
 import { KubeClient, type Writer } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type TestEnv, testEnv } from "./env.ts";
@@ -48,7 +53,7 @@ interface Setup extends MetricsSecurity {
 }
 
 async function listen({ metrics = ":0", status = "0", ...more }: Setup = {}): Promise<ListenerUrls> {
-  const listeners = await Listeners.open({
+  const listeners = await openListeners({
     listeners: {
       metrics: { address: metrics, setBy: "--metrics", app },
       health: { address: ":0", setBy: "--health", app },
