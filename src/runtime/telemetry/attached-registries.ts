@@ -1,5 +1,5 @@
 import { type Clock, endsWithin, type Log, messageOf, StalewatchError } from "../base/index.ts";
-import { type Format, formatOf } from "./format.ts";
+import { counterName, type Format, formatOf } from "./format.ts";
 
 /** A registry of any Prometheus client, whose text is added to every scrape. */
 export interface AttachedRegistry {
@@ -91,7 +91,7 @@ function withoutSeen(text: string, seen: Set<string>): { kept: string; repeated:
     if (line === "" || line === "# EOF") continue;
     const family = /^# (?:HELP|TYPE|UNIT) (\S+)/.exec(line)?.[1];
     if (family !== undefined) {
-      const name = family.replace(/_total$/, "");
+      const name = counterName(family);
       skipping = seen.has(name);
       if (!skipping) own.add(name);
       else if (!PROCESS_METRIC.test(name)) repeated.add(family);

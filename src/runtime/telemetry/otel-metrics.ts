@@ -10,7 +10,7 @@ import {
   type MetricData,
   type MetricProducer,
 } from "@opentelemetry/sdk-metrics";
-import { type Clock, parseSeries, type Sample, TYPE_LINE } from "../base/index.ts";
+import { type Clock, getOrCreate, parseSeries, type Sample, TYPE_LINE } from "../base/index.ts";
 import { hrTime } from "./otel-tracer.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
 
@@ -68,15 +68,10 @@ function metricsOf(samples: readonly Sample[], types: Types, times: Times): Metr
   for (const { name, labels, value } of samples) {
     const family = types.has(name) ? name : name.replace(/_(bucket|sum|count)$/, "");
     if (types.get(family) === "histogram") {
-      addToHistogram(
-        entryOf(histograms, family, () => new Map()),
-        name.slice(family.length + 1),
-        labels,
-        value,
-        times,
-      );
+      const series = getOrCreate(histograms, family, () => new Map());
+      addToHistogram(series, name.slice(family.length + 1), labels, value, times);
     } else {
-      entryOf(numbers, name, () => []).push({ ...times, attributes: Object.fromEntries(labels), value });
+      getOrCreate(numbers, name, () => []).push({ ...times, attributes: Object.fromEntries(labels), value });
     }
   }
   return [
@@ -115,7 +110,7 @@ function addToHistogram(
   times: Times,
 ): void {
   const { le, ...attributes } = Object.fromEntries(labels);
-  const { value: histogram } = entryOf(series, JSON.stringify(attributes), () => {
+  const { value: histogram } = getOrCreate(series, JSON.stringify(attributes), () => {
     return { ...times, attributes, value: { buckets: { boundaries: [], counts: [] }, sum: 0, count: 0 } };
   });
   const { boundaries, counts } = histogram.buckets;
@@ -125,11 +120,4 @@ function addToHistogram(
     counts.push(value - counts.reduce((total, count) => total + count, 0));
     if (le !== "+Inf") boundaries.push(Number(le));
   }
-}
-
-/** Creates missing entries. */
-function entryOf<V>(map: Map<string, V>, key: string, create: () => V): V {
-  const found = map.get(key) ?? create();
-  map.set(key, found);
-  return found;
 }

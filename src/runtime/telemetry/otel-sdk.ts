@@ -41,24 +41,18 @@ const metricExporters: Readonly<Record<Protocol, new (options: ExporterOptions) 
 };
 
 /** Exports one signal. `shutdown` exports what remains. */
-export interface Exporting {
+interface Exporting {
   shutdown(): Promise<void>;
 }
 
-export interface ExportOptions {
-  readonly protocol: Protocol;
+interface ExportOptions extends OtlpSettings {
   readonly resource: Resource;
   /** Called for each failed export. */
   readonly failed: (error: unknown) => void;
 }
 
 /** Registers a global tracer provider. The SDK reads headers, sampler and limits from the environment. */
-export function exportTraces({
-  protocol,
-  resource,
-  failed,
-  toConsole,
-}: ExportOptions & Pick<OtlpSettings, "toConsole">): Exporting {
+export function exportTraces({ protocol, resource, failed, toConsole }: ExportOptions): Exporting {
   // Without an exporter, the SDK creates those in OTEL_TRACES_EXPORTER.
   const exporter = toConsole
     ? {}
@@ -77,14 +71,9 @@ export function exportTraces({
 /** About 1 MB. Collectors reject gRPC messages above 4 MB by default. */
 const MAX_POINTS = 10_000;
 
-export interface MetricsExportOptions extends ExportOptions {
-  readonly meter: PrometheusMeter;
-  readonly clock: Clock;
-}
-
 /** Exports all metrics of the meter periodically. */
-export function exportMetrics(options: MetricsExportOptions): Exporting {
-  const { protocol, resource, failed, meter, clock } = options;
+export function exportMetrics(options: ExportOptions, meter: PrometheusMeter, clock: Clock): Exporting {
+  const { protocol, resource, failed } = options;
   const intervalMs = exportInterval();
   const reader = new PeriodicExportingMetricReader({
     exporter: reporting(new metricExporters[protocol](timeoutOf("METRICS")), failed),

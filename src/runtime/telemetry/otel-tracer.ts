@@ -13,7 +13,6 @@ import {
   type Span,
   type SpanContext,
   type SpanOptions,
-  systemClock,
   type Tracer,
 } from "../base/index.ts";
 
@@ -31,14 +30,6 @@ const MAX_HELD = 256;
 /** A larger difference between the two clocks means that the machine's time was changed. */
 const CLOCK_STEP_MS = 20;
 
-export interface OtelTracerOptions {
-  /** Defaults to the tracer of the globally registered provider. */
-  tracer?: OtelApiTracer;
-  clock?: Clock;
-  /** Also exports reconciles that changed nothing (`--trace-noop`). */
-  keepNoop?: boolean;
-}
-
 /**
  * Records spans with the OpenTelemetry API and works with any SDK.
  *
@@ -51,10 +42,11 @@ export class OtelTracer implements Tracer {
   readonly #time: PreciseTime;
   readonly #keepNoop: boolean;
 
-  constructor(options: OtelTracerOptions = {}) {
-    this.#tracer = options.tracer ?? trace.getTracer("stalewatch");
-    this.#time = new PreciseTime(options.clock ?? systemClock);
-    this.#keepNoop = options.keepNoop ?? false;
+  /** With `keepNoop`, also exports reconciles that changed nothing (`--trace-noop`). */
+  constructor(tracer: OtelApiTracer, clock: Clock, keepNoop: boolean) {
+    this.#tracer = tracer;
+    this.#time = new PreciseTime(clock);
+    this.#keepNoop = keepNoop;
   }
 
   startSpan(name: string, options: SpanOptions = {}): Span {

@@ -3,17 +3,18 @@ import {
   BoundedMap,
   type Clock,
   endsWithin,
+  isRecord,
   type Log,
   type LogFields,
   messageOf,
   noopLog,
   noopTracer,
   oneLine,
+  parseJson,
   systemClock,
   type Tracer,
   withoutCredentials,
 } from "../base/index.ts";
-import type { Exporting } from "./otel-sdk.ts";
 import {
   type EnvironmentVariables,
   type InvalidSetting,
@@ -61,11 +62,11 @@ export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Pr
   const isExporting = traces !== undefined || metrics !== undefined;
   // With OTEL_LOG_LEVEL, the SDK has its own log.
   if (isExporting && !hasSdk && !variables["OTEL_LOG_LEVEL"]) diag.setLogger(sdkLogger(warn), DiagLogLevel.WARN);
-  const exports = isExporting ? await startExports({ traces, metrics }, { ...options, clock }, warn) : [];
+  const stops = isExporting ? await startExports({ traces, metrics }, { ...options, clock }, warn) : [];
   return {
     tracer: options.tracer ?? tracerOf(options, clock),
     stop: async (timeoutMs) => {
-      await Promise.all(exports.map((each) => finish(each, timeoutMs, clock)));
+      await Promise.all(stops.map((stop) => stop(timeoutMs)));
       if (isExporting && !hasSdk) diag.disable();
     },
   };
@@ -73,7 +74,7 @@ export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Pr
 
 function tracerOf({ version, keepNoop = false }: OpenTelemetryOptions, clock: Clock): Tracer {
   const tracer = registeredTracer(version);
-  return tracer ? new OtelTracer({ tracer, clock, keepNoop }) : noopTracer;
+  return tracer ? new OtelTracer(tracer, clock, keepNoop) : noopTracer;
 }
 
 /** Returns undefined if no SDK is registered: only then, the API returns a proxy. */
@@ -82,33 +83,26 @@ function registeredTracer(version?: string): ApiTracer | undefined {
   return tracer instanceof ProxyTracer ? undefined : tracer;
 }
 
-interface Export {
-  readonly running: Exporting;
-  readonly failed: (error: unknown) => void;
-}
-
+/** Returns a function per signal that exports what remains, within a time limit. */
 async function startExports(
   { traces, metrics }: Readonly<Record<Signal, OtlpSettings | undefined>>,
   { meter, clock, serviceName = "stalewatch" }: OpenTelemetryOptions & { clock: Clock },
   warn: Warn,
-): Promise<Export[]> {
+): Promise<OpenTelemetry["stop"][]> {
   const sdk = await import("./otel-sdk.ts");
   const resource = sdk.processResource(serviceName);
-  const exports: Export[] = [];
-  if (traces) {
-    const failed = failureLog("traces", traces, warn);
-    exports.push({ failed, running: sdk.exportTraces({ ...traces, resource, failed }) });
-  }
-  if (metrics && meter) {
-    const failed = failureLog("metrics", metrics, warn);
-    exports.push({ failed, running: sdk.exportMetrics({ ...metrics, resource, failed, meter, clock }) });
-  }
-  return exports;
-}
-
-async function finish({ running, failed }: Export, timeoutMs: number, clock: Clock): Promise<void> {
-  const ended = await endsWithin(running.shutdown().catch(failed), timeoutMs, clock);
-  if (!ended) failed(new Error("timed out at shutdown"));
+  const stops: OpenTelemetry["stop"][] = [];
+  const start = (signal: Signal, settings: OtlpSettings, begin: typeof sdk.exportTraces): void => {
+    const failed = failureLog(signal, settings, warn);
+    const running = begin({ ...settings, resource, failed });
+    stops.push(async (timeoutMs) => {
+      const ended = await endsWithin(running.shutdown().catch(failed), timeoutMs, clock);
+      if (!ended) failed(new Error("timed out at shutdown"));
+    });
+  };
+  if (traces) start("traces", traces, sdk.exportTraces);
+  if (metrics && meter) start("metrics", metrics, (options) => sdk.exportMetrics(options, meter, clock));
+  return stops;
 }
 
 /** An exporter without a collector fails every few seconds. */
@@ -155,12 +149,8 @@ function sdkLogger(warn: Warn): DiagLogger {
 
 /** The SDK writes an exception as JSON, with its stack. */
 function withoutStack(text: string): string {
-  try {
-    const { message } = JSON.parse(text) as { message?: unknown };
-    return typeof message === "string" ? message : text;
-  } catch {
-    return text;
-  }
+  const json = parseJson(text);
+  return isRecord(json) && typeof json["message"] === "string" ? json["message"] : text;
 }
 
 function ignore(): void {}

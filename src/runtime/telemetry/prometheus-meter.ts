@@ -1,4 +1,4 @@
-import { Registry } from "prom-client";
+import type { Registry } from "prom-client";
 import { type Clock, type Log, type MetricDefinition, noopLog, systemClock } from "../base/index.ts";
 import { AttachedRegistries, type AttachedRegistry } from "./attached-registries.ts";
 import { buildInfo } from "./catalog.ts";
@@ -36,7 +36,7 @@ export class PrometheusMeter extends RegistryMeter {
 
   constructor(options: PrometheusMeterOptions = {}) {
     const { clock = systemClock, log = noopLog, maxSeries = DEFAULT_MAX_SERIES, processMetrics = true } = options;
-    super({ registry: new Registry(), clock, log, maxSeries });
+    super({ clock, log, maxSeries });
     this.#clock = clock;
     this.#readAt = clock.monotonic();
     this.#process = processMetrics ? processRegistry() : undefined;

@@ -18,7 +18,6 @@ import { SeriesTable } from "./series-table.ts";
 import type { Exemplar, LabelSet, Slot } from "./series.ts";
 
 interface RegistryMeterOptions {
-  readonly registry: client.Registry;
   readonly clock: Clock;
   readonly log: Log;
   /** Maximum number of series of a per-object family. */
@@ -41,6 +40,7 @@ type Texts = Partial<Record<Format, Promise<Buffer> | undefined>>;
  */
 export class RegistryMeter implements Meter {
   readonly #options: RegistryMeterOptions;
+  readonly #registry: client.Registry = new client.Registry();
   readonly #families: Map<string, SeriesFamily> = new Map();
   /** Most families are the same as in the last scrape, and prom-client would format all their series again. */
   readonly #texts: Map<string, Texts> = new Map();
@@ -82,7 +82,7 @@ export class RegistryMeter implements Meter {
   }
 
   async #render(name: string, format: Format): Promise<Buffer> {
-    const family: FamilyValues | undefined = await this.#options.registry.getSingleMetric(name)?.get();
+    const family: FamilyValues | undefined = await this.#registry.getSingleMetric(name)?.get();
     const withExemplar = (sample: SampleValue): SampleValue =>
       sample.exemplar ? { ...sample, exemplar: this.#exemplars.get(sample.exemplar.labelSet) } : sample;
     return Buffer.from(family ? await familyText({ ...family, values: family.values.map(withExemplar) }, format) : "");
@@ -158,7 +158,7 @@ export class RegistryMeter implements Meter {
   #histogram(config: client.HistogramConfiguration<string>): (labels: LabelSet) => Slot {
     const histogram = new client.Histogram(config);
     histogram.remove({});
-    this.#options.registry.registerMetric(histogram);
+    this.#registry.registerMetric(histogram);
     return (labels) => ({
       record: (value, exemplar) =>
         this.#attempt(config.name, () => histogram.observe(this.#data(labels, value, exemplar))),
@@ -183,7 +183,7 @@ export class RegistryMeter implements Meter {
       }
     };
     const metric = new (type === "counter" ? client.Counter : client.Gauge)({ ...config, collect });
-    this.#options.registry.registerMetric(metric);
+    this.#registry.registerMetric(metric);
     return (labels) => {
       const sum: Sum = { labels, value: 0 };
       all.add(sum);
