@@ -1,20 +1,9 @@
 import { isRecord, requireKnownOptions, StalewatchError } from "../base/index.ts";
-import type { DeleteCollectionOptions, ListOptions, Scope, WatchOptions } from "./api.ts";
+import type { DeleteCollectionOptions, ListOptions, Scope, WatchOptions, Writer } from "./api.ts";
 import { type Resource, resourceName } from "./resource.ts";
 import { parseFieldSelector } from "./selectors.ts";
 
-type MethodName =
-  | "cached"
-  | "list"
-  | "get"
-  | "create"
-  | "update"
-  | "patch"
-  | "patchStatus"
-  | "apply"
-  | "applyStatus"
-  | "delete"
-  | "deleteCollection";
+type MethodName = keyof Writer | "cached" | "list" | "get" | "patchStatus" | "apply" | "applyStatus";
 
 interface Method {
   /** A correct call, for the error message. */
@@ -25,6 +14,7 @@ interface Method {
 
 const isRef = (ref: unknown): boolean => isRecord(ref) && typeof ref["name"] === "string";
 const hasMetadata = (object: unknown): boolean => isRecord(object) && isRecord(object["metadata"]);
+const isStatusWrite = (object: unknown, status: unknown): boolean => hasMetadata(object) && isRecord(status);
 const isPatch = (patch: unknown): boolean =>
   isRecord(patch) && /^(merge|apply|json|strategic)$/.test(String(patch["type"])) && typeof patch["body"] === "object";
 
@@ -38,18 +28,12 @@ const METHODS: Readonly<Record<MethodName, Method>> = {
     call: 'patch(resource, object.metadata, { type: "merge", body })',
     accepts: (ref, patch) => isRef(ref) && isPatch(patch),
   },
-  patchStatus: {
-    call: "patchStatus(object, { phase })",
-    accepts: (object, status) => hasMetadata(object) && isRecord(status),
-  },
+  patchStatus: { call: "patchStatus(object, { phase })", accepts: isStatusWrite },
   apply: {
     call: "apply(resource, { metadata: { name }, spec })",
     accepts: (draft) => isRecord(draft) && isRef(draft["metadata"]),
   },
-  applyStatus: {
-    call: "applyStatus(object, { phase })",
-    accepts: (object, status) => hasMetadata(object) && isRecord(status),
-  },
+  applyStatus: { call: "applyStatus(object, { phase })", accepts: isStatusWrite },
   delete: { call: "delete(resource, object.metadata)", accepts: isRef },
   deleteCollection: { call: "deleteCollection(resource, { namespace, labelSelector })", accepts: isRecord },
 };

@@ -4,6 +4,10 @@ const latencyBuckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60];
 const sizeBuckets = [64, 256, 512, 1024, 4096, 16384, 65536, 262144, 1048576, 4194304, 16777216];
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
 
+function histogram(name: string, help: string, buckets: readonly number[]): MetricDefinition<"verb" | "host"> {
+  return { name, type: "histogram", help, labels: { verb: methods, host: "open" }, buckets, stability: "ALPHA" };
+}
+
 export const requestsTotal: MetricDefinition<"code" | "method" | "host"> = {
   name: "rest_client_requests_total",
   type: "counter",
@@ -12,41 +16,29 @@ export const requestsTotal: MetricDefinition<"code" | "method" | "host"> = {
   stability: "ALPHA",
 };
 
-export const requestDurationSeconds: MetricDefinition<"verb" | "host"> = {
-  name: "rest_client_request_duration_seconds",
-  type: "histogram",
-  help: "API request latency, including client-side waits and retries but not watches.",
-  labels: { verb: methods, host: "open" },
-  buckets: latencyBuckets,
-  stability: "ALPHA",
-};
+export const requestDurationSeconds: MetricDefinition<"verb" | "host"> = histogram(
+  "rest_client_request_duration_seconds",
+  "API request latency, including client-side waits and retries but not watches.",
+  latencyBuckets,
+);
 
-export const rateLimiterDurationSeconds: MetricDefinition<"verb" | "host"> = {
-  name: "rest_client_rate_limiter_duration_seconds",
-  type: "histogram",
-  help: "Time that requests waited for the client-side rate limiter.",
-  labels: { verb: methods, host: "open" },
-  buckets: latencyBuckets,
-  stability: "ALPHA",
-};
+export const rateLimiterDurationSeconds: MetricDefinition<"verb" | "host"> = histogram(
+  "rest_client_rate_limiter_duration_seconds",
+  "Time that requests waited for the client-side rate limiter.",
+  latencyBuckets,
+);
 
-export const requestSizeBytes: MetricDefinition<"verb" | "host"> = {
-  name: "rest_client_request_size_bytes",
-  type: "histogram",
-  help: "Size of request bodies.",
-  labels: { verb: methods, host: "open" },
-  buckets: sizeBuckets,
-  stability: "ALPHA",
-};
+export const requestSizeBytes: MetricDefinition<"verb" | "host"> = histogram(
+  "rest_client_request_size_bytes",
+  "Size of request bodies.",
+  sizeBuckets,
+);
 
-export const responseSizeBytes: MetricDefinition<"verb" | "host"> = {
-  name: "rest_client_response_size_bytes",
-  type: "histogram",
-  help: "Size of response bodies after decompression, without watches.",
-  labels: { verb: methods, host: "open" },
-  buckets: sizeBuckets,
-  stability: "ALPHA",
-};
+export const responseSizeBytes: MetricDefinition<"verb" | "host"> = histogram(
+  "rest_client_response_size_bytes",
+  "Size of response bodies after decompression, without watches.",
+  sizeBuckets,
+);
 
 export const requestRetriesTotal: MetricDefinition<"code" | "verb" | "host"> = {
   name: "rest_client_request_retries_total",

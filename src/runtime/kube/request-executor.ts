@@ -4,6 +4,7 @@ import {
   type ExchangeResponse,
   type Family,
   type Histogram,
+  omitUndefined,
   sleep,
   type TokenBucket,
   type Transport,
@@ -127,16 +128,14 @@ export class RequestExecutor {
     if (body) this.#requestSizes.labels({ verb: method, host: this.#host }).observe(Buffer.byteLength(body));
     let code = "<error>";
     try {
+      const optional = omitUndefined({ readIntervalMs, body, signal, beforeSend });
       const response = await this.#options.transport.exchange({
         method,
         path,
         headers,
         pool,
         idleTimeoutMs,
-        ...(readIntervalMs === undefined ? {} : { readIntervalMs }),
-        ...(body === undefined ? {} : { body }),
-        ...(signal ? { signal } : {}),
-        ...(beforeSend ? { beforeSend } : {}),
+        ...optional,
       });
       code = String(response.status);
       return response;

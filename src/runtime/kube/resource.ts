@@ -61,17 +61,9 @@ export function defineResource<T extends KubeObject>(options: ResourceOptions<T>
   return { namespaced: true, ...options, protobuf: false };
 }
 
-const metadataShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, objectMetaShape) });
-const versionShape: Shape<KubeObject> = {
-  fields: metadataShape.fields.map((field) => ({
-    ...field,
-    shape: only(objectMetaShape, ["name", "resourceVersion"]),
-  })),
-};
-
-function only<T>({ fields }: Shape<T>, names: readonly (keyof T)[]): Shape<T> {
-  return { fields: fields.filter(({ name }) => names.includes(name as keyof T)) };
-}
+export const metadataShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, objectMetaShape) });
+const versionFields = objectMetaShape.fields.filter(({ name }) => name === "name" || name === "resourceVersion");
+const versionShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, { fields: versionFields }) });
 
 /** Returns the same resource type, but lists and watches return only metadata. */
 export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Resource {

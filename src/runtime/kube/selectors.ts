@@ -32,22 +32,15 @@ function* requirementsOf(text: string): Iterable<Requirement> {
   for (let more = true; more;) {
     const match = REQUIREMENT.exec(text);
     if (!match) throw badSelector("label", text);
-    const [, not = "", key = "", operator, value = "", setOperator, set = "", comma] = match;
-    checkLabelKey(key, text);
-    yield requirement({ not: not !== "", key, operator: operator ?? setOperator, value, set }, text);
-    more = comma === ",";
+    yield requirement(match, text);
+    more = match.at(-1) === ",";
   }
 }
 
-interface Clause {
-  not: boolean;
-  key: string;
-  operator: string | undefined;
-  value: string;
-  set: string;
-}
-
-function requirement({ not, key, operator, value, set }: Clause, text: string): Requirement {
+function requirement(match: RegExpExecArray, text: string): Requirement {
+  const [, not, key = "", comparison, value = "", setOperator, set = ""] = match;
+  const operator = comparison ?? setOperator;
+  checkLabelKey(key, text);
   if (not && operator !== undefined) throw badSelector("label", text);
   switch (operator) {
     case undefined:

@@ -126,12 +126,8 @@ export class UndiciTransport implements Transport {
     for (const exchange of this.#inProgress) {
       // A write may have reached the API server, so it is not reported as lost before its own timeout.
       if (exchange.request.method === "GET" && exchange.lastDataAt < silentSince)
-        exchange.cancel(this.#halfOpenError());
+        exchange.cancel(new TransportFailure("ConnectionLost", `${this.host}: connection stopped responding`, ""));
     }
-  }
-
-  #halfOpenError(): TransportFailure {
-    return new TransportFailure("ConnectionLost", `${this.host}: connection stopped responding`, "");
   }
 
   #closedError(): TransportFailure {

@@ -1,9 +1,9 @@
 import type { UndecodableObject } from "../api.ts";
 import type { Status, StatusDetails } from "../errors.ts";
 import type { DeepReadonly, KubeObject } from "../objects.ts";
-import type { Resource } from "../resource.ts";
-import { int, message, messages, objectMetaShape, type Shape, shape, string } from "../shape.ts";
-import { DecodeError, type Span, whyUndecodable } from "./frames.ts";
+import { metadataShape, type Resource } from "../resource.ts";
+import { int, message, messages, type Shape, shape, string } from "../shape.ts";
+import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
 import { JsonReader, project } from "./json-reader.ts";
 import { compileShape, ObjectBuilder, type Plan } from "./object-builder.ts";
 import { ProtobufReader } from "./protobuf-reader.ts";
@@ -22,8 +22,6 @@ export interface ListMeta {
   resourceVersion?: string;
   continue?: string;
 }
-
-const identityShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, objectMetaShape) });
 
 /** Field numbers: k8s.io/apimachinery meta/v1 generated.proto. */
 const listMetaShape: Shape<ListMeta> = shape<ListMeta>({ resourceVersion: string(2), continue: string(3) });
@@ -47,7 +45,7 @@ const statusShape: Shape<Status> = shape<Status>({
 export class Codec {
   readonly #json: JsonReader;
   readonly #protobuf: ProtobufReader;
-  readonly #identity: Plan = compileShape(identityShape);
+  readonly #identity: Plan = compileShape(metadataShape);
   readonly #status: Plan = compileShape(statusShape);
   readonly #listMeta: Plan = compileShape(listMetaShape);
   readonly #plans: WeakMap<Resource, Plan> = new WeakMap();
@@ -62,20 +60,12 @@ export class Codec {
   object<T extends KubeObject>(resource: Resource<T>, raw: Raw): DeepReadonly<T> {
     const plan = this.#planOf(resource);
     const object = plan ? this.#read(plan, raw) : project("json" in raw ? raw.json : undefined, resource);
-    requireName(object);
-    return object as unknown as DeepReadonly<T>;
+    return named(object) as unknown as DeepReadonly<T>;
   }
 
   /** Returns only the metadata of an object, or undefined if that cannot be decoded either. */
   identity(raw: Raw): DeepReadonly<KubeObject> | undefined {
-    try {
-      const object = this.#read(this.#identity, raw);
-      requireName(object);
-      return object;
-    } catch (thrown) {
-      if (thrown instanceof DecodeError) return undefined;
-      throw thrown;
-    }
+    return tryDecode(() => named(this.#read(this.#identity, raw)));
   }
 
   /** Returns the metadata of a bookmark. Throws `DecodeError`. */
@@ -90,12 +80,7 @@ export class Codec {
 
   /** Returns an empty Status if it cannot be decoded, because the request has failed anyway. */
   status(raw: Raw): Status {
-    try {
-      return this.#read(this.#status, raw);
-    } catch (thrown) {
-      if (thrown instanceof DecodeError) return {};
-      throw thrown;
-    }
+    return tryDecode(() => this.#read(this.#status, raw)) ?? {};
   }
 
   #planOf(resource: Resource): Plan | undefined {
@@ -112,10 +97,11 @@ export class Codec {
   }
 }
 
-function requireName(object: object): asserts object is KubeObject {
+function named(object: object): KubeObject {
   const { metadata } = object as Partial<KubeObject>;
   if (!metadata) throw new DecodeError("metadata is missing");
   if (typeof metadata.name !== "string" || metadata.name === "") throw new DecodeError("metadata.name is missing");
+  return object as KubeObject;
 }
 
 /** Decodes objects from JSON that does not come from an API server, such as a dump. Returns the same objects as a list. */

@@ -16,6 +16,16 @@ export function whyUndecodable(thrown: unknown): string {
   return thrown.message;
 }
 
+/** Returns undefined if `decode` throws `DecodeError`. */
+export function tryDecode<R>(decode: () => R): R | undefined {
+  try {
+    return decode();
+  } catch (thrown) {
+    if (thrown instanceof DecodeError) return undefined;
+    throw thrown;
+  }
+}
+
 /** Thrown if the rest of a watch stream is unusable. Callers outside kube/ get an `ApiError` with the same reason. */
 export class StreamError extends Error {
   override readonly name: string = "StreamError";

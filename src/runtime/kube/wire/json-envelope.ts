@@ -1,7 +1,7 @@
 import { isRecord, messageOf } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import type { Raw, RawEvent } from "./codec.ts";
-import { DecodeError, type Span, whyUndecodable } from "./frames.ts";
+import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
 import { EventLoopYielder, type PageDecoder } from "./page-decoder.ts";
 
 /** JSON.parse is the fastest parser, but it blocks the event loop for about 20 ms on a page of this size. */
@@ -53,16 +53,8 @@ export function openJsonEvent(frame: Span): RawEvent {
     return { type: event["type"], object: { json: event["object"] } };
   } catch (thrown) {
     const why = whyUndecodable(thrown);
-    return { type: salvageMember(frame, "type"), object: salvageObject(salvageSpan(frame, "object")), why };
-  }
-}
-
-function salvageSpan(object: Span, name: string): Span | undefined {
-  try {
-    return memberOf(object, name);
-  } catch (thrown) {
-    if (thrown instanceof DecodeError) return undefined;
-    throw thrown;
+    const object = tryDecode(() => memberOf(frame, "object"));
+    return { type: salvageMember(frame, "type"), object: salvageObject(object), why };
   }
 }
 
@@ -86,13 +78,8 @@ function salvageObject(object: Span | undefined): Raw {
 
 /** Parses one member of a JSON object that is too large or invalid as a whole. Returns undefined if that is impossible. */
 function salvageMember(object: Span | undefined, name: string): unknown {
-  try {
-    const member = object && memberOf(object, name);
-    return member && parse(valueAt(member, member.start));
-  } catch (thrown) {
-    if (thrown instanceof DecodeError) return undefined;
-    throw thrown;
-  }
+  const member = object && tryDecode(() => memberOf(object, name));
+  return member && tryDecode(() => parse(valueAt(member, member.start)));
 }
 
 const QUOTE = 0x22;

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../objects.ts";
 import type { RawEvent } from "./codec.ts";
-import { DecodeError, FRAME_LIMIT, type Span } from "./frames.ts";
+import { DecodeError, FRAME_LIMIT, type Span, whyUndecodable } from "./frames.ts";
 import { EventLoopYielder, type PageDecoder } from "./page-decoder.ts";
 import { BYTES, ProtobufCursor } from "./protobuf-reader.ts";
 
@@ -39,8 +39,7 @@ export function openProtobufEvent({ bytes, start, end }: Span): RawEvent {
     const raw = cursor.enter(RAW_EXTENSION_RAW, extension);
     return { type, object: raw < 0 ? undefined : unknownAt(cursor, raw) };
   } catch (thrown) {
-    if (!(thrown instanceof DecodeError)) throw thrown;
-    return { type, object: undefined, why: thrown.message };
+    return { type, object: undefined, why: whyUndecodable(thrown) };
   }
 }
 
