@@ -1,4 +1,4 @@
-import { type Clock, KeyedHeap, type Random, seededRandom, type Timer } from "../base/index.ts";
+import { type Clock, KeyedHeap, type Random, seededRandom, type Timer, TokenBucket } from "../base/index.ts";
 import { LOW_PRIORITY, PriorityQueue, type TriggerType } from "../controller/index.ts";
 import { type Behavior, needsSimulation, predict, SHORTEST_SHARE, VARIABILITY, type Workload } from "./model.ts";
 
@@ -65,14 +65,16 @@ class Simulation {
   readonly #changed: Set<number> = new Set();
   /** Keys with a timer outside of the queue: that of client-go cancels no requeue. */
   readonly #requeued: Set<number> = new Set();
+  /** The client's rate limit. One token is the calls of one reconcile. */
+  readonly #throttle: TokenBucket | undefined;
   #busyWorkers = 0;
-  /** When the rate limiter has its whole burst again. */
-  #refilledAt = 0;
 
   constructor(workload: Workload, periodMs: number, random: Random) {
     this.#workload = workload;
     this.#periodMs = periodMs;
     this.#random = random;
+    const { kubeApiQps: qps, kubeApiBurst = 0, callsPerReconcile: calls } = workload;
+    if (qps && calls) this.#throttle = new TokenBucket((calls / qps) * 1_000, kubeApiBurst / calls);
     // Queues in Go do not prefer keys that have waited for long.
     const aging = workload.resync === "batch" ? { agingMs: Infinity } : {};
     this.#queue = new PriorityQueue({ name: "simulation", env: { clock: this.#clock }, ...aging });
@@ -140,12 +142,13 @@ class Simulation {
     const { key, priority } = entry;
     const { changeSeconds, reconcileSeconds } = this.#workload;
     const workMs = (this.#changed.delete(key) ? changeSeconds : reconcileSeconds) * 1_000 * this.#variation();
+    const throttleMs = this.#throttle?.reserve(this.#clock.now()) ?? 0;
     this.#busyWorkers += 1;
     this.#clock.setTimer(() => {
       this.#busyWorkers -= 1;
       this.#addAgain(key, priority);
       this.#queue.done(key);
-    }, this.#throttleMs() + workMs);
+    }, throttleMs + workMs);
     return true;
   }
 
@@ -163,15 +166,6 @@ class Simulation {
       this.#requeued.delete(key);
       this.#add(key, "requeue");
     }, requeueAfterSeconds * 1_000);
-  }
-
-  /** Takes the calls of one reconcile from the rate limiter, and returns how long they wait. */
-  #throttleMs(): number {
-    const { kubeApiQps, kubeApiBurst = 0, callsPerReconcile } = this.#workload;
-    if (!kubeApiQps || !callsPerReconcile) return 0;
-    const now = this.#clock.now();
-    this.#refilledAt = Math.max(this.#refilledAt, now) + (callsPerReconcile / kubeApiQps) * 1_000;
-    return Math.max(0, this.#refilledAt - now - (kubeApiBurst / kubeApiQps) * 1_000);
   }
 
   /** A log-normal factor with a mean of 1. */
