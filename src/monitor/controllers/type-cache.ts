@@ -4,7 +4,7 @@ import { type KubeClient, type Resource, resourceName, type Scope } from "../../
 import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
 import type { Coverage } from "./controller-view.ts";
 import type { Controllers } from "./controllers.ts";
-import type { Digest } from "./profiles/digest.ts";
+import type { Digest, KeptLabels } from "./profiles/digest.ts";
 import type { ProfiledType } from "./profiles/profiled-type.ts";
 
 export interface TypeCacheOptions {
@@ -12,7 +12,7 @@ export interface TypeCacheOptions {
   readonly controllers: Controllers;
   /** Empty for all. */
   readonly namespaces: readonly string[];
-  readonly keepsLabels: boolean;
+  readonly keptLabels: KeptLabels;
   readonly env: Env;
 }
 
@@ -22,7 +22,7 @@ const CONFIRM_AGAIN_MS = 60_000;
 const CACHE_NAME = "stalewatch-profiles";
 
 /** Returns the declaration whose lists and watches deliver digests. */
-export function digestResource(type: ProfiledType, labels: boolean): Resource<Digest> {
+export function digestResource(type: ProfiledType, labels: KeptLabels): Resource<Digest> {
   const { group, version, kind, resource, namespaced } = type;
   return {
     group,
@@ -31,7 +31,7 @@ export function digestResource(type: ProfiledType, labels: boolean): Resource<Di
     resource,
     namespaced,
     protobuf: false,
-    read: (json) => type.digestOf(json, { labels }),
+    read: (json) => type.digestOf(json, labels),
   };
 }
 
@@ -66,7 +66,7 @@ export class TypeCache {
   constructor(type: ProfiledType, options: TypeCacheOptions) {
     this.type = type;
     this.#options = options;
-    this.#resource = digestResource(type, options.keepsLabels);
+    this.#resource = digestResource(type, options.keptLabels);
     options.controllers.addType(type);
   }
 

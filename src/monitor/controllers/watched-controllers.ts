@@ -78,11 +78,11 @@ export class WatchedControllers {
       this.#removed.add(pluralOf(cache.type));
       await cache.close();
     }
-    const keepsLabels = thresholds.some(({ labels }) => labels !== undefined);
+    const keptLabels = thresholds.flatMap(({ labels }) => labels?.keys ?? []);
     for (const { type, profile } of types) {
       this.#removed.delete(pluralOf(type));
       if (this.#caches.has(resourceName(type))) continue;
-      const options = { ...this.#options, controllers: this.#controllers, keepsLabels };
+      const options = { ...this.#options, controllers: this.#controllers, keptLabels };
       this.#caches.set(resourceName(type), new TypeCache(profiledType(type, profile), options));
     }
     [this.#unserved, this.#undiscovered] = [unread, undefined];

@@ -1,6 +1,10 @@
 import { StalewatchError } from "../base/index.ts";
 
-export type LabelMatcher = (labels: Readonly<Record<string, string>> | undefined) => boolean;
+export interface LabelMatcher {
+  (labels: Readonly<Record<string, string>> | undefined): boolean;
+  /** The labels that it reads. */
+  readonly keys: readonly string[];
+}
 
 export interface FieldRequirement {
   /** For example `status.phase`. */
@@ -20,19 +24,21 @@ const LABEL_PREFIX = /^(?=.{1,253}$)[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9]
  * all objects. Throws `BAD_SELECTOR`.
  */
 export function parseLabelSelector(text: string): LabelMatcher {
-  const matchers = [...requirementsOf(text)];
-  return (labels = {}) => matchers.every((matches) => matches(labels));
+  const requirements = [...requirementsOf(text)];
+  const matchesAll = (labels: Parameters<LabelMatcher>[0] = {}): boolean =>
+    requirements.every(([, matches]) => matches(labels));
+  return Object.assign(matchesAll, { keys: requirements.map(([key]) => key) });
 }
 
 type Requirement = (labels: Readonly<Record<string, string>>) => boolean;
 
-function* requirementsOf(text: string): Iterable<Requirement> {
+function* requirementsOf(text: string): Iterable<readonly [key: string, Requirement]> {
   if (text.trim() === "") return;
   REQUIREMENT.lastIndex = 0;
   for (let more = true; more;) {
     const match = REQUIREMENT.exec(text);
     if (!match) throw badSelector("label", text);
-    yield requirement(match, text);
+    yield [match[2] ?? "", requirement(match, text)];
     more = match.at(-1) === ",";
   }
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ControllersAnswer, type ControllerView, frameworks } from "../../../src/monitor/controllers/index.ts";
-import { defineResource, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { defineResource, parseLabelSelector, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 
@@ -58,6 +58,16 @@ function addDeployment(replicas: number): void {
 }
 
 describe("a controller", () => {
+  it.each([
+    ["team=payments", "pending"],
+    ["team=search", "critical"],
+  ])("whose objects have team=payments, with a later threshold for %s, is %s", async (selector, status) => {
+    const thresholds = [{ check: "no-answer", labels: parseLabelSelector(selector), ages: { warningMs: 9 * MINUTE } }];
+    await using sidecar = await withAnswers({}, { thresholds });
+    await changeAndWait(["a", "b"], { metadata: { labels: { team: "payments", tier: "gold" } } });
+    expect(await rowOf(sidecar, "external-secrets")).toMatchObject({ status });
+  });
+
   it("is idle without work, and ok with a response time after an answer", async () => {
     await using sidecar = await withAnswers();
     expect(await rowOf(sidecar, "deployment")).toMatchObject({ status: "idle", response: null });

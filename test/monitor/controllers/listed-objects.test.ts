@@ -20,7 +20,7 @@ it.each([
     ],
   };
   const controllers = new Controllers({ startedAt: now, env: resolveEnv() });
-  controllers.set(type, type.digestOf({ metadata, spec: { size: 1 } }, { labels: false }), { at: now, isLive: false });
+  controllers.set(type, type.digestOf({ metadata, spec: { size: 1 } }, []), { at: now, isLive: false });
   const answer = controllers.answer({ now, limit: 0, around: { leases: [], findings: [], processes: [] } });
   expect(answer.controllers).toMatchObject([{ status }]);
 });

@@ -52,8 +52,11 @@ export interface Write {
   readonly at: number | undefined;
 }
 
-/** The JSON must have `metadata`. Labels take memory, and only thresholds read them. */
-export type DigestReader = (json: Json, options: { readonly labels: boolean }) => Digest;
+/** The keys of the labels that a digest keeps. Labels take memory, and only thresholds read them. */
+export type KeptLabels = readonly string[] | "all";
+
+/** The JSON must have `metadata`. */
+export type DigestReader = (json: Json, labels: KeptLabels) => Digest;
 
 /** Throws `BAD_PROFILE` or `BAD_DURATION`. */
 export function digestReader(profile: Profile): DigestReader {
@@ -66,7 +69,7 @@ export function digestReader(profile: Profile): DigestReader {
   const stateOf = stateReader(profile);
   const acknowledgement = acknowledgementReader(profile);
   const runOf = profile.schedule ? runReader(profile.schedule) : (): undefined => undefined;
-  return (json, { labels }) => {
+  return (json, labels) => {
     const metadata = json["metadata"] as Json;
     const [wanted, handled] = acknowledgement(json);
     const retries = timesAt(retryAt, json);
@@ -160,14 +163,19 @@ function millisecondsOf(value: unknown): number {
   }
 }
 
-function keptMetadata(metadata: Json, keepsLabels: boolean): ObjectMeta {
+function keptMetadata(metadata: Json, keys: KeptLabels): ObjectMeta {
   const { name, namespace, uid, resourceVersion, labels, annotations } = metadata as Partial<ObjectMeta>;
   const silence = annotations?.[annotationNames.silence];
   const kept = omitUndefined({
-    labels: keepsLabels ? labels : undefined,
+    labels: keys === "all" ? labels : pickLabels(labels, keys),
     annotations: typeof silence === "string" ? { [annotationNames.silence]: silence } : undefined,
   });
   return { name, namespace, uid, resourceVersion, ...kept } as ObjectMeta;
+}
+
+function pickLabels(labels: ObjectMeta["labels"], keys: readonly string[]): ObjectMeta["labels"] {
+  const entries = Object.entries(labels ?? {}).filter(([key]) => keys.includes(key));
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }
 
 function ownsSpec({ fieldsV1 }: Json): boolean {

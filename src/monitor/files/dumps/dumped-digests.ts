@@ -88,7 +88,7 @@ export class DumpedDigests {
       const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
       const type = profiledType({ group, version, kind, resource, namespaced }, profile);
       const empty = { objects: new Map(), answered: new Map(), namespaces: new Set<string>(), hasStatus: false };
-      return { type, resource: digestResource(type, true), ...empty };
+      return { type, resource: digestResource(type, "all"), ...empty };
     });
   }
 }

@@ -73,7 +73,7 @@ function start(type: ProfiledType, options: DigestOptions, { file, parts }: Shar
   const { client, namespaces, onNote = () => {}, env } = options;
   const recorder = new AbortController();
   // The thresholds of a replay may select by labels.
-  const resource = digestResource(type, true);
+  const resource = digestResource(type, "all");
   for (const scope of scopesOf(type, namespaces)) {
     const own = { client, resource, scope, lines: digestLines(file, type, scope), onProblem: onNote, env };
     parts.start((stop) => recordType(own, AbortSignal.any([stop, recorder.signal])));
