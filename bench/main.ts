@@ -8,6 +8,7 @@ import { dump } from "./dump.ts";
 import { exposition } from "./exposition.ts";
 import { informer } from "./informer.ts";
 import { informerReal } from "./informer-real.ts";
+import { profiles } from "./profiles.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
 import { sidecarLoad } from "./sidecar-load.ts";
 import { start } from "./start.ts";
@@ -20,6 +21,7 @@ const benchmarks: readonly Benchmark[] = [
   informerReal,
   targets,
   sidecarLoad,
+  profiles,
   clusterLimits,
   dump,
   start,

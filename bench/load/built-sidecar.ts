@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { QueuesAnswer } from "../../src/runtime/status/index.ts";
+import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
@@ -40,14 +41,17 @@ export class BuiltSidecar implements AsyncDisposable {
   }
 
   /** Builds the package. Resolves when the sidecar has evaluated all objects. */
-  static async start({ kubeconfig, size }: BusyCluster): Promise<BuiltSidecar> {
+  static async start(
+    { kubeconfig, size }: Pick<BusyCluster, "kubeconfig" | "size">,
+    args: readonly string[] = [],
+  ): Promise<BuiltSidecar> {
     const folder = mkdtempSync(join(tmpdir(), "stalewatch-built-"));
     const port = await freePort();
     const env = {
       NODE_OPTIONS: [...CONTAINER, `--import=${join(import.meta.dirname, "observer.js")}`].join(" "),
       STALEWATCH_TEST_OBSERVER: `${port}`,
     };
-    const sidecar = await Sidecar.start({ kubeconfig, env, bin: buildCommand(folder) });
+    const sidecar = await Sidecar.start({ kubeconfig, args, env, bin: buildCommand(folder) });
     const built = new BuiltSidecar(sidecar, `http://127.0.0.1:${port}`, folder);
     const isReady = async (): Promise<boolean> =>
       (await built.jobs()).findings.length >= size.stuck && (await built.#queued()) === 0;
@@ -61,6 +65,10 @@ export class BuiltSidecar implements AsyncDisposable {
 
   jobs(): Promise<JobsAnswer> {
     return this.#sidecar.api("jobs");
+  }
+
+  controllers(): Promise<ControllersAnswer> {
+    return this.#sidecar.api("controllers");
   }
 
   /** Starts to measure the event loop, which uses some CPU time. The start of the sidecar does that too. */
