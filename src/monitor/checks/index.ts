@@ -8,17 +8,7 @@ export { initContainer } from "./init-container.ts";
 export { jobFailed } from "./job-failed.ts";
 export { noProgress } from "./no-progress.ts";
 export { noAnswer, writeLoop } from "./controller-checks.ts";
-export {
-  allChecks,
-  checks,
-  cronJobOrder,
-  jobOrder,
-  leaseOrder,
-  ownerOrder,
-  podOrder,
-  removedJobOrder,
-  workloadOrder,
-} from "./order.ts";
+export * from "./order.ts";
 export { sidecarNotExiting } from "./sidecar-not-exiting.ts";
 export { unschedulable } from "./unschedulable.ts";
 export { volumeMount } from "./volume-mount.ts";

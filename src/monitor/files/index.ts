@@ -6,10 +6,4 @@ export type { ControllersInFiles } from "./dumps/dumped-controllers.ts";
 export { evaluateDump } from "./dumps/evaluate-dump.ts";
 export { CREATE_DUMP, dumpName, type DumpProgress, readDump } from "./dumps/read-dump.ts";
 export { record, type RecordOptions } from "./recordings/record.ts";
-export {
-  DEFAULT_STEP_MS,
-  type ReplayAnswer,
-  type Replayed,
-  type ReplayOptions,
-  replayRecording,
-} from "./recordings/replay.ts";
+export * from "./recordings/replay.ts";

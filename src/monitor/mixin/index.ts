@@ -1,12 +1,5 @@
 // mixin/: alert rules and dashboards as data. `npm run generate` writes them to alerts/ and dashboards/. Start with rules/jobs.ts.
 export type { AlertRule } from "./rules/definition.ts";
 export { dashboardFiles } from "./dashboards/files.ts";
-export {
-  alerts,
-  operatorRules,
-  type PrometheusRule,
-  type RuleFile,
-  ruleFile,
-  type RuleSettings,
-} from "./rules/rule-file.ts";
+export * from "./rules/rule-file.ts";
 export { isSelector, type MixinSettings } from "./settings.ts";

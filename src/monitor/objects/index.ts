@@ -27,33 +27,8 @@ export {
   observedFacts,
 } from "./cronjob.ts";
 export { describeFailure, needsEvents } from "./job-failure.ts";
-export {
-  conditionOf,
-  createdMs,
-  createdSince,
-  finishedSince,
-  hasEmptyStatus,
-  isDeleting,
-  isFinishing,
-  isManagedElsewhere,
-  isRemovedByTtl,
-  isRunOfCronJob,
-  isSuspended,
-  MAX_BACKOFF_MS,
-  runDuration,
-  startedSince,
-  suspendedSince,
-} from "./job.ts";
-export {
-  ADMISSION_GATE,
-  hasAdmissionGate,
-  isUnadmitted,
-  type KueueWait,
-  kueueWaitOf,
-  MULTIKUEUE,
-  needsOwnWorkload,
-  workloadFrom,
-} from "./kueue.ts";
+export * from "./job.ts";
+export * from "./kueue.ts";
 export {
   acquiredSince,
   HOLDER_GRACE_MS,
@@ -125,19 +100,7 @@ export {
   unnoticedPods,
   unschedulablePods,
 } from "./pod.ts";
-export {
-  attemptsFrom,
-  createAttempts,
-  lastRejectionOf,
-  quotaCause,
-  readQuota,
-  rejectedBy,
-  type Rejection,
-  rejectionFacts,
-  rejectionLine,
-  rejectionOf,
-  templateStep,
-} from "./rejected-pods.ts";
+export * from "./rejected-pods.ts";
 export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, stemOfEvent } from "./run-events.ts";
 export { namePrefixOf, seriesOf } from "./series.ts";
 export { Snapshot } from "./snapshot.ts";

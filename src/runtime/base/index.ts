@@ -20,17 +20,7 @@ export {
   whenAborted,
   withTimeout,
 } from "./env.ts";
-export {
-  codesOf,
-  errorFields,
-  errorTree,
-  fileProblem,
-  isAbort,
-  messageOf,
-  stackOf,
-  StalewatchError,
-  yamlProblem,
-} from "./errors.ts";
+export * from "./errors.ts";
 export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { isRecord, type Json, parseJson } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";

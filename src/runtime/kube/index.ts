@@ -1,26 +1,6 @@
 // kube/: the API client, resource types and wire formats.
 // Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
-export type {
-  CallOptions,
-  Cluster,
-  DeleteCollectionOptions,
-  DeleteOptions,
-  Draft,
-  ListerWatcher,
-  ListOptions,
-  ListPage,
-  Live,
-  LiveReader,
-  LoadClusterOptions,
-  Patch,
-  PatchOptions,
-  Scope,
-  UndecodableObject,
-  WatchEvent,
-  WatchOptions,
-  WriteOptions,
-  Writer,
-} from "./api.ts";
+export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient } from "./client.ts";
 export { loadCluster } from "./cluster.ts";
@@ -77,15 +57,7 @@ export type { Event } from "./built-in/event.ts";
 export { type Job, JOB_NAME_LABEL, type JobStatus } from "./built-in/job.ts";
 export type { Lease, LeaseSpec } from "./built-in/lease.ts";
 export type { ContainerStatus, Pod, PodStatus } from "./built-in/pod.ts";
-export type {
-  DaemonSet,
-  Deployment,
-  FullCronJob,
-  FullJob,
-  FullPod,
-  ReplicaSet,
-  StatefulSet,
-} from "./built-in/workloads.ts";
+export * from "./built-in/workloads.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {

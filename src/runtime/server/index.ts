@@ -1,14 +1,7 @@
 // server/: HTTP listeners with TLS and access control, for metrics and health checks.
 // Start with endpoints.ts.
 export { reviewLimits, reviewTypes } from "./authorizer.ts";
-export {
-  defaultMetricsAddress,
-  isSecured,
-  type Listeners,
-  type ListenerUrls,
-  type MetricsSecurity,
-  openListeners,
-} from "./endpoints.ts";
+export * from "./endpoints.ts";
 /** @internal Left out of the declarations, because users do not have the types of Express. */
 export { createApp, queryValues, sendError } from "./express.ts";
 export { type CheckResult, healthApp, type HealthCheck, type HealthChecks, standardChecks } from "./health-app.ts";

@@ -4,12 +4,5 @@ export type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, 
 export { type ControllerSources, controllerStatus } from "./controller-status.ts";
 export { pageAssets } from "./page-assets.ts";
 export { managerLayout } from "./page/manager-layout.ts";
-export {
-  type PageAssets,
-  type Routes,
-  statusApp,
-  type StatusPart,
-  type StatusSources,
-  type Undated,
-} from "./status-app.ts";
+export * from "./status-app.ts";
 export { cacheView, type LagView, lateRequeuesViews, timestamp, unknownLag } from "./views.ts";
