@@ -56,7 +56,7 @@ from_module() {
 build() {
   local files=(go.mod go.sum) version
   [[ "$3" == ./* ]] && files+=("$3")
-  version="$({ echo "$*" && cd "$tools/$2" && find "${files[@]}" -type f | sort | xargs cat; } | sha256sum | cut -c1-64)"
+  version="$({ echo "$*" && cd "$tools/$2" && find -L "${files[@]}" -type f | sort | xargs cat; } | sha256sum | cut -c1-64)"
   provide "$1" "$version" from_tools "$1" "$2" "$3" "${4:-}"
 }
 
