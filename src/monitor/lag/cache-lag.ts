@@ -1,45 +1,12 @@
 import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import { isComparableVersion } from "../../runtime/kube/index.ts";
-import { type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
-import type { ReadSource } from "./head-table.ts";
+import { type BookmarkEvidence, MISSED_BOOKMARKS_MS } from "./bookmarks.ts";
+import { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
+import type { HeadView } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
+import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
+import { explainUnknown, type UnknownLag } from "./unknown-lag.ts";
 import { step, trustIn, type VersionState } from "./version-state.ts";
-
-export const LAG_STATES = [
-  /** The lag is at most the budget. */
-  "fresh",
-  /** The lag exceeds the budget. */
-  "lagging",
-  /** The version has not changed for so long, although there were changes, that the watch of the cache must be dead. */
-  "stalled",
-  /** The informer has stopped, or its process is a standby. */
-  "stopped",
-  /** The cache contains changes that a restore of the API server has removed. */
-  "rewind",
-  /** The cache cannot complete its first list. */
-  "never_synced",
-  /** The lag cannot be determined, as `message` explains. */
-  "unknown",
-] as const;
-
-type LagState = (typeof LAG_STATES)[number];
-
-/** Lag of a cache at `observedAt`. Milliseconds, never negative. */
-export interface LagStatus extends Partial<Omit<LagBounds, "confirmedBy">> {
-  readonly state: LagState;
-  /** Explains the states "unknown" and "never_synced". */
-  readonly message?: string | undefined;
-  /** How long the cache has been observed without its first list. Undefined once it has synced. */
-  readonly unsyncedMs?: number | undefined;
-  /** Version of the last change on the API server. */
-  readonly headVersion?: string | undefined;
-  /** Wall time. */
-  readonly observedAt: number;
-  /** The read that proves the upper bound. */
-  readonly confirmedBy?: ReadSource | undefined;
-  /** How long before `observedAt` that read was sent. */
-  readonly confirmedAgoMs?: number | undefined;
-}
 
 /** A cache that was at `version` at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
 export interface VersionObservation {
@@ -51,16 +18,19 @@ export interface VersionObservation {
   readonly receivedAt: number;
 }
 
-/** Default of `--lag-budget`: the lag up to which a cache counts as fresh. */
-export const LAG_BUDGET_MS = 30_000;
-
 /** Even an idle cache receives a bookmark about once a minute. */
 export const STALLED_AFTER_MS = 90_000;
 
+const NO_RESPONSE = "the API server has not responded yet";
+
 export interface CacheLagOptions {
   /** Watches the resource type of the cache. */
-  readonly head: Pick<HeadWatch, "table" | "doubt" | "probe" | "cover">;
+  readonly head: UnknownLag["head"] &
+    Pick<HeadWatch, "doubt" | "probe" | "cover"> &
+    Partial<Pick<HeadWatch, "watchCache">>;
   readonly scope: CacheScope;
+  /** Shared by the caches of one program. Without it, a cache of unknown scope is never "stalled". */
+  readonly bookmarks?: BookmarkEvidence;
   /** Whether observed versions are only their last 15 digits, as in the metrics of client-go. */
   readonly isTruncated?: boolean;
   /** Whether the caller relists a cache in state "rewind". Every restore then causes a relist, although some caches may not need it. */
@@ -76,6 +46,8 @@ export class CacheLag {
   readonly #options: CacheLagOptions;
   #observation: VersionObservation = { version: "", sentAt: 0, receivedAt: 0 };
   #state: VersionState;
+  /** Its version has changed since it was first observed, so that it is not the version of its first list. */
+  #hasMoved = false;
 
   constructor(options: CacheLagOptions) {
     this.#options = options;
@@ -84,6 +56,7 @@ export class CacheLag {
 
   observe(observation: VersionObservation): void {
     const isListed = this.#state.name === "unlisted" || observation.lists !== this.#observation.lists;
+    this.#hasMoved ||= !hasNeverSynced(this.#observation) && observation.version !== this.#observation.version;
     this.#observation = observation;
     if (isListed && isComparableVersion(observation.version)) {
       this.#options.head.cover((newest) => this.#parse(observation.version, newest));
@@ -103,7 +76,7 @@ export class CacheLag {
     const unknown = (message?: string): LagStatus => ({ ...common, state: "unknown", message });
     if (!isComparableVersion(observed)) return unknown(`resourceVersion "${observed}" is not a number`);
     if (head.doubt !== undefined) return unknown(head.doubt);
-    if (this.#state.name !== "followed") return unknown("the API server has not responded yet");
+    if (this.#state.name !== "followed") return unknown(NO_RESPONSE);
     const { version, changedAt } = this.#state;
     const trust = trustIn(this.#state, head.table);
     if (trust === "decreased")
@@ -111,44 +84,62 @@ export class CacheLag {
     if (trust === "impossible") {
       return unknown(`resourceVersion ${version} is newer than the API server's: does the target use another cluster?`);
     }
-    if (!view) return unknown();
+    if (!view) return unknown(NO_RESPONSE);
     if (trust === "rewound") return { ...common, state: "rewind" };
-    const { confirmedBy, ...bounds } = lagBounds(view, { version, sentAt, receivedAt, scope });
+    const observation = { version, sentAt, receivedAt, scope };
+    const { confirmedBy, ...bounds } = lagBounds(view, observation);
     return {
       ...common,
       ...bounds,
-      ...this.#stateOf(bounds, receivedAt - changedAt),
+      ...this.#stateOf(view, observation, bounds, receivedAt - changedAt),
       confirmedBy: confirmedBy?.source,
       confirmedAgoMs: confirmedBy && Math.max(0, receivedAt - confirmedBy.sentAt),
     };
   }
 
   #stateOf(
-    { lowerBoundMs, upperBoundMs }: Omit<LagBounds, "confirmedBy">,
+    view: HeadView,
+    observation: CacheObservation,
+    bounds: Omit<LagBounds, "confirmedBy">,
     unchangedMs: number,
   ): Pick<LagStatus, "state" | "message"> {
-    const { lagBudgetMs = LAG_BUDGET_MS, noticeDelayMs = 0 } = this.#options;
-    const stalledAfterMs = Math.max(STALLED_AFTER_MS - noticeDelayMs, STALLED_AFTER_MS / 2);
-    if (Math.min(lowerBoundMs, unchangedMs) >= stalledAfterMs) return { state: "stalled" };
-    if (lowerBoundMs > lagBudgetMs) return { state: "lagging" };
-    if (upperBoundMs !== undefined && upperBoundMs <= lagBudgetMs) return { state: "fresh" };
-    return { state: "unknown", message: this.#explainUnknown(lowerBoundMs, upperBoundMs) };
+    const { head, bookmarks, lagBudgetMs = LAG_BUDGET_MS } = this.#options;
+    const isServerBehind = head.watchCache?.wasBehindSince(observation.sentAt) ?? false;
+    // Reads show the changes in etcd. Without them, only the time since the API server has sent an event counts.
+    const own = isServerBehind ? { ...view, reads: [] } : view;
+    const lacksMs = lagBounds(own, { ...observation, scope: "all" }).lowerBoundMs;
+    const stillMs = Math.min(lacksMs, unchangedMs);
+    const isWhole = observation.scope === "all";
+    const mayBeDead = stillMs >= (isWhole ? this.#stalledAfterMs() : MISSED_BOOKMARKS_MS);
+    if (isWhole && mayBeDead) return { state: "stalled" };
+    if (isWhole && lacksMs > lagBudgetMs) return { state: "lagging" };
+    if (mayBeDead && bookmarks?.areFollowed && head.table.hasBookmarks) {
+      return {
+        state: "stalled",
+        message: `it has received neither events nor bookmarks for ${formatDuration(stillMs)}`,
+      };
+    }
+    if ((bounds.upperBoundMs ?? Infinity) <= lagBudgetMs) return { state: "fresh" };
+    const unselectedMs = isWhole ? 0 : lacksMs;
+    const at = observation.receivedAt;
+    return {
+      state: "unknown",
+      message: explainUnknown({ ...bounds, head, lagBudgetMs, at, isServerBehind, unselectedMs, mayBeDead }),
+    };
   }
 
-  #explainUnknown(lowerBoundMs: number, upperBoundMs: number | undefined): string {
-    if (!this.#options.head.table.keepsReads) return "no upper bound, because --probe-interval is 0";
-    if (upperBoundMs === undefined) return "no upper bound yet: the cache is older than Stalewatch's watch";
-    const upper = formatDuration(upperBoundMs);
-    return lowerBoundMs > 0
-      ? `the lag is between ${formatDuration(lowerBoundMs)} and ${upper}, which may exceed --lag-budget`
-      : `the lag may be up to ${upper}: set --probe-interval at least 3s below --lag-budget`;
+  #stalledAfterMs(): number {
+    const { noticeDelayMs = 0 } = this.#options;
+    return Math.max(STALLED_AFTER_MS - noticeDelayMs, STALLED_AFTER_MS / 2);
   }
 
   #update(): void {
     if (!isComparableVersion(this.#observation.version)) return;
-    const { head, isRelistable = false } = this.#options;
+    const { head, bookmarks, isRelistable = false } = this.#options;
     const version = this.#parse(this.#observation.version, head.table.newest);
     this.#state = step(this.#state, { ...this.#observation, version }, head, isRelistable);
+    const view = head.table.view();
+    if (view && this.#hasMoved && head.doubt === undefined) bookmarks?.note(view, version);
   }
 
   #parse(version: string, newest: bigint): bigint {

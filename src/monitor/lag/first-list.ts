@@ -8,7 +8,7 @@ import {
   type Resource,
   resourceName,
 } from "../../runtime/kube/index.ts";
-import type { LagStatus } from "./cache-lag.ts";
+import type { LagStatus } from "./lag-status.ts";
 
 /** controller-runtime also gives up after this time (CacheSyncTimeout). */
 const FIRST_LIST_TIMEOUT_MS = 120_000;
@@ -73,6 +73,9 @@ export async function listAggregatedApis(
 
 export const NEVER_ENDS = "does not end the initial events of a watch (WatchList)";
 
+/** A field selector for requests that only need a version. */
+export const NO_OBJECTS = "metadata.name=stalewatch-test";
+
 /** client-go also warns after 10 s. */
 const TEST_TIMEOUT_MS = 10_000;
 /** More than enough for one name. Some servers ignore the field selector. */
@@ -92,7 +95,7 @@ export async function endsInitialEvents(
   try {
     return await withTimeout(limit, async (limited) => {
       const watch = client.watch(metadataOf(type), {
-        fieldSelector: "metadata.name=stalewatch-test",
+        fieldSelector: NO_OBJECTS,
         resourceVersion: "",
         sendInitialEvents: true,
         timeoutSeconds: (2 * TEST_TIMEOUT_MS) / 1_000,

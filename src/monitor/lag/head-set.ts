@@ -3,9 +3,20 @@ import { WatchLog } from "../../runtime/cache/index.ts";
 import { type Resource, resourceName, type Scope, versionToMetric } from "../../runtime/kube/index.ts";
 import { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
 import { InitialEventTests } from "./first-list.ts";
-import { headResourceVersion } from "./metrics.ts";
+import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
+import { headResourceVersion, type LagLabels, publishLag, retractLag } from "./metrics.ts";
+import { WATCH_CACHE } from "./watch-cache.ts";
 
-type HeadSetOptions = Omit<HeadWatchOptions, "resource" | "scope">;
+interface HeadSetOptions extends Omit<HeadWatchOptions, "resource" | "scope"> {
+  readonly lagBudgetMs?: number | undefined;
+}
+
+/** A cache of another process when it was last observed. */
+export interface RemoteCacheStatus extends LagLabels {
+  /** Its resourceVersion, or the last 15 digits if it is scraped. "" before the first list. */
+  readonly storeVersion: string;
+  readonly lag: LagStatus;
+}
 
 interface SharedWatch {
   readonly watch: HeadWatch;
@@ -19,8 +30,8 @@ interface SharedWatch {
 const LINGER_MS = 600_000;
 
 /**
- * Shares head watches: callers with the same resource type and scope get the same one. Exports the latest versions. Also tests the resource
- * types of caches that do not sync.
+ * Shares head watches: callers with the same resource type and scope get the same one. Exports the latest versions, and the lag of
+ * the API server. Also tests the resource types of caches that do not sync.
  */
 export class HeadSet {
   readonly probeIntervalMs: number;
@@ -30,6 +41,8 @@ export class HeadSet {
   readonly #shared: Map<string, SharedWatch> = new Map();
   readonly #runs: Set<Promise<void>> = new Set();
   #signal: AbortSignal | undefined;
+  /** The watch caches that have series. */
+  #published: readonly LagLabels[] = [];
 
   constructor(options: HeadSetOptions) {
     this.probeIntervalMs = options.probeIntervalMs;
@@ -64,6 +77,19 @@ export class HeadSet {
     shared.ending = this.#options.env.clock.setTimer(() => this.#end(key, shared), LINGER_MS, { unref: true });
   }
 
+  /** Returns the watch caches of the API server that are behind etcd, one per resource type. */
+  watchCaches(): readonly RemoteCacheStatus[] {
+    const { lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
+    const behind = this.#watches().flatMap(({ resource, doubt, watchCache }) => {
+      const status = doubt === undefined ? watchCache.status(lagBudgetMs, env.clock) : undefined;
+      return status ? [[resourceName(resource), { ...WATCH_CACHE, ...labelsOf(resource), ...status }] as const] : [];
+    });
+    // The watches of several scopes observe the same cache. The highest lower bound is true for all.
+    return [
+      ...new Map(behind.toSorted(([, a], [, b]) => (a.lag.lowerBoundMs ?? 0) - (b.lag.lowerBoundMs ?? 0))).values(),
+    ];
+  }
+
   /** Runs all head watches, including later ones. Resolves after the abort, when all have stopped. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;
@@ -73,6 +99,7 @@ export class HeadSet {
     for (const { ending } of this.#shared.values()) ending?.cancel();
     await Promise.all(this.#runs);
     unpublish();
+    this.#publishWatchCaches([]);
   }
 
   #start({ watch, stop }: SharedWatch, signal: AbortSignal): void {
@@ -93,6 +120,16 @@ export class HeadSet {
     for (const { resource, table } of this.#watches().toSorted((a, b) => arrivedAt(a) - arrivedAt(b))) {
       if (table.lastEvent) gauge.labels(labelsOf(resource)).set(versionToMetric(table.lastEvent.version));
     }
+    this.#publishWatchCaches(this.watchCaches());
+  }
+
+  #publishWatchCaches(caches: readonly RemoteCacheStatus[]): void {
+    const { meter } = this.#options.env;
+    for (const labels of this.#published) retractLag(meter, labels);
+    this.#published = caches.map(({ lag, storeVersion: _, ...labels }) => {
+      publishLag(meter, labels, lag);
+      return labels;
+    });
   }
 
   #watches(): readonly HeadWatch[] {

@@ -68,6 +68,7 @@ export class HeadTable {
   #lastReadAt = Number.NEGATIVE_INFINITY;
   #lastEvent: { version: string; arrivedAt: number } | undefined;
   #rewinds = 0;
+  #hasBookmarks = false;
 
   constructor({ keepsReads = true, limit = 2_048 }: HeadTableOptions = {}) {
     this.keepsReads = keepsReads;
@@ -111,6 +112,11 @@ export class HeadTable {
     return this.#rewinds;
   }
 
+  /** Whether the API server has sent a bookmark. It sends none for a type without a watch cache. */
+  get hasBookmarks(): boolean {
+    return this.#hasBookmarks;
+  }
+
   /** Returns false if the event was known or has an invalid version. */
   event(version: string, arrivedAt: number): boolean {
     const event = parse(version);
@@ -132,6 +138,7 @@ export class HeadTable {
   /** Records that there are no other events up to `version`. Says nothing about the time. */
   bookmark(version: string): void {
     const bookmark = parse(version);
+    this.#hasBookmarks = true;
     if (bookmark !== undefined && bookmark > this.#position) this.#advance(bookmark);
   }
 

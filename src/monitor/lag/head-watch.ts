@@ -13,13 +13,16 @@ import {
   isExpired,
   type KubeObject,
   type ListerWatcher,
+  type ListOptions,
   type Resource,
   resourceName,
   type Scope,
   versionsOf,
   type WatchEvent,
 } from "../../runtime/kube/index.ts";
+import { NO_OBJECTS } from "./first-list.ts";
 import { HeadTable, type ReadSource } from "./head-table.ts";
+import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
 
 /** The API server sends a bookmark about this long before the timeout of a watch (k8s.io/apiserver, storage/cacher). */
 const CLOSING_BOOKMARK_MS = 2_000;
@@ -51,6 +54,8 @@ export class HeadWatch {
   readonly resource: Resource;
   readonly scope: Scope;
   readonly table: HeadTable;
+  readonly probeIntervalMs: number;
+  readonly watchCache: WatchCache;
   readonly #options: HeadWatchOptions;
   readonly #counters: HeadCounters;
   readonly #retries: Retries;
@@ -60,6 +65,7 @@ export class HeadWatch {
   #attempt = new AbortController();
   #isSpread = false;
   #doubt: string | undefined = "the API server has not responded yet";
+  #readFailure: string | undefined;
   #hasGap = false;
   /** Versions of caches below the start of the table. */
   #uncovered: ((newest: bigint) => bigint)[] = [];
@@ -69,6 +75,8 @@ export class HeadWatch {
     this.resource = versionsOf(resource);
     this.scope = scope;
     this.table = new HeadTable({ keepsReads: probeIntervalMs > 0 });
+    this.probeIntervalMs = probeIntervalMs;
+    this.watchCache = new WatchCache(this.table);
     this.#options = options;
     this.#counters = headCounters(env.meter, resource);
     this.#retries = new Retries(options);
@@ -78,6 +86,11 @@ export class HeadWatch {
   /** Why the table must not be used now, for example after a broken connection. Undefined if it can be used. */
   get doubt(): string | undefined {
     return this.#doubt;
+  }
+
+  /** Why the last probe has failed. */
+  get readFailure(): string | undefined {
+    return this.#readFailure;
   }
 
   /** Resolves after the abort. */
@@ -203,15 +216,12 @@ export class HeadWatch {
   }
 
   async #read(source: ReadSource, signal: AbortSignal): Promise<string> {
-    const { client, env } = this.#options;
+    const { env } = this.#options;
     const newestBefore = this.table.newest;
     const sentAt = env.clock.monotonic();
-    let version = "";
-    for await (const page of client.list(this.resource, { ...this.scope, limit: 1, signal })) {
-      version = page.resourceVersion;
-      break;
-    }
-    const outcome = this.table.read({ version, sentAt, answeredAt: env.clock.monotonic(), source, newestBefore });
+    const { etcd: version, cached } = await this.#consistentVersion(signal);
+    const answeredAt = env.clock.monotonic();
+    const outcome = this.table.read({ version, sentAt, answeredAt, source, newestBefore });
     if (outcome === "invalid") throw this.#invalidVersion("list", version);
     if (outcome === "rewind") {
       this.#log.note("warn", "resourceVersion regression", this.resource, { from: String(newestBefore), to: version });
@@ -219,8 +229,42 @@ export class HeadWatch {
       if (source === "list") this.#counters.restarts.rewind.inc();
       else this.#restart("rewind");
     }
+    this.#readFailure = undefined;
     this.#log.recovered(this, this.resource);
+    if (this.probeIntervalMs === 0) return version;
+    // Only a read that has waited in vain for the watch cache costs a second request.
+    if (cached === undefined && answeredAt - sentAt < WATCH_CACHE_WAIT_MS)
+      this.watchCache.observe(undefined, answeredAt);
+    else this.#observeWatchCache(version, cached, signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
     return version;
+  }
+
+  /** `cached` is set if the API server has named the version of its watch cache instead of answering. */
+  async #consistentVersion(signal: AbortSignal): Promise<{ readonly etcd: string; readonly cached?: string }> {
+    const isFinal = (error: unknown): boolean => versionsInRefusal(error) !== undefined;
+    try {
+      return { etcd: await this.#listVersion({ ...this.scope, isFinal, signal }) };
+    } catch (thrown) {
+      const versions = versionsInRefusal(thrown);
+      if (!versions) throw thrown;
+      return versions;
+    }
+  }
+
+  async #observeWatchCache(etcd: string, known: string | undefined, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options.env;
+    const sentAt = clock.monotonic();
+    const cached =
+      known ?? (await this.#listVersion({ ...this.scope, fieldSelector: NO_OBJECTS, resourceVersion: "0", signal }));
+    const receivedAt = clock.monotonic();
+    const isBehind = isComparableVersion(cached) && BigInt(cached) < BigInt(etcd);
+    this.watchCache.observe(isBehind ? { version: BigInt(cached), sentAt, receivedAt } : undefined, receivedAt);
+  }
+
+  async #listVersion(options: ListOptions): Promise<string> {
+    for await (const page of this.#options.client.list(this.resource, { ...options, limit: 1 }))
+      return page.resourceVersion;
+    return "";
   }
 
   #restart(reason: HeadRestartReason): void {
@@ -240,6 +284,7 @@ export class HeadWatch {
 
   #readFailed(thrown: unknown, signal: AbortSignal): void {
     if (signal.aborted) return;
+    this.#readFailure = messageOf(thrown);
     this.#counters.listFailures[reasonOf(thrown)].inc();
     this.#log.failed(this, this.resource, thrown);
   }

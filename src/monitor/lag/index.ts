@@ -1,7 +1,8 @@
 // lag/: how stale a cache is, in seconds, as a range that contains the true lag (docs/lag.md).
 // Start with cache-lag.ts and bounds.ts.
+export { BookmarkEvidence } from "./bookmarks.ts";
 export { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
-export { CacheLag, LAG_BUDGET_MS, type LagStatus } from "./cache-lag.ts";
+export { CacheLag } from "./cache-lag.ts";
 export {
   type AggregatedApi,
   apiServices,
@@ -10,8 +11,10 @@ export {
   NEVER_ENDS,
   unsyncedStatus,
 } from "./first-list.ts";
-export { HeadSet } from "./head-set.ts";
+export { HeadSet, type RemoteCacheStatus } from "./head-set.ts";
 export { countBefore, type HeadPoint, type HeadRead, HeadTable, type HeadView, type ReadSource } from "./head-table.ts";
 export { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
+export { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
 export { LocalCaches } from "./local-caches.ts";
 export { headMetrics, type LagLabels, lagMetrics, publishLag, retractLag } from "./metrics.ts";
+export { WATCH_CACHE } from "./watch-cache.ts";

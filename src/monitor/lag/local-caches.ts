@@ -1,8 +1,9 @@
 import { type Env, getOrCreate, pause } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
-import { CacheLag, type LagStatus, STALLED_AFTER_MS } from "./cache-lag.ts";
+import { CacheLag, STALLED_AFTER_MS } from "./cache-lag.ts";
 import { unsyncedStatus } from "./first-list.ts";
 import type { HeadSet } from "./head-set.ts";
+import type { LagStatus } from "./lag-status.ts";
 import { type LagLabels, publishLag, retractLag } from "./metrics.ts";
 
 const EVALUATION_INTERVAL_MS = 5_000;

@@ -1,5 +1,5 @@
 import type { LabelValues, Meter, MetricDefinition } from "../../runtime/base/index.ts";
-import { LAG_STATES, type LagStatus } from "./cache-lag.ts";
+import { LAG_STATES, type LagStatus } from "./lag-status.ts";
 
 export const headResourceVersion: MetricDefinition<"group" | "version" | "resource"> = {
   name: "stalewatch_head_resource_version",

@@ -9,7 +9,7 @@ import {
   type Routes,
 } from "../../runtime/status/index.ts";
 import { publishSyncPeriods } from "../../runtime/tuning/index.ts";
-import { lagView } from "../status/index.ts";
+import { lagView, targetCacheView } from "../status/index.ts";
 import { cacheChecks } from "./cache-health.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
 import { ControllersPart } from "./controllers.ts";
@@ -17,7 +17,7 @@ import { JobsPart } from "./jobs.ts";
 import { LagHistory } from "./lag-history.ts";
 import { TargetsPart } from "./targets.ts";
 
-/** Reports the caches of this process and of its targets, and the queues of this process. */
+/** Reports the caches of this process, the API server and the targets, and the queues of this process. */
 export class CachesPart implements MonitorPart {
   readonly sources: ControllerSources;
   readonly routes: Routes;
@@ -44,5 +44,5 @@ function currentCaches(monitor: Monitor): readonly CacheView[] {
   const own = monitor
     .informers()
     .map((informer) => cacheView(informer.status(), lagView(monitor.healthOf(informer).lag)));
-  return [...own, ...monitor.part(TargetsPart).caches()];
+  return [...own, ...monitor.heads.watchCaches().map(targetCacheView), ...monitor.part(TargetsPart).caches()];
 }

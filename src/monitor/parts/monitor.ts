@@ -46,7 +46,7 @@ export class ClusterMonitor implements Monitor {
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(given: MonitorOptions, env: Env) {
     const options = { ...defaults, ...given };
-    const { cluster, version, qps, burst, probeIntervalMs } = options;
+    const { cluster, version, qps, burst, probeIntervalMs, lagBudgetMs } = options;
     this.options = options;
     this.env = env;
     this.client = new KubeClient({
@@ -56,7 +56,7 @@ export class ClusterMonitor implements Monitor {
       watchIntervalMs: WATCH_INTERVAL_MS,
       ...omitUndefined({ qps, burst }),
     });
-    this.heads = new HeadSet({ client: this.client, probeIntervalMs, env });
+    this.heads = new HeadSet({ client: this.client, probeIntervalMs, lagBudgetMs, env });
     this.#localCaches = new LocalCaches({ ...options, heads: this.heads, informers: () => this.informers(), env });
     this.parts = PARTS.map((type) => this.part(type));
   }

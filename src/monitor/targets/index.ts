@@ -2,6 +2,7 @@
 // Start with targets.ts.
 export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpRequest, readCredentials } from "./http-client.ts";
+export { knownScope } from "./known-caches.ts";
 export { targetMetrics } from "./metrics.ts";
 export { type PodSelection, podTargets } from "./pod-targets.ts";
 export { type PrometheusConnection, prometheusTargets, type Series } from "./prometheus-targets.ts";
@@ -9,7 +10,7 @@ export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 export { ScrapeError, splitRemedy } from "./scrape/errors.ts";
 export { type ExpositionLimits, ExpositionParser, type MetricsSource, type Scrape } from "./scrape/parser.ts";
-export { scopeOf, type TargetCacheStatus } from "./target-caches.ts";
+export type { TargetCacheStatus } from "./target-caches.ts";
 export {
   parseTargetMetrics,
   scrapeTarget,

@@ -10,7 +10,7 @@ export interface Target {
   /** URL for messages, without query and credentials. */
   readonly address: string;
   readonly source: MetricsSource;
-  /** Defaults to "all" for kube-controller-manager and to "unknown" for others. */
+  /** Defaults to "all" for kube-controller-manager and kube-scheduler, and to "unknown" for others. */
   readonly scope?: CacheScope;
 }
 

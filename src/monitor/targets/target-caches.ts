@@ -1,6 +1,7 @@
 import { type Env, pluralize } from "../../runtime/base/index.ts";
 import { type Resource, resourceName } from "../../runtime/kube/index.ts";
 import {
+  BookmarkEvidence,
   CacheLag,
   type CacheScope,
   type HeadSet,
@@ -8,9 +9,11 @@ import {
   type LagLabels,
   type LagStatus,
   publishLag,
+  type RemoteCacheStatus,
   retractLag,
   unsyncedStatus,
 } from "../lag/index.ts";
+import { knownScope } from "./known-caches.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import type { ResourceTypes } from "./resource-types.ts";
 import type { ExportedCache } from "./scraped-metrics.ts";
@@ -27,13 +30,8 @@ export interface TargetCachesOptions {
   readonly env: Env;
 }
 
-/** A cache of a target at the last successful scrape. */
-export interface TargetCacheStatus extends ExportedCache {
-  readonly target: string;
-  /** Plural of the API server, or the exported name if the type is unknown. */
-  readonly resource: string;
-  readonly lag: LagStatus;
-}
+/** A cache of a target at the last successful scrape. Its `resource` is the exported name if the API server does not know the type. */
+export type TargetCacheStatus = RemoteCacheStatus;
 
 /** A state that does not depend on the version of the cache. */
 export type TargetState = Pick<LagStatus, "state" | "message" | "unsyncedMs">;
@@ -63,6 +61,8 @@ const MAX_NAMES = 10;
 export class TargetCaches {
   readonly #options: TargetCachesOptions;
   readonly #caches: Map<string, TargetCache> = new Map();
+  /** Outlasts a restart of the process. */
+  readonly #bookmarks: BookmarkEvidence = new BookmarkEvidence();
   #duplicates = 0;
 
   constructor(options: TargetCachesOptions) {
@@ -152,10 +152,12 @@ export class TargetCaches {
 
   #track(name: string, resource: Resource): TargetCache["tracked"] {
     const { heads, scope, intervalMs, lagBudgetMs, env } = this.#options;
-    const head = heads.get(resource);
+    const known = knownScope(name, resource);
+    const head = heads.get(resource, known);
     const lag = new CacheLag({
       head,
-      scope: scope ?? scopeOf(name),
+      scope: scope ?? (known ? "all" : "unknown"),
+      bookmarks: this.#bookmarks,
       isTruncated: true,
       lagBudgetMs,
       noticeDelayMs: intervalMs,
@@ -172,9 +174,4 @@ export class TargetCaches {
     retractLag(env.meter, cache.labels);
     this.#caches.delete(key);
   }
-}
-
-/** Returns the scope of the caches of a set of informers. Those of kube-controller-manager cache all objects of their types. */
-export function scopeOf(name: string): CacheScope {
-  return name === "kube-controller-manager" ? "all" : "unknown";
 }

@@ -16,6 +16,8 @@ export interface ListOptions extends Scope {
   /** Without it, the API server returns the latest state. Otherwise, `resourceVersionMatch` applies. */
   resourceVersion?: string;
   resourceVersionMatch?: "NotOlderThan" | "Exact";
+  /** Returns true for an error that ends the list, although the API server asks for a retry. */
+  isFinal?: (error: unknown) => boolean;
   signal?: AbortSignal;
 }
 

@@ -57,7 +57,7 @@ const OPTIONS = {
     beforeSend: true,
     signal: true,
   },
-  list: { ...SCOPE, limit: true, resourceVersion: true, resourceVersionMatch: true, signal: true },
+  list: { ...SCOPE, limit: true, resourceVersion: true, resourceVersionMatch: true, isFinal: true, signal: true },
   watch: {
     ...SCOPE,
     resourceVersion: true,

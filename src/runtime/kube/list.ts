@@ -46,6 +46,7 @@ export async function* listPages<T extends KubeObject>(
       idleTimeoutMs: REQUEST_IDLE_TIMEOUT_MS,
       maxRetryDelayMs: MAX_RETRY_DELAY_MS,
       isIdempotent: true,
+      isFinal: options.isFinal,
       signal: options.signal,
     } as const;
     const page = await executor.run(request, (response) => readPage(decoder, response, subject));

@@ -149,7 +149,7 @@ export class RequestExecutor {
 
 /** Returns the delay before the next attempt, or undefined if the request must not be retried. */
 function retryDelay(error: unknown, request: ApiRequest, attempts: number): number | undefined {
-  if (!(error instanceof ApiError) || attempts >= MAX_ATTEMPTS) return undefined;
+  if (!(error instanceof ApiError) || attempts >= MAX_ATTEMPTS || request.isFinal?.(error)) return undefined;
   // The API server may close an idle connection just before the client reuses it.
   if (error.reason === "ConnectionLost" && request.method === "GET" && attempts === 1) return 0;
   // The API server sends 429 before it does anything. After a 5xx, it may have executed the request.

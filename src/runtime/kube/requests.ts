@@ -15,6 +15,8 @@ export interface ApiRequest extends Pick<ExchangeRequest, "method" | "path" | "p
   readonly readIntervalMs?: number | undefined;
   /** The request fails if the API server asks for a longer delay with Retry-After. Defaults to a minute. */
   readonly maxRetryDelayMs?: number;
+  /** Returns true for an error that is not retried. */
+  readonly isFinal?: ((error: unknown) => boolean) | undefined;
   /** A second execution has no further effect, so the request may be retried after a 5xx response. */
   readonly isIdempotent: boolean;
   readonly signal?: AbortSignal | undefined;

@@ -25,7 +25,7 @@ type CacheState = "fresh" | "lagging" | "stalled" | "stopped" | "rewind" | "neve
 
 /** One cache and its lag at `observedAt`. */
 export interface CacheView {
-  /** The process with the cache. "self" is this process. */
+  /** The process with the cache. "self" is this process. "apiserver" with the name "watch-cache" is the API server, while it is behind etcd. */
   readonly target: string;
   readonly name: string;
   readonly group: string;
@@ -44,7 +44,7 @@ export interface CacheView {
   readonly observedAt: string | null;
   readonly confirmedBy: "list" | "probe" | null;
   readonly confirmedSecondsAgo: number | null;
-  /** Explains the states "unknown" and "never_synced". Null for other states. */
+  /** Explains the states "unknown" and "never_synced", and others if the bounds do not. */
   readonly message: string | null;
   /** The bounds every 30 seconds for the last 30 minutes, oldest first. */
   readonly history: readonly {

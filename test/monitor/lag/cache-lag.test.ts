@@ -11,6 +11,7 @@ function rig({ keepsReads = true, isRelistable = false, isTruncated = false } = 
   const head = {
     table,
     doubt: undefined as string | undefined,
+    probeIntervalMs: 30_000,
     probes: 0,
     covered: [] as bigint[],
     probe: (): void => void (head.probes += 1),

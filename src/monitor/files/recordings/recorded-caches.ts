@@ -2,7 +2,7 @@ import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import type { Surroundings } from "../../controllers/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
-import { parseTargetMetrics, scopeOf, type TargetCacheStatus } from "../../targets/index.ts";
+import { knownScope, parseTargetMetrics, type TargetCacheStatus } from "../../targets/index.ts";
 import { itemTypeOf } from "../dumps/format.ts";
 import type { RecordedLine, RecordedSample } from "./format.ts";
 
@@ -116,6 +116,7 @@ export class RecordedCaches {
   #lagOf(labels: Cache["labels"]): CacheLag {
     const now = (): number => this.#now;
     const head = (): Head | undefined => this.#headNamed(labels);
+    const known = knownScope(labels.name, labels);
     return new CacheLag({
       head: {
         get table() {
@@ -129,7 +130,8 @@ export class RecordedCaches {
         probe: () => {},
         cover: () => {},
       },
-      scope: scopeOf(labels.name),
+      // The recorded events are not filtered as those of the cache are.
+      scope: known && known.fieldSelector === undefined ? "all" : "unknown",
       isTruncated: true,
       clock: { now, monotonic: now, setTimer: () => ({ cancel: () => {} }) },
     });

@@ -1,0 +1,78 @@
+import { type Clock, formatDuration } from "../../runtime/base/index.ts";
+import { isTooManyRequests } from "../../runtime/kube/index.ts";
+import type { CacheObservation } from "./bounds.ts";
+import type { LagStatus } from "./lag-status.ts";
+import { countBefore, type HeadTable } from "./head-table.ts";
+
+/** The labels under which the API server appears among the caches. */
+export const WATCH_CACHE = { target: "apiserver", name: "watch-cache" } as const;
+
+/** A consistent read waits this long for the watch cache, before it asks etcd or fails (blockTimeout in k8s.io/apiserver). */
+export const WATCH_CACHE_WAIT_MS = 3_000;
+
+type Observation = Omit<CacheObservation, "scope">;
+
+/**
+ * Returns the versions of etcd and of the watch cache if the API server has rejected a consistent read because that cache is behind. It does
+ * so with the feature gate ConsistentListFromCacheSkipTimeoutFallback.
+ */
+export function versionsInRefusal(thrown: unknown): { readonly etcd: string; readonly cached: string } | undefined {
+  const match = isTooManyRequests(thrown) && /Too large resource version: (\d+), current: (\d+)/.exec(thrown.message);
+  return match ? { etcd: match[1] ?? "", cached: match[2] ?? "" } : undefined;
+}
+
+/**
+ * The API server's own cache of one resource type, which feeds every watch. Its lag is the time since etcd committed the first revision that
+ * it has not reached. A consistent read asks it to reach the current one, so the changes of all types count.
+ */
+export class WatchCache {
+  readonly #table: HeadTable;
+  /** Set while it is behind the last consistent read. */
+  #behind: Observation | undefined;
+  #caughtUpAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(table: HeadTable) {
+    this.#table = table;
+  }
+
+  /** Call it after each consistent read, with an observation if the watch cache had not reached the version of that read. */
+  observe(behind: Observation | undefined, now: number): void {
+    if (this.#behind) this.#caughtUpAt = now;
+    this.#behind = behind;
+  }
+
+  /** Whether it is behind, or was at some time after `at` (monotonic milliseconds). */
+  wasBehindSince(at: number): boolean {
+    return this.#behind !== undefined || this.#caughtUpAt >= at;
+  }
+
+  /** Returns its version and lag at the last consistent read, or undefined unless it was behind then. */
+  status(lagBudgetMs: number, clock: Clock): { readonly storeVersion: string; readonly lag: LagStatus } | undefined {
+    const reads = this.#table.view()?.reads ?? [];
+    if (!this.#behind) return undefined;
+    const { version, sentAt, receivedAt } = this.#behind;
+    const reached = countBefore(reads, (read) => read.version <= version);
+    const [before, after] = [reads[reached - 1], reads[reached]];
+    const lowerBoundMs = Math.max(0, sentAt - (after?.answeredAt ?? sentAt));
+    const upperBoundMs = before && Math.max(0, receivedAt - before.sentAt);
+    const lag = {
+      ...stateOf(lowerBoundMs, upperBoundMs, lagBudgetMs),
+      lowerBoundMs,
+      upperBoundMs,
+      headVersion: String(this.#table.newest),
+      observedAt: clock.now() - (clock.monotonic() - receivedAt),
+    };
+    return { storeVersion: String(version), lag };
+  }
+}
+
+function stateOf(
+  lowerBoundMs: number,
+  upperBoundMs: number | undefined,
+  lagBudgetMs: number,
+): Pick<LagStatus, "state" | "message"> {
+  if (lowerBoundMs > lagBudgetMs) return { state: "lagging", message: "it is behind etcd, so all watches are late" };
+  if (upperBoundMs !== undefined && upperBoundMs <= lagBudgetMs) return { state: "fresh" };
+  const wait = formatDuration(WATCH_CACHE_WAIT_MS);
+  return { state: "unknown", message: `it is more than ${wait} behind etcd, and may exceed --lag-budget` };
+}

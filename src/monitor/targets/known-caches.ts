@@ -1,0 +1,9 @@
+import type { Resource, Scope } from "../../runtime/kube/index.ts";
+
+const UNFINISHED_PODS: Scope = { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
+
+/** Returns the objects of a type that the informers of this name cache, or undefined if that is not known. */
+export function knownScope(name: string, { group, resource }: Pick<Resource, "group" | "resource">): Scope | undefined {
+  if (name === "kube-scheduler" && group === "" && resource === "pods") return UNFINISHED_PODS;
+  return name === "kube-scheduler" || name === "kube-controller-manager" ? {} : undefined;
+}
