@@ -5,15 +5,10 @@ import { sourceConditions } from "./vitest.config.ts";
 const filesOf = (names: readonly string[]): string[] => names.map((name) => `test/real/${name}.test.ts`);
 
 /** Wait for minutes, in clusters of their own. They all run at the same time. */
-const idle = filesOf([
-  "no-false-alarm",
-  "healthy-load",
-  "stuck-jobs",
-  "scheduler",
-  "silent-controllers",
-  "secure-metrics",
-  "tune",
-]);
+const idle = filesOf(["no-false-alarm", "healthy-load", "stuck-jobs", "scheduler", "secure-metrics", "tune"]);
+
+/** Wait for the default thresholds, in clusters of their own. They all run at the same time. */
+const controllers = filesOf(["healthy-controllers", "silent-controllers"]);
 
 /** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */
 const alerts = filesOf(["alerts", "other-prometheus"]);
@@ -53,11 +48,15 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "shared",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...alerts, ...faults, ...packaging, ...browser],
+          exclude: [...idle, ...controllers, ...alerts, ...faults, ...packaging, ...browser],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
       { extends: true, test: { name: "idle", include: idle, fileParallelism: true, maxWorkers: idle.length } },
+      {
+        extends: true,
+        test: { name: "controllers", include: controllers, fileParallelism: true, maxWorkers: controllers.length },
+      },
       { extends: true, test: { name: "alerts", include: alerts } },
       { extends: true, test: { name: "faults", include: faults } },
       { extends: true, test: { name: "packaging", include: packaging } },

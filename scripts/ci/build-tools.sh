@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Puts the programs that .ci/run needs into ${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin, except those that Debian has. With --all, it
-# adds the peers that only `npm run test:long` and `npm run bench` start. Needs Go and micromamba. Skips what is up to date.
+# adds the peers that only `npm run test:long` and `npm run bench` start. Needs Go, Python with venv, and micromamba.
+# Skips what is up to date.
 set -euo pipefail
 
 if [ "$*" != "" ] && [ "$*" != --all ]; then
@@ -40,6 +41,14 @@ from_conda_forge() {
   ln -sf "../conda/$1/bin/$1" "$bin/$1"
 }
 
+# from_pypi NAME PACKAGE==VERSION
+from_pypi() {
+  rm -rf "$cache/python/$1"
+  python3 -m venv "$cache/python/$1"
+  "$cache/python/$1/bin/pip" install --quiet "$2"
+  ln -sf "../python/$1/bin/$1" "$bin/$1"
+}
+
 # from_tools NAME MODULE PACKAGE LDFLAGS: builds a program with the dependencies of a module in tools/.
 from_tools() {
   (cd "$tools/$2" && go build -tags tools -ldflags="-s -w $4" -o "$work/$1" "$3")
@@ -70,6 +79,7 @@ operator_crds() {
 for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1; do
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
+provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
 operator=github.com/prometheus-operator/prometheus-operator@v0.94.0
 provide operator-crds "$operator" operator_crds "$operator"
 
@@ -93,15 +103,6 @@ provide prometheus-3 "$prometheus" from_module prometheus-3 "$prometheus" remove
 build informer-bench real-components ./cmd/informer-bench
 metrics=k8s.io/kube-state-metrics/v2@v2.20.0
 provide kube-state-metrics "$metrics" from_module kube-state-metrics "$metrics" ""
-
-# from_pypi NAME PACKAGE==VERSION
-from_pypi() {
-  rm -rf "$cache/python/$1"
-  python3 -m venv "$cache/python/$1"
-  "$cache/python/$1/bin/pip" install --quiet "$2"
-  ln -sf "../python/$1/bin/$1" "$bin/$1"
-}
-provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
 
 # external_secrets MODULE@VERSION: builds it in a copy of its module, and keeps its CRDs. The tests need no optimized code.
 external_secrets() {

@@ -1,3 +1,4 @@
+import { controllerManager, externalSecrets, kopf, scheduler } from "../real/silent-controllers/programs.ts";
 import { describeSilentControllers } from "../real/silent-controllers/suite.ts";
 
-describeSilentControllers({ withAlerts: true });
+describeSilentControllers({ programs: [controllerManager, scheduler, kopf, externalSecrets], realTime: true });

@@ -1,3 +1,4 @@
+import { controllerManager, kopf, scheduler } from "./silent-controllers/programs.ts";
 import { describeSilentControllers } from "./silent-controllers/suite.ts";
 
-describeSilentControllers({ withAlerts: false });
+describeSilentControllers({ programs: [controllerManager, scheduler, kopf], realTime: false });

@@ -96,7 +96,7 @@ export class MonitoredCluster implements AsyncDisposable {
       `--target-ca-file=${authority.ca.certFile}`,
       `--target-cert-file=${admin.certFile}`,
       `--target-key-file=${admin.keyFile}`,
-      ...["--lag-budget=30s", "--target-interval=20s"].map(shortened),
+      ...["--lag-budget=30s", "--target-interval=20s"].map((flag) => shortened(flag)),
     ];
     this.sidecar = this.#stack.use(await Sidecar.start({ kubeconfig: this.cluster.kubeconfig(), args }));
   }

@@ -13,13 +13,13 @@ export const SPEED = 20;
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** Shortens every duration in a text. */
-export function shortened(text: string): string {
+export function shortened(text: string, speed: number = SPEED): string {
   return text
     .replaceAll(
       /\b(\d+)([smhd])\b/g,
-      (_, count: string, unit: string) => `${(Number(count) * (UNIT_MS[unit] ?? 0)) / SPEED}ms`,
+      (_, count: string, unit: string) => `${(Number(count) * (UNIT_MS[unit] ?? 0)) / speed}ms`,
     )
-    .replaceAll(/(?<=time\(\) \+ |_seconds > )\d+/g, (seconds) => String(Number(seconds) / SPEED));
+    .replaceAll(/(?<=time\(\) \+ |_seconds > )\d+/g, (seconds) => String(Number(seconds) / speed));
 }
 
 /** The body of a webhook request from Alertmanager. */
@@ -37,7 +37,8 @@ export interface Monitoring extends AsyncDisposable {
 }
 
 /** Starts a Prometheus with the shipped rules, an Alertmanager with the shipped example, and a webhook for all its receivers. */
-export async function startMonitoring(options: PrometheusOptions): Promise<Monitoring> {
+export async function startMonitoring(options: PrometheusOptions, speed: number = SPEED): Promise<Monitoring> {
+  const scaled = (text: string): string => shortened(text, speed);
   const stack = new AsyncDisposableStack();
   const notifications: Notification[] = [];
   const webhook = createServer((request, response) => {
@@ -45,15 +46,15 @@ export async function startMonitoring(options: PrometheusOptions): Promise<Monit
   });
   await once(stack.use(webhook).listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`;
-  const example = parse(shortened(readFileSync("alerts/alertmanager.yaml", "utf8"))) as { receivers: object[] };
+  const example = parse(scaled(readFileSync("alerts/alertmanager.yaml", "utf8"))) as { receivers: object[] };
   const receivers = example.receivers.map((receiver) => ({ ...receiver, webhook_configs: [{ url }] }));
   const alertmanager = stack.use(await Alertmanager.start({ ...example, receivers }));
   const alerting = { alertmanagers: [{ static_configs: [{ targets: [new URL(alertmanager.url).host] }] }] };
   const prometheus = await Prometheus.start({
     ...options,
-    rules: JSON.parse(shortened(JSON.stringify(ruleFile()))) as object,
+    rules: JSON.parse(scaled(JSON.stringify(ruleFile()))) as object,
     config: { alerting, ...options.config },
-    args: [...["--query.lookback-delta=5m", "--rules.alert.resend-delay=1m"].map(shortened), ...(options.args ?? [])],
+    args: [...["--query.lookback-delta=5m", "--rules.alert.resend-delay=1m"].map(scaled), ...(options.args ?? [])],
   });
   stack.use(prometheus);
   return { prometheus, notifications, [Symbol.asyncDispose]: () => stack.disposeAsync() };

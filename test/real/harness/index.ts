@@ -17,4 +17,4 @@ export { lintMetrics, Prometheus, type PrometheusOptions } from "./prometheus.ts
 export { type Json, RawClient } from "./raw-client.ts";
 export { RealCluster } from "./real-cluster.ts";
 export { sampleOf, samplesOf, Sidecar, type SidecarOptions } from "./sidecar.ts";
-export { buildCache, clusterTools, describeReal, requireTool } from "./suites.ts";
+export { buildCache, clusterTools, describeReal, requireTool, type Tool } from "./suites.ts";

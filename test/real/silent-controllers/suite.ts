@@ -1,134 +1,124 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ControllersAnswer, hasProblem } from "../../../src/monitor/controllers/index.ts";
-import { headOf, type Monitoring, scrapeJobs, startMonitoring, textOf } from "../alerts/monitoring.ts";
-import { ControllerManager } from "../harness/controller-manager.ts";
-import { clusterTools, Daemon, describeReal, eventually, RealCluster, requireTool, Sidecar } from "../harness/index.ts";
-import { DelayingProxy } from "../harness/proxies.ts";
+import { headOf, type Notification, textOf } from "../alerts/monitoring.ts";
+import { describeReal, eventually } from "../harness/index.ts";
+import { widget, WIDGETS } from "./programs.ts";
+import { Stage, type StageOptions, toolsOf, WAIT } from "./stage.ts";
 
-const WAIT = { timeoutMs: 90_000, everyMs: 300 };
-const KINDS = ["daemonset", "deployment", "statefulset"];
-const NAMES = [...KINDS, "default-scheduler"];
-const spec = { containers: [{ name: "main", image: "example.test/main" }] };
+const TEST_MS = 1_200_000;
 
-function isSlow({ response }: ControllersAnswer["controllers"][number]): boolean {
-  return (response?.percentiles.p99.lowerBoundSeconds ?? 0) >= 1;
+interface Fault {
+  /** The objects that wait changed between these times. */
+  readonly from: number;
+  readonly to: number;
+  readonly waiting: readonly string[];
 }
 
-async function rowsOf(sidecar: Sidecar): Promise<ControllersAnswer["controllers"]> {
-  return (await sidecar.api<ControllersAnswer>("controllers")).controllers.filter(({ name }) => NAMES.includes(name));
+/** All programs have each fault at the same time. */
+export function describeSilentControllers(options: StageOptions): void {
+  const names = options.programs.map(({ name }) => name);
+  describeReal(`${names.join(", ")} stop answering`, toolsOf(options), () => defineTests(options));
 }
 
-const TOOLS = [...clusterTools, "kube-scheduler", "prometheus", "prometheus-alertmanager"] as const;
-
-/** With `withAlerts`, also waits for the notifications of each fault, which takes two minutes more. */
-export function describeSilentControllers(options: { withAlerts: boolean }): void {
-  describeReal("kube-controller-manager and kube-scheduler stop answering", TOOLS, () => defineTests(options));
+function expectTrueAges({ at, controllers }: ControllersAnswer, fault: Fault): void {
+  for (const { waitingObjects } of controllers) {
+    // A refresh can be overdue for longer than the change has waited.
+    const changed = waitingObjects.filter(
+      ({ name, reason }) => fault.waiting.includes(name) && reason !== "RunOverdue",
+    );
+    expect(changed).toHaveLength(2);
+    for (const { ageSeconds, ageUpperBoundSeconds, sinceSource } of changed) {
+      expect(ageSeconds).toBeLessThanOrEqual((Date.parse(at) - fault.from) / 1_000);
+      // managedFields have only the time of the last change, so they give no upper bound.
+      const upperBound = sinceSource === "metadata.managedFields" ? Infinity : ageUpperBoundSeconds;
+      expect(upperBound).toBeGreaterThanOrEqual((Date.parse(at) - fault.to) / 1_000);
+    }
+  }
 }
 
-function defineTests({ withAlerts }: { withAlerts: boolean }): void {
-  const stack = new AsyncDisposableStack();
-  let cluster: RealCluster;
-  let proxy: DelayingProxy;
-  let sidecar: Sidecar;
-  let programs: AsyncDisposableStack;
-  let monitoring: Monitoring;
-  let faultAt = 0;
+/** Alertmanager groups the alerts of all programs, and repeats the first ones if another comes later. */
+function alertsOf(notifications: readonly Notification[], status: string, fault: Fault): Notification["alerts"] {
+  const alerts = notifications.flatMap((sent) => sent.alerts).filter((alert) => alert.status === status);
+  // Prometheus repeats the end of an earlier alert.
+  const current = alerts.filter(({ startsAt }) => Date.parse(startsAt) >= fault.from);
+  return [...new Map(current.map((alert) => [JSON.stringify([alert.labels, alert.startsAt]), alert])).values()];
+}
 
-  const startPrograms = async (): Promise<void> => {
-    const { server } = proxy;
-    const name = "kube-scheduler";
-    const args = [`--kubeconfig=${cluster.kubeconfig({ server })}`, "--secure-port=0", "--leader-elect=false"];
-    programs = stack.use(new AsyncDisposableStack());
-    programs.use(new Daemon({ name, command: requireTool(name), args, directory: cluster.directory }));
-    programs.use(await ControllerManager.start(cluster, { server, controllers: KINDS }));
-  };
-  const createObjects = async (name: string): Promise<void> => {
-    const labels = { app: name };
-    const workload = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } };
-    for (const kind of KINDS)
-      await cluster.raw.post(`/apis/apps/v1/namespaces/default/${kind}s`, { metadata: { name }, spec: workload });
-    await cluster.raw.post("/api/v1/namespaces/default/pods", { metadata: { name }, spec });
-  };
-  const whenOk = (): Promise<unknown> =>
-    eventually("all have answered", async () => (await rowsOf(sidecar)).every(({ status }) => status === "ok"), WAIT);
-  const expectFindings = async (name: string): Promise<void> => {
-    const before = (faultAt = Date.now());
-    await Promise.all([createObjects(name), createObjects(`${name}-too`)]);
-    const after = Date.now();
-    await eventually("all are reported", async () => (await rowsOf(sidecar)).every(hasProblem), WAIT);
-    const { at, controllers } = await sidecar.api<ControllersAnswer>("controllers");
-    const reported = controllers.filter(hasProblem);
-    expect(new Set(reported.map((row) => row.name))).toEqual(new Set(NAMES));
-    for (const { waitingObjects } of reported) {
-      const waiting = waitingObjects.find((object) => object.name === name);
-      expect(waiting?.ageSeconds).toBeLessThanOrEqual((Date.parse(at) - before) / 1_000);
-      expect(waiting?.ageUpperBoundSeconds).toBeGreaterThanOrEqual((Date.parse(at) - after) / 1_000);
+function defineTests(options: StageOptions): void {
+  const stage = new Stage(options.programs);
+  const expected = options.programs.map(({ name }) => `StalewatchControllerNotAnswering critical ${name}`).toSorted();
+
+  const expectOneAlertPerProgram = async (status: string, fault: Fault): Promise<void> => {
+    const { notifications } = stage.monitoring;
+    await eventually(
+      `all alerts are ${status}`,
+      () => alertsOf(notifications, status, fault).length >= expected.length,
+      WAIT,
+    );
+    console.log(`all alerts are ${status} after ${Math.round((Date.now() - fault.from) / 1_000)} s`);
+    for (const alerts of [status, "firing"].map((one) => alertsOf(notifications, one, fault))) {
+      const heads = alerts.map(({ labels }) => `${labels["alertname"]} ${labels["severity"]} ${labels["program"]}`);
+      expect(heads.toSorted()).toEqual(expected);
+      for (const { startsAt } of alerts) expect(Date.parse(startsAt) - fault.from).toBeLessThan(5 * 60_000);
     }
   };
-
-  /** Alertmanager groups the alerts of both programs, and repeats the first if the second comes later. */
-  const alertsWith = (status: string): string[] => {
-    const alerts = monitoring.notifications.flatMap((sent) => sent.alerts).filter((alert) => alert.status === status);
-    // Prometheus repeats the end of an earlier alert.
-    const current = alerts.filter(({ startsAt }) => Date.parse(startsAt) >= faultAt);
-    const unique = new Map(current.map(({ labels, startsAt }) => [JSON.stringify([labels, startsAt]), labels]));
-    return [...unique.values()].map((labels) => `${labels["alertname"]} ${labels["severity"]} ${labels["program"]}`);
+  const expectReport = async (): Promise<Fault> => {
+    const fault = { from: Date.now(), waiting: await stage.ask(), to: Date.now() };
+    expectTrueAges(await stage.until("all are critical", ({ status }) => status === "critical"), fault);
+    await expectOneAlertPerProgram("firing", fault);
+    return fault;
   };
-  const expectOneAlertPerProgram = async (status: string): Promise<void> => {
-    if (!withAlerts) return;
-    await eventually(`both alerts are ${status}`, () => alertsWith(status).length >= 2, WAIT);
-    const expected = ["kube-controller-manager", "kube-scheduler"].map(
-      (program) => `StalewatchControllerNotAnswering critical ${program}`,
-    );
-    expect(alertsWith(status).toSorted()).toEqual(expected);
-    expect(alertsWith("firing").toSorted()).toEqual(expected);
-    if (status === "firing") return;
-    for (const sent of monitoring.notifications.splice(0)) console.log(`${headOf(sent)}\n${textOf(sent)}`);
+  const expectResolve = async (fault: Fault): Promise<void> => {
+    await stage.whenAnswered();
+    await expectOneAlertPerProgram("resolved", fault);
+    for (const sent of stage.monitoring.notifications.splice(0)) console.log(`${headOf(sent)}\n${textOf(sent)}`);
   };
 
-  beforeAll(async () => {
-    cluster = stack.use(await RealCluster.start());
-    await cluster.killControllerManager();
-    const resource = ["pods", ...KINDS.map((kind) => `${kind}s`)];
-    proxy = stack.use(await DelayingProxy.start(cluster, { resource, delayMs: 0 }));
-    const thresholds = join(cluster.directory, "thresholds.yaml");
-    writeFileSync(thresholds, "- { check: no-answer, warning: 8s }");
-    sidecar = stack.use(
-      await Sidecar.start({ kubeconfig: cluster.kubeconfig(), args: [`--thresholds=${thresholds}`] }),
-    );
-    if (withAlerts)
-      monitoring = stack.use(await startMonitoring({ config: scrapeJobs({ stalewatch: sidecar.metricsAddress }) }));
-    await startPrograms();
-    await createObjects("healthy");
-    await whenOk();
-  }, 300_000);
-  afterAll(() => stack.disposeAsync());
+  beforeAll(() => stage.start(options), TEST_MS);
+  afterAll(() => stage[Symbol.asyncDispose]());
 
-  test("late watches show in the response time", async () => {
-    proxy.delayMs = 3_000;
-    await createObjects("late");
-    await eventually("all have answered late", async () => (await rowsOf(sidecar)).every(isSlow), WAIT);
-    proxy.delayMs = 0;
-    await whenOk();
+  test("a watch that is 40 s late shows in the response time, and sends nothing", { timeout: TEST_MS }, async () => {
+    stage.proxy.delayMs = 40_000;
+    await stage.ask();
+    await stage.until("all have answered late", ({ response }) => {
+      const { lowerBoundSeconds = 0, upperBoundSeconds = Infinity } = response?.percentiles.p99 ?? {};
+      return lowerBoundSeconds >= 35 && upperBoundSeconds >= 40;
+    });
+    stage.proxy.delayMs = 0;
+    stage.proxy.cut();
+    await stage.whenAnswered();
+    expect(stage.monitoring.notifications.map(headOf)).toEqual([]);
   });
 
-  test("frozen watches are reported with bounds of the true age, until they work again", async () => {
-    proxy.halfOpen();
-    await expectFindings("frozen");
-    await expectOneAlertPerProgram("firing");
-    proxy.cut();
-    await whenOk();
-    await expectOneAlertPerProgram("resolved");
+  test("a frozen watch sends one alert with the true age, and one resolve", { timeout: TEST_MS }, async () => {
+    stage.proxy.delayMs = 3_600_000; // also for new watches: kopf opens one after 70 s of silence
+    const fault = await expectReport();
+    stage.proxy.delayMs = 0;
+    stage.proxy.cut();
+    await expectResolve(fault);
   });
 
-  test("stopped processes are reported with bounds of the true age, until they run again", async () => {
-    await programs.disposeAsync();
-    await expectFindings("stopped");
-    await expectOneAlertPerProgram("firing");
-    await startPrograms();
-    await whenOk();
-    await expectOneAlertPerProgram("resolved");
+  test("so does a stopped process, and a sidecar that starts later reports it too", { timeout: TEST_MS }, async () => {
+    await stage.stopPrograms();
+    const fault = await expectReport();
+    await using late = await stage.startSidecar();
+    const answer = await stage.until("the later sidecar reports all", hasProblem, late);
+    expectTrueAges(answer, fault);
+    for (const { name, waitingObjects } of answer.controllers) {
+      const sinceSource = name === "default-scheduler" ? "metadata.creationTimestamp" : "metadata.managedFields";
+      expect(waitingObjects).toContainEqual(expect.objectContaining({ sinceSource }));
+    }
+    await stage.startPrograms();
+    await expectResolve(fault);
+  });
+
+  test("a handler that triggers itself is a loop with its manager, unlike timers and retries", async () => {
+    await stage.cluster.raw.post(WIDGETS, widget("looping", { loops: true }));
+    const looping = async (): Promise<ControllersAnswer["controllers"] | false> => {
+      const { controllers } = await stage.sidecar.api<ControllersAnswer>("controllers");
+      return controllers.some(({ finding }) => finding?.check === "write-loop") && controllers;
+    };
+    const loops = (await eventually("the loop is reported", looping, WAIT)).flatMap((row) => row.loops);
+    expect(loops).toMatchObject([{ name: "looping", reason: "WriteLoop", managers: ["kopf"] }]);
   });
 }

@@ -11,8 +11,10 @@ def is_managed(spec, **_):
 @kopf.on.create("widgets", when=is_managed)
 @kopf.on.update("widgets", when=is_managed)
 def handle(spec, **_):
-    if "broken" in spec:
+    if spec.get("error") == "temporary":
         raise kopf.TemporaryError("the backend is down", delay=10)
+    if spec.get("error") == "permanent":
+        raise kopf.PermanentError("the spec is invalid")
     return "done"
 
 
