@@ -103,34 +103,33 @@ export class CacheLag {
     bounds: Omit<LagBounds, "confirmedBy">,
     unchangedMs: number,
   ): Pick<LagStatus, "state" | "message"> {
-    const { head, bookmarks, lagBudgetMs = LAG_BUDGET_MS } = this.#options;
+    const { head, lagBudgetMs = LAG_BUDGET_MS, noticeDelayMs = 0 } = this.#options;
     const isServerBehind = head.watchCache?.wasBehindSince(observation.sentAt) ?? false;
     // Reads show the changes in etcd. Without them, only the time since the API server has sent an event counts.
     const own = isServerBehind ? { ...view, reads: [] } : view;
     const lacksMs = lagBounds(own, { ...observation, scope: "all" }).lowerBoundMs;
     const stillMs = Math.min(lacksMs, unchangedMs);
-    const isWhole = observation.scope === "all";
-    const mayBeDead = stillMs >= (isWhole ? this.#stalledAfterMs() : MISSED_BOOKMARKS_MS);
-    if (isWhole && mayBeDead) return { state: "stalled" };
-    if (isWhole && lacksMs > lagBudgetMs) return { state: "lagging" };
-    if (mayBeDead && bookmarks?.areFollowed && head.table.hasBookmarks) {
+    if (observation.scope === "all") {
+      if (stillMs >= Math.max(STALLED_AFTER_MS - noticeDelayMs, STALLED_AFTER_MS / 2)) return { state: "stalled" };
+      if (lacksMs > lagBudgetMs) return { state: "lagging" };
+    } else if (stillMs >= MISSED_BOOKMARKS_MS && this.#followsBookmarks()) {
       return {
         state: "stalled",
         message: `it has received neither events nor bookmarks for ${formatDuration(stillMs)}`,
       };
     }
     if ((bounds.upperBoundMs ?? Infinity) <= lagBudgetMs) return { state: "fresh" };
-    const unselectedMs = isWhole ? 0 : lacksMs;
+    const unselected = observation.scope === "all" ? undefined : { lacksMs, stillMs };
     const at = observation.receivedAt;
     return {
       state: "unknown",
-      message: explainUnknown({ ...bounds, head, lagBudgetMs, at, isServerBehind, unselectedMs, mayBeDead }),
+      message: explainUnknown({ ...bounds, head, lagBudgetMs, at, isServerBehind, unselected }),
     };
   }
 
-  #stalledAfterMs(): number {
-    const { noticeDelayMs = 0 } = this.#options;
-    return Math.max(STALLED_AFTER_MS - noticeDelayMs, STALLED_AFTER_MS / 2);
+  #followsBookmarks(): boolean {
+    const { head, bookmarks } = this.#options;
+    return bookmarks !== undefined && bookmarks.areFollowed && head.table.hasBookmarks;
   }
 
   #update(): void {

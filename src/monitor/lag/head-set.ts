@@ -126,8 +126,9 @@ export class HeadSet {
   #publishWatchCaches(caches: readonly RemoteCacheStatus[]): void {
     const { meter } = this.#options.env;
     for (const labels of this.#published) retractLag(meter, labels);
-    this.#published = caches.map(({ lag, storeVersion: _, ...labels }) => {
-      publishLag(meter, labels, lag);
+    this.#published = caches.map((cache) => {
+      const labels = { ...WATCH_CACHE, ...labelsOf(cache) };
+      publishLag(meter, labels, cache.lag);
       return labels;
     });
   }
@@ -141,6 +142,10 @@ function arrivedAt({ table }: HeadWatch): number {
   return table.lastEvent?.arrivedAt ?? 0;
 }
 
-function labelsOf({ group, version, resource }: Resource): Record<"group" | "version" | "resource", string> {
+function labelsOf({
+  group,
+  version,
+  resource,
+}: Pick<Resource, "group" | "version" | "resource">): Record<"group" | "version" | "resource", string> {
   return { group, version, resource };
 }

@@ -241,9 +241,8 @@ export class HeadWatch {
 
   /** `cached` is set if the API server has named the version of its watch cache instead of answering. */
   async #consistentVersion(signal: AbortSignal): Promise<{ readonly etcd: string; readonly cached?: string }> {
-    const isFinal = (error: unknown): boolean => versionsInRefusal(error) !== undefined;
     try {
-      return { etcd: await this.#listVersion({ ...this.scope, isFinal, signal }) };
+      return { etcd: await this.#listVersion({ ...this.scope, isFinal: isRefusal, signal }) };
     } catch (thrown) {
       const versions = versionsInRefusal(thrown);
       if (!versions) throw thrown;
@@ -293,6 +292,10 @@ export class HeadWatch {
     const what = `${source} ${resourceName(this.resource)}: resourceVersion "${version}" is not a number`;
     return new StalewatchError("INVALID_RESOURCE_VERSION", what);
   }
+}
+
+function isRefusal(thrown: unknown): boolean {
+  return versionsInRefusal(thrown) !== undefined;
 }
 
 function restartReasonOf(thrown: unknown): HeadRestartReason {

@@ -1,4 +1,5 @@
 import { formatDuration } from "../../runtime/base/index.ts";
+import { MISSED_BOOKMARKS_MS } from "./bookmarks.ts";
 import type { LagBounds } from "./bounds.ts";
 import type { HeadWatch } from "./head-watch.ts";
 
@@ -10,10 +11,8 @@ export interface UnknownLag extends Pick<LagBounds, "lowerBoundMs" | "upperBound
   readonly at: number;
   /** The API server's watch cache was behind. */
   readonly isServerBehind: boolean;
-  /** For a cache of unknown scope: for how long it has lacked an event of its type. Otherwise 0. */
-  readonly unselectedMs: number;
-  /** It would be stalled if it had been seen to follow bookmarks. */
-  readonly mayBeDead: boolean;
+  /** For a cache of unknown scope: for how long it has lacked an event of its type, and for how much of that time it has not moved. */
+  readonly unselected: { readonly lacksMs: number; readonly stillMs: number } | undefined;
 }
 
 /** The upper bound of a healthy cache exceeds the probe interval by at most this. */
@@ -21,11 +20,12 @@ const CONFIRMATION_MS = 3_000;
 
 /** Returns why the state is "unknown". Gives advice only if following it changes that. */
 export function explainUnknown(lag: UnknownLag): string {
-  const { head, lowerBoundMs, upperBoundMs, unselectedMs } = lag;
+  const { head, lowerBoundMs, upperBoundMs, unselected } = lag;
   if (lag.isServerBehind) return "the API server's watch cache is behind etcd, which delays all watches";
-  if (unselectedMs > 0) {
-    const doubt = lag.mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
-    const changes = `it lacks changes of the last ${formatDuration(unselectedMs)}`;
+  if (unselected && unselected.lacksMs > 0) {
+    const mayBeDead = unselected.stillMs >= MISSED_BOOKMARKS_MS;
+    const doubt = mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
+    const changes = `it lacks changes of the last ${formatDuration(unselected.lacksMs)}`;
     return `${changes}, and ${doubt}: if it caches all objects, scrape it as a target with scope: all`;
   }
   if (!head.table.keepsReads) return "no upper bound, because --probe-interval is 0";

@@ -52,17 +52,17 @@ function staleAmong(states: readonly string[]): readonly string[] {
   return states.filter((state) => /lagging|stalled/.test(state)).toSorted();
 }
 
-describe("a cache of unknown scope", () => {
-  /** Starts a sidecar that sees the cache of pods move once, to the version that `change` returns. */
-  async function afterMove(change: () => string) {
-    const pods = target.store({ name: "orders", resource: "pods", value: addPod() });
-    const sidecar = await startSidecar(cluster, { targets: [target.as("orders")] });
-    await cluster.settle({ advance: 20_000 });
-    pods.value = change();
-    await cluster.settle({ advance: 40_000 });
-    return { sidecar, pods, [Symbol.asyncDispose]: () => sidecar.stop() };
-  }
+/** Starts a sidecar that sees the cache of pods move once, to the version that `change` returns. */
+async function afterMove(change: () => string) {
+  const pods = target.store({ name: "orders", resource: "pods", value: addPod() });
+  const sidecar = await startSidecar(cluster, { targets: [target.as("orders")] });
+  await cluster.settle({ advance: 20_000 });
+  pods.value = change();
+  await cluster.settle({ advance: 40_000 });
+  return { sidecar, pods, [Symbol.asyncDispose]: () => sidecar.stop() };
+}
 
+describe("a cache of unknown scope", () => {
   it("that has followed a bookmark is stalled if it stands still while its type changes", async () => {
     await using run = await afterMove(changeOtherType);
     expect(staleAmong(await statesDuring(run.sidecar, 110, () => addPod()))).toEqual([]);
@@ -130,29 +130,29 @@ function refusing(inner: Transport): Transport {
   };
 }
 
-describe("a watch cache of the API server that is 60 s behind", () => {
-  /** The target's cache of pods is `ownLagMs` further behind than the API server. */
-  async function lagging(options: { ownLagMs?: number; wrap?: (transport: Transport) => Transport } = {}) {
-    const { ownLagMs = 0, wrap = (transport) => transport } = options;
-    const [replica] = cluster.replicas;
-    if (!replica) throw new Error("no API server");
-    const writes = [{ at: Number.NEGATIVE_INFINITY, version: addPod() }];
-    const lagMs = (): number => (replica.lagMs === 0 ? 0 : replica.lagMs + ownLagMs);
-    target.store({
-      resource: "pods",
-      get value() {
-        return writes.findLast(({ at }) => at <= cluster.clock.now() - lagMs())?.version ?? "";
-      },
-    });
-    const server = { server: "embedded", transport: wrap(cluster.transport()) };
-    const sidecar = await startSidecar(cluster, { cluster: server, targets: [target.as("kcm")] });
-    await cluster.settle({ advance: 200_000 });
-    replica.lagMs = 60_000;
-    const write = (): void => void writes.push({ at: cluster.clock.now(), version: addPod() });
-    const states = await statesDuring(sidecar, 200, write);
-    return { sidecar, replica, write, writes, states, [Symbol.asyncDispose]: () => sidecar.stop() };
-  }
+/** The target's cache of pods is `ownLagMs` further behind than the API server. */
+async function lagging(options: { ownLagMs?: number; wrap?: (transport: Transport) => Transport } = {}) {
+  const { ownLagMs = 0, wrap = (transport) => transport } = options;
+  const [replica] = cluster.replicas;
+  if (!replica) throw new Error("no API server");
+  const writes = [{ at: Number.NEGATIVE_INFINITY, version: addPod() }];
+  const lagMs = (): number => (replica.lagMs === 0 ? 0 : replica.lagMs + ownLagMs);
+  target.store({
+    resource: "pods",
+    get value() {
+      return writes.findLast(({ at }) => at <= cluster.clock.now() - lagMs())?.version ?? "";
+    },
+  });
+  const server = { server: "embedded", transport: wrap(cluster.transport()) };
+  const sidecar = await startSidecar(cluster, { cluster: server, targets: [target.as("kcm")] });
+  await cluster.settle({ advance: 200_000 });
+  replica.lagMs = 60_000;
+  const write = (): void => void writes.push({ at: cluster.clock.now(), version: addPod() });
+  const states = await statesDuring(sidecar, 200, write);
+  return { sidecar, replica, write, writes, states, [Symbol.asyncDispose]: () => sidecar.stop() };
+}
 
+describe("a watch cache of the API server that is 60 s behind", () => {
   it.each([
     ["asks etcd", undefined],
     ["answers with 429", refusing],
@@ -182,11 +182,11 @@ describe("a watch cache of the API server that is 60 s behind", () => {
   });
 });
 
-describe("an unknown lag", () => {
-  const failProbes = (): unknown => cluster.faults.failRequests({ match: { verb: "list" }, status: 500 });
-  const slowProbes = (): unknown => cluster.faults.slowRequests({ match: { verb: "list" }, ms: 35_000 });
-  const delayWatches = (): void => cluster.faults.delay(resources.pods, 100_000);
+const failProbes = (): unknown => cluster.faults.failRequests({ match: { verb: "list" }, status: 500 });
+const slowProbes = (): unknown => cluster.faults.slowRequests({ match: { verb: "list" }, ms: 35_000 });
+const delayWatches = (): void => cluster.faults.delay(resources.pods, 100_000);
 
+describe("an unknown lag", () => {
   it.each([
     ["consistent reads fail: list pods.v1: injected failure", failProbes, 15_000],
     ["the API server answers consistent reads too slowly", slowProbes, 15_000],
