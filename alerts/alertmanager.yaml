@@ -19,7 +19,14 @@ route:
 inhibit_rules:
   # Without the sidecar, these alerts end although their problems may not.
   - source_matchers: ['alertname="StalewatchDown"']
-    target_matchers: ['alertname=~"Stalewatch(Job.+|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"']
+    target_matchers: ['alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"']
+    equal: [cluster]
+  # A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
+  - source_matchers: ['alertname="StalewatchApiServerStale"']
+    target_matchers: ['alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"']
+    equal: [cluster]
+  - source_matchers: ['alertname="StalewatchApiServerStale"']
+    target_matchers: ['alertname="StalewatchJobsBlocked"', 'cause=~".+ controller|scheduler .+"']
     equal: [cluster]
   - source_matchers: ['alertname="StalewatchCacheStalled"']
     target_matchers: ['alertname="StalewatchCacheLagging"']
@@ -28,9 +35,9 @@ inhibit_rules:
   - source_matchers: ['alertname="StalewatchControllerNotAnswering"', 'severity="critical"']
     target_matchers: ['alertname="StalewatchControllerNotAnswering"', 'severity="warning"']
     equal: [cluster, program]
-  # A controller skips reconciles while its cache is stale.
+  # A controller skips reconciles or waits while its cache is stale.
   - source_matchers: ['alertname=~"StalewatchCache(Lagging|Stalled)"']
-    target_matchers: ['alertname="StalewatchStaleSkips"']
+    target_matchers: ['alertname=~"StalewatchStale(Skips|Reads)"']
     equal: [cluster]
   # A process that has crashed has neither a leader nor metrics.
   - source_matchers: ['alertname="StalewatchLeaderMissing"']

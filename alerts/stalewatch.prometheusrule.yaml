@@ -106,13 +106,35 @@ spec:
           annotations:
             summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}"
             description: 'By check: {{ range $i, $s := printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` $labels.cluster | query | sortByLabel "check" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Value }} {{ $s.Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs'
+    - name: stalewatch.apiserver
+      rules:
+        - record: resource:apiserver_stale_cache:group
+          expr: |-
+            group by (cluster, resource, problem) (
+              label_replace(stalewatch_cache_state{name="watch-cache", state="lagging"} == 1, "problem", "lags", "", "")
+              or
+              label_replace((sum by (cluster, instance, resource) (increase(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[2m])) > 5) / sum by (cluster, instance, resource) (increase(apiserver_watch_cache_consistent_read_total[2m])) > 0.5, "problem", "lags", "", "")
+              or
+              label_replace(increase(apiserver_storage_consistency_checks_total{status="failure"}[10m]) > 0
+              or
+              (apiserver_storage_consistency_checks_total{status="failure"} unless last_over_time(apiserver_storage_consistency_checks_total[1h] offset 10m)) and ignoring (status) apiserver_storage_consistency_checks_total offset 10m, "problem", "differs from etcd", "", "")
+            )
+        - alert: StalewatchApiServerStale
+          expr: group by (cluster) (resource:apiserver_stale_cache:group)
+          for: 2m
+          keep_firing_for: 20m
+          labels:
+            severity: critical
+          annotations:
+            summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache of {{ range $i, $s := printf `group by (resource) (resource:apiserver_stale_cache:group{cluster=%q})` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
+            description: 'Its cache of {{ range $i, $s := printf `resource:apiserver_stale_cache:group{cluster=%q}` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }} {{ $s.Labels.problem }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}.{{ with printf `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="watch-cache"})` $labels.cluster | query }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale'
     - name: stalewatch.caches
       rules:
         - alert: StalewatchCacheLagging
           expr: |-
             max without (program) (
             label_replace(max by (cluster, target) (
-              stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="lagging"} == 1
+              stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{name!="watch-cache", state="lagging"} == 1
             ), "program", "$1", "target", "(.+)")
             unless on (cluster, program)
             ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}) unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)"))
@@ -128,7 +150,7 @@ spec:
           expr: |-
             max without (program) (
             label_replace(max by (cluster, target) (
-              stalewatch_cache_lag_lower_bound_seconds > 300
+              stalewatch_cache_lag_lower_bound_seconds > 300 unless on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
               or
               stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
             ), "program", "$1", "target", "(.+)")
@@ -141,7 +163,7 @@ spec:
             severity: critical
           annotations:
             summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stalled cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-            description: "It has missed all changes of the last {{ $value | humanizeDuration }} or more. Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled"
+            description: "{{ if gt $value 0.0 }}It has missed all changes of the last {{ $value | humanizeDuration }} or more.{{ else }}Its version has stopped moving, although objects of this type have changed.{{ end }} Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled"
         - alert: StalewatchCacheNeverSynced
           expr: group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
           for: 5m
@@ -191,7 +213,7 @@ spec:
               or
               controller:stalewatch_no_answer_since:min
             )
-        - record: program:stalewatch_other_alerts:group
+        - record: program:stalewatch_alerts:group
           expr: |-
             group by (cluster, program, severity) (
               label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller")
@@ -200,9 +222,14 @@ spec:
               or
               label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)")
               or
-              label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              label_replace(ALERTS{alertname="StalewatchStaleReads", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            )
+        - record: program:stalewatch_other_alerts:group
+          expr: |-
+            group by (cluster, program, severity) (
+              program:stalewatch_alerts:group
               or
-              label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "controller", "(.+)")
+              (label_replace(ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing"}, "program", "$1", "controller", "(.+)"))
             )
         - alert: StalewatchControllerNotAnswering
           expr: |-
@@ -236,27 +263,49 @@ spec:
           expr: |-
             stale_sync_skips_total
             or
-            label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total")
+            label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
+            or
+            label_replace(
+              label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total"),
+              "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler"
+            )
+        - record: queue:workqueue_finished:total
+          expr: workqueue_work_duration_seconds_count or histogram_count(workqueue_work_duration_seconds)
         - record: controller:workqueue_depth:sum
           expr: |-
             sum by (cluster, namespace, job, controller) (
-              workqueue_depth{controller!=""}
+              label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")
               unless on (cluster, job, instance)
               max without (name) (leader_election_master_status) == 0
+              unless on (cluster, job, instance, name)
+              (queue:workqueue_finished:total == 0 and on (cluster, namespace, job, name) queue:workqueue_finished:total > 0)
+            )
+        - record: job:rest_client_conflicts:increase15m
+          expr: sum by (cluster, namespace, job) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0
+        - record: controller:reconcile_errors:increase15m
+          expr: sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
+        - record: controller:stalewatch_reported:group
+          expr: |-
+            group by (cluster, namespace, job, controller, severity) (
+              ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors", alertstate="firing"} unless ALERTS{severity="info"}
+              or
+              label_replace((label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)")) and on (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} or program:stalewatch_alerts:group{severity="critical"}), "severity", "critical", "", "")
+              or
+              label_replace((label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)")) and on (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or program:stalewatch_alerts:group{severity="warning"}), "severity", "warning", "", "")
+              or
+              label_replace(controller:workqueue_depth:sum and on (cluster) ALERTS{alertname="StalewatchApiServerStale", alertstate="firing", severity="critical"}, "severity", "critical", "", "")
             )
         - alert: StalewatchControllerStopped
           expr: |-
-            max without (program) (
-            label_replace(max without (program) (
-            label_replace(controller:workqueue_depth:sum > 0
+            (controller:workqueue_depth:sum > 0
             and
-            sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[10m])) == 0, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-            unless on (cluster, program)
-            (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"))
-            ), "program", "$1", "controller", "(.+)")
-            unless on (cluster, program)
-            (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}, "program", "$1", "controller", "(.+)"))
-            )
+            (
+              sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[10m]))
+              or
+              sum by (cluster, namespace, job, controller) (label_replace(increase(queue:workqueue_finished:total[10m]) and queue:workqueue_finished:total > 0, "controller", "$1", "name", "(.+)"))
+            ) == 0)
+            unless on (cluster, namespace, job, controller)
+            (controller:stalewatch_reported:group{severity="critical"} unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"})
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -264,8 +313,23 @@ spec:
           annotations:
             summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has stopped working"
             description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: stalewatch explain StalewatchControllerStopped"
+        - alert: StalewatchWorkerHung
+          expr: |-
+            (max by (cluster, namespace, job, controller) (label_replace(workqueue_longest_running_processor_seconds > 900, "controller", "$1", "name", "(.+)")))
+            unless on (cluster, namespace, job, controller)
+            (controller:stalewatch_reported:group unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"})
+          for: 10m
+          keep_firing_for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has a hung worker"
+            description: "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung"
         - alert: StalewatchQueueNotDraining
-          expr: count_over_time((controller:workqueue_depth:sum > 20)[2h:1m]) / 120 > 0.5
+          expr: |-
+            count_over_time(((controller:workqueue_depth:sum > 20)
+            unless on (cluster, namespace, job, controller)
+            (controller:stalewatch_reported:group unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}))[2h:1m]) / 120 > 0.5
           for: 5m
           keep_firing_for: 10m
           labels:
@@ -275,10 +339,12 @@ spec:
             description: "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers. Next: stalewatch tune {{ $labels.controller }} --prometheus URL"
         - alert: StalewatchStaleSkips
           expr: |-
-            (sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
+            ((sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
             /
-            sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)"))
-            > 0.2
+            (sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m])))
+            > 0.2)
+            unless on (cluster, namespace, job, controller)
+            (controller:stalewatch_reported:group unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"})
           for: 20m
           keep_firing_for: 10m
           labels:
@@ -286,12 +352,38 @@ spec:
           annotations:
             summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps waiting for a stale cache"
             description: "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleSkips"
+        - alert: StalewatchStaleReads
+          expr: |-
+            (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]) or histogram_sum(increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+            /
+            (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m]) or histogram_count(increase(controller_runtime_client_consistency_wait_duration_seconds[15m]))) > 10)
+            > 0.25)
+            unless on (cluster, namespace, job)
+            (controller:stalewatch_reported:group unless on (cluster, namespace, job) ALERTS{alertname="StalewatchStaleReads", alertstate="firing"})
+          for: 16m
+          keep_firing_for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache"
+            description: "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads"
         - alert: StalewatchReconcileErrors
           expr: |-
-            (sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m])) > 5)
+            ((
+              (
+                sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+                or
+                (controller:reconcile_errors:increase15m - on (cluster, namespace, job) group_left () job:rest_client_conflicts:increase15m or controller:reconcile_errors:increase15m)
+              ) > 5
+            )
             /
-            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
+            (sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m])) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m])))
             > 0.1
+            or
+            sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[18m])) / sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[18m])) == 1
+            unless on (cluster, namespace, job) job:rest_client_conflicts:increase15m)
+            unless on (cluster, namespace, job, controller)
+            (controller:stalewatch_reported:group unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"})
           for: 20m
           keep_firing_for: 10m
           labels:

@@ -67,11 +67,17 @@ function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boole
   return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2]), expected);
 }
 
+/** The case that has detected the last mutant comes first, because it often detects the next one too. */
+let ordered = cases;
+
 function survives(rule: PrometheusRule, expr: string): boolean {
-  return cases.every((ruleCase) => {
+  const own = ordered.filter(({ alert }) => alert === rule.alert);
+  const detecting = [...new Set([...own, ...ordered])].find((ruleCase) => {
     const needed = rulesOf(ruleCase);
-    return !needed.includes(rule) || passes(ruleCase, needed.with(needed.indexOf(rule), { ...rule, expr }));
+    return needed.includes(rule) && !passes(ruleCase, needed.with(needed.indexOf(rule), { ...rule, expr }));
   });
+  if (detecting) ordered = [...new Set([detecting, ...ordered])];
+  return detecting === undefined;
 }
 
 const selected = rules.filter((rule) => nameOf(rule).includes(process.argv[2] ?? ""));

@@ -90,7 +90,7 @@ function valuesOf(series: Series, minutes: number): string {
     if (total !== undefined) total += value ?? 0;
     if (value === undefined || !isScraped(minute)) return undefined;
     if (total === undefined || minute === series.resetAt) total = 0;
-    return metric.endsWith("_total") ? Math.floor(total + 1e-9) : value;
+    return /_(?:total|count|sum)$/.test(metric) ? Math.floor(total + 1e-9) : value;
   });
   return values.map((value, minute) => value ?? (values[minute - 1] === undefined ? "_" : "stale")).join(" ");
 }

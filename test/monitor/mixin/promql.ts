@@ -86,6 +86,18 @@ export async function exportedFamilies(): Promise<ReadonlyMap<string, MetricDefi
   return families;
 }
 
+const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
+const SERVED = { group: "open", resource: "open" } as const;
+
+/** The metrics that only other programs have, as in Kubernetes 1.37, controller-runtime 0.25 and Cluster API 1.14. */
+export const foreignFamilies: readonly (readonly [string, MetricDefinition["labels"]])[] = [
+  ["job_controller_stale_sync_skips_total", SERVED],
+  ["capi_reconcile_stale_cache_skips_total", { controller: "open", cached_kind: "open" }],
+  ...["", "_sum", "_count"].map((part) => [WAITS + part, { operation: "open", result: "open" }] as const),
+  ["apiserver_watch_cache_consistent_read_total", { ...SERVED, fallback: ["true", "false", "skipped"] }],
+  ["apiserver_storage_consistency_checks_total", { ...SERVED, status: ["success", "failure", "error"] }],
+];
+
 /** Replaces the Grafana variables of a query. */
 export function filledIn(query: string, range = "5m"): string {
   return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$\w+"/g, '".*"');

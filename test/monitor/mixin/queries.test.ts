@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { exportedFamilies, filledIn, parseQuery, unknownIn } from "./promql.ts";
+import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";
 
 interface Target {
@@ -48,8 +48,16 @@ describe("rules", () => {
   const rules = ruleFile().groups.flatMap((group) => group.rules);
 
   it("only use exported metrics and labels, also in their templates", () => {
-    const known = new Map(families).set("job_controller_stale_sync_skips_total", {});
-    known.set("ALERTS", { alertname: "open", alertstate: ["pending", "firing"], severity: "open", program: "open" });
+    const known = new Map([...families, ...foreignFamilies]);
+    known.set("ALERTS", {
+      alertname: "open",
+      alertstate: ["pending", "firing"],
+      severity: "open",
+      program: "open",
+      controller: "open",
+    });
+    // The rule about the API server adds this label.
+    known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open" });
     for (const { record, alert, expr, annotations = {} } of rules) {
       // A recorded series has at most the labels of its sources.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));

@@ -3,7 +3,7 @@ import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/
 import { stuck, withMessage } from "./cases/jobs.ts";
 import { firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
-import { sidecar } from "./rule-case.ts";
+import { series as seriesNamed, sidecar } from "./rule-case.ts";
 import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
 
 const inClusters = (label: string): Series[] =>
@@ -12,6 +12,7 @@ const allAt = (minute: number) => Object.fromEntries(alerts.map(({ name }) => [n
 
 it("keeps the names of the alerts, because routes and silences depend on them", () => {
   expect(alerts.map(({ name }) => name).toSorted()).toEqual([
+    "StalewatchApiServerStale",
     "StalewatchCacheLagging",
     "StalewatchCacheNeverSynced",
     "StalewatchCacheStalled",
@@ -28,9 +29,11 @@ it("keeps the names of the alerts, because routes and silences depend on them", 
     "StalewatchQueueNotDraining",
     "StalewatchReconcileErrors",
     "StalewatchSeriesDropped",
+    "StalewatchStaleReads",
     "StalewatchStaleSkips",
     "StalewatchTargetDown",
     "StalewatchWatchFailing",
+    "StalewatchWorkerHung",
     "StalewatchWriteLoop",
   ]);
 });
@@ -144,6 +147,20 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
         description:
           "Affected (10): Job a/a, Job b/b, Job c/c, Job d/d, Job e/e, Job f/f, Job g/g, Job h/h and more. They raise no alerts of their own. Next: stalewatch jobs",
       },
+    ]);
+  });
+
+  it("explains a stalled cache without a lag, and an API server that only its own metrics accuse", () => {
+    const target = { target: "capi", resource: "machines" };
+    const stalled = [
+      seriesNamed("stalewatch_cache_state", { ...target, state: "stalled" }, 1),
+      seriesNamed("stalewatch_cache_lag_lower_bound_seconds", target, 0),
+      seriesNamed("apiserver_storage_consistency_checks_total", { resource: "jobs", status: "failure" }, 1, 0),
+    ];
+    const at = { StalewatchApiServerStale: 8, StalewatchCacheStalled: 8 };
+    expect(renderedAlerts(ruleFile(), stalled, at).map(({ description }) => description)).toEqual([
+      expect.stringMatching(/^Its cache of jobs differs from etcd\. All controllers /),
+      expect.stringMatching(/^Its version has stopped moving, although objects of this type have changed\. Its /),
     ]);
   });
 

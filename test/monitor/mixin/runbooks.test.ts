@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { alerts, ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { codeBlocks, root, withoutBlocks } from "../../docs/markdown.ts";
-import { exportedFamilies, unknownIn } from "./promql.ts";
+import { exportedFamilies, foreignFamilies, unknownIn } from "./promql.ts";
 import { runbookLines, runbookOf } from "./runbooks.ts";
 
 const HEADINGS = ["Meaning", "Confirm", "Fix", "Silence", "False alarms"];
@@ -19,7 +19,7 @@ describe("runbooks", () => {
   });
 
   it("query only known metrics and labels", async () => {
-    const families = new Map(await exportedFamilies());
+    const families = new Map([...(await exportedFamilies()), ...foreignFamilies]);
     families.set("controller:stale_sync_skips:total", families.get("stale_sync_skips_total") ?? {});
     const queries = runbookLines("promql");
     expect(queries).not.toEqual([]);

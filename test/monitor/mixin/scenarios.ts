@@ -1,5 +1,6 @@
 import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
 import { answerCases } from "./cases/answers.ts";
+import { apiServerCases } from "./cases/api-server.ts";
 import { cacheCases } from "./cases/caches.ts";
 import { controllerCases } from "./cases/controllers.ts";
 import { jobCases } from "./cases/jobs.ts";
@@ -9,6 +10,7 @@ import { type Changes, type RuleCase, sidecar } from "./rule-case.ts";
 
 export const cases: readonly RuleCase[] = [
   ...jobCases,
+  ...apiServerCases,
   ...cacheCases,
   ...answerCases,
   ...controllerCases,

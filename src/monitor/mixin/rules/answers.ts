@@ -1,5 +1,5 @@
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
-import { firing, NOT_ANSWERING, otherAlerts, withSeverity } from "./programs.ts";
+import { firing, NOT_ANSWERING, otherAlerts, PROGRAM_ALERTS, programAlerts, withSeverity } from "./programs.ts";
 
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 const SINCE = "program:stalewatch_no_answer_since:min";
@@ -27,6 +27,7 @@ export const answerRules: RuleGroup = {
   or
   ${UNANSWERED}
 )`,
+    [PROGRAM_ALERTS]: programAlerts,
     [OTHERS]: otherAlerts,
   },
   alerts: [

@@ -1,3 +1,4 @@
+import { LAGGING_API_SERVER, WATCH_CACHE } from "./api-server.ts";
 import { listOf, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";
 
@@ -24,7 +25,7 @@ export const cacheRules: RuleGroup = {
         "StalewatchCacheLagging",
         "warning",
         `max by (cluster, target) (
-  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="lagging"} == 1
+  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{name!="${WATCH_CACHE}", state="lagging"} == 1
 )`,
       ),
       // Longer than a dead watch needs to raise StalewatchCacheStalled.
@@ -43,7 +44,7 @@ export const cacheRules: RuleGroup = {
         "StalewatchCacheStalled",
         "critical",
         `max by (cluster, target) (
-  stalewatch_cache_lag_lower_bound_seconds > $threshold
+  stalewatch_cache_lag_lower_bound_seconds > $threshold unless on (cluster) ${LAGGING_API_SERVER}
   or
   stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
 )`,
@@ -54,8 +55,9 @@ export const cacheRules: RuleGroup = {
       keepFiringFor: "15m",
       when: "a cache receives no changes, or its lag exceeds the threshold",
       summary: `${TARGET} has a stalled cache of ${STALE}`,
+      // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description:
-        "It has missed all changes of the last {{ $value | humanizeDuration }} or more. Its controllers act on old objects, usually until the process restarts.",
+        "{{ if gt $value 0.0 }}It has missed all changes of the last {{ $value | humanizeDuration }} or more.{{ else }}Its version has stopped moving, although objects of this type have changed.{{ end }} Its controllers act on old objects, usually until the process restarts.",
       dashboard: "controllers",
       page: "show=caches",
     },

@@ -1,37 +1,73 @@
 import type { RuleGroup } from "./definition.ts";
-import { unlessNotAnswering } from "./programs.ts";
+import { CONTROLLER, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
 
-const CONTROLLER = "cluster, namespace, job, controller";
 const NAME = "Controller {{ $labels.controller }} of {{ $labels.job }}";
 
+const DEPTH = "controller:workqueue_depth:sum";
+const FINISHED = "queue:workqueue_finished:total";
+const CONFLICTS = "job:rest_client_conflicts:increase15m";
+const ERRORS = "controller:reconcile_errors:increase15m";
+const RECONCILES = "controller_runtime_reconcile_total";
+const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
+
+/** A work queue has the name of its controller. The queues of client-go have no other label. */
+function ofQueues(expr: string): string {
+  return `label_replace(${expr}, "controller", "$1", "name", "(.+)")`;
+}
+
+function increaseOf(selector: string, range: string = "15m"): string {
+  return `sum by (${CONTROLLER}) (increase(${selector}[${range}]))`;
+}
+
+function waits(part: "sum" | "count"): string {
+  return `sum by (${PROCESS}) (increase(${WAITS}_${part}[15m]) or histogram_${part}(increase(${WAITS}[15m])))`;
+}
+
 /**
- * Controllers that use this library or controller-runtime. No rule reads a histogram, because a Prometheus may store only its classic or
- * only its native form.
+ * Controllers that use this library, controller-runtime or the work queues of client-go. A rule that reads a histogram reads both of its
+ * forms, because a Prometheus may store only the classic or only the native one.
  */
 export const controllerRules: RuleGroup = {
   name: "stalewatch.controllers",
   records: {
     // kube-controller-manager has the controller in the name of the metric. `rate` would drop that name, so this records the counters.
+    // The HPA controller spells its queue differently.
     "controller:stale_sync_skips:total": `stale_sync_skips_total
 or
-label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total")`,
-    // With controller-runtime's `EnableWarmup`, a standby fills its queue and does not drain it.
-    "controller:workqueue_depth:sum": `sum by (${CONTROLLER}) (
-  workqueue_depth{controller!=""}
+label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
+or
+label_replace(
+  label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total"),
+  "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler"
+)`,
+    [FINISHED]: "workqueue_work_duration_seconds_count or histogram_count(workqueue_work_duration_seconds)",
+    // A standby may fill its queue and not drain it. Without metrics of its lease, it has finished nothing while another replica has.
+    [DEPTH]: `sum by (${CONTROLLER}) (
+  ${ofQueues("workqueue_depth")}
   unless on (cluster, job, instance)
   max without (name) (leader_election_master_status) == 0
+  unless on (cluster, job, instance, name)
+  (${FINISHED} == 0 and on (${PROCESS}, name) ${FINISHED} > 0)
 )`,
+    [CONFLICTS]: `sum by (${PROCESS}) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0`,
+    [ERRORS]: increaseOf(`${RECONCILES}{result="error"}`),
+    [REPORTED]: reportedAmong(DEPTH),
   },
   alerts: [
     {
       name: "StalewatchControllerStopped",
       severity: "critical",
-      expr: unlessNotAnswering(
+      // Some programs fill a queue of client-go for which they never start a worker.
+      expr: unlessReported(
         "StalewatchControllerStopped",
         "critical",
-        `controller:workqueue_depth:sum > 0
+        `${DEPTH} > 0
 and
-sum by (${CONTROLLER}) (rate(controller_runtime_reconcile_total[10m])) == 0`,
+(
+  ${increaseOf(RECONCILES, "10m")}
+  or
+  sum by (${CONTROLLER}) (${ofQueues(`increase(${FINISHED}[10m]) and ${FINISHED} > 0`)})
+) == 0`,
       ),
       for: "10m",
       when: "objects wait, and no reconcile has finished for 10 minutes",
@@ -40,10 +76,28 @@ sum by (${CONTROLLER}) (rate(controller_runtime_reconcile_total[10m])) == 0`,
       dashboard: "controllers",
     },
     {
+      name: "StalewatchWorkerHung",
+      severity: "warning",
+      expr: unlessReported(
+        "StalewatchWorkerHung",
+        "warning",
+        `max by (${CONTROLLER}) (${ofQueues("workqueue_longest_running_processor_seconds > $threshold")})`,
+      ),
+      // Together longer than the last worker needs to raise StalewatchControllerStopped.
+      threshold: { value: 900, unit: "seconds" },
+      for: "10m",
+      when: "one reconcile has run for longer than the threshold",
+      summary: `${NAME} has a hung worker`,
+      description:
+        "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
+      dashboard: "controllers",
+    },
+    {
       name: "StalewatchQueueNotDraining",
       severity: "warning",
       // Not avg_over_time: the first list of a new process would be all of its history.
-      expr: `count_over_time((controller:workqueue_depth:sum > $threshold)[2h:1m]) / 120 > 0.5`,
+      // The minutes that another alert covers do not count, so that this one does not follow when that one ends.
+      expr: `count_over_time((${unlessReported("StalewatchQueueNotDraining", "warning", `${DEPTH} > $threshold`)})[2h:1m]) / 120 > 0.5`,
       threshold: { value: 20, unit: "count" },
       for: "5m",
       when: "more objects than the threshold were waiting in over half of the last 2 hours",
@@ -56,11 +110,15 @@ sum by (${CONTROLLER}) (rate(controller_runtime_reconcile_total[10m])) == 0`,
     {
       name: "StalewatchStaleSkips",
       severity: "warning",
-      // Some skips are normal. A work queue has the name of its controller.
-      expr: `(sum by (${CONTROLLER}) (increase(controller:stale_sync_skips:total[15m])) > 10)
+      // Some skips are normal.
+      expr: unlessReported(
+        "StalewatchStaleSkips",
+        "warning",
+        `(${increaseOf("controller:stale_sync_skips:total")} > 10)
 /
-sum by (${CONTROLLER}) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)"))
+(sum by (${CONTROLLER}) (${ofQueues("increase(workqueue_adds_total[15m])")}) or ${increaseOf(RECONCILES)})
 > $threshold`,
+      ),
       threshold: { value: 0.2, unit: "share" },
       for: "20m",
       when: "a larger share of reconciles than the threshold is skipped",
@@ -70,12 +128,45 @@ sum by (${CONTROLLER}) (label_replace(increase(workqueue_adds_total[15m]), "cont
       dashboard: "controllers",
     },
     {
+      name: "StalewatchStaleReads",
+      severity: "warning",
+      expr: unlessReported(
+        "StalewatchStaleReads",
+        "warning",
+        `${waits("sum")}\n/\n(${waits("count")} > 10)\n> $threshold`,
+        PROCESS,
+      ),
+      threshold: { value: 0.25, unit: "seconds" },
+      // Longer than the range, so that one slow moment raises no alert. Shorter than reads that time out need for StalewatchReconcileErrors.
+      for: "16m",
+      when: "reads of controller-runtime wait longer for their cache than the threshold, on average",
+      summary: "Reads of {{ $labels.job }} keep waiting for a stale cache",
+      description:
+        "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
+      dashboard: "controllers",
+    },
+    {
       name: "StalewatchReconcileErrors",
       severity: "warning",
-      expr: `(sum by (${CONTROLLER}) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m])) > 5)
+      // controller-runtime counts a conflict as an error, and knows conflicts only per process. It retries an object as rarely as every
+      // 1000 s, so the last part finds a controller with few objects in which nothing succeeds.
+      expr: unlessReported(
+        "StalewatchReconcileErrors",
+        "warning",
+        `(
+  (
+    ${increaseOf('stalewatch_reconciles_total{result=~"error|terminal_error"}')}
+    or
+    (${ERRORS} - on (${PROCESS}) group_left () ${CONFLICTS} or ${ERRORS})
+  ) > 5
+)
 /
-sum by (${CONTROLLER}) (increase(stalewatch_reconciles_total[15m]))
-> $threshold`,
+(${increaseOf("stalewatch_reconciles_total")} or ${increaseOf(RECONCILES)})
+> $threshold
+or
+${increaseOf(`${RECONCILES}{result="error"}`, "18m")} / ${increaseOf(RECONCILES, "18m")} == 1
+unless on (${PROCESS}) ${CONFLICTS}`,
+      ),
       threshold: { value: 0.1, unit: "share" },
       for: "20m",
       when: "a larger share of reconciles than the threshold fails",

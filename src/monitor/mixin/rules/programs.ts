@@ -1,4 +1,5 @@
 import { controllerCause, DEFAULT_SCHEDULER, schedulerCause, type Severity } from "../../findings/index.ts";
+import { API_SERVER_STALE } from "./api-server.ts";
 import type { AlertRule } from "./definition.ts";
 
 // Several alerts can report the same broken program. The first that fires keeps the others from firing, unless they are more severe.
@@ -17,27 +18,85 @@ const ofManager = link("cause", Object.values(controllerCause).join("|"), "kube-
 const ofScheduler = link("cause", schedulerCause("(.+)"));
 const ofDefaultScheduler = link("cause", schedulerCause(DEFAULT_SCHEDULER), "kube-scheduler");
 
-type Linked = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled" | "ControllerStopped"}`;
+// Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
+const ofJob = link("job", "(?:.+/)?(.+?)(?:-metrics)?");
 
-/** The ways in which the labels of an alert can name a program. */
-const LINKS: Readonly<Record<Linked, readonly Link[]>> = {
-  StalewatchJobsBlocked: [(expr: string): string => ofManager(ofDefaultScheduler(ofScheduler(expr)))],
-  StalewatchCacheLagging: [link("target", "(.+)")],
-  StalewatchCacheStalled: [link("target", "(.+)")],
-  // Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
-  StalewatchControllerStopped: [link("job", "(?:.+/)?(.+?)(?:-metrics)?"), link("controller", "(.+)")],
+type Linked = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled"}`;
+
+/** How the labels of an alert name a program. */
+const LINKS: Readonly<Record<Linked, Link>> = {
+  StalewatchJobsBlocked: (expr) => ofManager(ofDefaultScheduler(ofScheduler(expr))),
+  StalewatchCacheLagging: link("target", "(.+)"),
+  StalewatchCacheStalled: link("target", "(.+)"),
 };
 
-export function firing(alert: AlertRule["name"], severity?: Severity): string {
-  return `ALERTS{alertname="${alert}", alertstate="firing"${severity ? `, severity="${severity}"` : ""}}`;
+/** The alerts about one controller that name a cause. A deep queue is an effect of each. */
+const CAUSES =
+  "StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors" as const;
+
+/** The labels of one process, and of one of its controllers. */
+export const PROCESS = "cluster, namespace, job";
+export const CONTROLLER: string = `${PROCESS}, controller`;
+
+/** Recorded series: the alerts about a whole program, and the alerts that cover each controller. */
+export const PROGRAM_ALERTS = "program:stalewatch_alerts:group";
+export const REPORTED = "controller:stalewatch_reported:group";
+
+/** `alerts` is one name, or several with `|` between them. */
+export function firing(alerts: AlertRule["name"], severity?: Severity): string {
+  const operator = alerts.includes("|") ? "=~" : "=";
+  return `ALERTS{alertname${operator}"${alerts}", alertstate="firing"${severity ? `, severity="${severity}"` : ""}}`;
 }
 
+/** A program has the name of the scrape job or of the controller. */
+function ofController(expr: string): string {
+  return `(${ofJob(expr)} or ${link("controller", "(.+)")(expr)})`;
+}
+
+function anyOf(labels: string, exprs: readonly string[]): string {
+  return `group by (${labels}, severity) (\n  ${exprs.join("\n  or\n  ")}\n)`;
+}
+
+/** The alerts that fire for a program as a whole, except StalewatchControllerNotAnswering. */
+export const programAlerts: string = anyOf("cluster, program", [
+  ...Object.entries(LINKS).map(([alert, withProgram]) => withProgram(firing(alert as Linked))),
+  ofJob(firing("StalewatchStaleReads")),
+]);
+
 /** The other alerts that fire for each program. */
-export const otherAlerts: string = `group by (cluster, program, severity) (
-  ${Object.entries(LINKS)
-    .flatMap(([alert, links]) => links.map((withProgram) => withProgram(firing(alert as Linked))))
-    .join("\n  or\n  ")}
-)`;
+export const otherAlerts: string = anyOf("cluster, program", [
+  PROGRAM_ALERTS,
+  ofController(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
+]);
+
+/** Returns the severities of the alerts that fire for each of these controllers, for its program or for the API server. */
+export function reportedAmong(controllers: string): string {
+  const labelled = (severity: Severity, expr: string): string =>
+    `label_replace(${expr}, "severity", "${severity}", "", "")`;
+  return anyOf(CONTROLLER, [
+    `${firing(CAUSES)} unless ALERTS{severity="info"}`,
+    ...(["critical", "warning"] as const).map((severity) =>
+      labelled(
+        severity,
+        `${ofController(controllers)} and on (cluster, program) (${firing(NOT_ANSWERING, severity)} or ${PROGRAM_ALERTS}{severity="${severity}"})`,
+      ),
+    ),
+    labelled("critical", `${controllers} and on (cluster) ${firing(API_SERVER_STALE, "critical")}`),
+  ]);
+}
+
+/** Drops the controllers, or with `PROCESS` the processes, that another alert of at least this severity covers. */
+export function unlessReported(
+  alert: AlertRule["name"],
+  severity: "critical" | "warning",
+  expr: string,
+  labels: string = CONTROLLER,
+): string {
+  const reported = severity === "critical" ? `${REPORTED}{severity="critical"}` : REPORTED;
+  return `(${expr})
+unless on (${labels})
+(${reported} unless on (${labels}) ${firing(alert)})`;
+}
 
 /** Returns one series per program, with this severity. */
 export function withSeverity(severity: Severity, expr: string): string {
@@ -49,12 +108,10 @@ export function unlessNotAnswering(alert: Linked, severity: Severity | undefined
   const [any, critical] = [firing(NOT_ANSWERING), firing(NOT_ANSWERING, "critical")];
   const ofSeverity = severity === "critical" ? critical : `(${firing(NOT_ANSWERING, "warning")} or ${critical})`;
   const reported = severity ? ofSeverity : `(${any} or ${withSeverity("warning", critical)})`;
-  return LINKS[alert].reduce(
-    (inner, withProgram) => `max without (program) (
-${withProgram(inner)}
+  const withProgram = LINKS[alert];
+  return `max without (program) (
+${withProgram(expr)}
 unless on (cluster, program${severity ? "" : ", severity"})
 (${reported} unless on (cluster, program) ${withProgram(firing(alert))})
-)`,
-    expr,
-  );
+)`;
 }

@@ -1,13 +1,14 @@
 import type { Severity } from "../../findings/index.ts";
 import type { AlertRule, RuleGroup } from "./definition.ts";
 import { answerRules } from "./answers.ts";
+import { apiServerRules } from "./api-server.ts";
 import { cacheRules } from "./caches.ts";
 import { controllerRules } from "./controllers.ts";
 import { jobRules } from "./jobs.ts";
 import { selfRules } from "./self.ts";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 
-const groups: readonly RuleGroup[] = [jobRules, cacheRules, answerRules, controllerRules, selfRules];
+const groups: readonly RuleGroup[] = [jobRules, apiServerRules, cacheRules, answerRules, controllerRules, selfRules];
 
 /** All alerts, in the order of the generated files. */
 export const alerts: readonly AlertRule[] = groups.flatMap((group) => group.alerts);

@@ -1,5 +1,6 @@
 import type { Labels, Series } from "../evaluate.ts";
 import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
+import { watchCache, watchCacheLag } from "./api-server.ts";
 
 const target = "kube-controller-manager";
 const CACHE = { target, name: target, resource: "pods" };
@@ -38,6 +39,9 @@ export const cacheCases: readonly RuleCase[] = [
         ),
       },
     },
+    others: {
+      "the cache is that of the API server": [{ state: watchCache, lag: watchCacheLag }, "StalewatchApiServerStale"],
+    },
   },
   {
     alert: "StalewatchCacheStalled",
@@ -48,7 +52,19 @@ export const cacheCases: readonly RuleCase[] = [
     description:
       "It has missed all changes of the last 1m 30s or more. Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled",
     silent: { "the cache is fresh": { state: { labels: { state: "fresh" } } } },
+    firing: {
+      "its scope is unknown, so that its lower bound is 0": { lag: { value: 0 } },
+      "the API server is behind by less than the budget": {
+        state: cacheState({ state: "unknown" }),
+        lag: { value: 400 },
+        server: { ...watchCache, labels: { ...watchCache.labels, state: "fresh" } },
+      },
+    },
     others: {
+      "the API server is as far behind": [
+        { state: cacheState({ state: "unknown" }), lag: { value: 400 }, watchCache, watchCacheLag },
+        "StalewatchApiServerStale",
+      ],
       "changes arrive 300 s late": [{ state: cacheState({}), lag: { value: 300 } }, "StalewatchCacheLagging"],
       "changes arrive 301 s late": [
         { state: cacheState({}), lag: { value: 301 } },

@@ -1,15 +1,55 @@
-import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
+import type { Labels, Series } from "../evaluate.ts";
+import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
+import { watchCache } from "./api-server.ts";
+import { cacheState } from "./caches.ts";
+import { stuck } from "./jobs.ts";
+import { given, noAnswer, NOT_ANSWERING, RUNNER, withNoAnswer } from "./rivals.ts";
 
-const RUNNER = { ...OPERATOR, controller: "runner" };
 const QUEUE = { ...RUNNER, name: "runner" };
 const standby = series("leader_election_master_status", OPERATOR, 0, 0);
 const reconciles = series("controller_runtime_reconcile_total", { ...RUNNER, result: "success" }, 5, 5);
+const emptyQueue = series("workqueue_depth", QUEUE, 0, 0);
+const hung = series("workqueue_longest_running_processor_seconds", QUEUE, 1_200, 0);
+const capiSkips = series("capi_reconcile_stale_cache_skips_total", { ...RUNNER, cached_kind: "Machine" }, 90, 0);
+const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
+const LOWERED = [NOT_ANSWERING, "StalewatchApiServerStale", "StalewatchCacheLagging", "StalewatchStaleSkips"];
+const MANAGER = "kube-controller-manager";
+const JOB_QUEUE = { job: MANAGER, controller: "", name: "job" };
+
+function finished(labels: Labels, value: number, healthy: number): Series {
+  return series("workqueue_work_duration_seconds_count", { ...QUEUE, controller: "", ...labels }, value, healthy);
+}
+
+/** A queue of client-go, in a program without controller-runtime. */
+const CLIENT_GO: Changes = { depth: { labels: { controller: "" } }, reconciles: { isScraped: () => false } };
+
+/** 5,000 Jobs wait in kube-controller-manager, and its workers finish none. */
+const QUEUED_JOBS: Changes = {
+  ...CLIENT_GO,
+  depth: { labels: JOB_QUEUE, value: 5_000 },
+  finished: finished(JOB_QUEUE, 0, 50),
+};
+
+/** Reconciles of controller-runtime per minute, and requests that the API server answers with a conflict. */
+function ofRuntime(errors: number, successes: number, conflicts: number, request: Labels = {}): Changes {
+  const metric = "controller_runtime_reconcile_total";
+  return {
+    errors: { metric, value: errors },
+    rest: { metric, labels: { result: "success" }, value: successes, healthy: successes },
+    conflicts: series(
+      "rest_client_requests_total",
+      { ...OPERATOR, code: "409", method: "PUT", ...request },
+      conflicts,
+      0,
+    ),
+  };
+}
 
 /** The series of a controller of kube-controller-manager, which have no label `controller`. */
-function upstream(name: string, skips: number): RuleCase["series"] {
-  const job = "kube-controller-manager";
+function upstream(name: string, skips: number, prefix: string = name): RuleCase["series"] {
+  const job = MANAGER;
   return {
-    [`${name} skips`]: series(`${name}_controller_stale_sync_skips_total`, { job, resource: "pods" }, skips, 0),
+    [`${name} skips`]: series(`${prefix}_controller_stale_sync_skips_total`, { job, resource: "pods" }, skips, 0),
     [`${name} adds`]: series("workqueue_adds_total", { job, name }, 100, 100),
   };
 }
@@ -28,6 +68,8 @@ export const controllerCases: readonly RuleCase[] = [
       "no object waits": { depth: { value: 0 } },
       "a reconcile finishes every 10 minutes": { reconciles: { value: 0.1 } },
       "Prometheus does not store the reconciles": { reconciles: { isScraped: () => false } },
+      "a queue of client-go finishes work": { ...CLIENT_GO, finished: finished({}, 0.1, 5) },
+      "a queue of client-go has never had a worker": { ...CLIENT_GO, finished: finished({}, 0, 0) },
     },
     firing: {
       "another replica is a standby": { standby: { ...standby, labels: { ...OPERATOR, instance: "b" } } },
@@ -36,6 +78,56 @@ export const controllerCases: readonly RuleCase[] = [
         leader: { ...standby, value: 1, labels: { ...OPERATOR, name: "other" } },
       },
       "one object waits": { depth: { value: 1 } },
+      "a queue of client-go has finished one object": { ...CLIENT_GO, finished: { ...finished({}, 1, 0), until: 6 } },
+      "its only worker hangs": { hung: { ...hung, from: 20 } },
+    },
+    others: {
+      "the Job controller already blocks Jobs": [
+        { ...QUEUED_JOBS, job: stuck({ cause: "Job controller", severity: "critical" }) },
+        "StalewatchJobsBlocked",
+      ],
+      "kube-controller-manager already does not answer": [
+        { ...QUEUED_JOBS, finding: noAnswer(MANAGER, "critical", 8) },
+        NOT_ANSWERING,
+      ],
+      "a warning about the program came first": [
+        { lagging: given("StalewatchCacheLagging", "firing", "warning") },
+        "StalewatchCacheLagging",
+        "StalewatchControllerStopped",
+      ],
+    },
+  },
+  {
+    alert: "StalewatchWorkerHung",
+    series: { hung, depth: emptyQueue },
+    minutes: [15, 30, 40],
+    labels: { severity: "warning", ...RUNNER },
+    summary: "Controller runner of operator has a hung worker",
+    description:
+      "One reconcile has run for 20m 0s. Changes to its object have no effect, and the controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung",
+    silent: { "a reconcile has run for 900 s": { hung: { value: 900 } } },
+    firing: {
+      "a reconcile of client-go has run for 901 s": { hung: { value: 901, labels: { controller: "" } } },
+      "other alerts are pending or belong to the user": {
+        foreign: given("OfTheUser", "firing", "critical"),
+        answer: given(NOT_ANSWERING, "pending", "warning"),
+        server: given("StalewatchApiServerStale", "pending", "critical"),
+        reads: given("StalewatchStaleReads", "pending", "warning"),
+      },
+    },
+    others: {
+      ...withNoAnswer("StalewatchWorkerHung", 15),
+      "the API server is stale": [{ watchCache }, "StalewatchApiServerStale"],
+      "another controller of the program keeps failing": [
+        { errors: given("StalewatchReconcileErrors", "firing", "warning", "other") },
+        "StalewatchReconcileErrors",
+        "StalewatchWorkerHung",
+      ],
+      "the user has lowered the other alerts to info": [
+        Object.fromEntries(LOWERED.map((alert) => [alert, given(alert, "firing", "info")])),
+        ...LOWERED,
+        "StalewatchWorkerHung",
+      ],
     },
   },
   {
@@ -50,7 +142,25 @@ export const controllerCases: readonly RuleCase[] = [
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },
       "the queue drains after an hour": { depth: { until: 65 } },
-      "the queue belongs to no controller": { depth: { labels: { controller: "" } } },
+      "only another replica has ever finished work": {
+        own: finished({}, 0, 0),
+        leader: { ...finished({ instance: "b" }, 1, 0), from: 1, until: 2 },
+      },
+    },
+    firing: { "a queue of client-go has never had a worker": { ...CLIENT_GO, finished: finished({}, 0, 0) } },
+    // Each cause lasts for 80 minutes, and the queue is deep all the time.
+    others: {
+      ...withNoAnswer("StalewatchQueueNotDraining", 70),
+      "kube-controller-manager finishes no Job": [QUEUED_JOBS, "StalewatchControllerStopped"],
+      "every reconcile fails": [
+        { reconciles: { labels: { result: "error" }, healthy: 0 } },
+        "StalewatchReconcileErrors",
+      ],
+      "a worker hangs": [{ hung }, "StalewatchWorkerHung"],
+      "Cluster API skips nine reconciles of ten": [
+        { capiSkips, adds: series("workqueue_adds_total", QUEUE, 100, 100) },
+        "StalewatchStaleSkips",
+      ],
     },
   },
   {
@@ -58,6 +168,7 @@ export const controllerCases: readonly RuleCase[] = [
     series: {
       skips: series("stale_sync_skips_total", RUNNER, 50, 0),
       adds: series("workqueue_adds_total", QUEUE, 100, 100),
+      depth: emptyQueue,
     },
     minutes: [27, 45, 63],
     labels: { severity: "warning", ...RUNNER },
@@ -73,8 +184,25 @@ export const controllerCases: readonly RuleCase[] = [
     firing: {
       "21% are skipped": { skips: { value: 21 } },
       "11 of 15 are skipped": { skips: { value: 11 / 15 }, adds: { value: 1, healthy: 1 } },
+      "the HPA controller skips": {
+        skips: { value: 0 },
+        ...upstream("horizontalpodautoscaler", 50, "horizontal_pod_autoscaler"),
+      },
+      "Prometheus stores the reconciles, but not the queue": { adds: { metric: "controller_runtime_reconcile_total" } },
     },
     others: {
+      ...withNoAnswer("StalewatchStaleSkips", 27),
+      "the cache of the program lags": [
+        {
+          state: cacheState({ target: "operator" }),
+          lag: series(
+            "stalewatch_cache_lag_lower_bound_seconds",
+            { target: "operator", name: MANAGER, resource: "pods" },
+            90,
+          ),
+        },
+        "StalewatchCacheLagging",
+      ],
       "two of three upstream controllers skip reconciles": [
         { skips: { value: 0 }, ...upstream("job", 50), ...upstream("daemonset", 50), ...upstream("replicaset", 1) },
         "StalewatchStaleSkips",
@@ -83,10 +211,37 @@ export const controllerCases: readonly RuleCase[] = [
     },
   },
   {
+    alert: "StalewatchStaleReads",
+    series: {
+      waited: series(`${WAITS}_sum`, OPERATOR, 200, 0),
+      reads: series(`${WAITS}_count`, OPERATOR, 100, 100),
+      depth: emptyQueue,
+    },
+    minutes: [21, 40, 63],
+    labels: { severity: "warning", ...OPERATOR },
+    summary: "Reads of operator keep waiting for a stale cache",
+    description:
+      "A read waits 2s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
+    silent: {
+      "a read waits 250 ms": { waited: { value: 25 } },
+      "there are 10 reads": { reads: { value: 10 / 15, healthy: 0 } },
+      "reads wait for one minute": { waited: { value: 5_000, until: 6 } },
+    },
+    firing: {
+      "a read waits 260 ms": { waited: { value: 26 } },
+      "there are 11 reads": { reads: { value: 11 / 15, healthy: 0 } },
+      "reads time out, so that reconciles fail": {
+        errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0),
+      },
+    },
+    others: withNoAnswer("StalewatchStaleReads", 21),
+  },
+  {
     alert: "StalewatchReconcileErrors",
     series: {
       errors: series("stalewatch_reconciles_total", { ...RUNNER, result: "error" }, 30, 0),
       rest: series("stalewatch_reconciles_total", { ...RUNNER, result: "changed" }, 90, 90),
+      depth: emptyQueue,
     },
     minutes: [27, 45, 64],
     labels: { severity: "warning", ...RUNNER },
@@ -97,11 +252,23 @@ export const controllerCases: readonly RuleCase[] = [
       "10% fail": { errors: { value: 10 } },
       "5 of 20 fail": { errors: { value: 5 / 15 }, rest: { value: 1, healthy: 1 } },
       "the reconciles are skipped": { errors: { labels: { result: "skipped" } } },
+      "controller-runtime fails only with conflicts of updates": ofRuntime(30, 90, 30),
+      "every reconcile has a conflict of a patch": ofRuntime(30, 0, 30, { method: "PATCH" }),
+      "the only object has a conflict every 15 minutes": ofRuntime(1 / 15, 0, 1 / 15),
+      "one reconcile fails, and nothing else happens": {
+        ...ofRuntime(1, 0, 0),
+        errors: { ...ofRuntime(1, 0, 0)["errors"], until: 6 },
+      },
     },
     firing: {
       "11% fail": { errors: { value: 11 } },
       "6 of 21 fail": { errors: { value: 6 / 15 }, rest: { value: 1, healthy: 1 } },
       "the errors are terminal": { errors: { labels: { result: "terminal_error" } } },
+      "half of the errors of controller-runtime are conflicts": ofRuntime(30, 90, 15),
+      "the objects that it creates already exist": ofRuntime(30, 90, 30, { method: "POST" }),
+      "its updates are forbidden": ofRuntime(30, 90, 30, { code: "403" }),
+      "the only object fails every 17 minutes": ofRuntime(1 / 17, 0, 0),
     },
+    others: withNoAnswer("StalewatchReconcileErrors", 27),
   },
 ];

@@ -1,0 +1,60 @@
+import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+
+export const API_SERVER_STALE = "StalewatchApiServerStale";
+
+/** The name under which the sidecar reports the watch cache of the API server. */
+export const WATCH_CACHE = "watch-cache";
+
+/** The resource types in which the sidecar sees the API server lag. */
+export const LAGGING_API_SERVER: string = `stalewatch_cache_state{name="${WATCH_CACHE}", state="lagging"} == 1`;
+
+const STALE = "resource:apiserver_stale_cache:group";
+const READS = "apiserver_watch_cache_consistent_read_total";
+const CHECKS = "apiserver_storage_consistency_checks_total";
+const FAILED = `${CHECKS}{status="failure"}`;
+const LAG = `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="${WATCH_CACHE}"})`;
+
+function withProblem(problem: string, expr: string): string {
+  return `label_replace(${expr}, "problem", "${problem}", "", "")`;
+}
+
+/** One replica can be stale while the others answer most reads. */
+function readsOf(selector: string): string {
+  return `sum by (cluster, instance, resource) (increase(${selector}[2m]))`;
+}
+
+/** The watch cache of the API server, which feeds all other caches. */
+export const apiServerRules: RuleGroup = {
+  name: "stalewatch.apiserver",
+  records: {
+    // A consistent read falls back to etcd, or is rejected, after it has waited 3 s for the cache. The counter of failed checks appears
+    // with the value 1, which is no increase.
+    [STALE]: `group by (cluster, resource, problem) (
+  ${withProblem("lags", LAGGING_API_SERVER)}
+  or
+  ${withProblem("lags", `(${readsOf(`${READS}{fallback=~"true|skipped"}`)} > 5) / ${readsOf(READS)} > 0.5`)}
+  or
+  ${withProblem(
+    "differs from etcd",
+    `increase(${FAILED}[10m]) > 0
+  or
+  (${FAILED} unless last_over_time(${CHECKS}[1h] offset 10m)) and ignoring (status) ${CHECKS} offset 10m`,
+  )}
+)`,
+  },
+  alerts: [
+    {
+      name: API_SERVER_STALE,
+      severity: "critical",
+      expr: `group by (cluster) (${STALE})`,
+      // Fires before the alerts that it inhibits, and ends after them.
+      for: "2m",
+      keepFiringFor: "20m",
+      when: "the watch cache of the API server lags, or differs from etcd",
+      summary: `The API server has a stale cache of ${listOf(`group by (resource) (${STALE}{cluster=%q})`, "resource")}`,
+      description: `Its cache of ${listOf(`${STALE}{cluster=%q}`, "resource", "{{ $s.Labels.resource }} {{ $s.Labels.problem }}")}.{{ with ${lookUp(LAG)} }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help.`,
+      dashboard: "controllers",
+      page: "show=caches",
+    },
+  ],
+};
