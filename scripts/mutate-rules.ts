@@ -1,5 +1,5 @@
 // Breaks each number, comparison and matcher in the expression of every rule, and fails unless a case of test/monitor/mixin/cases/ detects it:
-// npm run rules:mutate [-- RULE]. Requires promtool. If a mutant survives, add a variant or simplify the rule.
+// npm run rules:mutate [-- PATTERN]. Requires promtool. If a mutant survives, add a variant or simplify the rule.
 import { parser } from "@prometheus-io/lezer-promql";
 import { isDeepStrictEqual } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
@@ -80,7 +80,7 @@ function survives(rule: PrometheusRule, expr: string): boolean {
   return detecting === undefined;
 }
 
-const selected = rules.filter((rule) => nameOf(rule).includes(process.argv[2] ?? ""));
+const selected = rules.filter((rule) => new RegExp(process.argv[2] ?? "").test(nameOf(rule)));
 if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
 const failing = cases.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
 if (failing)

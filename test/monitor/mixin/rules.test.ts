@@ -42,12 +42,15 @@ it("has a case for each alert", () => {
   expect(cases.map(({ alert }) => alert).toSorted()).toEqual(alerts.map(({ name }) => name).toSorted());
 });
 
-describe.skipIf(promtoolMissing)("all rules together", () => {
-  const scenarios = cases.flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)]);
+// Each minute costs time for every case, and few cases need more than 80.
+const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
+
+describe.skipIf(promtoolMissing).each([...byLength])("all rules together for %i minutes", (minutes, group) => {
+  const scenarios = group.flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)]);
   let fired: string[][];
 
   beforeAll(() => {
-    fired = alertsIn(scenarios, ruleFile(), Math.max(...cases.map(({ minutes }) => minutes[2])) + 5);
+    fired = alertsIn(scenarios, ruleFile(), minutes);
   }, 120_000);
 
   it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(

@@ -69,10 +69,12 @@ export const otherAlerts: string = anyOf("cluster, program", [
   ofController(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
 ]);
 
+function labelled(severity: Severity, expr: string): string {
+  return `label_replace(${expr}, "severity", "${severity}", "", "")`;
+}
+
 /** Returns the severities of the alerts that fire for each of these controllers, for its program or for the API server. */
 export function reportedAmong(controllers: string): string {
-  const labelled = (severity: Severity, expr: string): string =>
-    `label_replace(${expr}, "severity", "${severity}", "", "")`;
   return anyOf(CONTROLLER, [
     `${firing(CAUSES)} unless ALERTS{severity="info"}`,
     ...(["critical", "warning"] as const).map((severity) =>
@@ -100,7 +102,7 @@ unless on (${labels})
 
 /** Returns one series per program, with this severity. */
 export function withSeverity(severity: Severity, expr: string): string {
-  return `label_replace(min by (cluster, program) (${expr}), "severity", "${severity}", "", "")`;
+  return labelled(severity, `min by (cluster, program) (${expr})`);
 }
 
 /** Drops the programs that StalewatchControllerNotAnswering reports. Without a `severity`, the series of `expr` must have that label. */
