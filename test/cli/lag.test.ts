@@ -2,10 +2,11 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/status/index.ts";
+import type { TargetView } from "../../src/monitor/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/files/files.ts";
@@ -41,11 +42,13 @@ const nothing = { lagLowerBoundSeconds: null, lagUpperBoundSeconds: null, events
 const unknown = { ...nothing, state: "unknown", confirmedSecondsAgo: null } as const;
 const late = { state: "lagging", eventsBehind: 7, lagLowerBoundSeconds: 41.93, lagUpperBoundSeconds: 43.2 } as const;
 
-/** Serves this as the answer of a sidecar. */
-async function serve(answer: unknown): Promise<string> {
+const NOT_FOUND = { status: 404, body: { error: { code: "NOT_FOUND" } } };
+
+/** Serves this as the caches of a sidecar. By default it has no route for targets, like a controller that is built with the library. */
+async function serve(answer: unknown, targets: { status: number; body: unknown } = NOT_FOUND): Promise<string> {
   const server = createServer((request, response) => {
-    response.statusCode = request.url === "/api/v1/caches" ? 200 : 404;
-    response.end(JSON.stringify(answer));
+    const { status, body } = request.url === "/api/v1/caches" ? { status: 200, body: answer } : targets;
+    response.writeHead(status).end(JSON.stringify(body));
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -160,6 +163,59 @@ Job created -> started   jobs.batch   12      0-1s   2-4s   1m9s-1m14s
   });
 });
 
+async function withTarget(more: Partial<TargetView>, caches: readonly CacheView[], argv = ["--exit-code"]) {
+  const targets = [{ name: "orders", up: true, message: null, remedy: null, leader: null, caches: 0, ...more }];
+  const server = await serve({ at: AT, caches, delays: [] }, { status: 200, body: { targets } });
+  return run(["--sidecar", server, ...argv]);
+}
+
+describe("stalewatch lag --sidecar --exit-code", () => {
+  const own = cache({ target: "self" });
+  const MISSING = "Lag in seconds is missing";
+  const failed = { up: false, message: "timed out", remedy: "check it" };
+
+  it.each([
+    [1, failed, "warning: the sidecar cannot scrape target orders: timed out: check it\n"],
+    [1, { up: null }, "warning: target orders has not answered its first scrape yet\n"],
+    [0, { leader: false }, "note: target orders is a standby, which may start its caches only as the leader\n"],
+  ])("exits with %i for a target with %j, and does not blame missing versions", async (code, target, line) => {
+    const result = await withTarget(target, [own]);
+    expect(result).toMatchObject({ code, err: expect.stringContaining(line) });
+    expect(result.out + result.err).not.toContain("cacheversions.go");
+  });
+
+  it("points to the recipe if a target has no versions", async () => {
+    expect(await withTarget({}, [own])).toEqual({
+      code: 0,
+      out: expect.stringContaining(MISSING),
+      err: expect.stringMatching(/^warning: target orders has no lag in seconds: .*examples\/cacheversions\.go/),
+    });
+  });
+
+  it("lets a stale cache win over a failed scrape, and fails only with the flag", async () => {
+    expect(await withTarget(failed, [cache({})])).toMatchObject({ code: 1 });
+    expect(await withTarget(failed, [cache(late)])).toMatchObject({ code: 10 });
+    expect(await withTarget(failed, [cache({})], [])).toMatchObject({ code: 0 });
+  });
+
+  it("exits with 1 if the sidecar does not tell its targets", async () => {
+    const server = await serve({ at: AT, caches: [cache({})], delays: [] }, { status: 403, body: "denied" });
+    const err = expect.stringMatching(/^warning: cannot tell whether the sidecar scrapes its targets: .*403/);
+    expect(await run(["--sidecar", server, "--exit-code"])).toMatchObject({ code: 1, err });
+    expect(await run(["--sidecar", server])).toMatchObject({ code: 0, err });
+  });
+
+  it("counts a lagging API server as stale, but not as a controller with versions", async () => {
+    expect(await lag([own, cache({ ...late, target: "apiserver", name: "watch-cache" })], [], "--exit-code")).toEqual({
+      code: 10,
+      out: expect.stringContaining(MISSING),
+      err: expect.stringMatching(/^note: stalewatch controllers .*\n$/),
+    });
+    const informer = cache({ ...late, target: "apiserver", name: "kube-apiserver" });
+    expect(await lag([own, informer], [], "--exit-code")).toMatchObject({ code: 10, err: "" });
+  });
+});
+
 describe("stalewatch lag", () => {
   it("measures caches like a sidecar, and shows its progress on a terminal", async () => {
     await using cluster = await EmbeddedCluster.start({ http: true });
@@ -215,6 +271,50 @@ describe("stalewatch lag", () => {
         ),
       });
   });
+
+  it.each([
+    [true, "--probe-interval=5s"],
+    [false, "--probe-interval=0"],
+  ])("advises to measure longer only if that can give an upper bound: %s with %s", async (isAdvised, flag) => {
+    await using cluster = await EmbeddedCluster.start({ http: true });
+    const create = (name: string) => cluster.objects.create(resources.jobs, { metadata: { name, namespace: "shop" } });
+    const { resourceVersion } = create("a").metadata;
+    for (const name of ["b", "c"]) create(name);
+    const labels = 'name="orders",group="batch",version="v1",resource="jobs"';
+    await using idle = await MetricsServer.start(`informer_store_resource_version{${labels}} ${resourceVersion}\n`);
+    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const argv = [`--kubeconfig=${kubeconfig}`, `--target=orders=${idle.url.href}`, flag, "--output=json"];
+    await vi.waitFor(async () => {
+      const { out, err } = await run(argv, { interactive: true, until: / of 5 caches known/ });
+      const unbounded = { target: "orders", lagLowerBoundSeconds: 0, lagUpperBoundSeconds: null };
+      expect((JSON.parse(out) as CachesAnswer).caches).toContainEqual(expect.objectContaining(unbounded));
+      expect(err.includes("--for 90s")).toBe(isAdvised);
+    }, 30_000);
+  });
+
+  it.each(["--target=orders=", "--prometheus="])(
+    "exits with 1 if %sURL fails or hangs, with --exit-code",
+    async (flag) => {
+      await using cluster = await EmbeddedCluster.start({ http: true });
+      await using broken = await MetricsServer.start((_, response) => response.writeHead(500).end());
+      await using hung = await MetricsServer.start(() => undefined);
+      const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+      const measure = ({ url }: MetricsServer) =>
+        run([`--kubeconfig=${kubeconfig}`, flag + url.origin, "--exit-code"], {
+          interactive: true,
+          until: /: 4 of 4 caches known/,
+        });
+      await expect
+        .poll(() => measure(broken))
+        .toMatchObject({ code: 1, err: expect.stringMatching(/cannot scrape target .*500/) });
+      await expect
+        .poll(() => measure(hung))
+        .toMatchObject({
+          code: 1,
+          err: expect.stringContaining("has not answered its first scrape"),
+        });
+    },
+  );
 
   it("fails immediately if the API server is unreachable", async () => {
     const cluster = await EmbeddedCluster.start({ http: true });

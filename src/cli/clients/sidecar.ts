@@ -3,6 +3,9 @@ import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../
 import type { SidecarSettings } from "../flags/common.ts";
 import { addressOf, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
 
+/** The process has the API of Stalewatch, but not this route. */
+export class NotServedError extends StalewatchError {}
+
 /**
  * Queries the API of a running sidecar. `list` is a property that the answer must have; the command only prints the rest.
  * The address may have a path, as behind a proxy. Rejects with `USAGE`, `SIDECAR_UNREACHABLE` or `SIDECAR_RESPONSE`.
@@ -39,7 +42,7 @@ function statusError(url: URL, status: number, text: string): StalewatchError {
   if (status !== 404 || !text.includes('"NOT_FOUND"'))
     return invalidResponse(url, `status ${status}: ${oneLine(text.slice(0, 200))}`);
   const remedy = "use the address in --status-bind-address, or upgrade the sidecar";
-  return new StalewatchError("SIDECAR_RESPONSE", `${url.origin} does not serve ${url.pathname}`, remedy);
+  return new NotServedError("SIDECAR_RESPONSE", `${url.origin} does not serve ${url.pathname}`, remedy);
 }
 
 function invalidResponse(url: URL, why: string): StalewatchError {

@@ -1,4 +1,4 @@
-import { formatDuration, pause, resolveEnv, systemClock, version } from "../../runtime/base/index.ts";
+import { formatDuration, messageOf, pause, resolveEnv, systemClock, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
 import {
   type CachesAnswer,
@@ -7,6 +7,8 @@ import {
   lateRequeuesViews,
 } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
+import { WATCH_CACHE } from "../../monitor/lag/index.ts";
+import type { TargetsAnswer, TargetView } from "../../monitor/status/index.ts";
 import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
 import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../../monitor/parts/index.ts";
 import type { Command, Context } from "./definition.ts";
@@ -19,7 +21,7 @@ import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.
 import { renderLag } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { querySidecar } from "../clients/sidecar.ts";
+import { NotServedError, querySidecar } from "../clients/sidecar.ts";
 import { note, showProgress, type Terminal, warn } from "../terminal.ts";
 
 /** Flags that would have no effect with `--sidecar`. */
@@ -53,7 +55,7 @@ export const command: Command<LagSettings> = {
     ...outputFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced",
+      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target could not be scraped",
     ),
     ...sidecarFlags(Object.values(monitorFlags as FlagTable).map(nameOf)),
   },
@@ -65,24 +67,66 @@ export const command: Command<LagSettings> = {
   ],
   async run(settings, context) {
     const { terminal } = context;
-    const answer =
-      settings.sidecar === undefined
-        ? await measure(settings, context)
-        : await querySidecar<CachesAnswer>("caches", "caches", settings, context.signal);
-    await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag(answer));
+    const { answer, targets } = await (settings.sidecar === undefined ? measure : askSidecar)(settings, context);
+    for (const target of targets ?? []) describeTarget(target, settings, terminal);
+    await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag({ answer, targets }));
     if (lacksLag(answer))
       note(terminal, "stalewatch controllers shows which controllers have stopped answering, and needs no metrics");
-    return settings.exitCode && answer.caches.some(isStale) ? EXIT.found : EXIT.success;
+    if (!settings.exitCode) return EXIT.success;
+    if (answer.caches.some(isStale)) return EXIT.found;
+    return targets?.every(({ up }) => up) ? EXIT.success : EXIT.failure;
   },
 };
 
-/** No other controller has a lag in seconds. */
-function lacksLag({ caches }: CachesAnswer): boolean {
-  return caches.every(({ target, lagLowerBoundSeconds }) => target === "self" || lagLowerBoundSeconds === null);
+interface Measurement {
+  readonly answer: CachesAnswer;
+  /** Undefined if the sidecar did not tell them. */
+  readonly targets: readonly TargetView[] | undefined;
 }
 
-function explainMissingLag({ caches }: CachesAnswer): string {
-  if (caches.length === 0 || caches.some(({ target }) => target !== "self")) return "";
+async function askSidecar(settings: SidecarSettings, { terminal, signal }: Context): Promise<Measurement> {
+  const answer = await querySidecar<CachesAnswer>("caches", "caches", settings, signal);
+  try {
+    const { targets } = await querySidecar<TargetsAnswer>("targets", "targets", settings, signal);
+    return { answer, targets };
+  } catch (error) {
+    if (signal?.aborted) throw error;
+    // A controller that is built with the library has caches, but no targets.
+    if (error instanceof NotServedError) return { answer, targets: [] };
+    warn(terminal, `cannot tell whether the sidecar scrapes its targets: ${messageOf(error)}`);
+    return { answer, targets: undefined };
+  }
+}
+
+/** Explains a target without current caches. With `--sidecar`, the flags in a remedy are those of the sidecar. */
+function describeTarget(target: TargetView, { sidecar }: SidecarSettings, terminal: Terminal): void {
+  const { name, up, message, remedy, caches } = target;
+  const subject = sidecar === undefined ? "" : "the sidecar ";
+  if (up === null) warn(terminal, `target ${name} has not answered its first scrape yet`);
+  else if (!up)
+    warn(terminal, `${subject}cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
+  else if (lacksVersions(target)) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
+  else if (caches === 0) note(terminal, `target ${name} is a standby, which may start its caches only as the leader`);
+}
+
+function lacksVersions({ up, caches, leader }: TargetView): boolean {
+  return up === true && caches === 0 && leader !== false;
+}
+
+/** Neither a cache of Stalewatch nor the watch cache of the API server. */
+function isOfController({ target, name }: CacheView): boolean {
+  return target !== "self" && !(target === WATCH_CACHE.target && name === WATCH_CACHE.name);
+}
+
+/** No other controller has a lag in seconds. */
+function lacksLag({ caches }: CachesAnswer): boolean {
+  return caches.filter(isOfController).every(({ lagLowerBoundSeconds }) => lagLowerBoundSeconds === null);
+}
+
+/** Says nothing about versions if the targets may have them, but could not be scraped or are standbys. */
+function explainMissingLag({ answer: { caches }, targets }: Measurement): string {
+  if (caches.length === 0 || caches.some(isOfController)) return "";
+  if (targets?.length !== 0 && !targets?.some(lacksVersions)) return "";
   return `
 Lag in seconds is missing for other controllers: no --target or --prometheus provides their cache versions.
 ${WHO_EXPORTS_VERSIONS}.
@@ -100,7 +144,7 @@ const DELAY_HISTORY_MS = 3_600_000;
 /** An idle cache of a target is confirmed by its next bookmark, which arrives about once a minute. */
 const CONFIRMED_AFTER_MS = 90_000;
 
-async function measure(settings: MonitorSettings, { terminal, signal }: Context): Promise<CachesAnswer> {
+async function measure(settings: MonitorSettings, { terminal, signal }: Context): Promise<Measurement> {
   const env = resolveEnv();
   const stop = signal ?? stopOnSignals();
   await using cluster = await openCluster(settings, terminal);
@@ -120,25 +164,28 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     await wait(sources, settings.forMs, terminal, stop);
     for (const [type, problem] of monitor.part(WatchedResources).problems())
       warn(terminal, `cannot cache ${type}: ${problem}`);
-    for (const { name, up, message, remedy, caches } of monitor.part(TargetsPart).targets()) {
-      if (up && caches === 0) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
-      if (up === false) warn(terminal, `cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
-    }
     const caches = sources.caches();
-    if (settings.forMs < CONFIRMED_AFTER_MS && caches.some(isUnconfirmed)) {
-      warn(terminal, "some caches are idle: use --for 90s to get an upper bound of their lag");
+    if (wouldWaitingHelp(caches, settings)) {
+      warn(terminal, "some caches have no upper bound of their lag yet: if they are idle, --for 90s finds one");
     }
-    return {
+    const answer = {
       at: new Date(env.clock.now()).toISOString(),
       caches,
       delays: sources.delays(),
       lateRequeues: lateRequeuesViews(sources.controllers(), env.clock.monotonic()),
     };
+    return { answer, targets: monitor.part(TargetsPart).targets() };
   });
 }
 
-function isUnconfirmed({ target, state, lagLowerBoundSeconds, lagUpperBoundSeconds }: CacheView): boolean {
-  return target !== "self" && state === "unknown" && lagLowerBoundSeconds !== null && lagUpperBoundSeconds === null;
+/** Without probes there is never an upper bound, and a cache that is known to miss a change is not idle. */
+function wouldWaitingHelp(caches: readonly CacheView[], { forMs, probeIntervalMs }: MonitorSettings): boolean {
+  if (forMs >= CONFIRMED_AFTER_MS || probeIntervalMs === 0) return false;
+  return caches
+    .filter(isOfController)
+    .some(
+      (cache) => cache.state === "unknown" && cache.lagLowerBoundSeconds === 0 && cache.lagUpperBoundSeconds === null,
+    );
 }
 
 const PROGRESS_INTERVAL_MS = 500;

@@ -16,7 +16,14 @@ import {
   ruleToAdd,
 } from "../../runtime/kube/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
-import { currentTargets, parseTargetMetrics, scrapeTarget, splitRemedy, type Target } from "../targets/index.ts";
+import {
+  currentTargets,
+  parseTargetMetrics,
+  scrapeTarget,
+  splitRemedy,
+  type Target,
+  WHO_EXPORTS_VERSIONS,
+} from "../targets/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { examineServiceMonitors } from "../sidecar/index.ts";
@@ -294,9 +301,20 @@ async function examineTarget(target: Target, { clock, signal }: DoctorOptions): 
     if (scrape.timeProblem !== undefined) {
       return { check, ok: false, message: `the lag of ${name} is unknown`, remedy: scrape.timeProblem };
     }
+    if (caches.length === 0 && isLeader === false) {
+      return {
+        check,
+        ok: true,
+        message: `skipped ${name}: it is a standby, which may start its caches only as the leader`,
+      };
+    }
     if (caches.length === 0) {
-      const remedy = "use kube-controller-manager 1.36 or later, or name the controller's informers (docs/targets.md)";
-      return { check, ok: false, message: `${name} does not export the versions of its caches`, remedy };
+      return {
+        check,
+        ok: false,
+        message: `${name} does not export the versions of its caches`,
+        remedy: WHO_EXPORTS_VERSIONS,
+      };
     }
     const standby = isLeader === false ? ["it is a standby, so its caches are not evaluated"] : [];
     const found = [`${name} exports the versions of ${pluralize(caches.length, "cache")}`, ...standby, ...notes];

@@ -63,6 +63,7 @@ class ScrapeLoop {
     const { intervalMs, env } = this.#options;
     const { clock } = env;
     let targets: readonly Target[] = [];
+    this.#watchOf(this.#configured); // so that a group is listed as not scraped while its first discovery runs
     while (!signal.aborted) {
       const startedAt = clock.monotonic();
       targets = await currentTargets(this.#configured, clock, signal, targets);
@@ -75,7 +76,7 @@ class ScrapeLoop {
     if ("source" in this.#configured) await this.#configured.source.close();
   }
 
-  #watchOf(target: Target): TargetWatch {
+  #watchOf(target: Omit<Target, "source">): TargetWatch {
     return getOrCreate(this.#watches, target.name, () => new TargetWatch({ ...this.#options, target }));
   }
 

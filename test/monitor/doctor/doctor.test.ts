@@ -270,10 +270,12 @@ describe("stalewatch doctor", () => {
     const follower = new FakeTarget(systemClock);
     follower.store({ resource: "pods", value: 5 });
     follower.more = 'leader_election_master_status{name="kube-controller-manager"} 0\n';
+    const waiting = new FakeTarget(systemClock);
+    waiting.more = follower.more;
     const old = new FakeTarget(systemClock);
     const locked = new FakeTarget(systemClock);
     locked.failure = new ScrapeError("unauthorized", "https://locked.test answers 401", "give a token");
-    const targets = [kcm.as("kcm"), follower.as("standby"), old.as("old"), locked.as("locked")];
+    const targets = [kcm.as("kcm"), follower.as("standby"), waiting.as("waiting"), old.as("old"), locked.as("locked")];
     const found = (await diagnoses({ targets })).filter(({ check }) => check === "target");
     expect(found).toEqual([
       { check: "target", ok: true, message: "kcm exports the versions of 1 cache" },
@@ -284,9 +286,14 @@ describe("stalewatch doctor", () => {
       },
       {
         check: "target",
+        ok: true,
+        message: "skipped waiting: it is a standby, which may start its caches only as the leader",
+      },
+      {
+        check: "target",
         ok: false,
         message: "old does not export the versions of its caches",
-        remedy: expect.stringContaining("1.36 or later") as string,
+        remedy: expect.stringMatching(/since 1\.36.*examples\/cacheversions\.go/) as string,
       },
       { check: "target", ok: false, message: "locked: https://locked.test answers 401", remedy: "give a token" },
     ]);
