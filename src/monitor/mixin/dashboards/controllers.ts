@@ -5,6 +5,7 @@ import {
   controllerVariables,
   type DashboardSpec,
   durations,
+  ofEachQueue,
   problems,
   PROCESS,
   quantileOf,
@@ -174,7 +175,7 @@ export const controllersDashboard: DashboardSpec = {
         unit: "s",
         queries: [
           {
-            expr: `max by (cluster, ${BY}) (workqueue_longest_running_processor_seconds{${CONTROLLER}, controller!=""})`,
+            expr: `max by (cluster, ${BY}) (${ofEachQueue("workqueue_longest_running_processor_seconds")})`,
           },
         ],
       },

@@ -49,7 +49,7 @@ export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
 
 export const controllerVariables: readonly Variable[] = [
   { name: "job", title: "Scrape job", series: `workqueue_adds_total{${CLUSTER}}`, label: "job" },
-  { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "controller" },
+  { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "name" },
 ];
 
 /** The increase of counters per second. */
@@ -95,11 +95,17 @@ export const silentClusters: PanelSpec = {
   ),
 };
 
+/** Selects a gauge of work queues. Those of client-go have only a name, and are so many that idle ones are left out. */
+export function ofEachQueue(gauge: string): string {
+  const named = `${gauge}{${PROCESS}, name=~"$controller", controller=""} > 0`;
+  return `${gauge}{${CONTROLLER}, controller!=""} or label_replace(${named}, "controller", "$1", "name", "(.+)")`;
+}
+
 export const queuedObjects: PanelSpec = {
   type: "graph",
   title: "Queued objects",
   description:
     "Changes have priority 0, the first list and resyncs have -100. A queue that never returns to 0 does not drain.",
   unit: "short",
-  queries: [{ expr: `sum by (cluster, job, controller, priority) (workqueue_depth{${CONTROLLER}, controller!=""})` }],
+  queries: [{ expr: `sum by (cluster, job, controller, priority) (${ofEachQueue("workqueue_depth")})` }],
 };

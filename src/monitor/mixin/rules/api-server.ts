@@ -1,18 +1,16 @@
+import { WATCH_CACHE } from "../../lag/index.ts";
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";
 
-/** The name under which the sidecar reports the watch cache of the API server. */
-export const WATCH_CACHE = "watch-cache";
-
 /** The resource types in which the sidecar sees the API server lag. */
-export const LAGGING_API_SERVER: string = `stalewatch_cache_state{name="${WATCH_CACHE}", state="lagging"} == 1`;
+export const LAGGING_API_SERVER: string = `stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"} == 1`;
 
 const STALE = "resource:apiserver_stale_cache:group";
 const READS = "apiserver_watch_cache_consistent_read_total";
 const CHECKS = "apiserver_storage_consistency_checks_total";
 const FAILED = `${CHECKS}{status="failure"}`;
-const LAG = `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="${WATCH_CACHE}"})`;
+const LAG = `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="${WATCH_CACHE.name}"})`;
 
 function withProblem(problem: string, expr: string): string {
   return `label_replace(${expr}, "problem", "${problem}", "", "")`;

@@ -1,4 +1,5 @@
-import { LAGGING_API_SERVER, WATCH_CACHE } from "./api-server.ts";
+import { WATCH_CACHE } from "../../lag/index.ts";
+import { LAGGING_API_SERVER } from "./api-server.ts";
 import { listOf, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";
 
@@ -25,7 +26,7 @@ export const cacheRules: RuleGroup = {
         "StalewatchCacheLagging",
         "warning",
         `max by (cluster, target) (
-  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{name!="${WATCH_CACHE}", state="lagging"} == 1
+  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"} == 1
 )`,
       ),
       // Longer than a dead watch needs to raise StalewatchCacheStalled.
