@@ -5,7 +5,9 @@ import { describeReal, eventually } from "../harness/index.ts";
 import { widget, WIDGETS } from "./programs.ts";
 import { Stage, type StageOptions, toolsOf, WAIT } from "./stage.ts";
 
-const TEST_MS = 1_200_000;
+const TEST_MS = 2_400_000;
+/** The shipped rules keep an alert firing for a while, and Alertmanager sends a resolve with the next `group_interval`. */
+const NOTIFICATION_MS = 1_500_000;
 
 interface Fault {
   /** The objects that wait changed between these times. */
@@ -53,7 +55,7 @@ function defineTests(options: StageOptions): void {
     await eventually(
       `all alerts are ${status}`,
       () => alertsOf(notifications, status, fault).length >= expected.length,
-      WAIT,
+      { ...WAIT, timeoutMs: options.realTime ? NOTIFICATION_MS : WAIT.timeoutMs },
     );
     console.log(`all alerts are ${status} after ${Math.round((Date.now() - fault.from) / 1_000)} s`);
     for (const alerts of [status, "firing"].map((one) => alertsOf(notifications, one, fault))) {
