@@ -156,20 +156,24 @@ export function proofTable(runs: readonly Run[]): string {
     states(ofOthers),
     String(skips),
   ]);
-  return [HEAD, HEAD.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
+  return markdownTable(HEAD, rows);
 }
 
-function contained(evaluated: readonly CheckedReading[]): string {
+export function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
+}
+
+export function contained(evaluated: readonly CheckedReading[]): string {
   const { length } = evaluated.filter((it) => it.contained);
   return length === evaluated.length ? "all" : `${length} of ${evaluated.length}`;
 }
 
-function states(evaluated: readonly CheckedReading[]): string {
+export function states(evaluated: readonly CheckedReading[]): string {
   const counts = Map.groupBy(evaluated, ({ reading }) => reading.state);
   return [...counts].map(([state, { length }]) => (counts.size === 1 ? state : `${length} ${state}`)).join(", ");
 }
 
-function most(evaluated: readonly CheckedReading[], of: (evaluated: CheckedReading) => number): string {
+export function most(evaluated: readonly CheckedReading[], of: (evaluated: CheckedReading) => number): string {
   return seconds(Math.max(...evaluated.map(of)));
 }
 

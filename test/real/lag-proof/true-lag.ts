@@ -23,6 +23,11 @@ export async function watchableTypes({ raw }: ClusterAccess): Promise<ResourceTy
   return kinds.flat();
 }
 
+interface RecordedType extends ResourceType {
+  /** Such as `{ labelSelector: "tier=gold" }`. Defaults to all objects. */
+  readonly selectors?: Readonly<Record<string, string>>;
+}
+
 /** Records the resourceVersion of every event, from watches without a delay. */
 export class EventRecord implements AsyncDisposable {
   readonly #versions = new Map<string, number[]>();
@@ -30,7 +35,7 @@ export class EventRecord implements AsyncDisposable {
   readonly #stopping = new AbortController();
   #running: Promise<void>[] = [];
 
-  static async start(access: ClusterAccess, kinds: readonly ResourceType[]): Promise<EventRecord> {
+  static async start(access: ClusterAccess, kinds: readonly RecordedType[]): Promise<EventRecord> {
     const record = new EventRecord();
     const { authority, admin } = access;
     for (const kind of kinds) {
@@ -73,11 +78,17 @@ export class EventRecord implements AsyncDisposable {
     await this.stop();
   }
 
-  async #follow(client: RawClient, kind: ResourceType, from: string): Promise<void> {
+  async #follow(client: RawClient, kind: RecordedType, from: string): Promise<void> {
     const versions: number[] = [];
     this.#versions.set(key(kind), versions);
     const { signal } = this.#stopping;
-    const url = `${path(kind)}/${kind.resource}?watch=true&timeoutSeconds=7200&resourceVersion=${from}`;
+    const query = new URLSearchParams({
+      watch: "true",
+      timeoutSeconds: "7200",
+      resourceVersion: from,
+      ...kind.selectors,
+    });
+    const url = `${path(kind)}/${kind.resource}?${query.toString()}`;
     try {
       for await (const { object } of client.lines(url, signal)) versions.push(Number(object.metadata.resourceVersion));
     } catch (thrown) {
@@ -107,8 +118,12 @@ interface Beat {
   readonly answeredAt: number;
 }
 
-const PATH = "/api/v1/namespaces/default/configmaps";
-const PAUSE_MS = 20;
+interface BeatOptions {
+  /** Type of the object that is updated. */
+  readonly resource: "configmaps" | "serviceaccounts";
+  /** Between two writes. The commit times are about this precise. */
+  readonly pauseMs: number;
+}
 
 /**
  * Determines when each resourceVersion was committed, for all resource types. Updates one object repeatedly and records the time before and
@@ -125,10 +140,14 @@ export class CommitTimes implements AsyncDisposable {
   }
 
   /** Resolves after the first write. */
-  static async start(access: ClusterAccess): Promise<CommitTimes> {
+  static async start(
+    access: ClusterAccess,
+    { resource, pauseMs }: BeatOptions = { resource: "configmaps", pauseMs: 20 },
+  ): Promise<CommitTimes> {
     const times = new CommitTimes(access);
-    await times.#write(() => access.raw.post(PATH, { metadata: { name: "beat" } }));
-    times.#running = times.#run();
+    const collection = `/api/v1/namespaces/default/${resource}`;
+    await times.#write(() => access.raw.post(collection, { metadata: { name: "beat" } }));
+    times.#running = times.#run(`${collection}/beat`, pauseMs);
     return times;
   }
 
@@ -154,11 +173,11 @@ export class CommitTimes implements AsyncDisposable {
     await this.stop();
   }
 
-  async #run(): Promise<void> {
+  async #run(object: string, pauseMs: number): Promise<void> {
     const { raw } = this.#access;
     for (let count = 0; !this.#stopping.signal.aborted; count += 1) {
-      await this.#write(() => raw.patch(`${PATH}/beat`, { data: { count: String(count) } }));
-      await pause(PAUSE_MS);
+      await this.#write(() => raw.patch(object, { metadata: { annotations: { count: String(count) } } }));
+      await pause(pauseMs);
     }
   }
 
