@@ -198,9 +198,9 @@ describe("stalewatch lag --sidecar --exit-code", () => {
     expect(await withTarget(failed, [cache({})], [])).toMatchObject({ code: 0 });
   });
 
-  it("exits with 1 if the sidecar does not tell its targets", async () => {
+  it("exits with 1 if the sidecar does not list its targets", async () => {
     const server = await serve({ at: AT, caches: [cache({})], delays: [] }, { status: 403, body: "denied" });
-    const err = expect.stringMatching(/^warning: cannot tell whether the sidecar scrapes its targets: .*403/);
+    const err = expect.stringMatching(/^warning: cannot list the targets of the sidecar: .*403/);
     expect(await run(["--sidecar", server, "--exit-code"])).toMatchObject({ code: 1, err });
     expect(await run(["--sidecar", server])).toMatchObject({ code: 0, err });
   });

@@ -80,7 +80,7 @@ export const command: Command<LagSettings> = {
 
 interface Measurement {
   readonly answer: CachesAnswer;
-  /** Undefined if the sidecar did not tell them. */
+  /** Undefined if the sidecar did not list them. */
   readonly targets: readonly TargetView[] | undefined;
 }
 
@@ -93,7 +93,7 @@ async function askSidecar(settings: SidecarSettings, { terminal, signal }: Conte
     if (signal?.aborted) throw error;
     // A controller that is built with the library has caches, but no targets.
     if (error instanceof NotServedError) return { answer, targets: [] };
-    warn(terminal, `cannot tell whether the sidecar scrapes its targets: ${messageOf(error)}`);
+    warn(terminal, `cannot list the targets of the sidecar: ${messageOf(error)}`);
     return { answer, targets: undefined };
   }
 }
