@@ -68,7 +68,7 @@ function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boole
 }
 
 /** The case that has detected the last mutant comes first, because it often detects the next one too. */
-let ordered = cases;
+let ordered: readonly RuleCase[] = cases;
 
 function survives(rule: PrometheusRule, expr: string): boolean {
   const own = ordered.filter(({ alert }) => alert === rule.alert);

@@ -121,6 +121,8 @@ describeReal(
         const classic =
           "sum without (priority) (workqueue_depth) > 0 unless rate(workqueue_work_duration_seconds_count[30s]) > 0";
         expect(await prometheus.query(classic)).toHaveLength(2);
+        const finished = await prometheus.query("queue:workqueue_finished:total > 0");
+        expect(finished.map(({ metric }) => metric["job"])).toEqual(["busy"]);
         const quantiles = panelQueries.filter((query) => /(queue_duration|reconcile_time)_seconds_bucket/.test(query));
         expect(quantiles).toHaveLength(4);
         for (const query of quantiles) expect(await resultsOf(prometheus, query), query).not.toEqual([]);

@@ -26,7 +26,7 @@ export const apiServerRules: RuleGroup = {
   name: "stalewatch.apiserver",
   records: {
     // A consistent read falls back to etcd, or is rejected, after it has waited 3 s for the cache. The counter of failed checks appears
-    // with the value 1, which is no increase.
+    // with the value 1, which is not an increase.
     [STALE]: `group by (cluster, resource, problem) (
   ${withProblem("lags", LAGGING_API_SERVER)}
   or

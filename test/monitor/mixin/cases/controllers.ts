@@ -90,6 +90,10 @@ export const controllerCases: readonly RuleCase[] = [
         { ...QUEUED_JOBS, finding: noAnswer(MANAGER, "critical", 8) },
         NOT_ANSWERING,
       ],
+      "its program does not answer, and an alert of the user fires": [
+        { foreign: given("OfTheUser", "firing", "critical"), finding: noAnswer("operator", "critical", 8) },
+        NOT_ANSWERING,
+      ],
       "a warning about the program came first": [
         { lagging: given("StalewatchCacheLagging", "firing", "warning") },
         "StalewatchCacheLagging",
@@ -151,6 +155,12 @@ export const controllerCases: readonly RuleCase[] = [
     // Each cause lasts for 80 minutes, and the queue is deep all the time.
     others: {
       ...withNoAnswer("StalewatchQueueNotDraining", 70),
+      "it fires already, so that a critical alert does not hold it back": [
+        { own: given("StalewatchQueueNotDraining", "firing", "warning"), finding: noAnswer("operator", "critical", 8) },
+        NOT_ANSWERING,
+        "StalewatchQueueNotDraining",
+        "StalewatchQueueNotDraining",
+      ],
       "kube-controller-manager finishes no Job": [QUEUED_JOBS, "StalewatchControllerStopped"],
       "every reconcile fails": [
         { reconciles: { labels: { result: "error" }, healthy: 0 } },

@@ -20,13 +20,17 @@ export function noAnswer(program: string, severity: string, from: number): Serie
 
 /** Both orders of a warning about the controller and StalewatchControllerNotAnswering. Alerts that do not count are there too. */
 export function withNoAnswer(alert: string, fires: number): NonNullable<RuleCase["others"]> {
-  const from = (minute: number): Changes => ({
+  const from = (minute: number, program: string = "operator"): Changes => ({
     foreign: given("OfTheUser", "firing", "warning"),
     pending: given(alert, "pending", "warning"),
-    finding: noAnswer("operator", "warning", minute),
+    finding: noAnswer(program, "warning", minute),
   });
   return {
     "its program has stopped answering before": [from(8), NOT_ANSWERING],
     "its program stops answering later": [from(fires + 1), alert],
+    // The metric of the reads names no controller.
+    ...(alert !== "StalewatchStaleReads" && {
+      "a program with the name of the controller stops answering later": [from(fires + 1, "runner"), alert],
+    }),
   };
 }
