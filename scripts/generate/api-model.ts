@@ -8,6 +8,7 @@ const root = join(import.meta.dirname, "../..");
 /** The entry points of the package, with their declaration files. */
 const entries = {
   stalewatch: "index.d.ts",
+  "stalewatch/client-node": "client-node.d.ts",
   "stalewatch/patterns": "patterns.d.ts",
   "stalewatch/testing": "testing/index.d.ts",
 } as const;

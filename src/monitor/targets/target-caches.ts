@@ -13,7 +13,7 @@ import {
   retractLag,
   unsyncedStatus,
 } from "../lag/index.ts";
-import { knownScope } from "./known-caches.ts";
+import { knownScope, requestsBookmarks } from "./known-caches.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import type { ResourceTypes } from "./resource-types.ts";
 import type { ExportedCache } from "./scraped-metrics.ts";
@@ -157,7 +157,7 @@ export class TargetCaches {
     const lag = new CacheLag({
       head,
       scope: scope ?? (known ? "all" : "unknown"),
-      bookmarks: this.#bookmarks,
+      ...(requestsBookmarks(name) && { bookmarks: this.#bookmarks }),
       isTruncated: true,
       lagBudgetMs,
       noticeDelayMs: intervalMs,

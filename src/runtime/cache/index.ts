@@ -5,6 +5,7 @@ export { defineIndex, type Index } from "./indexes.ts";
 export { InformerSet, type InformerSetOptions } from "./informer-set.ts";
 export { Informer, type InformerOptions } from "./informer.ts";
 export {
+  CLIENT_NODE_PREFIX,
   cacheMetrics,
   type FailureReason,
   handlerErrors,

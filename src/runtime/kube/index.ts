@@ -20,7 +20,7 @@ export {
   isVersionTooLarge,
 } from "./errors.ts";
 export { withFallbacks } from "./fallback.ts";
-export { invalidObjectsTotal, kubeMetrics } from "./metrics.ts";
+export { invalidObjectsTotal, kubeMetrics, requestDurationSeconds, requestsTotal } from "./metrics.ts";
 export {
   compareVersions,
   type Condition,

@@ -56,8 +56,7 @@ const writers: Readonly<Record<Format, Registry>> = {
 /** The text of a family. OpenMetrics names a counter without `_total`. */
 export async function familyText(family: FamilyValues, format: Format): Promise<string> {
   const name = format === "openmetrics" && family.type === "counter" ? counterName(family.name) : family.name;
-  const values = family.type === "histogram" ? family.values.map(withGoBound) : family.values;
-  const metric = { get: async (): Promise<FamilyValues> => ({ ...family, name, values }) };
+  const metric = { get: async (): Promise<FamilyValues> => ({ ...withGoBounds(family), name }) };
   return `${await writers[format].getMetricsAsString(metric as Metric)}\n`;
 }
 
@@ -67,6 +66,10 @@ export function counterName(name: string): string {
 }
 
 /** Writes `le` as Go clients do, as the last label. */
+export function withGoBounds(family: FamilyValues): FamilyValues {
+  return family.type === "histogram" ? { ...family, values: family.values.map(withGoBound) } : family;
+}
+
 function withGoBound(sample: SampleValue): SampleValue {
   const { le, ...labels } = sample.labels;
   if (le === undefined) return sample;

@@ -1,5 +1,6 @@
 // telemetry/: the metric catalog, and adapters for Prometheus, OpenTelemetry and logs.
 // Start with catalog.ts.
+export { ApplicationMeter, type ApplicationRegistry } from "./application-meter.ts";
 export type { AttachedRegistry } from "./attached-registries.ts";
 export { libraryMetrics } from "./catalog.ts";
 export { createLog, type LogFormat, type LogLevel } from "./log.ts";

@@ -4,7 +4,7 @@ import { AttachedRegistries, type AttachedRegistry } from "./attached-registries
 import { buildInfo } from "./catalog.ts";
 import { contentTypes, counterName, familyText, type Format, negotiateFormat } from "./format.ts";
 import { corrected, processRegistry } from "./process-metrics.ts";
-import { RegistryMeter } from "./registry-meter.ts";
+import { DEFAULT_MAX_SERIES, RegistryMeter } from "./registry-meter.ts";
 
 export interface PrometheusMeterOptions {
   /** Families to export before anything is recorded. */
@@ -24,8 +24,6 @@ export interface Scrape {
   readonly contentType: string;
   readonly body: Buffer;
 }
-
-const DEFAULT_MAX_SERIES = 5_000;
 
 /** A meter with a registry of its own, which answers scrapes with its metrics, those of the process and attached registries. */
 export class PrometheusMeter extends RegistryMeter {

@@ -17,6 +17,8 @@ import { familyText, type FamilyValues, type Format, type SampleValue } from "./
 import { SeriesTable } from "./series-table.ts";
 import type { Exemplar, LabelSet, Slot } from "./series.ts";
 
+export const DEFAULT_MAX_SERIES = 5_000;
+
 interface RegistryMeterOptions {
   readonly clock: Clock;
   readonly log: Log;
@@ -72,9 +74,25 @@ export class RegistryMeter implements Meter {
     return () => void this.#collectors.delete(own);
   }
 
-  /** Updates the gauges that are computed on demand, and returns the text of each family by its name. The bytes are shared. */
-  protected async collect(format: Format): Promise<ReadonlyMap<string, readonly Buffer[]>> {
+  /** Called for each new family. */
+  protected added(_definition: MetricDefinition): void {}
+
+  /** Updates the gauges that are computed on demand. */
+  protected update(): void {
     for (const update of this.#collectors) this.#attempt("collect", update);
+  }
+
+  /** Returns undefined for a family with per-object series. */
+  protected async valuesOf(name: string): Promise<FamilyValues | undefined> {
+    const family: FamilyValues | undefined = await this.#registry.getSingleMetric(name)?.get();
+    const withExemplar = (sample: SampleValue): SampleValue =>
+      sample.exemplar ? { ...sample, exemplar: this.#exemplars.get(sample.exemplar.labelSet) } : sample;
+    return family && { ...family, values: family.values.map(withExemplar) };
+  }
+
+  /** Calls `update`, and returns the text of each family by its name. The bytes are shared. */
+  protected async collect(format: Format): Promise<ReadonlyMap<string, readonly Buffer[]>> {
+    this.update();
     const rendered = new Map<string, readonly Buffer[]>();
     for (const [name, texts] of this.#texts) rendered.set(name, [await (texts[format] ??= this.#render(name, format))]);
     for (const table of this.#tables) rendered.set(table.header.name, await table.render(format));
@@ -82,10 +100,8 @@ export class RegistryMeter implements Meter {
   }
 
   async #render(name: string, format: Format): Promise<Buffer> {
-    const family: FamilyValues | undefined = await this.#registry.getSingleMetric(name)?.get();
-    const withExemplar = (sample: SampleValue): SampleValue =>
-      sample.exemplar ? { ...sample, exemplar: this.#exemplars.get(sample.exemplar.labelSet) } : sample;
-    return Buffer.from(family ? await familyText({ ...family, values: family.values.map(withExemplar) }, format) : "");
+    const family = await this.valuesOf(name);
+    return Buffer.from(family ? await familyText(family, format) : "");
   }
 
   /** Throws `METRIC_CONFLICT` if the name is used with another type. */
@@ -111,6 +127,7 @@ export class RegistryMeter implements Meter {
     });
     if (type === "counter") family.fill();
     this.#families.set(definition.name, family);
+    this.added(definition);
     return family;
   }
 

@@ -53,8 +53,8 @@ function staleAmong(states: readonly string[]): readonly string[] {
 }
 
 /** Starts a sidecar that sees the cache of pods move once, to the version that `change` returns. */
-async function afterMove(change: () => string) {
-  const pods = target.store({ name: "orders", resource: "pods", value: addPod() });
+async function afterMove(change: () => string, name = "orders") {
+  const pods = target.store({ name, resource: "pods", value: addPod() });
   const sidecar = await startSidecar(cluster, { targets: [target.as("orders")] });
   await cluster.settle({ advance: 20_000 });
   pods.value = change();
@@ -80,6 +80,11 @@ describe("a cache of unknown scope", () => {
     await using run = await afterMove(addPod);
     expect(staleAmong(await statesDuring(run.sidecar, 150, () => addPod()))).toEqual([]);
     expect((await podsOf(run.sidecar, "orders"))?.message).toMatch(/its watch is dead or selectors exclude them/);
+  });
+
+  it("of client-node is unknown instead, because a relist has moved it", async () => {
+    await using run = await afterMove(changeOtherType, "client-node-orders");
+    expect(staleAmong(await statesDuring(run.sidecar, 150, () => addPod()))).toEqual([]);
   });
 
   it("is stalled too if another cache of its process has followed a bookmark", async () => {

@@ -23,10 +23,10 @@ export interface StageOptions {
   readonly realTime: boolean;
 }
 
-export const WAIT = { timeoutMs: 420_000, everyMs: 1_000 };
+export const WAIT = { timeoutMs: 420_000, everyMs: 1_000 } as const;
 
 /** The objects that `ask` creates and changes. Silence is critical only if several wait. */
-export const ASKED = ["first", "second"];
+const ASKED = ["first", "second"];
 
 export function toolsOf({ programs }: StageOptions): Tool[] {
   return [...clusterTools, "prometheus", "prometheus-alertmanager", ...programs.flatMap(({ tools }) => tools)];

@@ -36,9 +36,13 @@ export class ReconcileCalls {
     this.#hasEnded = true;
   }
 
+  get isRunning(): boolean {
+    return !this.#hasEnded && !this.signal.aborted;
+  }
+
   /** Throws `RECONCILE_ENDED`. */
   requireRunning(): void {
-    if (!this.#hasEnded && !this.signal.aborted) return;
+    if (this.isRunning) return;
     const why = this.#hasEnded ? "the reconcile function has returned" : "the signal has aborted";
     throw new StalewatchError(
       "RECONCILE_ENDED",

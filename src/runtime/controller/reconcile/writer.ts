@@ -38,6 +38,13 @@ export interface RecordingWriterOptions<T extends KubeObject> {
   readonly writeSpans: WriteSpans | undefined;
 }
 
+/** A write that another client than the library's sends. */
+export interface ForeignWrite {
+  readonly verb: "create" | "update" | "patch" | "delete" | "deletecollection";
+  readonly resource: Resource;
+  readonly ref: Partial<ObjectRef>;
+}
+
 /** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
 export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
   readonly #options: RecordingWriterOptions<T>;
@@ -51,6 +58,36 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   get changed(): boolean {
     return this.#changed;
+  }
+
+  /** False once a write would reject with `RECONCILE_ENDED`. */
+  get isRunning(): boolean {
+    return this.#options.calls.isRunning;
+  }
+
+  /**
+   * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
+   * failure status. Calls `onDoubt` if only a consistent read can tell what has changed.
+   */
+  async record(
+    { verb, resource, ref }: ForeignWrite,
+    onDoubt: () => void,
+    send: () => Promise<KubeObject | undefined>,
+  ): Promise<void> {
+    const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
+    // No cache shows an object whose UID is unknown, so there is no deletion to wait for.
+    const deleted = uid === undefined ? undefined : this.#expectDelete(resource, ref as ObjectRef, uid);
+    try {
+      await this.#write(verb, resource, ref, {} as WriteOptions, ({ beforeSend }) => (beforeSend?.(), send()));
+    } catch (error) {
+      if (isNotFound(error)) deleted?.();
+      if (!isRejection(error) || verb === "deletecollection") onDoubt();
+      throw error;
+    }
+    deleted?.();
+    if (verb !== "deletecollection") return;
+    onDoubt();
+    this.#lostResponse(resource);
   }
 
   async create<O extends KubeObject>(
@@ -180,9 +217,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   /** Returns a function that records the delete. Looks up the UID first: the delete event often arrives before the response. */
   #expectDelete(resource: Resource, ref: ObjectRef, knownUid?: string): () => void {
-    const { caches, gate, object } = this.#options;
-    const uid = knownUid ?? (this.#written.get(writtenKey(resource, ref)) ?? caches.metadataOf(resource, ref))?.uid;
+    const { gate, object } = this.#options;
+    const uid = knownUid ?? this.#uidOf(resource, ref);
     return () => gate.deleted(object, resource, ref, uid);
+  }
+
+  #uidOf(resource: Resource, ref: ObjectRef): string | undefined {
+    return (this.#written.get(writtenKey(resource, ref)) ?? this.#options.caches.metadataOf(resource, ref))?.uid;
   }
 
   async #write<A extends KubeObject | undefined, W extends WriteOptions>(

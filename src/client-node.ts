@@ -1,0 +1,11 @@
+// stalewatch/client-node: for controllers that keep their informers and API clients of @kubernetes/client-node. Start with InformerController.
+export {
+  type ClientNodeInformer,
+  InformerController,
+  type InformerControllerOptions,
+  type InformerReconcileContext,
+  type InformerSource,
+  type ListedObject,
+  recordWrites,
+} from "./runtime/client-node/index.ts";
+export type { ApplicationRegistry } from "./runtime/telemetry/index.ts";

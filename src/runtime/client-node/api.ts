@@ -1,0 +1,32 @@
+import type { Scope } from "../kube/index.ts";
+
+/** An object as the models of client-node describe it. */
+export interface ListedObject {
+  metadata?: { name?: string; namespace?: string; uid?: string; resourceVersion?: string };
+}
+
+/** What `makeInformer` of client-node returns. */
+export interface ClientNodeInformer<T> {
+  on(verb: "add" | "update" | "delete", callback: (object: T) => void): void;
+  on(verb: "error" | "connect", callback: (error?: unknown) => void): void;
+  off(verb: "add" | "update" | "delete", callback: (object: T) => void): void;
+  off(verb: "error" | "connect", callback: (error?: unknown) => void): void;
+  list(): readonly T[];
+}
+
+/** An informer of the application, which also starts it and restarts it after an error. */
+export interface InformerSource<T extends ListedObject = ListedObject> {
+  readonly informer: ClientNodeInformer<T>;
+  /** The list function that you passed to `makeInformer`. Called only after a write without a response, or a long wait for the informer. */
+  readonly list: () => Promise<{ items: readonly T[]; metadata?: { resourceVersion?: string } }>;
+  /** Its resource type, such as `resources.jobs`. `resource` is the plural, and `namespaced` defaults to true. */
+  readonly resource: {
+    readonly group: string;
+    readonly version: string;
+    readonly kind: string;
+    readonly resource: string;
+    readonly namespaced?: boolean;
+  };
+  /** The namespace and the selectors of the informer. Without them, a write outside of them delays the next reconcile by 90 s. */
+  readonly scope?: Scope;
+}

@@ -1,0 +1,204 @@
+import { type Env, omitUndefined, requireKnownOptions, resolveEnv, StalewatchError, version } from "../base/index.ts";
+import { CLIENT_NODE_PREFIX } from "../cache/index.ts";
+import {
+  type BaseManagerOptions,
+  Controller,
+  ControllerGroup,
+  type ControllerOptions,
+  type ReconcileContext,
+  type RecordingWriter,
+  Requeue,
+  type SourceOptions,
+} from "../controller/index.ts";
+import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer } from "../kube/index.ts";
+import { ApplicationMeter, type ApplicationRegistry, createLog, startOpenTelemetry } from "../telemetry/index.ts";
+import { publishSyncPeriods } from "../tuning/index.ts";
+import type { InformerSource, ListedObject } from "./api.ts";
+import { InformerFeed } from "./informer-feed.ts";
+import { hasRecordingClients, recorders } from "./recorded-writes.ts";
+
+/** Argument of a reconcile. Read your informers and write with your API clients. */
+export interface InformerReconcileContext<T, N extends string = string> extends Pick<
+  ReconcileContext<KubeObject, N>,
+  "key" | "triggers" | "requeue" | "signal" | "span" | "log"
+> {
+  /** The object in the informer. */
+  readonly object: T;
+}
+
+export interface InformerControllerOptions<T extends ListedObject, N extends string>
+  extends
+    Pick<
+      ControllerOptions<KubeObject, N>,
+      "intervals" | "concurrency" | "rateLimiter" | "reconcileTimeout" | "onDeleted"
+    >,
+    Pick<BaseManagerOptions, "syncPeriod" | "shutdownTimeoutMs"> {
+  /** The objects to reconcile. */
+  for: InformerSource<T>;
+  /** The other informers that `reconcile` reads. A change of an object triggers a reconcile of its controller in `ownerReferences`. */
+  owns?: readonly InformerSource[];
+  /** Return `requeue.after(interval)` to run again later. Other results are ignored. If it throws, it is retried with growing delays. */
+  reconcile(context: InformerReconcileContext<T, N>): unknown;
+  /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. */
+  registry: ApplicationRegistry;
+  /** Your own logger or tracer, instead of the defaults. */
+  env?: Partial<Omit<Env, "meter">>;
+}
+
+const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, never>, true>> = {
+  for: true,
+  owns: true,
+  reconcile: true,
+  registry: true,
+  intervals: true,
+  concurrency: true,
+  rateLimiter: true,
+  reconcileTimeout: true,
+  onDeleted: true,
+  syncPeriod: true,
+  shutdownTimeoutMs: true,
+  env: true,
+};
+
+const FLUSH_TIMEOUT_MS = 5_000;
+
+/**
+ * A `Controller` for an application that has its own informers and API clients of client-node. It has the same work queue, metrics and
+ * traces. A reconcile starts only when the informers contain what earlier reconciles of the object wrote through `recordWrites`.
+ */
+export class InformerController<T extends ListedObject, N extends string = never> {
+  readonly #name: string;
+  readonly #env: Env;
+  readonly #tracer: Env["tracer"] | undefined;
+  /** By `group/resource`. */
+  readonly #feeds: Map<string, InformerFeed> = new Map();
+  readonly #controller: Controller<KubeObject, N>;
+  readonly #group: ControllerGroup;
+
+  /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER` or `BAD_INTERVAL`. */
+  constructor(name: string, options: InformerControllerOptions<T, N>) {
+    requireOptions(name, options);
+    const { for: own, owns = [], reconcile: _, registry, env, syncPeriod, shutdownTimeoutMs, ...rest } = options;
+    const log = createLog({ level: "info", format: process.stderr.isTTY ? "text" : "json" });
+    const base = resolveEnv({ log, ...env });
+    this.#name = name;
+    this.#env = { ...base, meter: ApplicationMeter.of(registry, base) };
+    this.#tracer = env?.tracer;
+    const informers = new Map<InformerFeed, unknown>();
+    const sourceOf = (source: InformerSource): SourceOptions => {
+      const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source);
+      if ((informers.get(feed) ?? source.informer) !== source.informer) throw twoInformers(name, feed.resource);
+      informers.set(feed, source.informer);
+      this.#feeds.set(`${feed.resource.group}/${feed.resource.resource}`, feed);
+      return { resource: feed.resource, ...omitUndefined({ scope: source.scope }) };
+    };
+    this.#controller = new Controller<KubeObject, N>(name, {
+      ...rest,
+      for: sourceOf(own),
+      owns: owns.map(sourceOf),
+      reconcile: (context) => this.#reconcile(options, context),
+    });
+    // An informer that is not started yet delays the controller, but never ends it.
+    this.#group = new ControllerGroup({
+      controllers: [this.#controller],
+      independent: true,
+      cacheName: CLIENT_NODE_PREFIX + name,
+      ...omitUndefined({ syncPeriod, shutdownTimeoutMs }),
+    });
+  }
+
+  /** Triggers a reconcile of one object, for example from an event handler of another informer. */
+  enqueue(ref: ObjectRef): void {
+    this.#controller.enqueue(ref);
+  }
+
+  /**
+   * Reconciles from when all informers have listed their objects until the signal aborts. Resolves after the last reconcile. Neither starts
+   * nor stops the informers.
+   */
+  async run({ signal = new AbortController().signal }: { signal?: AbortSignal } = {}): Promise<void> {
+    const { clock, log, meter } = this.#env;
+    if (!hasRecordingClients()) {
+      const remedy = "create the API clients from recordWrites(kubeConfig)";
+      log.warn("Reconciles cannot wait for their own writes", { controller: this.#name, remedy });
+    }
+    const otel = await startOpenTelemetry({
+      serviceName: this.#name,
+      version,
+      clock,
+      log,
+      ...omitUndefined({ tracer: this.#tracer }),
+    });
+    const env = { ...this.#env, tracer: otel.tracer };
+    const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
+    try {
+      // A reconcile gets neither `live` nor `write`, so only caches use this client.
+      await this.#group.run({ signal, env, client: this.#listerWatcher(env) as LiveReader & Writer });
+    } finally {
+      unpublish();
+      for (const feed of this.#feeds.values()) feed.close();
+      await otel.stop(FLUSH_TIMEOUT_MS);
+    }
+  }
+
+  async #reconcile(
+    options: InformerControllerOptions<T, N>,
+    context: ReconcileContext<KubeObject, N>,
+  ): Promise<Requeue | undefined> {
+    const { object, key, triggers, requeue, signal, span, log, write } = context;
+    const result = await recorders.run(
+      {
+        write: write as RecordingWriter<KubeObject>,
+        onDoubt: ({ resource }) => this.#feedOf(resource)?.doubt(),
+        env: this.#env,
+      },
+      () => options.reconcile({ object: object as unknown as T, key, triggers, requeue, signal, span, log }),
+    );
+    return result instanceof Requeue ? result : undefined;
+  }
+
+  #feedOf({ group, resource }: Pick<Resource, "group" | "resource">): InformerFeed | undefined {
+    return this.#feeds.get(`${group}/${resource}`);
+  }
+
+  #listerWatcher(env: Env): ListerWatcher {
+    const feedOf = (resource: Resource): InformerFeed => this.#feedOf(resource) as InformerFeed;
+    return {
+      async *list(resource: Resource, { signal } = {}) {
+        const feed = feedOf(resource);
+        // A cache lists metadata only to read the version.
+        if (resource.metadataOnly) yield { items: [], resourceVersion: await feed.readVersion(), last: true };
+        else yield* feed.list(env, signal);
+      },
+      watch: (resource: Resource, options) => feedOf(resource).watch(env, options),
+    } as ListerWatcher;
+  }
+}
+
+/** The type checker does not check plain JavaScript. */
+function requireOptions<T extends ListedObject, N extends string>(
+  name: string,
+  options: InformerControllerOptions<T, N>,
+): void {
+  requireKnownOptions(options, OPTIONS, { code: "BAD_CONTROLLER", owner: `controller ${name}` });
+  if (typeof options.reconcile !== "function")
+    throw new StalewatchError(
+      "BAD_CONTROLLER",
+      `controller ${name} has no reconcile function`,
+      "pass reconcile: async ({ key }) => {}",
+    );
+  if (typeof options.registry?.registerMetric !== "function")
+    throw new StalewatchError(
+      "BAD_CONTROLLER",
+      `controller ${name} has no registry`,
+      "pass registry: register of prom-client",
+    );
+}
+
+function twoInformers(name: string, { resource }: Resource): StalewatchError {
+  return new StalewatchError(
+    "BAD_CONTROLLER",
+    `controller ${name} has two informers of ${resource}`,
+    "use one for all namespaces, or one controller per namespace",
+  );
+}

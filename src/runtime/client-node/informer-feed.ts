@@ -1,0 +1,217 @@
+import { type Env, messageOf, pause, sleep, StalewatchError } from "../base/index.ts";
+import {
+  ApiError,
+  compareVersions,
+  defineResource,
+  type KubeObject,
+  type ListPage,
+  type Resource,
+  resourceName,
+  type WatchEvent,
+  type WatchOptions,
+} from "../kube/index.ts";
+import type { InformerSource, ListedObject } from "./api.ts";
+import { LiveList } from "./live-list.ts";
+
+/** An informer has no event for the end of its list. */
+const POLL_MS = 100;
+const START_TIMEOUT_MS = 10_000;
+/** A cache replaces a watch that stays silent for minutes. */
+const HEARTBEAT_MS = 60_000;
+
+type Event = WatchEvent<KubeObject>;
+
+interface Change {
+  readonly type: "ADDED" | "MODIFIED" | "DELETED";
+  readonly object: KubeObject;
+}
+
+/**
+ * Serves lists and watches from an informer of client-node, so that a cache of the library follows it and shares its objects. That cache is
+ * never ahead of the informer: whatever a reconcile has waited for, it also finds in the informer.
+ */
+export class InformerFeed {
+  readonly resource: Resource;
+  readonly #source: InformerSource;
+  readonly #latestVersion: () => string;
+  readonly #live: LiveList;
+  readonly #removeListeners: (() => void)[] = [];
+  /** Changes that no watch has delivered. Undefined if only a list can continue, because the informer has listed. */
+  #events: Change[] | undefined;
+  #hasConnected = false;
+  /** Set from an error of the informer until it is started again. */
+  #failure: string | undefined;
+  #wake: AbortController = new AbortController();
+
+  /** Throws `BAD_CONTROLLER`. */
+  constructor(controller: string, source: InformerSource) {
+    const { informer } = requireSource(controller, source);
+    const { group, version, kind, resource, namespaced = true } = source.resource;
+    this.resource = defineResource({ group, version, kind, resource, namespaced });
+    this.#source = source;
+    this.#latestVersion = () => informer.latestResourceVersion();
+    this.#live = new LiveList(source, this.#latestVersion);
+    for (const [verb, type] of [
+      ["add", "ADDED"],
+      ["update", "MODIFIED"],
+      ["delete", "DELETED"],
+    ] as const) {
+      const listener = (object: ListedObject): void => this.#changed({ type, object: object as KubeObject });
+      informer.on(verb, listener);
+      this.#removeListeners.push(() => informer.off(verb, listener));
+    }
+    const ofConnection = { connect: () => this.#connected(), error: (error: unknown) => this.#failed(error) };
+    for (const verb of ["connect", "error"] as const) {
+      informer.on(verb, ofConnection[verb]);
+      this.#removeListeners.push(() => informer.off(verb, ofConnection[verb]));
+    }
+  }
+
+  close(): void {
+    for (const remove of this.#removeListeners.splice(0)) remove();
+  }
+
+  /** Call it if a write of this type may or may not have been executed. */
+  doubt(): void {
+    this.#live.doubt();
+  }
+
+  /** Returns a version that includes all writes in doubt. The feed reaches it when the informer has them. */
+  async readVersion(): Promise<string> {
+    this.#requireRunning();
+    const version = await this.#live.version();
+    this.#wake.abort();
+    return version;
+  }
+
+  async *list(env: Env, signal: AbortSignal | undefined): AsyncIterable<ListPage<KubeObject>> {
+    for await (const _ of this.#untilListed(env, signal));
+    yield { ...this.#contents(), last: true };
+  }
+
+  async *watch(env: Env, options: WatchOptions): AsyncIterable<readonly Event[]> {
+    const { signal, sendInitialEvents, onOpen } = options;
+    let { resourceVersion: version = "" } = options;
+    if (sendInitialEvents) {
+      yield* this.#untilListed(env, signal);
+      const { items, resourceVersion } = this.#contents();
+      version = resourceVersion;
+      const end = { type: "BOOKMARK", resourceVersion, initialEventsEnd: true } as const;
+      yield [...items.map((object) => ({ type: "ADDED", object }) as const), end];
+    }
+    this.#requireRunning();
+    onOpen?.();
+    for (;;) {
+      signal?.throwIfAborted();
+      this.#wake = new AbortController();
+      const events = this.#takeEvents();
+      version = newest(version, events.at(-1)?.object.metadata.resourceVersion, this.#live.reachedVersion());
+      yield [...events, { type: "BOOKMARK", resourceVersion: version, initialEventsEnd: false }];
+      await untilWoken(env, this.#wake, signal);
+    }
+  }
+
+  /** Yields no events, but shows that it is not dead. */
+  async *#untilListed({ clock }: Env, signal: AbortSignal | undefined): AsyncIterable<readonly Event[]> {
+    const startedAt = clock.monotonic();
+    for (this.#requireRunning(); this.#latestVersion() === ""; this.#requireRunning()) {
+      if (!this.#hasConnected && clock.monotonic() - startedAt >= START_TIMEOUT_MS)
+        throw this.#error(0, "Unreachable", "has not listed its objects, so reconciles wait", "call its start()");
+      await sleep(clock, POLL_MS, signal);
+      yield [];
+    }
+  }
+
+  #contents(): Pick<ListPage<KubeObject>, "items" | "resourceVersion"> {
+    // A cache that lists although the watch could continue suspects that it is stale. The informer cannot be made to list.
+    if (this.#events) this.#verify();
+    this.#events = [];
+    const resourceVersion = newest(this.#latestVersion(), this.#live.reachedVersion());
+    return { items: this.#source.informer.list() as KubeObject[], resourceVersion };
+  }
+
+  #verify(): void {
+    this.doubt();
+    this.readVersion().catch(() => {}); // the cache asks again while a key waits for it
+  }
+
+  #takeEvents(): readonly Change[] {
+    if (!this.#events) throw this.#error(410, "Expired", "lists again");
+    if (this.#events.length === 0) this.#requireRunning();
+    return this.#events.splice(0);
+  }
+
+  #changed(event: Change): void {
+    this.#events?.push(event);
+    this.#wake.abort();
+  }
+
+  /** The events of a list have no order, and its deletions have old versions. */
+  #connected(): void {
+    this.#hasConnected = true;
+    this.#failure = undefined;
+    if (this.#latestVersion() !== "") return;
+    this.#events = undefined;
+    this.#live.forget();
+    this.#wake.abort();
+  }
+
+  #failed(error: unknown): void {
+    // The message of an ApiException continues with the headers and the body of the response.
+    this.#failure = messageOf(error).split("\n").slice(0, 2).join(" ");
+    this.#wake.abort();
+  }
+
+  #requireRunning(): void {
+    if (this.#failure === undefined) return;
+    throw this.#error(
+      0,
+      "Unreachable",
+      `has stopped (${this.#failure})`,
+      'call its start() again after each "error" event',
+    );
+  }
+
+  #error(status: number, reason: string, what: string, remedy?: string): ApiError {
+    const resource = resourceName(this.resource);
+    return new ApiError({
+      status,
+      reason,
+      message: `the informer of ${resource} ${what}`,
+      resource,
+      ...(remedy && { remedy }),
+    });
+  }
+}
+
+async function untilWoken({ clock }: Env, wake: AbortController, signal: AbortSignal | undefined): Promise<void> {
+  const stop = (): void => wake.abort();
+  if (signal?.aborted) return;
+  signal?.addEventListener("abort", stop);
+  await pause(clock, HEARTBEAT_MS, wake.signal);
+  signal?.removeEventListener("abort", stop);
+}
+
+function newest(first: string, ...others: readonly (string | undefined)[]): string {
+  return others.reduce<string>((a, b) => (b && compareVersions(b, a) !== -1 ? b : a), first);
+}
+
+/** `latestResourceVersion` is a public method of `ListWatch`, but the return type of `makeInformer` omits it. */
+type Versioned = InformerSource & { readonly informer: { latestResourceVersion(): string } };
+
+function requireSource(controller: string, source: InformerSource): Versioned {
+  const { informer, list, resource } = (source ?? {}) as Partial<Versioned>;
+  const missing = Object.entries({
+    informer: typeof informer?.latestResourceVersion === "function",
+    list: typeof list === "function",
+    resource: [resource?.group, resource?.version, resource?.kind, resource?.resource].every(
+      (part) => typeof part === "string",
+    ),
+  }).flatMap(([name, isValid]) => (isValid ? [] : name));
+  if (missing.length === 0) return source as Versioned;
+  throw new StalewatchError(
+    "BAD_CONTROLLER",
+    `a source of controller ${controller} has no valid ${missing.join(" and ")}`,
+    "pass { informer: makeInformer(kubeConfig, path, list), list, resource: { group, version, kind, resource } }",
+  );
+}

@@ -1,0 +1,77 @@
+import { compareVersions } from "../kube/index.ts";
+import type { InformerSource } from "./api.ts";
+
+/** What a consistent list contained. */
+interface Listed {
+  readonly version: string;
+  /** The version of the object that was written last. */
+  readonly newest: string;
+  readonly uids: ReadonlySet<string | undefined>;
+}
+
+/**
+ * Replaces the bookmarks that an informer of client-node does not receive. A list has a version that no event may ever have. The informer
+ * has reached that version when it has the last write in the list, and no older object that the list lacks.
+ */
+export class LiveList {
+  readonly #source: InformerSource;
+  readonly #informerVersion: () => string;
+  /** The last list, while no write has been in doubt since it was sent. */
+  #current: Promise<string> | undefined;
+  #isInDoubt = false;
+  /** The last list, until the informer has reached it. */
+  #awaited: Listed | undefined;
+  #reached: string | undefined;
+
+  constructor(source: InformerSource, informerVersion: () => string) {
+    this.#source = source;
+    this.#informerVersion = informerVersion;
+  }
+
+  doubt(): void {
+    this.#isInDoubt = true;
+  }
+
+  /** Returns a version that includes all writes in doubt, and is not older than the informer. Lists only if there is a new such write. */
+  async version(): Promise<string> {
+    if (this.#isInDoubt) {
+      this.#isInDoubt = false;
+      this.#current = this.#list();
+      this.#current.catch(() => this.doubt());
+    }
+    const [listed, informer] = [await this.#current, this.#informerVersion()];
+    return listed && compareVersions(listed, informer) !== -1 ? listed : informer;
+  }
+
+  /** Returns the version of the last list that the informer has reached. */
+  reachedVersion(): string | undefined {
+    const listed = this.#awaited;
+    if (listed && this.#hasReached(listed)) [this.#reached, this.#awaited] = [listed.version, undefined];
+    return this.#reached;
+  }
+
+  /** Call it when the informer lists. That list is newer, unless etcd was restored. */
+  forget(): void {
+    this.#current = this.#awaited = this.#reached = undefined;
+  }
+
+  async #list(): Promise<string> {
+    const { items, metadata } = await this.#source.list();
+    const version = metadata?.resourceVersion ?? "";
+    const versions = items.map((item) => item.metadata?.resourceVersion ?? "0");
+    const newest = versions.reduce((a, b) => (compareVersions(b, a) === 1 ? b : a), "1");
+    const isOutdated = this.#awaited && compareVersions(version, this.#awaited.version) === -1;
+    if (!isOutdated) this.#awaited = { version, newest, uids: new Set(items.map((item) => item.metadata?.uid)) };
+    return version;
+  }
+
+  #hasReached({ version, newest, uids }: Listed): boolean {
+    const at = this.#informerVersion();
+    if (at === "" || compareVersions(at, newest) === -1) return false;
+    return this.#source.informer
+      .list()
+      .every(
+        ({ metadata }) => uids.has(metadata?.uid) || compareVersions(metadata?.resourceVersion ?? "", version) === 1,
+      );
+  }
+}

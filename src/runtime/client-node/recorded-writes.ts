@@ -1,0 +1,138 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type Env, isRecord, parseJson } from "../base/index.ts";
+import type { ForeignWrite, RecordingWriter } from "../controller/index.ts";
+import { ApiError, type KubeObject, requestDurationSeconds, requestsTotal } from "../kube/index.ts";
+import { type HttpRequest, writeOf } from "./write-request.ts";
+
+/** The reconcile during which a request is sent. */
+export interface Recorder {
+  readonly write: RecordingWriter<KubeObject>;
+  /** Called if the response does not tell what has changed. */
+  readonly onDoubt: (write: ForeignWrite) => void;
+  readonly env: Pick<Env, "clock" | "meter">;
+}
+
+/** The types of client-node's `Configuration`. */
+interface HttpResponse {
+  readonly httpStatusCode: number;
+  body: { text(): Promise<string>; binary(): Promise<Buffer> };
+}
+
+interface Observable<T> {
+  toPromise(): Promise<T>;
+  pipe<S>(callback: (value: T) => S | Promise<S>): Observable<S>;
+}
+
+interface HttpLibrary {
+  send(request: HttpRequest): Observable<HttpResponse>;
+}
+
+interface Configuration {
+  readonly httpApi: HttpLibrary;
+}
+
+/** Keeps what a KubeConfig passes to an API client. */
+class Configured {
+  readonly configuration: Configuration;
+
+  constructor(configuration: Configuration) {
+    this.configuration = configuration;
+  }
+}
+
+/** Follows the `await`s of a reconcile, so that no call has to pass it on. */
+export const recorders: AsyncLocalStorage<Recorder> = new AsyncLocalStorage();
+
+let isRecording = false;
+
+/** Whether this process has called `recordWrites`. */
+export function hasRecordingClients(): boolean {
+  return isRecording;
+}
+
+/**
+ * Returns a `KubeConfig` of client-node whose API clients report each write to the reconcile that sends it. Outside of a reconcile, they
+ * work as before. The argument is not changed.
+ */
+export function recordWrites<C extends { makeApiClient(type: never): unknown }>(kubeConfig: C): C {
+  isRecording = true;
+  // Middleware would see no failed request, and the options of a call can replace it. The `httpApi` below it has neither problem.
+  function makeApiClient(this: C, type: new (configuration: Configuration) => unknown): unknown {
+    const { configuration } = kubeConfig.makeApiClient.call(this, Configured as never) as Configured;
+    return new type({ ...configuration, httpApi: recording(configuration.httpApi) });
+  }
+  return Object.assign(Object.create(kubeConfig) as C, { makeApiClient });
+}
+
+function recording(http: HttpLibrary): HttpLibrary {
+  return {
+    send(request) {
+      const recorder = recorders.getStore();
+      if (!recorder) return http.send(request);
+      const send = (): Promise<HttpResponse> => measured(http, request, recorder.env);
+      const write = recorder.write.isRunning ? writeOf(request) : undefined;
+      return observable(write ? record(recorder, write, send) : send());
+    },
+  };
+}
+
+function observable<T>(promise: Promise<T>): Observable<T> {
+  return { toPromise: () => promise, pipe: (callback) => observable(promise.then(callback)) };
+}
+
+async function measured(
+  http: HttpLibrary,
+  request: HttpRequest,
+  { clock, meter }: Recorder["env"],
+): Promise<HttpResponse> {
+  const [method, { host }, startedAt] = [request.getHttpMethod(), new URL(request.getUrl()), clock.monotonic()];
+  let code = "<error>";
+  try {
+    const response = await http.send(request).toPromise();
+    code = String(response.httpStatusCode);
+    return response;
+  } finally {
+    meter.counter(requestsTotal).labels({ code, method, host }).inc();
+    meter
+      .histogram(requestDurationSeconds)
+      .labels({ verb: method, host })
+      .observe((clock.monotonic() - startedAt) / 1_000);
+  }
+}
+
+/** Settles as `send` does, so that the API client raises its own errors. */
+async function record(
+  recorder: Recorder,
+  write: ForeignWrite,
+  send: () => Promise<HttpResponse>,
+): Promise<HttpResponse> {
+  const responses: HttpResponse[] = [];
+  try {
+    await recorder.write.record(
+      write,
+      () => recorder.onDoubt(write),
+      async () => {
+        const response = await send();
+        // A body can be read only once.
+        const text = await response.body.text();
+        response.body = { text: () => Promise.resolve(text), binary: () => Promise.resolve(Buffer.from(text)) };
+        responses.push(response);
+        return objectIn(response.httpStatusCode, text, write);
+      },
+    );
+  } catch (error) {
+    if (responses.length === 0) throw error;
+  }
+  return responses[0] as HttpResponse;
+}
+
+/** Returns undefined if the response is not a stored object, such as the Status after a delete. Throws `ApiError`. */
+function objectIn(status: number, text: string, { verb, resource }: ForeignWrite): KubeObject | undefined {
+  const body = parseJson(text);
+  const { metadata, reason = "" } = isRecord(body) ? body : {};
+  if (status >= 300) {
+    const message = `${verb} ${resource.resource}: ${[status, reason].join(" ").trim()}`;
+    throw new ApiError({ status, reason: String(reason), message });
+  }
+  return isRecord(metadata) && metadata["resourceVersion"] && metadata["name"] ? (body as KubeObject) : undefined;
+}

@@ -1,0 +1,40 @@
+import type { ForeignWrite } from "../controller/index.ts";
+import { defineResource } from "../kube/index.ts";
+
+/** The part of a `RequestContext` of client-node that describes a request. */
+export interface HttpRequest {
+  getHttpMethod(): string;
+  getUrl(): string;
+  getBody(): unknown;
+}
+
+/** The URL of the API server may have a path too. `status` and `finalize` after a namespace are its subresources. */
+const PATH =
+  /\/(?:api|apis\/(?<group>[^/]+))\/(?<version>v\d[^/]*)(?:\/namespaces\/(?<namespace>[^/]+)(?!\/(?:status|finalize)$))?\/(?<plural>[^/]+)(?:\/(?<name>[^/]+)(?:\/(?<subresource>[^/]+))?)?$/;
+
+const VERBS: Readonly<Record<string, ForeignWrite["verb"]>> = {
+  POST: "create",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
+
+/** Returns undefined for a request that stores nothing, such as a read or a dry run. */
+export function writeOf(request: HttpRequest): ForeignWrite | undefined {
+  const method = VERBS[request.getHttpMethod()];
+  const { pathname, searchParams } = new URL(request.getUrl());
+  const parts = PATH.exec(pathname)?.groups;
+  if (method === undefined || parts === undefined || searchParams.has("dryRun")) return undefined;
+  const { group = "", version = "", namespace, plural = "", name, subresource } = parts;
+  const deletes = method === "delete" || subresource === "eviction";
+  if (deletes && /"dryRun":\s*\[\s*"All"/.test(String(request.getBody()))) return undefined;
+  return {
+    verb: deletes ? verbOfDelete(name) : method,
+    resource: defineResource({ group, version, kind: "", resource: plural, namespaced: namespace !== undefined }),
+    ref: { ...(namespace && { namespace }), ...(name && { name: decodeURIComponent(name) }) },
+  };
+}
+
+function verbOfDelete(name: string | undefined): ForeignWrite["verb"] {
+  return name === undefined ? "deletecollection" : "delete";
+}

@@ -1,0 +1,85 @@
+// The real informers and API clients of client-node, connected to an embedded cluster in virtual time.
+import { buffer } from "node:stream/consumers";
+import {
+  BatchV1Api,
+  createConfiguration,
+  type KubernetesListObject,
+  type KubernetesObject,
+  ListWatch,
+  type RequestContext,
+  ResponseContext,
+  ServerConfiguration,
+  type Watch,
+  wrapHttpLibrary,
+} from "@kubernetes/client-node";
+import { recordWrites } from "../../../src/client-node.ts";
+import { sleep } from "../../../src/runtime/base/index.ts";
+import type { EmbeddedCluster } from "../../../src/testing/index.ts";
+
+const HEADERS = { accept: "application/json" };
+
+export function batchOf(cluster: EmbeddedCluster, isRecorded = true): BatchV1Api {
+  const transport = cluster.transport();
+  const send = async (request: RequestContext): Promise<ResponseContext> => {
+    const { pathname, search } = new URL(request.getUrl());
+    const body = request.getBody();
+    const response = await transport.exchange({
+      method: request.getHttpMethod() as "GET",
+      path: pathname + search,
+      headers: { ...HEADERS, "content-type": request.getHeaders()["Content-Type"] ?? "" },
+      pool: "requests",
+      idleTimeoutMs: 60_000,
+      ...(typeof body === "string" && { body }),
+    });
+    const bytes = await buffer(response.body as never);
+    let isRead = false;
+    const text = (): Promise<string> =>
+      isRead ? Promise.reject(new Error("read twice")) : ((isRead = true), Promise.resolve(bytes.toString()));
+    return new ResponseContext(response.status, response.headers as never, { text } as never);
+  };
+  const baseServer = new ServerConfiguration("https://cluster.test/k8s/clusters/a", {});
+  const httpApi = wrapHttpLibrary({
+    send(request) {
+      request.setUrl(request.getUrl().replace("/k8s/clusters/a", ""));
+      return send(request);
+    },
+  });
+  const kubeConfig = {
+    makeApiClient: (type: typeof BatchV1Api) => new type(createConfiguration({ baseServer, httpApi })),
+  };
+  return (isRecorded ? recordWrites(kubeConfig) : kubeConfig).makeApiClient(BatchV1Api);
+}
+
+/** Like `makeInformer`. Its watches request no bookmarks. */
+export function informerOf<T extends KubernetesObject>(
+  cluster: EmbeddedCluster,
+  path: string,
+  list: () => Promise<KubernetesListObject<T>>,
+): ListWatch<T> {
+  const transport = cluster.transport();
+  const watch: Pick<Watch, "watch"> = {
+    watch(_, { resourceVersion }, onEvent, done) {
+      const stop = new AbortController();
+      const follow = async (): Promise<void> => {
+        const { body } = await transport.exchange({
+          method: "GET",
+          path: `${path}?watch=true&resourceVersion=${resourceVersion}`,
+          headers: HEADERS,
+          pool: "watches",
+          idleTimeoutMs: 7_200_000,
+          signal: stop.signal,
+        });
+        for await (const chunk of body) {
+          for (const line of Buffer.from(chunk).toString().split("\n").filter(Boolean)) {
+            const { type, object } = JSON.parse(line);
+            onEvent(type, object);
+          }
+        }
+      };
+      follow().then(() => done(null), done);
+      return Promise.resolve(stop);
+    },
+  };
+  const delayFn = (ms: number): Promise<void> => sleep(cluster.clock, ms);
+  return new ListWatch(path, watch as Watch, list, false, undefined, undefined, { delayFn });
+}

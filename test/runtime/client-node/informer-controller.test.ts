@@ -1,0 +1,263 @@
+import type { V1CronJob } from "@kubernetes/client-node";
+import { Counter, Registry } from "prom-client";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { InformerController, type InformerControllerOptions } from "../../../src/client-node.ts";
+import { defineInterval, resources } from "../../../src/index.ts";
+import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { batchOf, informerOf } from "./application.ts";
+
+const namespace = "shop";
+const Poll = defineInterval({ name: "Poll", duration: "20s", type: "wait" });
+const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "main" }] } };
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+const advance = (ms: number): Promise<void> => cluster.settle({ advance: ms });
+const jobCount = (): number => cluster.objects.list(resources.jobs).length;
+const addCronJob = (name = "a"): unknown =>
+  cluster.objects.create(resources.cronJobs, { metadata: { name, namespace }, spec: { schedule: "@daily" } });
+const touch = (): unknown =>
+  cluster.objects.patch(resources.cronJobs, `${namespace}/a`, {
+    metadata: { labels: { at: cluster.currentVersion() } },
+  });
+
+/** A controller that creates a Job for each CronJob that has none in its informer. Its informer of Jobs watches one namespace. */
+async function application(
+  setup: { isRecorded?: boolean; startsJobs?: boolean; jobNamespace?: string; registry?: Registry } = {},
+  more: Partial<InformerControllerOptions<V1CronJob, "Poll">> = {},
+) {
+  const { isRecorded = true, startsJobs = true, jobNamespace = namespace, registry = new Registry() } = setup;
+  const batch = batchOf(cluster, isRecorded);
+  const state = { reconciles: 0, jobLists: 0, errors: [] as unknown[] };
+  const listCronJobs = () => batch.listCronJobForAllNamespaces();
+  const listJobs = () => ((state.jobLists += 1), batch.listNamespacedJob({ namespace }));
+  const cronJobs = informerOf(cluster, "/apis/batch/v1/cronjobs", listCronJobs);
+  const jobs = informerOf(cluster, `/apis/batch/v1/namespaces/${namespace}/jobs`, listJobs);
+  const warnings: string[] = [];
+  const warn = (message: string, fields?: LogFields): void =>
+    void warnings.push(`${message} ${JSON.stringify(fields)}`);
+  const controller = new InformerController("report", {
+    for: { informer: cronJobs, list: listCronJobs, resource: resources.cronJobs },
+    owns: [{ informer: jobs, list: listJobs, resource: resources.jobs }],
+    intervals: [Poll],
+    syncPeriod: 0,
+    registry,
+    env: { clock: cluster.clock, log: { ...noopLog, warn, error: warn } },
+    async reconcile({ object: { metadata: { name = "", uid = "" } = {} } }) {
+      state.reconciles += 1;
+      if (jobs.list().some(({ metadata }) => metadata?.ownerReferences?.[0]?.uid === uid)) return "no requeue";
+      const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+      const body = { metadata: { generateName: `${name}-`, ownerReferences }, spec: { template } };
+      return batch.createNamespacedJob({ namespace: jobNamespace, body }).catch((error: unknown) => {
+        state.errors.push(error);
+        throw error;
+      });
+    },
+    ...more,
+  });
+  const stop = new AbortController();
+  const running = controller.run(stop);
+  await Promise.all([cronJobs.start(), startsJobs && jobs.start()]);
+  await advance(1_000);
+  const end = async (): Promise<void> => {
+    stop.abort();
+    await advance(1_000);
+    await running;
+    await Promise.all([cronJobs.stop(), jobs.stop()]);
+  };
+  return { batch, jobs, state, warnings, registry, [Symbol.asyncDispose]: end };
+}
+
+describe("with Jobs 5 s late, a controller", () => {
+  it.each([
+    [true, 1],
+    [false, 2],
+  ])("whose writes are recorded (%s) creates %i Jobs", async (isRecorded, count) => {
+    await using _ = await application({ isRecorded });
+    cluster.faults.delay(resources.jobs, 5_000);
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(10_000);
+    expect(jobCount()).toBe(count);
+  });
+
+  it("exports the library's metrics in its own registry", async () => {
+    await using app = await application();
+    cluster.faults.delay(resources.jobs, 5_000);
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(10_000);
+    const page = await app.registry.metrics();
+    expect(page).toMatch(/^stale_sync_skips_total\{controller="report",group="batch",resource="jobs"\} [1-9]/m);
+    const version = cluster.objects.list(resources.jobs)[0]?.metadata.resourceVersion;
+    expect(page).toContain(
+      `\nstore_resource_version{name="client-node-report",group="batch",version="v1",resource="jobs"} ${version}\n`,
+    );
+    expect(page).toContain('rest_client_requests_total{code="201",method="POST",host="cluster.test"} 1');
+    expect(app.warnings).toEqual([]);
+    expect(app.state.jobLists).toBe(1);
+  });
+
+  it("does not see a Job again that it has deleted", async () => {
+    const seen: number[] = [];
+    await using app = await application(
+      {},
+      {
+        async reconcile() {
+          seen.push(app.jobs.list().length);
+          for (const { metadata } of app.jobs.list())
+            await app.batch.deleteNamespacedJob({
+              namespace,
+              name: metadata?.name ?? "",
+              propagationPolicy: "Background",
+            });
+        },
+      },
+    );
+    cluster.objects.create(resources.jobs, { metadata: { name: "old", namespace } });
+    await advance(1_000);
+    cluster.faults.delay(resources.jobs, 5_000);
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(10_000);
+    expect(seen).toEqual([1, 0]);
+  });
+});
+
+describe("a controller", () => {
+  it("requeues by a named interval, and lists nothing while it is idle", async () => {
+    await using app = await application({}, { reconcile: ({ requeue }) => requeue.after(Poll) });
+    addCronJob();
+    await advance(610_000);
+    expect(await app.registry.metrics()).toMatch(/^requeues_total\{controller="report",interval="Poll"[^}]*\} 3[01]$/m);
+    expect([app.warnings, app.state.jobLists]).toEqual([[], 1]);
+  });
+
+  it("follows an informer that lists again", async () => {
+    await using app = await application();
+    addCronJob();
+    await advance(1_000);
+    cluster.faults.dropNext(resources.jobs, 1);
+    cluster.objects.delete(resources.jobs, cluster.objects.list(resources.jobs)[0]!.metadata, {
+      propagationPolicy: "Background",
+    });
+    await advance(1_000);
+    expect(jobCount()).toBe(0);
+    cluster.faults.expire(resources.jobs);
+    await advance(10_000);
+    expect([jobCount(), app.warnings]).toEqual([1, []]);
+  });
+
+  it("waits at most 90 s for a write that its informer does not select", async () => {
+    await using app = await application({ jobNamespace: "default" });
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(80_000);
+    expect(app.state.reconciles).toBe(1);
+    await advance(20_000);
+    expect(app.state.reconciles).toBe(2);
+  });
+
+  it("keeps waiting for an informer that is really stale", async () => {
+    await using app = await application();
+    cluster.faults.delay(resources.jobs, 600_000);
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(400_000);
+    expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
+  });
+
+  it("gets client-node's own error for a rejected write", async () => {
+    await using app = await application();
+    cluster.faults.failRequests({ match: { verb: "create" }, status: 403, times: 1 });
+    addCronJob();
+    await advance(5_000);
+    expect(app.state.errors).toMatchObject([{ code: 403, body: expect.stringContaining("injected failure") }]);
+    expect([jobCount(), app.state.jobLists]).toEqual([1, 1]);
+  });
+});
+
+describe("one message is logged, and reconciles go on,", () => {
+  it("if an informer starts late", async () => {
+    await using app = await application({ startsJobs: false });
+    addCronJob();
+    await advance(300_000);
+    expect(app.warnings).toEqual([
+      expect.stringMatching(/informer of jobs.v1.batch has not listed its objects.*call its start\(\)/),
+    ]);
+    expect(jobCount()).toBe(0);
+    await app.jobs.start();
+    await advance(30_000);
+    expect(jobCount()).toBe(1);
+  });
+
+  it("if an informer fails and is started again", async () => {
+    await using app = await application();
+    cluster.faults.breakWatches(resources.jobs);
+    await advance(60_000);
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(20_000);
+    expect(app.warnings).toEqual([
+      expect.stringMatching(/informer of jobs.v1.batch has stopped.*call its start\(\) again/),
+    ]);
+    expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
+    await app.jobs.start();
+    await advance(30_000);
+    expect([app.state.reconciles > 1, jobCount(), app.state.jobLists]).toEqual([true, 1, 1]);
+  });
+
+  it.each([
+    ["executed", () => cluster.faults.loseAnswers({ match: { verb: "create" }, times: 1 })],
+    ["not executed", () => cluster.faults.failRequests({ match: { verb: "create" }, status: 504, times: 1 })],
+  ])("if a write without a clear response was %s", async (_, fault) => {
+    await using app = await application();
+    cluster.faults.delay(resources.jobs, 5_000);
+    fault();
+    addCronJob();
+    await advance(20_000);
+    expect(app.warnings).toEqual([expect.stringContaining("Reconciler error")]);
+    expect([jobCount(), app.state.jobLists]).toEqual([1, 2]);
+  });
+
+  it("if the registry has some of the names", async () => {
+    const registry = new Registry();
+    for (const name of ["workqueue_adds_total", "requeues_total"])
+      new Counter({ name, help: "Mine.", registers: [registry] }).inc(7);
+    await using app = await application({ registry });
+    addCronJob();
+    await advance(10_000);
+    expect(app.warnings).toEqual([
+      expect.stringMatching(
+        /registry has already.*(workqueue_adds_total.*requeues_total|requeues_total.*workqueue_adds_total)/,
+      ),
+    ]);
+    expect(await registry.metrics()).toMatch(/^workqueue_adds_total 7$[^]*^workqueue_depth\{/m);
+    expect(jobCount()).toBe(1);
+  });
+});
+
+it("a registry for OpenMetrics gets each counter with one _total", async () => {
+  await using app = await application({ registry: new Registry(Registry.OPENMETRICS_CONTENT_TYPE) as Registry });
+  for (const page of [await app.registry.metrics(), await app.registry.metrics()]) {
+    expect(page).toContain("# TYPE stale_sync_skips counter\nstale_sync_skips_total{");
+    expect(page).not.toContain("_total_total");
+  }
+});
+
+it("a source without its list function is rejected with an example", () => {
+  const informer = informerOf(cluster, "/apis/batch/v1/jobs", () => Promise.resolve({ items: [] }));
+  const options = { for: { informer, resource: resources.jobs }, reconcile: () => {}, registry: new Registry() };
+  expect(() => new InformerController("report", options as never)).toThrow(/has no valid list: pass \{ informer/);
+});
