@@ -1,6 +1,6 @@
 import { countBefore, type HeadView } from "./head-table.ts";
 
-/** The API server sends each watch a bookmark once a minute, so a cache that stands still for this long has missed two. */
+/** The API server sends each watch a bookmark once a minute, so a cache that does not move for this long has missed two. */
 export const MISSED_BOOKMARKS_MS = 120_000;
 
 /**

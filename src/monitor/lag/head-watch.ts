@@ -232,7 +232,7 @@ export class HeadWatch {
     this.#readFailure = undefined;
     this.#log.recovered(this, this.resource);
     if (this.probeIntervalMs === 0) return version;
-    // Only a read that has waited in vain for the watch cache costs a second request.
+    // Only a read that has timed out on the watch cache costs a second request.
     if (cached === undefined && answeredAt - sentAt < WATCH_CACHE_WAIT_MS)
       this.watchCache.observe(undefined, answeredAt);
     else this.#observeWatchCache(version, cached, signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));

@@ -38,7 +38,7 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
   /** The other informers that `reconcile` reads. A change of an object triggers a reconcile of its controller in `ownerReferences`. */
   owns?: readonly InformerSource[];
   /** Return `requeue.after(interval)` to run again later. Other results are ignored. If it throws, it is retried with growing delays. */
-  reconcile(context: InformerReconcileContext<T, N>): unknown;
+  reconcile: (context: InformerReconcileContext<T, N>) => unknown;
   /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. */
   registry: ApplicationRegistry;
   /** Your own logger or tracer, instead of the defaults. */

@@ -91,7 +91,7 @@ export class InformerFeed {
 
   async *watch(env: Env, options: WatchOptions): AsyncIterable<readonly Event[]> {
     const { signal, sendInitialEvents, onOpen } = options;
-    let { resourceVersion: version = "" } = options;
+    let version = options.resourceVersion;
     if (sendInitialEvents) {
       yield* this.#untilListed(env, signal);
       const { items, resourceVersion } = this.#contents();

@@ -7,7 +7,7 @@ import { type HttpRequest, writeOf } from "./write-request.ts";
 /** The reconcile during which a request is sent. */
 export interface Recorder {
   readonly write: RecordingWriter<KubeObject>;
-  /** Called if the response does not tell what has changed. */
+  /** Called if the response does not show what has changed. */
   readonly onDoubt: (write: ForeignWrite) => void;
   readonly env: Pick<Env, "clock" | "meter">;
 }
@@ -20,7 +20,7 @@ interface HttpResponse {
 
 interface Observable<T> {
   toPromise(): Promise<T>;
-  pipe<S>(callback: (value: T) => S | Promise<S>): Observable<S>;
+  pipe<S>(map: (value: T) => S | Promise<S>): Observable<S>;
 }
 
 interface HttpLibrary {
@@ -77,7 +77,7 @@ function recording(http: HttpLibrary): HttpLibrary {
 }
 
 function observable<T>(promise: Promise<T>): Observable<T> {
-  return { toPromise: () => promise, pipe: (callback) => observable(promise.then(callback)) };
+  return { toPromise: () => promise, pipe: (map) => observable(promise.then(map)) };
 }
 
 async function measured(

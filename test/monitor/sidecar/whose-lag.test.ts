@@ -63,7 +63,7 @@ async function afterMove(change: () => string, name = "orders") {
 }
 
 describe("a cache of unknown scope", () => {
-  it("that has followed a bookmark is stalled if it stands still while its type changes", async () => {
+  it("that has followed a bookmark is stalled if it does not move while its type changes", async () => {
     await using run = await afterMove(changeOtherType);
     expect(staleAmong(await statesDuring(run.sidecar, 110, () => addPod()))).toEqual([]);
     await statesDuring(run.sidecar, 40, () => addPod());
@@ -113,7 +113,7 @@ describe("the cache of pods in kube-scheduler", () => {
   it.each([
     ["Pending", ["scheduler lagging", "scheduler stalled"]],
     ["Succeeded", []],
-  ])("stands still while %s pods are created: %j", async (phase, expected) => {
+  ])("does not move while %s pods are created: %j", async (phase, expected) => {
     target.store({ name: "kube-scheduler", resource: "pods", value: addPod() });
     await using sidecar = await startSidecar(cluster, { targets: [target.as("scheduler")] });
     await cluster.settle({ advance: 20_000 });

@@ -35,7 +35,7 @@ export function batchOf(cluster: EmbeddedCluster, isRecorded = true): BatchV1Api
     let isRead = false;
     const text = (): Promise<string> =>
       isRead ? Promise.reject(new Error("read twice")) : ((isRead = true), Promise.resolve(bytes.toString()));
-    return new ResponseContext(response.status, response.headers as never, { text } as never);
+    return new ResponseContext(response.status, response.headers, { text } as never);
   };
   const baseServer = new ServerConfiguration("https://cluster.test/k8s/clusters/a", {});
   const httpApi = wrapHttpLibrary({
@@ -58,7 +58,7 @@ export function informerOf<T extends KubernetesObject>(
 ): ListWatch<T> {
   const transport = cluster.transport();
   const watch: Pick<Watch, "watch"> = {
-    watch(_, { resourceVersion }, onEvent, done) {
+    watch(_, { resourceVersion }, onEvent, onEnd) {
       const stop = new AbortController();
       const follow = async (): Promise<void> => {
         const { body } = await transport.exchange({
@@ -76,7 +76,7 @@ export function informerOf<T extends KubernetesObject>(
           }
         }
       };
-      follow().then(() => done(null), done);
+      follow().then(() => onEnd(null), onEnd);
       return Promise.resolve(stop);
     },
   };

@@ -187,7 +187,7 @@ describe("a controller", () => {
   });
 });
 
-describe("one message is logged, and reconciles go on,", () => {
+describe("one message is logged, and reconciles continue,", () => {
   it("if an informer starts late", async () => {
     await using app = await application({ startsJobs: false });
     addCronJob();
@@ -249,7 +249,7 @@ describe("one message is logged, and reconciles go on,", () => {
 });
 
 it("a registry for OpenMetrics gets each counter with one _total", async () => {
-  await using app = await application({ registry: new Registry(Registry.OPENMETRICS_CONTENT_TYPE) as Registry });
+  await using app = await application({ registry: new Registry(Registry.OPENMETRICS_CONTENT_TYPE) });
   for (const page of [await app.registry.metrics(), await app.registry.metrics()]) {
     expect(page).toContain("# TYPE stale_sync_skips counter\nstale_sync_skips_total{");
     expect(page).not.toContain("_total_total");

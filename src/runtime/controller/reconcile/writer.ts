@@ -67,7 +67,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   /**
    * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
-   * failure status. Calls `onDoubt` if only a consistent read can tell what has changed.
+   * failure status. Calls `onDoubt` if only a consistent read can show what has changed.
    */
   async record(
     { verb, resource, ref }: ForeignWrite,
@@ -78,7 +78,10 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     // No cache shows an object whose UID is unknown, so there is no deletion to wait for.
     const deleted = uid === undefined ? undefined : this.#expectDelete(resource, ref as ObjectRef, uid);
     try {
-      await this.#write(verb, resource, ref, {} as WriteOptions, ({ beforeSend }) => (beforeSend?.(), send()));
+      await this.#write(verb, resource, ref, {}, ({ beforeSend }: WriteOptions) => {
+        beforeSend?.();
+        return send();
+      });
     } catch (error) {
       if (isNotFound(error)) deleted?.();
       if (!isRejection(error) || verb === "deletecollection") onDoubt();
