@@ -7,6 +7,7 @@ import { Authority } from "./authority.ts";
 import { ClusterAccess, type ClusterAddress, tokenIssuer } from "./cluster-access.ts";
 import { ControllerManager } from "./controller-manager.ts";
 import { Daemon, eventually, freePort } from "./daemon.ts";
+import { EtcdProxy } from "./etcd-proxy.ts";
 import { requireTool } from "./suites.ts";
 
 /** The controllers for Jobs, pods, owners and namespaces. Excludes those that delete pods without a node. */
@@ -24,6 +25,10 @@ export interface RealClusterOptions {
   controllerManager?: boolean;
   /** If true, the API server rejects pods without a ServiceAccount. A new namespace has none for a moment. */
   checksServiceAccounts?: boolean;
+  /** If true, the API server reaches etcd through a proxy, which `delayWatchCache` needs. */
+  proxiesEtcd?: boolean;
+  /** Feature gates to turn on in the API server. */
+  featureGates?: readonly string[];
 }
 
 /**
@@ -33,14 +38,17 @@ export interface RealClusterOptions {
 export class RealCluster extends ClusterAccess implements AsyncDisposable {
   readonly #ports: Ports;
   readonly #checksServiceAccounts: boolean;
+  readonly #featureGates: readonly string[];
   #etcd: Daemon | undefined;
+  #etcdProxy: EtcdProxy | undefined;
   #apiServer: Daemon | undefined;
   #controllerManager: ControllerManager | undefined;
 
-  private constructor(address: ClusterAddress, ports: Ports, { checksServiceAccounts = false }: RealClusterOptions) {
+  private constructor(address: ClusterAddress, ports: Ports, options: RealClusterOptions) {
     super(address);
     this.#ports = ports;
-    this.#checksServiceAccounts = checksServiceAccounts;
+    this.#checksServiceAccounts = options.checksServiceAccounts ?? false;
+    this.#featureGates = options.featureGates ?? [];
   }
 
   /** Takes about 6 s. */
@@ -56,6 +64,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
     const cluster = new RealCluster({ server: `https://127.0.0.1:${ports.apiServer}`, directory }, ports, options);
     try {
       await cluster.startEtcd();
+      if (options.proxiesEtcd) cluster.#etcdProxy = await EtcdProxy.start(`http://127.0.0.1:${ports.etcd}`);
       await cluster.startApiServer();
       if (options.controllerManager !== false) await cluster.startControllerManager();
     } catch (thrown) {
@@ -77,7 +86,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
       command: requireTool("kube-apiserver"),
       directory: this.directory,
       args: [
-        `--etcd-servers=http://127.0.0.1:${this.#ports.etcd}`,
+        `--etcd-servers=${this.#etcdProxy?.url ?? `http://127.0.0.1:${this.#ports.etcd}`}`,
         "--bind-address=127.0.0.1",
         "--advertise-address=127.0.0.1",
         `--secure-port=${this.#ports.apiServer}`,
@@ -93,6 +102,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
         `--service-account-key-file=${publicFile}`,
         // Allows pods before the namespace has its ServiceAccount.
         ...(this.#checksServiceAccounts ? [] : ["--disable-admission-plugins=ServiceAccount"]),
+        ...this.#featureGates.map((gate) => `--feature-gates=${gate}=true`),
         "--profiling=false",
       ],
     });
@@ -111,6 +121,12 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
 
   thawApiServer(): void {
     if (this.#apiServer) process.kill(this.#apiServer.pid, "SIGCONT");
+  }
+
+  /** Delays what etcd sends to the API server's watches. Reads and writes stay fast. `Infinity` freezes the watch cache, and 0 lets it catch up. */
+  delayWatchCache(delayMs: number): void {
+    if (!this.#etcdProxy) throw new Error("start the cluster with proxiesEtcd");
+    this.#etcdProxy.delayMs = delayMs;
   }
 
   /** The URL of kube-controller-manager, also after restarts. */
@@ -177,6 +193,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
     this.raw.close();
     await this.#controllerManager?.kill();
     await this.#apiServer?.kill();
+    await this.#etcdProxy?.[Symbol.asyncDispose]();
     await this.#etcd?.kill();
     if (!options.keepLogs) rmSync(this.directory, { recursive: true, force: true });
   }
