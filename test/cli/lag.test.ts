@@ -94,6 +94,34 @@ kcm      kube-controller-manager   pods               fresh     0-3.5s      0
 `);
   });
 
+  it("gives caches one row if a late API server affects them in the same way", async () => {
+    const types = ["pods", "nodes", "services", "configmaps"];
+    const waiting = { ...unknown, message: "the API server is behind" };
+    const ofController = types.map((resource) => cache({ resource, ...waiting }));
+    const ofServer = types.map((resource, index) => {
+      const bounds = { lagLowerBoundSeconds: 35 + index, lagUpperBoundSeconds: 50 + index, eventsBehind: null };
+      return cache({ target: "apiserver", name: "watch-cache", resource, state: "lagging", ...bounds });
+    });
+    const { out } = await lag([cache({ resource: "jobs", ...late }), ...ofController, ...ofServer]);
+    expect(out).toBe(`TARGET      NAME                      RESOURCE   STATE     LAG         MISSED      WHY
+apiserver   watch-cache               4 types    lagging   35-53s      <unknown>
+kcm         kube-controller-manager   jobs       lagging   41-44s      7
+kcm         kube-controller-manager   4 types    unknown   <unknown>   <unknown>   ${waiting.message}
+
+Use -o json to list each resource type.
+The API server is behind etcd, so restarting controllers does not help. Next: stalewatch explain StalewatchApiServerStale
+`);
+    expect((await lag(ofController)).out).not.toContain("4 types");
+  });
+
+  it.each([
+    [130, "<=2m10s"],
+    [null, "<unknown>"],
+  ])("shows no lag of 0 for a stalled cache with selectors and the upper bound %s", async (upper, text) => {
+    const { out } = await lag([cache({ state: "stalled", lagUpperBoundSeconds: upper, eventsBehind: null })]);
+    expect(out).toContain(`stalled   ${text} `);
+  });
+
   it("points to stalewatch controllers if no other controller has a lag in seconds", async () => {
     const own = cache({ target: "self" });
     expect((await lag([own, cache(unknown)])).err).toMatch(/^note: stalewatch controllers .*\n$/);

@@ -4,10 +4,10 @@ import {
   type CachesAnswer,
   type CacheView,
   type ControllerSources,
+  isWatchCache,
   lateRequeuesViews,
 } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
-import { WATCH_CACHE } from "../../monitor/lag/index.ts";
 import type { TargetsAnswer, TargetView } from "../../monitor/status/index.ts";
 import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
 import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../../monitor/parts/index.ts";
@@ -115,7 +115,7 @@ function lacksVersions({ up, caches, leader }: TargetView): boolean {
 
 /** Neither a cache of Stalewatch nor the watch cache of the API server. */
 function isOfController({ target, name }: CacheView): boolean {
-  return target !== "self" && !(target === WATCH_CACHE.target && name === WATCH_CACHE.name);
+  return target !== "self" && !isWatchCache({ target, name });
 }
 
 /** No other controller has a lag in seconds. */

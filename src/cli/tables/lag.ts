@@ -1,5 +1,5 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
-import type { CachesAnswer, CacheView, DelayView } from "../../runtime/status/index.ts";
+import { type CachesAnswer, type CacheView, type DelayView, isWatchCache } from "../../runtime/status/index.ts";
 import { pluralOf } from "../../monitor/evaluation/index.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -42,20 +42,74 @@ export function renderLag(
 }
 
 function renderCaches(caches: readonly CacheView[], terminal: Pick<Terminal, "color">): string {
-  const rows = caches.toSorted(byUrgency).map((cache) => {
-    const { target, name, state, lagLowerBoundSeconds: min, lagUpperBoundSeconds: max, eventsBehind, message } = cache;
-    return [target, name, pluralOf(cache), state, rangeOf(min, max), String(eventsBehind ?? UNKNOWN), message ?? ""];
-  });
-  return renderTable(
+  const groups = groupsOf(caches.toSorted(byUrgency));
+  const table = renderTable(
     ["TARGET", "NAME", "RESOURCE", "STATE", "LAG", "MISSED", "WHY"],
-    rows,
+    groups.map(rowOf),
     colored(terminal, "STATE", COLORS),
   );
+  const lines = [
+    ...(groups.length < caches.length ? ["Use -o json to list each resource type."] : []),
+    ...(caches.some((cache) => isWatchCache(cache) && cache.state === "lagging")
+      ? [
+          "The API server is behind etcd, so restarting controllers does not help. Next: stalewatch explain StalewatchApiServerStale",
+        ]
+      : []),
+  ];
+  return lines.length > 0 ? `${table}\n${lines.join("\n")}\n` : table;
+}
+
+type Group = readonly [CacheView, ...CacheView[]];
+
+/** More caches with the same explanation share a row while the API server is behind. */
+const MAX_SEPARATE_ROWS = 3;
+
+/** A late API server affects all caches in the same way. Their rows would bury that one cause. */
+function groupsOf(caches: readonly CacheView[]): readonly Group[] {
+  if (!caches.some(isWatchCache)) return caches.map((cache) => [cache]);
+  const groups = Map.groupBy(caches, (cache) => {
+    const { target, name, state, message } = cache;
+    return isWatchCache(cache) || state === "unknown" || state === "fresh"
+      ? JSON.stringify([target, name, state, message])
+      : cache;
+  });
+  return [...groups.values()].flatMap((group): readonly Group[] =>
+    group.length > MAX_SEPARATE_ROWS ? [group as [CacheView]] : group.map((cache) => [cache]),
+  );
+}
+
+/** The range of a group contains the ranges of all its caches. */
+function rowOf(group: Group): readonly string[] {
+  const [first] = group;
+  const { target, name, state, message } = first;
+  const min = combined(
+    group.map((cache) => cache.lagLowerBoundSeconds),
+    (all) => Math.min(...all),
+  );
+  const max = combined(
+    group.map((cache) => cache.lagUpperBoundSeconds),
+    (all) => Math.max(...all),
+  );
+  const missed = combined(
+    group.map((cache) => cache.eventsBehind),
+    (all) => all.reduce((sum, one) => sum + one),
+  );
+  // A stalled cache with selectors may be missing no change.
+  const lag =
+    state === "stalled" && min === 0 && max !== null ? `<=${seconds(rounded(max, Math.ceil))}` : rangeOf(min, max);
+  const resource = group.length > 1 ? `${group.length} types` : pluralOf(first);
+  return [target, name, resource, state, lag, String(missed ?? UNKNOWN), message ?? ""];
+}
+
+/** Unknown if any of the values is. */
+function combined(values: readonly (number | null)[], combine: (all: readonly number[]) => number): number | null {
+  return values.every((value) => value !== null) ? combine(values) : null;
 }
 
 function byUrgency(a: CacheView, b: CacheView): number {
   return (
     STATES.indexOf(a.state) - STATES.indexOf(b.state) ||
+    Number(isWatchCache(b)) - Number(isWatchCache(a)) ||
     (b.lagLowerBoundSeconds ?? 0) - (a.lagLowerBoundSeconds ?? 0) ||
     compareText(a.target, b.target) ||
     compareText(a.resource, b.resource)

@@ -111,10 +111,16 @@ export class WatchedControllers {
     return this.#controllers.hasPendingLoop(now, until);
   }
 
-  answer(query: Omit<ControllersQuery, "coverageOf">): Omit<ControllersAnswer, "at" | "namespaces"> {
+  /** A controller cannot answer a change before the API server has sent it, so the lag of the API server does not count as waiting. */
+  answer(
+    query: Omit<ControllersQuery, "coverageOf">,
+    server: { readonly atMostMs: number; readonly problem?: string | undefined } = { atMostMs: 0 },
+  ): Omit<ControllersAnswer, "at" | "namespaces"> {
     const { namespaces = [], now } = query;
-    const coverageOf: ControllersQuery["coverageOf"] = (type) =>
-      this.#caches.get(resourceName(type))?.coverage(namespaces) ?? { knownUntil: now };
+    const coverageOf: ControllersQuery["coverageOf"] = (type) => {
+      const own = this.#caches.get(resourceName(type))?.coverage(namespaces);
+      return { knownUntil: (own?.knownUntil ?? now) - server.atMostMs, problem: server.problem ?? own?.problem };
+    };
     const { controllers, notes } = this.#controllers.answer({ ...query, coverageOf });
     const message = this.#undiscovered;
     const unread = [

@@ -1,11 +1,11 @@
 import type { Timer } from "../../runtime/base/index.ts";
 import { WatchLog } from "../../runtime/cache/index.ts";
 import { type Resource, resourceName, type Scope, versionToMetric } from "../../runtime/kube/index.ts";
+import { WATCH_CACHE } from "../../runtime/status/index.ts";
 import { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
 import { InitialEventTests } from "./first-list.ts";
 import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
 import { headResourceVersion, type LagLabels, publishLag, retractLag } from "./metrics.ts";
-import { WATCH_CACHE } from "./watch-cache.ts";
 
 interface HeadSetOptions extends Omit<HeadWatchOptions, "resource" | "scope"> {
   readonly lagBudgetMs?: number | undefined;

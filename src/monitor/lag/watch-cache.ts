@@ -4,9 +4,6 @@ import type { CacheObservation } from "./bounds.ts";
 import type { LagStatus } from "./lag-status.ts";
 import { countBefore, type HeadTable } from "./head-table.ts";
 
-/** The labels under which the API server appears among the caches. */
-export const WATCH_CACHE = { target: "apiserver", name: "watch-cache" } as const;
-
 /** A consistent read waits this long for the watch cache, before it asks etcd or fails (blockTimeout in k8s.io/apiserver). */
 export const WATCH_CACHE_WAIT_MS = 3_000;
 

@@ -3,6 +3,7 @@ import { resourceName, resources } from "../../runtime/kube/index.ts";
 import type { CheckResult, HealthCheck } from "../../runtime/server/index.ts";
 import type { LagStatus } from "../lag/index.ts";
 import type { CacheHealth, Monitor } from "./definition.ts";
+import { serverLagOf } from "./server-lag.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
 /** After this time, a cache that cannot be listed no longer fails readiness. */
@@ -30,8 +31,10 @@ function checkCaches(type: string, monitor: Monitor, hasTimedOut: boolean): Chec
   if (problem !== undefined) return { ok: hasTimedOut, reason: problem };
   const isSynced = caches.every(({ synced }) => synced);
   const isStale = monitor.options.strictReadiness && caches.some(({ lag }) => STALE.has(lag.state));
+  const watchCaches = monitor.heads.watchCaches().filter((cache) => resourceName(cache) === type);
+  const { problem: ofServer = [] } = serverLagOf(watchCaches, monitor.env.clock.now());
   // The caches of several namespaces can have the same problem.
-  const problems = new Set(caches.flatMap(problemOf));
+  const problems = new Set([ofServer, ...caches.map(problemOf)].flat());
   return { ok: !isStale && (isSynced || hasTimedOut), reason: [...problems].join("; ") || undefined };
 }
 

@@ -26,6 +26,7 @@ import {
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
 import { JobsPart } from "./jobs.ts";
 import { scopeOf } from "./options.ts";
+import { serverLagOf } from "./server-lag.ts";
 import { TargetsPart } from "./targets.ts";
 import { WatchedResources } from "./watched-resources.ts";
 
@@ -73,10 +74,10 @@ export class ControllersPart implements MonitorPart {
   }
 
   answer(limit: number, namespaces: readonly string[] = []): Undated<ControllersAnswer> {
-    const { env, options } = this.#monitor;
+    const { env, options, heads } = this.#monitor;
     const now = env.clock.now();
     const query = { now, limit, namespaces, around: this.#surroundings(now), jobs: this.#jobSources(namespaces) };
-    return { ...this.#watched.answer(query), ...scopeOf(options) };
+    return { ...this.#watched.answer(query, serverLagOf(heads.watchCaches(), now)), ...scopeOf(options) };
   }
 
   /** The caches of custom resources that control Jobs. */

@@ -14,21 +14,13 @@ import {
   SavedStates,
   UnreadParts,
 } from "../evaluation/index.ts";
-import {
-  controllerCause,
-  countJobs,
-  type Finding,
-  groupsOf,
-  ObjectCounts,
-  withoutTerminationMessage,
-} from "../findings/index.ts";
+import { countJobs, type Finding, groupsOf, ObjectCounts, withoutTerminationMessage } from "../findings/index.ts";
 import { type JobsAnswer, jobsSections, type JobsState, pageFindings, type RankedSection } from "../status/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
 import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "./evaluators.ts";
 import { scopeOf } from "./options.ts";
+import { blamesController, explainByServer, serverLagOf } from "./server-lag.ts";
 import { addUnread, listProblem } from "./unread-caches.ts";
-
-const CONTROLLER_CAUSES: ReadonlySet<string | undefined> = new Set(Object.values(controllerCause));
 
 /** Finds the Jobs that are stuck or have failed. */
 export class JobsPart implements MonitorPart {
@@ -74,9 +66,11 @@ export class JobsPart implements MonitorPart {
     return this.#evaluators.flatMap(({ group }) => group.status().controllers);
   }
 
-  /** The findings that blame a controller or a lease. */
+  /** The findings that blame a controller or a lease, unless the lag of the API server explains them. */
   findingsOfControllers(now: number): readonly Finding[] {
-    return this.#findings.filter(({ cause, object }) => CONTROLLER_CAUSES.has(cause) || object.kind === "Lease", now);
+    const findings = this.#findings.filter(blamesController, now);
+    const lag = serverLagOf(this.#monitor.heads.watchCaches(), now);
+    return findings.filter((finding) => explainByServer(finding, lag, now) === finding);
   }
 
   /**
@@ -94,7 +88,7 @@ export class JobsPart implements MonitorPart {
       .list()
       .filter(({ required }) => required);
     return {
-      findings: pageFindings(this.#redacted(this.#findings.list(undefined))),
+      findings: pageFindings(this.#shown(this.#findings.list(undefined))),
       jobs: { objects, notes: notes.slice(0, 10), isStarting: this.#isStarting(), unread: unread.slice(0, 1) },
     };
   }
@@ -117,7 +111,7 @@ export class JobsPart implements MonitorPart {
   /** With `all`, also findings below their thresholds. */
   #answer(all: boolean): Undated<JobsAnswer> {
     const jobs = this.informers().map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
-    const findings = this.#linked(this.#redacted(this.#findings.list(this.#monitor.env.clock.now(), { all })));
+    const findings = this.#linked(this.#shown(this.#findings.list(this.#monitor.env.clock.now(), { all })));
     const { objects, notes } = this.#coverage();
     const unread = this.unread();
     if (this.#isStarting() && unread.list().every(({ required }) => !required))
@@ -149,8 +143,12 @@ export class JobsPart implements MonitorPart {
     });
   }
 
-  #redacted(findings: JobsAnswer["findings"]): JobsAnswer["findings"] {
-    return this.#monitor.options.terminationMessages === false ? findings.map(withoutTerminationMessage) : findings;
+  #shown(findings: readonly Finding[]): readonly Finding[] {
+    const { heads, options, env } = this.#monitor;
+    const now = env.clock.now();
+    const lag = serverLagOf(heads.watchCaches(), now);
+    const explained = lag.atMostMs > 0 ? findings.map((finding) => explainByServer(finding, lag, now)) : findings;
+    return options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
   }
 
   /** Returns what the checks can and cannot read. */

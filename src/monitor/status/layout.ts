@@ -1,4 +1,5 @@
 import {
+  apiServerSection,
   cachesSection,
   type FindingList,
   lateRequeuesSection,
@@ -18,6 +19,7 @@ import { type JobsState, openProblem } from "./problems.ts";
 export type RankedSection = readonly [rank: number, section: Section];
 
 const OWN_SECTIONS: readonly RankedSection[] = [
+  [0, apiServerSection],
   [20, cachesSection],
   [40, queuesSection],
   [70, lateRequeuesSection],

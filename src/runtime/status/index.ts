@@ -6,3 +6,4 @@ export { pageAssets } from "./page-assets.ts";
 export { managerLayout } from "./page/manager-layout.ts";
 export * from "./status-app.ts";
 export { cacheView, type LagView, lateRequeuesViews, timestamp, unknownLag } from "./views.ts";
+export { isWatchCache, WATCH_CACHE } from "./watch-cache.ts";

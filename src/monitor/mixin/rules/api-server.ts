@@ -1,4 +1,4 @@
-import { WATCH_CACHE } from "../../lag/index.ts";
+import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";

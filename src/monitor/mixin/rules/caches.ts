@@ -1,4 +1,4 @@
-import { WATCH_CACHE } from "../../lag/index.ts";
+import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { LAGGING_API_SERVER } from "./api-server.ts";
 import { listOf, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";

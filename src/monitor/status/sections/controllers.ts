@@ -30,9 +30,11 @@ const controllersSection: Section<ControllersPage["state"]> = {
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
   answers: ({ controllers }) => controllers.listed.filter(({ hasProblem }) => hasProblem).map(answerFor),
-  notes({ controllers: { listed, notes } }) {
+  notes({ controllers: { listed, notes }, caches }) {
     const names = listed.filter(({ status }) => status === "unknown").map(({ name }) => name);
-    const unknown = `Stalewatch cannot check ${pluralize(names.length, "controller")}: ${names.join(", ")}. Run stalewatch doctor.`;
+    const isServerBehind = caches.some(({ isServer, state }) => isServer && state !== "fresh");
+    const advice = isServerBehind ? "The API server's watch cache is behind etcd." : "Run stalewatch doctor.";
+    const unknown = `Stalewatch cannot check ${pluralize(names.length, "controller")}: ${names.join(", ")}. ${advice}`;
     return [...(names.length > 0 ? [unknown] : []), ...notes];
   },
 };

@@ -1,5 +1,6 @@
 import type { Recommendation } from "../../tuning/index.ts";
 import type { CacheView, LateRequeuesView, QueueView } from "../answers.ts";
+import { isWatchCache } from "../watch-cache.ts";
 
 /** What every page shows; parts add fields. Its size is limited, whatever the size of the cluster. Only the page may rely on its fields. */
 export interface PageState {
@@ -27,6 +28,8 @@ export interface ProcessInfo {
 export interface PageCache extends Pick<CacheView, "target" | "resource" | "state" | "message" | "history"> {
   readonly lower: number | null;
   readonly upper: number | null;
+  /** The API server's watch cache, which is listed only while it is behind etcd. */
+  readonly isServer?: boolean;
   /** Only for caches of this process. */
   readonly own?: { readonly synced: boolean; readonly lastError: string | null };
 }
@@ -51,6 +54,7 @@ export function pageCache(cache: CacheView): PageCache {
     lower: cache.lagLowerBoundSeconds,
     upper: cache.lagUpperBoundSeconds,
     history: state === "lagging" || state === "stalled" ? cache.history : [],
+    ...(isWatchCache(cache) && { isServer: true }),
     ...(informer && { own: { synced: informer.synced, lastError: informer.lastError } }),
   };
 }

@@ -8,16 +8,48 @@ export const cachesSection: Section = {
   place: "wide",
   render: renderCaches,
   lists: (page) => ({ caches: () => renderCaches(page) }),
-  answers: (state) => staleCaches(state).map(cacheAnswer),
+  answers: ({ caches }) => staleCaches(caches.filter(({ isServer }) => !isServer)).map(cacheAnswer),
   counters(state) {
-    const { caches, process } = state;
-    if (process.lagBudgetSeconds === undefined) return [];
-    const stale = staleCaches(state);
+    if (state.process.lagBudgetSeconds === undefined) return [];
+    const caches = withOneServer(state.caches);
+    const stale = staleCaches(caches);
     const unknown = caches.filter((cache) => cache.state !== "fresh").length - stale.length;
     const note = `of ${caches.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
     return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", note]];
   },
 };
+
+/** A late API server makes everything else look late, so its answer comes before those of other sections. */
+export const apiServerSection: Section = {
+  answers({ caches }) {
+    const server = serverCache(caches);
+    if (!server || server.state === "fresh") return [];
+    const { tone, why, alert } = LAGGING_SERVER;
+    const isLagging = server.state === "lagging";
+    return [
+      {
+        tone: isLagging ? tone : "warning",
+        headline: `The API server's watch cache ${isLagging ? LAGGING_SERVER.verb : "is behind etcd"}`,
+        why: `Its lag for ${server.resource} is ${lagText(server)}. ${why}`,
+        next: runbook(alert),
+      },
+    ];
+  },
+};
+
+/** Returns the worst watch cache of the API server, which stands for all that are behind. */
+function serverCache(caches: readonly PageCache[]): PageCache | undefined {
+  const [worst, ...others] = caches
+    .filter(({ isServer }) => isServer)
+    .toSorted((a, b) => Number(a.state === "fresh") - Number(b.state === "fresh") || (b.lower ?? 0) - (a.lower ?? 0));
+  if (!worst || others.length === 0) return worst;
+  return { ...worst, resource: `${worst.resource} and ${pluralize(others.length, "other type")}` };
+}
+
+function withOneServer(caches: readonly PageCache[]): readonly PageCache[] {
+  const server = serverCache(caches);
+  return server ? [server, ...caches.filter(({ isServer }) => !isServer)] : caches;
+}
 
 /** Returns why the caches of this process that it cannot do without are not up to date. */
 export function ownCacheProblem(state: PageState, isNeeded: (resource: string) => boolean): string | undefined {
@@ -27,8 +59,10 @@ export function ownCacheProblem(state: PageState, isNeeded: (resource: string) =
     const { resource, own, upper, lower } = cache;
     if (own?.lastError) return `It cannot update its cache of ${resource}: ${own.lastError}`;
     if (!own?.synced) return `Its cache of ${resource} has not synced yet.`;
-    if ((upper ?? lower ?? 0) > (state.process.lagBudgetSeconds ?? 0))
-      return `The lag of its cache of ${resource} is ${lagText(cache)}.`;
+    if ((upper ?? lower ?? 0) <= (state.process.lagBudgetSeconds ?? 0)) continue;
+    const isServerBehind = state.caches.some((other) => other.isServer && other.resource === resource);
+    const cause = isServerBehind ? " The API server's watch cache is behind etcd." : "";
+    return `The lag of its cache of ${resource} is ${lagText(cache)}.${cause}`;
   }
   return undefined;
 }
@@ -36,7 +70,11 @@ export function ownCacheProblem(state: PageState, isNeeded: (resource: string) =
 function cacheAnswer(cache: StaleCache): Answer {
   const { tone, resource, verb, why, message, alert } = cache;
   const headline = `The cache of ${resource} in ${processOf(cache)} ${verb}`;
-  return { tone, headline, why: `${why} ${message ?? `The lag is ${lagText(cache)}.`}`, next: runbook(alert) };
+  return { tone, headline, why: `${why} ${sentence(message ?? `the lag is ${lagText(cache)}`)}`, next: runbook(alert) };
+}
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 interface StaleState {
@@ -76,36 +114,45 @@ const STALE_STATES: Readonly<Record<string, StaleState>> = {
   },
 };
 
+const LAGGING_SERVER: StaleState = {
+  tone: "critical",
+  verb: "is stale",
+  why: "All controllers receive changes late, and restarting them does not help.",
+  alert: "StalewatchApiServerStale",
+};
+
 type StaleCache = PageCache & StaleState;
 
 /** Worst first. A cache of this process that has never synced usually lacks an optional permission, which the notes name. */
-function staleCaches({ caches }: PageState): readonly StaleCache[] {
+function staleCaches(caches: readonly PageCache[]): readonly StaleCache[] {
   return Object.entries(STALE_STATES).flatMap(([state, meaning]) =>
     caches
       .filter((cache) => cache.state === state && cache.own?.synced !== false)
-      .map((cache) => ({ ...cache, ...meaning }))
-      .toSorted((a, b) => (b.lower ?? 0) - (a.lower ?? 0)),
+      .map((cache) => ({ ...cache, ...(cache.isServer ? { ...LAGGING_SERVER, message: null } : meaning) }))
+      .toSorted((a, b) => Number(b.isServer ?? false) - Number(a.isServer ?? false) || (b.lower ?? 0) - (a.lower ?? 0)),
   );
 }
 
-function processOf({ target }: PageCache): string {
+function processOf({ target, isServer }: PageCache): string {
+  if (isServer) return "the API server";
   return target === "self" ? "this process" : target;
 }
 
-/** Always both bounds. */
-function lagText({ lower, upper }: PageCache): string {
-  if (lower === null) return "unknown";
+/** Both bounds, unless the lower one says nothing: a stalled cache with selectors may be missing no change. */
+function lagText({ state, lower, upper }: PageCache): string {
+  if (lower === null || (lower === 0 && upper === null)) return "unknown";
+  if (state === "stalled" && lower === 0 && upper !== null) return `up to ${spacedDuration(upper)}`;
   return upper === null ? `at least ${spacedDuration(lower)}` : `${spacedDuration(lower)} to ${spacedDuration(upper)}`;
 }
 
 function renderCaches(page: Page): Content {
   const { state } = page;
-  const caches = state.caches.filter((cache) => matches(page, cache.target, cache.resource, cache.state));
-  const stale = staleCaches({ ...state, caches });
-  const fresh = caches.filter((cache) => cache.state === "fresh");
-  const others = caches.filter(
-    (cache) => cache.state !== "fresh" && staleCaches({ ...state, caches: [cache] }).length === 0,
+  const caches = withOneServer(
+    state.caches.filter((cache) => matches(page, cache.target, cache.resource, cache.state)),
   );
+  const stale = staleCaches(caches);
+  const fresh = caches.filter((cache) => cache.state === "fresh");
+  const others = caches.filter((cache) => cache.state !== "fresh" && staleCaches([cache]).length === 0);
   const worst = spacedDuration(Math.max(0, ...fresh.map(({ upper }) => upper ?? 0)));
   const content = [
     stale.length > 0 && staleTable(stale, state.process.lagBudgetSeconds ?? 0),
@@ -143,7 +190,7 @@ function staleTable(caches: readonly StaleCache[], budget: number): Html {
     (cache) => html`<tr><td><b>${cache.resource}</b><span class="under">in ${processOf(cache)}</span></td>
       <td>${badge(cache.tone, cache.state.replace("_", " "))}</td><td class="num" data-label="Lag"><b>${lagText(cache)}</b></td>
       <td class="scale">${range(cache, budget)}</td><td>${trend(cache, budget)}</td></tr>
-      <tr class="tell"><td colspan="5" class="wide">${cache.why} ${cache.message}</td></tr>`,
+      <tr class="tell"><td colspan="5" class="wide">${cache.why} ${cache.message && sentence(cache.message)}</td></tr>`,
   );
   return html`<table class="table"><thead><tr><th scope="col">Cache</th><th scope="col">State</th><th scope="col" class="num">Lag</th>
     <th scope="col" class="scale"><span class="vh">Lag on a scale</span><svg class="range" aria-hidden="true">
