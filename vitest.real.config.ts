@@ -8,7 +8,13 @@ const filesOf = (names: readonly string[]): string[] => names.map((name) => `tes
 const idle = filesOf(["no-false-alarm", "healthy-load", "stuck-jobs", "scheduler", "secure-metrics", "tune"]);
 
 /** Wait for the default thresholds, in clusters of their own. They all run at the same time. */
-const controllers = filesOf(["healthy-controllers", "healthy-go-controllers", "lag-proof-go", "silent-controllers"]);
+const controllers = filesOf([
+  "healthy-controllers",
+  "healthy-go-controllers",
+  "lag-proof-go",
+  "late-api-server",
+  "silent-controllers",
+]);
 
 /** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */
 const alerts = filesOf(["alerts", "other-prometheus"]);
