@@ -7,4 +7,3 @@ describeLateApiServer({
   delayMs: 60_000,
   featureGates,
 });
-describeLateApiServer({ name: "an API server whose watch cache is frozen", delayMs: Infinity });

@@ -42,7 +42,7 @@ export function explainByServer(finding: Finding, { atMostMs }: ServerLag, now: 
   return {
     ...finding,
     headline: `${kind} ${name} waits for the API server`,
-    message: "Changes and their answers arrive late",
+    message: "The API server sends changes and their answers late",
     cause: "the API server",
     causedBy: { check: "lag", kind: "APIServer", namespace: "", name: WATCH_CACHE.name },
     next: [{ text: "Read how to confirm and fix it.", command: "stalewatch explain StalewatchApiServerStale" }],

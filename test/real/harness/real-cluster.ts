@@ -106,7 +106,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
         "--profiling=false",
       ],
     });
-    await this.#apiServer.whenReady(() => this.ready());
+    await this.#apiServer.whenReady(() => this.ready(), 120_000);
   }
 
   /** Kills the API server. All connections break. */

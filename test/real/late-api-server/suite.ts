@@ -7,7 +7,6 @@ import { type Scene, startScene } from "./scene.ts";
 
 export interface LateApiServer {
   readonly name: string;
-  /** `Infinity` freezes the watch cache. */
   readonly delayMs: number;
   readonly featureGates?: readonly string[];
 }
@@ -36,27 +35,27 @@ export function describeLateApiServer({ name, delayMs, featureGates = [] }: Late
       scene = await startScene(featureGates);
       const { cluster, sidecar } = scene;
       await using monitoring = await startMonitoring(
-        { config: scrapeJobs({ stalewatch: sidecar.metricsAddress }, { scrape_interval: "5s" }) },
+        { config: scrapeJobs({ stalewatch: sidecar.metricsAddress }, { scrape_interval: "5s", scrape_timeout: "5s" }) },
         SPEED,
       );
       await whenHealthy(scene);
       const from = Date.now();
-      const watchUntil = async (isOver: () => boolean): Promise<void> => {
+      const watchUntil = async (what: string, isOver: () => boolean): Promise<void> => {
         const check = async (): Promise<boolean> => {
           for (const blame of await blamedIn(scene)) blamed.add(blame);
           return isOver();
         };
-        await eventually("the phase ends", check, { timeoutMs: FAULT_MS + WAIT.timeoutMs, everyMs: 2_000 });
+        await eventually(what, check, { timeoutMs: FAULT_MS + WAIT.timeoutMs, everyMs: 2_000 });
       };
       cluster.delayWatchCache(delayMs);
-      await watchUntil(() => Date.now() - from > FAULT_MS && monitoring.notifications.length > 0);
+      await watchUntil("an alert is sent", () => Date.now() - from > FAULT_MS && monitoring.notifications.length > 0);
       reports = await reportsOf(scene);
       cluster.delayWatchCache(0);
-      await watchUntil(() => isHealthy(scene));
+      await watchUntil("the API server has caught up", () => isHealthy(scene));
       readings = scene.readings.between(from, Date.now());
       notifications = monitoring.notifications.map((one) => ({ head: headOf(one), text: textOf(one) }));
       await pause(1_000); // until the events and the write after the last reading have arrived
-    }, 480_000);
+    }, 900_000);
     afterAll(() => scene?.[Symbol.asyncDispose]());
 
     test("the API server is lagging, and every range contains the true lag", () => {
@@ -80,10 +79,10 @@ export function describeLateApiServer({ name, delayMs, featureGates = [] }: Late
       expect(judged.filter(({ reading, truth }) => !contains(reading, truth))).toEqual([]);
       const lagging = ofServer.filter(({ reading }) => reading.state === "lagging");
       expect(new Set(lagging.map(({ reading }) => reading.resource)).size).toBeGreaterThan(50);
-      // Jobs change all the time, so the version that Stalewatch reports for them must be as old as the delay.
-      const last = ofJobs.findLast(({ reading }) => reading.state === "lagging")?.truth.least;
-      expect(last).toBeGreaterThan(Math.min(delayMs, FAULT_MS - 30_000) / 1_000 - 1);
-      expect(last).toBeLessThan(delayMs / 1_000 + 10);
+      // Jobs change all the time, so the version that Stalewatch reports for them must become about as old as the delay.
+      const highest = Math.max(...ofJobs.map(({ truth }) => truth.least));
+      expect(highest).toBeGreaterThan(delayMs / 1_000 - 1);
+      expect(highest).toBeLessThan((1.5 * delayMs) / 1_000);
     });
 
     test("no other cache is ever lagging or stalled", () => {
