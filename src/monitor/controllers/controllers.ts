@@ -115,6 +115,11 @@ export class Controllers {
     return this.#lastWriteAt;
   }
 
+  /** Whether nothing waits and nothing loops, so that no profile has a finding. Much cheaper than `answer`. */
+  isQuiet(now: number): boolean {
+    return this.#allShares().every((share) => waitsOf(share, now).length + share.loops.at(now).length === 0);
+  }
+
   /** Whether a loop would reach a threshold between these wall times. */
   hasPendingLoop(now: number, until: number): boolean {
     const { thresholds = [] } = this.#options;

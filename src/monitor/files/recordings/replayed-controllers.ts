@@ -88,6 +88,7 @@ export class ReplayedControllers {
 
   /** Notes what has changed since the last look. The findings of the Job and CronJob controllers have their own transitions. */
   look(now: number): void {
+    if (this.#open.size === 0 && this.#controllers.isQuiet(now)) return;
     const views = this.#views(now).controllers.filter(({ finding }) => finding !== null);
     const open = new Map(views.map((view) => [view.name, view]));
     const at = new Date(now).toISOString();
