@@ -46,7 +46,8 @@ describe("/metrics of an idle sidecar", () => {
     const exported = new Set(samples.map((line) => /^\w+/.exec(line)?.[0]));
     const needed = ruleFile()
       .groups.flatMap(({ rules }) => rules)
-      .flatMap(({ expr }) => expr.match(/\b[a-z]\w+_total\b/g) ?? []);
+      .flatMap(({ expr }) => expr.match(/\b[a-z]\w+_total\b/g) ?? [])
+      .filter((name) => !/^(apiserver|capi)_/.test(name)); // the API server and Cluster API export these
     expect(needed).toContain("stale_sync_skips_total");
     expect(needed.filter((name) => !exported.has(name))).toEqual([]);
   });
