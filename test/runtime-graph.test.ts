@@ -41,7 +41,8 @@ test("the same check finds a heavy module", async () => {
 const outsideLibrary = (loaded: string[]): string[] =>
   loaded.filter(
     (url) =>
-      url.startsWith(new URL("src/", root).href) && !/\/src\/(runtime\/|testing\/|index\.ts|client-node\.ts|patterns\.ts)/.test(url),
+      url.startsWith(new URL("src/", root).href) &&
+      !/\/src\/(runtime\/|testing\/|index\.ts|client-node\.ts|patterns\.ts)/.test(url),
   );
 
 test("a Manager that reconciles and serves all its routes loads nothing of the monitor", async () => {

@@ -116,7 +116,7 @@ export class InformerFeed {
     const startedAt = clock.monotonic();
     for (this.#requireRunning(); this.#latestVersion() === ""; this.#requireRunning()) {
       if (!this.#hasConnected && clock.monotonic() - startedAt >= START_TIMEOUT_MS)
-        throw this.#error(0, "Unreachable", "has not listed its objects, so reconciles wait", "call its start()");
+        throw this.#unavailable("has not listed its objects, so reconciles wait", "call its start()");
       await sleep(clock, POLL_MS, signal);
       yield [];
     }
@@ -136,7 +136,7 @@ export class InformerFeed {
   }
 
   #takeEvents(): readonly Change[] {
-    if (!this.#events) throw this.#error(410, "Expired", "lists again");
+    if (!this.#events) throw new ApiError({ status: 410, reason: "Expired", message: `${this.#subject} lists again` });
     if (this.#events.length === 0) this.#requireRunning();
     return this.#events.splice(0);
   }
@@ -164,23 +164,15 @@ export class InformerFeed {
 
   #requireRunning(): void {
     if (this.#failure === undefined) return;
-    throw this.#error(
-      0,
-      "Unreachable",
-      `has stopped (${this.#failure})`,
-      'call its start() again after each "error" event',
-    );
+    throw this.#unavailable(`has stopped (${this.#failure})`, 'call its start() again after each "error" event');
   }
 
-  #error(status: number, reason: string, what: string, remedy?: string): ApiError {
-    const resource = resourceName(this.resource);
-    return new ApiError({
-      status,
-      reason,
-      message: `the informer of ${resource} ${what}`,
-      resource,
-      ...(remedy && { remedy }),
-    });
+  #unavailable(what: string, remedy: string): ApiError {
+    return new ApiError({ status: 0, reason: "Unreachable", message: `${this.#subject} ${what}`, remedy });
+  }
+
+  get #subject(): string {
+    return `the informer of ${resourceName(this.resource)}`;
   }
 }
 

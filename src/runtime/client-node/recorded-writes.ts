@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Env, isRecord, parseJson } from "../base/index.ts";
 import type { ForeignWrite, RecordingWriter } from "../controller/index.ts";
-import { ApiError, type KubeObject, requestDurationSeconds, requestsTotal } from "../kube/index.ts";
+import { type KubeObject, requestDurationSeconds, requestsTotal, resourceName, statusError } from "../kube/index.ts";
 import { type HttpRequest, writeOf } from "./write-request.ts";
 
 /** The reconcile during which a request is sent. */
@@ -127,12 +127,9 @@ async function record(
 }
 
 /** Returns undefined if the response is not a stored object, such as the Status after a delete. Throws `ApiError`. */
-function objectIn(status: number, text: string, { verb, resource }: ForeignWrite): KubeObject | undefined {
+function objectIn(code: number, text: string, { verb, resource }: ForeignWrite): KubeObject | undefined {
+  if (code >= 300) throw statusError({ code }, { verb, name: resourceName(resource) });
   const body = parseJson(text);
-  const { metadata, reason = "" } = isRecord(body) ? body : {};
-  if (status >= 300) {
-    const message = `${verb} ${resource.resource}: ${[status, reason].join(" ").trim()}`;
-    throw new ApiError({ status, reason: String(reason), message });
-  }
+  const { metadata } = isRecord(body) ? body : {};
   return isRecord(metadata) && metadata["resourceVersion"] && metadata["name"] ? (body as KubeObject) : undefined;
 }

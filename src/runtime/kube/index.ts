@@ -18,6 +18,7 @@ export {
   isTransient,
   isUnauthorized,
   isVersionTooLarge,
+  statusError,
 } from "./errors.ts";
 export { withFallbacks } from "./fallback.ts";
 export { invalidObjectsTotal, kubeMetrics, requestDurationSeconds, requestsTotal } from "./metrics.ts";
