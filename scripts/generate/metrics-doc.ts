@@ -21,11 +21,11 @@ OpenTelemetry's standard variables turn the export on:
 
 | variable | exports |
 |---|---|
-| \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | a trace of each reconcile that changed something, failed or was slow |
+| \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | [traces](traces.md) of reconciles |
 | \`OTEL_TRACES_EXPORTER=console\` | the same traces, to standard output: you need no collector |
 | \`OTEL_METRICS_EXPORTER=otlp\` or \`OTEL_EXPORTER_OTLP_METRICS_ENDPOINT\` | all metrics of \`/metrics\`, with the same names and labels |
 
-- Protocol, headers, sampler, \`OTEL_METRIC_EXPORT_INTERVAL\` and \`OTEL_SDK_DISABLED\` work as
+- Protocol, headers, sampler, \`OTEL_METRIC_EXPORT_INTERVAL\`, \`OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE\` and \`OTEL_SDK_DISABLED\` work as
   [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/).
 - The service name is the name of the first controller, or \`stalewatch\` for the sidecar. \`OTEL_SERVICE_NAME\` overrides it.
 - If your application registers its own OpenTelemetry SDK, for example with \`node --import\`, that SDK exports the traces.

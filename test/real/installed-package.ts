@@ -26,9 +26,15 @@ export class InstalledPackage implements AsyncDisposable {
   static async create(...others: readonly string[]): Promise<InstalledPackage> {
     const folder = await mkdtemp(join(tmpdir(), "stalewatch-package-"));
     const { tarball } = packedProduct();
-    const options = ["--prefix", folder, "--prefer-offline", "--no-audit", "--no-fund"];
-    await run("npm", ["install", ...options, tarball, ...others], folder);
-    return new InstalledPackage(folder, tarball);
+    const installed = new InstalledPackage(folder, tarball);
+    await installed.install(tarball, ...others);
+    return installed;
+  }
+
+  /** Rejects if npm has to override a peer dependency, of which it would otherwise only warn. */
+  async install(...packages: readonly string[]): Promise<void> {
+    const options = ["--prefix", this.folder, "--prefer-offline", "--no-audit", "--no-fund", "--strict-peer-deps"];
+    await run("npm", ["install", ...options, ...packages], this.folder);
   }
 
   async write(name: string, text: string): Promise<void> {

@@ -5,8 +5,12 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { requireTool } from "./harness/index.ts";
 import { InstalledPackage, root, run } from "./installed-package.ts";
+import { expectTraces, openTelemetry } from "./traced-application.ts";
+
+const { dependencies } = manifest;
 
 /** Tests the package as users install it, without development dependencies. */
 describe("the npm package", () => {
@@ -46,10 +50,18 @@ describe("the npm package", () => {
     expect(megabytes).toBeLessThan(150);
   });
 
-  test("installs in an application with an older OpenTelemetry API", async () => {
-    await using application = await InstalledPackage.create("@opentelemetry/api@1.9.0");
-    const { stdout } = await run("npm", ["ls", "@opentelemetry/api"], application.folder);
-    expect(stdout).toContain("@opentelemetry/api@1.9.0");
+  test("traces each reconcile in an application with the OpenTelemetry API 1.9, with and without its own SDK", async () => {
+    await using application = await InstalledPackage.create(...openTelemetry("1.9.0", "0.223.3"));
+    await expectTraces(application, "own SDK");
+    await expectTraces(application, "API only");
+  }, 300_000);
+
+  // Adds to the shared folder, so it follows the test of the size.
+  test("traces each reconcile in an application with the newest OpenTelemetry API and its own SDK", async () => {
+    await installed.install(
+      ...openTelemetry(dependencies["@opentelemetry/api"], dependencies["@opentelemetry/sdk-node"]),
+    );
+    await expectTraces(installed, "own SDK");
   }, 300_000);
 
   test("exports with grpc from the commands, which need no other package", async () => {

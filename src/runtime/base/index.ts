@@ -33,6 +33,7 @@ export {
   FieldsLog,
   type Gauge,
   type Histogram,
+  inSpan,
   type LabelValues,
   type Log,
   type LogFields,
@@ -43,6 +44,7 @@ export {
   noopTracer,
   type Span,
   type SpanContext,
+  spanFields,
   type SpanOptions,
   type Tracer,
 } from "./telemetry.ts";

@@ -83,6 +83,13 @@ export interface Span {
   fail(error: unknown): void;
   /** `endTime` defaults to now. A second call has no effect. */
   end(endTime?: number): void;
+  /** Calls `run` once, with this span as the parent of the spans that other code starts in it. Returns its result. */
+  activate?<T>(run: () => Promise<T>): Promise<T>;
+}
+
+/** Calls `run` with `span` as the active span, if its tracer has such a concept. */
+export function inSpan<T>(span: Span, run: () => Promise<T>): Promise<T> {
+  return span.activate ? span.activate(run) : run();
 }
 
 /** Creates spans. If `enabled` is false, callers can skip computing attributes. */
@@ -109,6 +116,11 @@ export interface Log {
 }
 
 export const noopLog: Log = { debug() {}, info() {}, warn() {}, error() {} };
+
+/** The fields by which a log line refers to a span (https://opentelemetry.io/docs/specs/otel/compatibility/logging_trace_context/). */
+export function spanFields(span: SpanContext | undefined): LogFields | undefined {
+  return span && { trace_id: span.traceId, span_id: span.spanId };
+}
 
 /** Adds the same fields to every line. */
 export class FieldsLog implements Log {

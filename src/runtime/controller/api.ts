@@ -139,9 +139,9 @@ export interface ReconcileContext<T extends KubeObject = KubeObject, N extends s
   readonly event: (type: EventType, reason: string, message: string) => void;
   /** Aborts on shutdown, on a lost lease and after `reconcileTimeout`. */
   readonly signal: AbortSignal;
-  /** Root span of this reconcile. */
+  /** Root span of this reconcile. It is the active span of OpenTelemetry, so your own spans become its children. */
   readonly span: Span;
-  /** Adds the controller and the object to every line. */
+  /** Adds the controller, the object and the IDs of the span to every line. */
   readonly log: Log;
   /** Creates metrics. The Manager serves them with its own. */
   readonly meter: Meter;

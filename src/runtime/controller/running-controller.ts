@@ -1,4 +1,4 @@
-import { type Env, errorFields, formatDuration, type SpanContext } from "../base/index.ts";
+import { type Env, errorFields, formatDuration, type SpanContext, spanFields } from "../base/index.ts";
 import type { Informer } from "../cache/index.ts";
 import {
   isConflict,
@@ -291,7 +291,8 @@ export class RunningController {
     }
     // A skipped reconcile neither succeeded nor failed, so it keeps the number of failures.
     if (completion.outcome !== "skipped") this.#queue.forget(key);
-    if (completion.outcome === "changed" && completion.recovered) this.#recoveredTrigger(key, completion.recovered);
+    if (completion.outcome === "changed" && completion.recovered)
+      this.#recoveredTrigger(key, completion.recovered, span);
     const { requeue } = completion;
     if (!requeue) return;
     this.#requeues.requested(requeue);
@@ -316,13 +317,14 @@ export class RunningController {
     return { type, at: this.#env.clock.monotonic(), ...(span && { span }) };
   }
 
-  #recoveredTrigger(key: string, { trigger, interval, change }: RecoveredTrigger): void {
+  #recoveredTrigger(key: string, { trigger, interval, change }: RecoveredTrigger, span: SpanContext | undefined): void {
     if (interval !== undefined) this.#requeues.recoveredTrigger(interval);
     this.#env.log.warn("Recovered lost trigger", {
       controller: this.#name,
       object: key,
       recoveredBy: interval === undefined ? trigger : `${trigger} (${interval})`,
       change: `${resourceName(change.resource)} ${change.key} at version ${change.version}`,
+      ...spanFields(span),
     });
   }
 
@@ -333,7 +335,8 @@ export class RunningController {
     let retryIn = "never (TerminalError)";
     if (outcome === "terminal_error") this.#queue.forget(key);
     else retryIn = formatDuration(this.#queue.addRateLimited(key, options));
-    const object = { controller: this.#name, object: key, resource: resourceName(this.#resource) };
+    const ids = spanFields(options.trigger?.span);
+    const object = { controller: this.#name, object: key, resource: resourceName(this.#resource), ...ids };
     const fields = { ...object, ...errorFields(error), attempt, retryIn };
     // Conflicts are expected: the retry reads the new version.
     if (isConflict(error)) return log.info("Reconcile conflict", fields);

@@ -1,4 +1,4 @@
-import { type Env, errorFields, FieldsLog, pause } from "../base/index.ts";
+import { type Env, errorFields, FieldsLog, inSpan, pause, spanFields } from "../base/index.ts";
 import type { SweepContext } from "./api.ts";
 
 export interface SweeperOptions {
@@ -36,10 +36,10 @@ export class Sweeper {
   async #sweep(signal: AbortSignal): Promise<void> {
     const { controller, sweep, access, env } = this.#options;
     const span = env.tracer.startSpan(`${controller} sweep`);
-    const log = new FieldsLog(env.log, { controller });
+    const log = new FieldsLog(env.log, { controller, ...spanFields(span.context) });
     this.#sweeping = true;
     try {
-      await sweep({ ...access, now: () => env.clock.now(), signal, span, log });
+      await inSpan(span, async () => sweep({ ...access, now: () => env.clock.now(), signal, span, log }));
     } catch (error) {
       span.fail(error);
       log.error("Sweep failed", errorFields(error));

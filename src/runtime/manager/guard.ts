@@ -1,4 +1,4 @@
-import { type Env, type Log, messageOf, noopLog, noopMeter, noopTracer } from "../base/index.ts";
+import { type Env, type Log, messageOf, noopLog, noopMeter, noopTracer, type Span } from "../base/index.ts";
 
 /**
  * Returns the environment with a guard around the logger, meter and tracer of the user: if one of them throws, reconciles continue
@@ -41,8 +41,16 @@ function guard<T extends object>(real: T, noop: T, report: (problem: string) => 
     const parent = "parent" in value && originals.get(value.parent as object);
     return parent ? { ...value, parent } : value;
   };
+  /** `run` is called exactly once, whatever the span does. Its failure is not one of telemetry. */
+  const activate = <R>(span: Span, run: () => Promise<R>): Promise<R> => {
+    let result: Promise<R> | undefined;
+    const runOnce = (): Promise<R> => (result ??= run());
+    void attempt(() => span.activate?.(() => runOnce().then(ignore, ignore)), undefined);
+    return runOnce();
+  };
   const wrap = <O extends object>(object: O, standIn: O): O => {
     const get = (_target: O, name: string | symbol): unknown => {
+      if (name === "activate") return (run: () => Promise<unknown>) => activate(object as unknown as Span, run);
       const replacement: unknown = Reflect.get(standIn, name);
       if (typeof replacement !== "function") return attempt(() => Reflect.get(object, name), replacement);
       return (...args: unknown[]) => {
@@ -62,3 +70,5 @@ function guard<T extends object>(real: T, noop: T, report: (problem: string) => 
   };
   return wrap(real, noop);
 }
+
+function ignore(): void {}

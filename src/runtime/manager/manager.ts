@@ -142,6 +142,7 @@ const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOpti
   registries: true,
   healthz: true,
   readyz: true,
+  traceNoop: true,
   env: true,
 };
 

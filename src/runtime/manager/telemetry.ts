@@ -34,7 +34,10 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
   const metrics = new PrometheusMeter({ version, ...env });
   for (const registry of registries) metrics.attach(registry);
   const settings = { ...options, metricsBindAddress, healthProbeBindAddress, statusBindAddress };
-  const tracing = { version, ...omitUndefined({ serviceName: options.controllers[0]?.name }) };
+  const tracing = {
+    version,
+    ...omitUndefined({ serviceName: options.controllers[0]?.name, keepNoop: options.traceNoop }),
+  };
   await runProcess(
     { settings, nameOf: (option) => option, client: { transport }, metrics, tracing, env, signal, onListening },
     (resolved) => workloadOf(telemetry, resolved, run),

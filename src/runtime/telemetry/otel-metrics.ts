@@ -11,6 +11,7 @@ import {
   type MetricProducer,
 } from "@opentelemetry/sdk-metrics";
 import { type Clock, getOrCreate, parseSeries, type Sample, TYPE_LINE } from "../base/index.ts";
+import type { Deltas } from "./otel-deltas.ts";
 import { hrTime } from "./otel-tracer.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
 
@@ -25,8 +26,11 @@ export class ScrapeProducer implements MetricProducer {
   readonly #meter: PrometheusMeter;
   readonly #clock: Clock;
   readonly #startTime: HrTime;
+  readonly #deltas: Deltas | undefined;
 
-  constructor(meter: PrometheusMeter, clock: Clock) {
+  /** Without `deltas`, counters and histograms are cumulative. */
+  constructor(meter: PrometheusMeter, clock: Clock, deltas: Deltas | undefined) {
+    this.#deltas = deltas;
     this.#meter = meter;
     this.#clock = clock;
     this.#startTime = hrTime(clock.now());
@@ -35,7 +39,8 @@ export class ScrapeProducer implements MetricProducer {
   async collect(): Promise<CollectionResult> {
     const { samples, types } = await parse((await this.#meter.scrape()).body);
     const times = { startTime: this.#startTime, endTime: hrTime(this.#clock.now()) };
-    const scopeMetrics = [{ scope: { name: "stalewatch" }, metrics: metricsOf(samples, types, times) }];
+    const metrics = metricsOf(samples, types, times);
+    const scopeMetrics = [{ scope: { name: "stalewatch" }, metrics: this.#deltas?.next(metrics) ?? metrics }];
     return { resourceMetrics: { resource: emptyResource(), scopeMetrics }, errors: [] };
   }
 }

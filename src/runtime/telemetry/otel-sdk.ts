@@ -15,9 +15,17 @@ import {
   resourceFromAttributes,
   serviceInstanceIdDetector,
 } from "@opentelemetry/resources";
-import { MeterProvider, PeriodicExportingMetricReader, type PushMetricExporter } from "@opentelemetry/sdk-metrics";
+import {
+  AggregationTemporality,
+  InstrumentType,
+  MeterProvider,
+  PeriodicExportingMetricReader,
+  type PushMetricExporter,
+} from "@opentelemetry/sdk-metrics";
 import { NodeSDK } from "@opentelemetry/sdk-node";
 import type { Clock } from "../base/index.ts";
+import { registeredTracer } from "./otel-api.ts";
+import { Deltas } from "./otel-deltas.ts";
 import { ScrapeProducer } from "./otel-metrics.ts";
 import type { OtlpSettings } from "./otel-settings.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
@@ -60,9 +68,11 @@ export function exportTraces({ protocol, resource, failed, toConsole }: ExportOp
   const unused = { metricReaders: [], logRecordProcessors: [] };
   const sdk = new NodeSDK({ resource, autoDetectResources: false, ...exporter, ...unused });
   sdk.start();
+  // If the API has refused the SDK, everything that is registered belongs to the application.
+  const registered = registeredTracer() ? [trace, context, propagation, logs] : [];
   return {
     shutdown() {
-      for (const api of [trace, context, propagation, logs]) api.disable();
+      for (const api of registered) api.disable();
       return sdk.shutdown();
     },
   };
@@ -75,9 +85,12 @@ const MAX_POINTS = 10_000;
 export function exportMetrics(options: ExportOptions, meter: PrometheusMeter, clock: Clock): Exporting {
   const { protocol, resource, failed } = options;
   const intervalMs = exportInterval();
+  const exporter = new metricExporters[protocol](timeoutOf("METRICS"));
+  // The exporter reads OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE, but the SDK applies it only to its own instruments.
+  const wantsDeltas = exporter.selectAggregationTemporality?.(InstrumentType.COUNTER) === AggregationTemporality.DELTA;
   const reader = new PeriodicExportingMetricReader({
-    exporter: reporting(new metricExporters[protocol](timeoutOf("METRICS")), failed),
-    metricProducers: [new ScrapeProducer(meter, clock)],
+    exporter: reporting(exporter, failed),
+    metricProducers: [new ScrapeProducer(meter, clock, wantsDeltas ? new Deltas() : undefined)],
     exportIntervalMillis: intervalMs,
     exportTimeoutMillis: intervalMs,
     maxExportBatchSize: MAX_POINTS,
@@ -100,6 +113,19 @@ function exportInterval(): number {
   if (intervalMs > 0 && intervalMs < 2 ** 31) return intervalMs;
   diag.warn("OTEL_METRIC_EXPORT_INTERVAL is not a number of milliseconds. Using 60000.");
   return 60_000;
+}
+
+const ENUM_VARIABLE = /^OTEL_(TRACES_SAMPLER|TRACES_EXPORTER|PROPAGATORS|EXPORTER_OTLP_\w*(PROTOCOL|COMPRESSION))$/;
+
+/** The specification ignores the case of these values, and the SDK does not. It reads them while `start` runs. */
+export function withLowerCaseEnums<T>(start: () => T): T {
+  const enums = Object.entries(process.env).filter(([name]) => ENUM_VARIABLE.test(name));
+  for (const [name, value = ""] of enums) process.env[name] = value.toLowerCase();
+  try {
+    return start();
+  } finally {
+    Object.assign(process.env, Object.fromEntries(enums));
+  }
 }
 
 /** Describes this process. Leaves out its arguments and its user, which the SDK would add: arguments can contain tokens. */

@@ -59,7 +59,7 @@ export function otlpSettings(
     return undefined;
   }
   const protocolVariable = variableOf("PROTOCOL");
-  const protocol = protocols.find((known) => known === (valueOf(protocolVariable) || "http/protobuf"));
+  const protocol = protocols.find((known) => known === (valueOf(protocolVariable).toLowerCase() || "http/protobuf"));
   if (!protocol)
     invalid({ problem: `${protocolVariable} is not a protocol`, remedy: `set it to ${protocols.join(" or ")}` });
   const endpoint = originOf(valueOf(variable), protocol);

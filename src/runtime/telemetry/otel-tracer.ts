@@ -1,20 +1,15 @@
-import {
-  type Tracer as OtelApiTracer,
-  type Span as OtelSpan,
-  ROOT_CONTEXT,
-  SpanKind,
-  SpanStatusCode,
-  trace,
-} from "@opentelemetry/api";
+import { type Tracer as OtelApiTracer, type Span as OtelSpan, SpanKind, SpanStatusCode } from "@opentelemetry/api";
 import {
   type Attributes,
   type Clock,
   messageOf,
+  omitUndefined,
   type Span,
   type SpanContext,
   type SpanOptions,
   type Tracer,
 } from "../base/index.ts";
+import { context as contexts, ROOT_CONTEXT, trace } from "./otel-api.ts";
 
 const kinds = { internal: SpanKind.INTERNAL, consumer: SpanKind.CONSUMER, client: SpanKind.CLIENT } as const;
 
@@ -33,7 +28,7 @@ const CLOCK_STEP_MS = 20;
 /**
  * Records spans with the OpenTelemetry API and works with any SDK.
  *
- * Most reconciles change nothing. They are not exported unless they are slow or fail. An SDK exports a span when it ends, so
+ * Most reconciles change nothing. Without `keepNoop`, they are not exported unless they are slow or fail. An SDK exports a span when it ends, so
  * the tracer holds ended children until their root ends, and then ends all of them with their own times, or none.
  */
 export class OtelTracer implements Tracer {
@@ -57,14 +52,14 @@ export class OtelTracer implements Tracer {
       {
         kind: kinds[options.kind ?? "internal"],
         links: (options.links ?? []).map((context) => ({ context })),
+        // A sampler sees only the attributes that a span starts with.
+        attributes: omitUndefined(options.attributes ?? {}),
         startTime: hrTime(startTime),
       },
       parent ? trace.setSpan(ROOT_CONTEXT, parent.otel) : ROOT_CONTEXT,
     );
     const tree = parent?.tree ?? new SpanTree(startTime, this.#keepNoop);
-    const span = new RecordedSpan(otel, tree, this.#time, parent === undefined);
-    if (options.attributes) span.set(options.attributes);
-    return span;
+    return new RecordedSpan(otel, tree, this.#time, parent === undefined);
   }
 }
 
@@ -145,8 +140,14 @@ class RecordedSpan implements Span {
     if (this.#isRoot) this.tree.rootSet(attributes);
   }
 
+  /** SDKs for an API before 1.9 accept links only at the start of a span. */
   link(context: SpanContext): void {
-    if (!this.#ended) this.otel.addLink({ context });
+    if (!this.#ended && typeof this.otel.addLink === "function") this.otel.addLink({ context });
+  }
+
+  /** Also if the span is not sampled, so that a sampler that follows the parent drops the application's spans too. */
+  activate<T>(run: () => Promise<T>): Promise<T> {
+    return contexts.with(trace.setSpan(contexts.active(), this.otel), run);
   }
 
   fail(error: unknown): void {

@@ -1,4 +1,4 @@
-import { diag, type DiagLogger, DiagLogLevel, ProxyTracer, trace, type Tracer as ApiTracer } from "@opentelemetry/api";
+import { diag, type DiagLogger, DiagLogLevel } from "@opentelemetry/api";
 import {
   BoundedMap,
   type Clock,
@@ -15,6 +15,7 @@ import {
   type Tracer,
   withoutCredentials,
 } from "../base/index.ts";
+import { registeredTracer } from "./otel-api.ts";
 import {
   type EnvironmentVariables,
   type InvalidSetting,
@@ -37,7 +38,7 @@ export interface OpenTelemetryOptions {
   version?: string;
   clock?: Clock;
   log?: Log;
-  /** Also exports reconciles that changed nothing (`--trace-noop`). */
+  /** Also exports reconciles that changed nothing (`--trace-noop`). Defaults to true. */
   keepNoop?: boolean;
 }
 
@@ -61,27 +62,30 @@ export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Pr
   const metrics = options.meter && otlpSettings("metrics", variables, invalid);
   const isExporting = traces !== undefined || metrics !== undefined;
   // With OTEL_LOG_LEVEL, the SDK has its own log.
-  if (isExporting && !hasSdk && !variables["OTEL_LOG_LEVEL"]) diag.setLogger(sdkLogger(warn), DiagLogLevel.WARN);
+  const hasOurLog =
+    isExporting && !hasSdk && !variables["OTEL_LOG_LEVEL"] && diag.setLogger(sdkLogger(warn), DiagLogLevel.WARN);
   const stops = isExporting ? await startExports({ traces, metrics }, { ...options, clock }, warn) : [];
+  if (traces && !registeredTracer()) log.warn("Reconciles are not traced", SECOND_COPY);
   return {
     tracer: options.tracer ?? tracerOf(options, clock),
     stop: async (timeoutMs) => {
       await Promise.all(stops.map((stop) => stop(timeoutMs)));
-      if (isExporting && !hasSdk) diag.disable();
+      if (hasOurLog) diag.disable();
     },
   };
 }
 
-function tracerOf({ version, keepNoop = false }: OpenTelemetryOptions, clock: Clock): Tracer {
+function tracerOf({ version, keepNoop = true }: OpenTelemetryOptions, clock: Clock): Tracer {
   const tracer = registeredTracer(version);
   return tracer ? new OtelTracer(tracer, clock, keepNoop) : noopTracer;
 }
 
-/** Returns undefined if no SDK is registered: only then, the API returns a proxy. */
-function registeredTracer(version?: string): ApiTracer | undefined {
-  const tracer = trace.getTracer("stalewatch", version);
-  return tracer instanceof ProxyTracer ? undefined : tracer;
-}
+/** The API accepts registrations from only one of its versions. */
+const SECOND_COPY: LogFields = {
+  problem: "another version of @opentelemetry/api is in use in this process, and it has no tracer provider",
+  remedy:
+    "start your OpenTelemetry SDK with traces before the controllers, or install the version that `npm ls @opentelemetry/api` shows for stalewatch",
+};
 
 /** Returns a function per signal that exports what remains, within a time limit. */
 async function startExports(
@@ -94,7 +98,7 @@ async function startExports(
   const stops: OpenTelemetry["stop"][] = [];
   const start = (signal: Signal, settings: OtlpSettings, begin: typeof sdk.exportTraces): void => {
     const failed = failureLog(signal, settings, warn);
-    const running = begin({ ...settings, resource, failed });
+    const running = sdk.withLowerCaseEnums(() => begin({ ...settings, resource, failed }));
     stops.push(async (timeoutMs) => {
       const ended = await endsWithin(running.shutdown().catch(failed), timeoutMs, clock);
       if (!ended) failed(new Error("timed out at shutdown"));

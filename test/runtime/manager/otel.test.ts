@@ -1,9 +1,11 @@
+import { trace } from "@opentelemetry/api";
 import { afterEach, expect, test, vi } from "vitest";
-import { Controller } from "../../../src/runtime/controller/index.ts";
+import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
+import { Controller, type ReconcileContext, TerminalError } from "../../../src/runtime/controller/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
-import { Manager } from "../../../src/runtime/manager/index.ts";
-import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { OtlpReceiver } from "../telemetry/otlp-receiver.ts";
+import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
+import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
+import { OtlpReceiver, type ReceivedSpan } from "../telemetry/otlp-receiver.ts";
 
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -30,4 +32,72 @@ test("a Manager exports traces and metrics as a service with the name of its fir
   await running;
   expect(receiver.resource["service.name"]).toBe("runner");
   expect(receiver.metrics.map(({ name }) => name)).toContain("controller_runtime_reconcile_total");
+});
+
+interface Traced {
+  readonly spans: readonly ReceivedSpan[];
+  readonly lines: ReadonlyMap<string, LogFields | undefined>;
+}
+
+/** Reconciles one object once, with the SDK that the Manager starts. */
+async function traced(
+  reconcile: (context: ReconcileContext) => Promise<void> | void,
+  options: Partial<ManagerOptions> = {},
+): Promise<Traced> {
+  await using receiver = await OtlpReceiver.start();
+  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
+  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const clock = new VirtualClock();
+  await using cluster = await EmbeddedCluster.start({ clock });
+  cluster.objects.create(resources.configMaps, { metadata: { name: "export", namespace: "shop" } });
+  const lines = new Map<string, LogFields | undefined>();
+  const record = (message: string, fields?: LogFields): void => void lines.set(message, fields);
+  const manager = new Manager({
+    controllers: [new Controller("runner", { for: resources.configMaps, reconcile })],
+    cluster: cluster.connect(),
+    metricsBindAddress: "127.0.0.1:0",
+    env: { clock, log: { ...noopLog, info: record, error: record } },
+    ...options,
+  });
+  const stop = new AbortController();
+  const running = manager.run(stop);
+  await manager.whenListening();
+  await cluster.settle({ advance: 1_000 });
+  stop.abort();
+  await running;
+  return { spans: receiver.spans, lines };
+}
+
+test.each([
+  [{}, ["runner reconcile"]],
+  [{ traceNoop: false }, []],
+])("with the options %j, a reconcile that changes nothing exports %j", async (options, names) => {
+  const { spans } = await traced(() => {}, options);
+  expect(spans.map(({ name }) => name)).toEqual(names);
+});
+
+async function withOwnSpan({ live, object, log }: ReconcileContext): Promise<void> {
+  await live.get(resources.configMaps, object.metadata);
+  trace.getTracer("shop").startSpan("query").end();
+  log.info("Queried");
+  throw new TerminalError("no such customer");
+}
+
+test("spans of the application are children of the reconcile, and log lines have its IDs", async () => {
+  const { spans, lines } = await traced(withOwnSpan);
+  const root = spans.find(({ name }) => name === "runner reconcile");
+  expect(spans.filter((span) => span !== root)).toMatchObject([
+    { name: "get configmaps", parentSpanId: root?.spanId },
+    { name: "query", parentSpanId: root?.spanId },
+  ]);
+  const ids = { trace_id: root?.traceId, span_id: root?.spanId };
+  expect([lines.get("Queried"), lines.get("Reconciler error")]).toMatchObject([ids, ids]);
+});
+
+test("a reconcile that is not sampled exports no span of the application, and log lines have no IDs", async () => {
+  vi.stubEnv("OTEL_TRACES_SAMPLER", "parentbased_traceidratio");
+  vi.stubEnv("OTEL_TRACES_SAMPLER_ARG", "0");
+  const { spans, lines } = await traced(withOwnSpan);
+  expect(spans).toEqual([]);
+  expect(lines.get("Queried")).toEqual({ controller: "runner", object: "shop/export" });
 });

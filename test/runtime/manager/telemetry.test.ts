@@ -245,11 +245,17 @@ function fail(): never {
   throw new Error("it broke");
 }
 
+function activating(activate: NonNullable<Span["activate"]>): Partial<Env> {
+  return { tracer: { enabled: true, startSpan: () => ({ ...noopTracer.startSpan(""), activate }) } };
+}
+
 describe("a logger, meter or tracer of the user that fails", () => {
   test.each<[string, Partial<Env>]>([
     ["env.meter", { meter: { ...noopMeter, counter: fail } }],
     ["env.meter", { meter: { ...noopMeter, counter: () => ({ labels: () => ({ inc: fail }), remove() {} }) } }],
     ["env.tracer", { tracer: { ...noopTracer, enabled: true, startSpan: fail } }],
+    ["env.tracer", activating(fail)],
+    ["env.tracer", activating((run) => run().then(run).then(fail))],
   ])("%s: reconciles continue, and the problem is logged once", async (part, env) => {
     await using manager = await start({ env });
     expect(manager.reconciled).toEqual(["shop/export"]);

@@ -2,6 +2,8 @@ import { Registry, Summary } from "prom-client";
 import { afterEach, expect, it, vi } from "vitest";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { type OpenTelemetry, PrometheusMeter, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
+import { Deltas } from "../../../src/runtime/telemetry/otel-deltas.ts";
+import { ScrapeProducer } from "../../../src/runtime/telemetry/otel-metrics.ts";
 import { ManualClock } from "./manual-clock.ts";
 import { OtlpReceiver, type ReceivedPoint } from "./otlp-receiver.ts";
 
@@ -11,6 +13,7 @@ const depth: MetricDefinition<"name"> = { ...family, name: "test_depth", type: "
 const stuck: MetricDefinition<"name"> = { ...depth, name: "test_stuck", perObject: true };
 const seconds: MetricDefinition<"name"> = { ...family, name: "test_seconds", type: "histogram", buckets: [0.1, 1] };
 
+const DELTA = 1;
 const CUMULATIVE = 2;
 
 afterEach(() => {
@@ -66,6 +69,71 @@ it("exports the families of /metrics with the same names, labels and values", as
     pointsOf(histogram?.dataPoints, (point) => [point.explicitBounds, point.bucketCounts, point.sum, point.count]),
   ).toEqual([["name=slow", [[0.1, 1], [2, 1, 1], 7.65, 4]]]);
   expect(receiver.paths).toEqual(["/v1/metrics"]);
+});
+
+it.each([
+  ["cumulative", CUMULATIVE],
+  ["delta", DELTA],
+  ["LowMemory", DELTA],
+])("follows the temporality preference %s", async (preference, temporality) => {
+  const { receiver, meter, otel } = await exported({
+    OTEL_METRICS_EXPORTER: "otlp",
+    OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE: preference,
+  });
+  await using _receiver = receiver;
+  meter.counter(total).labels({ name: "a" }).inc();
+  meter.histogram(seconds).labels({ name: "a" }).observe(1);
+  await otel.stop(5_000);
+  const named = new Map(receiver.metrics.map((metric) => [metric.name, metric]));
+  expect(named.get("test_total")?.sum?.aggregationTemporality).toBe(temporality);
+  expect(named.get("test_seconds")?.histogram?.aggregationTemporality).toBe(temporality);
+});
+
+it("a delta is the increase since the last export, also if the series has started again", async () => {
+  const clock = new ManualClock();
+  const meter = new PrometheusMeter({ processMetrics: false, clock });
+  const producer = new ScrapeProducer(meter, clock, new Deltas());
+  const labels = { name: "a" };
+  /** Returns the value of each metric, and the seconds that it covers. */
+  const exportAfter = async (...values: readonly number[]): Promise<unknown[]> => {
+    for (const value of values) {
+      meter.counter(total).labels(labels).inc(value);
+      meter.gauge(depth).labels(labels).set(value);
+      meter.histogram(seconds).labels(labels).observe(value);
+    }
+    clock.advance(60_000);
+    const metrics = (await producer.collect()).resourceMetrics.scopeMetrics[0]?.metrics ?? [];
+    return [total, depth, seconds].map(({ name }) => {
+      const point = metrics.find(({ descriptor }) => descriptor.name === name)?.dataPoints[0];
+      return point && [point.value, point.endTime[0] - point.startTime[0]];
+    });
+  };
+  const histogram = (counts: number[], sum: number): unknown => {
+    return { buckets: { boundaries: [0.1, 1], counts }, count: counts.reduce((all, one) => all + one), sum };
+  };
+
+  expect(await exportAfter(1, 5)).toEqual([
+    [6, 60],
+    [5, 60],
+    [histogram([0, 1, 1], 6), 60],
+  ]);
+  expect(await exportAfter(2)).toEqual([
+    [2, 60],
+    [2, 120],
+    [histogram([0, 0, 1], 2), 60],
+  ]);
+  expect(await exportAfter()).toEqual([
+    [0, 60],
+    [2, 180],
+    [histogram([0, 0, 0], 0), 60],
+  ]);
+  meter.counter(total).remove(labels);
+  meter.histogram(seconds).remove(labels);
+  expect(await exportAfter(3)).toEqual([
+    [3, 60],
+    [3, 240],
+    [histogram([0, 0, 1], 3), 60],
+  ]);
 });
 
 it("exports attached registries and their summaries", async () => {

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { context, logs, propagation, trace } from "@opentelemetry/api";
 import { NodeSDK } from "@opentelemetry/sdk-node";
+import { diag as olderDiag } from "opentelemetry-api-oldest";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { type Log, type LogFields, noopLog, noopTracer, type SpanContext } from "../../../src/runtime/base/index.ts";
 import {
@@ -16,6 +17,7 @@ const cause = (digit: string): SpanContext => ({ traceId: digit.repeat(32), span
 
 afterEach(() => {
   vi.unstubAllEnvs();
+  vi.unstubAllGlobals();
 });
 
 async function traced(
@@ -59,12 +61,13 @@ describe("startOpenTelemetry", () => {
       const { startOpenTelemetry } = await import("./src/runtime/telemetry/index.ts");
       await startOpenTelemetry();
       console.log(loaded.filter((url) => url.includes("@opentelemetry/sdk-")).length);`;
+    await using receiver = await OtlpReceiver.start();
     const count = (variables: object): string =>
       execFileSync(process.execPath, ["--input-type=module", "-e", script], {
         env: { ...process.env, ...variables },
       }).toString();
     expect(count({ OTEL_EXPORTER_OTLP_ENDPOINT: "" })).toBe("0\n");
-    expect(Number(count({ OTEL_EXPORTER_OTLP_ENDPOINT: "http://127.0.0.1:1" }))).toBeGreaterThan(0);
+    expect(Number(count({ OTEL_EXPORTER_OTLP_ENDPOINT: receiver.url }))).toBeGreaterThan(0);
   });
 
   it("exports a reconcile with its links, attributes and children, and only traces", async () => {
@@ -141,6 +144,7 @@ describe("OTEL_TRACES_EXPORTER", () => {
   it.each([
     ["console", 1, 0],
     ["otlp,console", 1, 1],
+    ["OTLP,Console", 1, 1],
     ["otlp", 0, 1],
     ["none,console", 0, 0],
   ])("%s prints %i spans and sends %i", async (exporters, printed, sent) => {
@@ -165,6 +169,52 @@ describe("OTEL_TRACES_EXPORTER", () => {
     tracing.tracer.startSpan("reconcile jobs").end();
     await expect.poll(() => warnings).toEqual([["OpenTelemetry problem", { problem: "Bad Request" }]]);
     await tracing.stop(5_000);
+  });
+});
+
+describe("the case of a value is ignored", () => {
+  it.each(["otlp", "otlp,console"])("in the protocol, with the exporters %s", async (exporters) => {
+    using _print = vi.spyOn(console, "dir").mockReturnValue();
+    await using receiver = await OtlpReceiver.start();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
+    vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "HTTP/JSON");
+    vi.stubEnv("OTEL_EXPORTER_OTLP_COMPRESSION", "GZIP");
+    vi.stubEnv("OTEL_TRACES_EXPORTER", exporters);
+    const tracing = await startOpenTelemetry();
+    tracing.tracer.startSpan("reconcile jobs").end();
+    await tracing.stop(5_000);
+    expect(receiver.headers).toMatchObject([{ "content-type": "application/json", "content-encoding": "gzip" }]);
+    expect(process.env["OTEL_EXPORTER_OTLP_PROTOCOL"]).toBe("HTTP/JSON");
+  });
+
+  it.each([
+    ["ALWAYS_ON", 1],
+    ["ALWAYS_OFF", 0],
+  ])("in the sampler %s", async (sampler, exported) => {
+    vi.stubEnv("OTEL_TRACES_SAMPLER", sampler);
+    const { receiver, tracing } = await traced();
+    await using _receiver = receiver;
+    tracing.tracer.startSpan("reconcile jobs").end();
+    await tracing.stop(5_000);
+    expect(receiver.spans).toHaveLength(exported);
+  });
+});
+
+describe("a second copy of the OpenTelemetry API", () => {
+  it("is reported once if it keeps our SDK from registering, and keeps what it has registered", async () => {
+    // The copy that registers first owns this object for the life of the process.
+    vi.stubGlobal(Symbol.for("opentelemetry.js.api.1"), undefined);
+    const logger = { error: vi.fn(), warn: vi.fn(), info: vi.fn(), debug: vi.fn(), verbose: vi.fn() };
+    olderDiag.setLogger(logger);
+    const warnings: unknown[] = [];
+    const { receiver, tracing } = await traced({ log: { ...noopLog, warn: (...line) => void warnings.push(line) } });
+    await using _receiver = receiver;
+    expect(tracing.tracer).toBe(noopTracer);
+    await tracing.stop(5_000);
+    const problem = expect.stringContaining("another version of @opentelemetry/api") as string;
+    expect(warnings).toEqual([["Reconciles are not traced", { problem, remedy: expect.any(String) as string }]]);
+    olderDiag.warn("still registered");
+    expect(logger.warn).toHaveBeenCalledWith("still registered");
   });
 });
 
@@ -279,6 +329,8 @@ describe("invalid OTEL_* variables", () => {
       true,
     ],
   ])("are logged and do not end the start: %j", async (variables, problem, enabled) => {
+    await using receiver = await OtlpReceiver.start();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
     const warnings: LogFields[] = [];
     const log = { ...noopLog, warn: (_message: string, fields: LogFields = {}) => void warnings.push(fields) };
     const { tracer, stop } = await startOpenTelemetry({ variables, log });
@@ -291,10 +343,13 @@ describe("invalid OTEL_* variables", () => {
     ["OTEL_TRACES_SAMPLER", "sometimes"],
     ["OTEL_METRIC_EXPORT_INTERVAL", "1m"],
   ])("are logged if the SDK reads them: %s=%s", async (variable, value) => {
+    await using receiver = await OtlpReceiver.start();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
+    vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
     vi.stubEnv(variable, value);
     const warnings: LogFields[] = [];
     const log = { ...noopLog, warn: (_message: string, fields: LogFields = {}) => void warnings.push(fields) };
-    const variables = { OTEL_TRACES_EXPORTER: "otlp", OTEL_METRICS_EXPORTER: "otlp" };
+    const variables = { ...process.env, OTEL_METRICS_EXPORTER: "otlp" };
     const { stop } = await startOpenTelemetry({
       variables,
       log,
@@ -333,7 +388,7 @@ describe("a reconcile that changed nothing", () => {
   });
 
   it("is exported if it has too many children to hold", async () => {
-    const { receiver, tracing } = await traced();
+    const { receiver, tracing } = await traced({ keepNoop: false });
     await using _receiver = receiver;
     const root = tracing.tracer.startSpan("reconcile");
     for (let i = 0; i < 300; i++) tracing.tracer.startSpan("read", { parent: root }).end();

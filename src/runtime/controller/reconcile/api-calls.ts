@@ -1,4 +1,4 @@
-import { type Span, StalewatchError, type Tracer } from "../../base/index.ts";
+import { inSpan, type Span, StalewatchError, type Tracer } from "../../base/index.ts";
 import {
   type CallOptions,
   type KubeObject,
@@ -72,7 +72,7 @@ export class ReconcileCalls {
     if (!this.#tracer.enabled) return run();
     const span = this.startSpan(verb, resource, ref);
     try {
-      return await run();
+      return await inSpan(span, run);
     } catch (error) {
       span.fail(error);
       throw error;

@@ -4,7 +4,9 @@ import {
   errorTree,
   FieldsLog,
   formatDuration,
+  inSpan,
   type SpanContext,
+  spanFields,
   StalewatchError,
 } from "../../base/index.ts";
 import {
@@ -98,7 +100,8 @@ export class ReconcileRunner {
     });
     let completion: ReconcileCompletion;
     if (failed) completion = failed;
-    else if (isReady) completion = await this.#reconcile({ entry, object, fallback, stop, trace });
+    else if (isReady)
+      completion = await inSpan(trace.span, () => this.#reconcile({ entry, object, fallback, stop, trace }));
     else {
       // The reconcile that follows the skipped one links to the same events.
       for (const link of links) triggerLinks.add(key, link.resource, link.version);
@@ -181,7 +184,7 @@ export class ReconcileRunner {
       event: (type, reason, message) => recorder.record({ resource, object }, type, reason, message),
       signal,
       span,
-      log: new FieldsLog(env.log, { controller, object: key }),
+      log: new FieldsLog(env.log, { controller, object: key, ...spanFields(span.context) }),
       meter: env.meter,
     };
     return { calls, write, context };
