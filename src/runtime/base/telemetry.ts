@@ -83,7 +83,7 @@ export interface Span {
   fail(error: unknown): void;
   /** `endTime` defaults to now. A second call has no effect. */
   end(endTime?: number): void;
-  /** Calls `run` once, with this span as the parent of the spans that other code starts in it. Returns its result. */
+  /** Calls `run` once and returns its result. Spans that other code starts in it become children of this span. */
   activate?<T>(run: () => Promise<T>): Promise<T>;
 }
 

@@ -66,6 +66,7 @@ export class OtelTracer implements Tracer {
 /** A root span and its descendants. They are exported together or not at all. */
 class SpanTree {
   readonly #startTime: number;
+  #lastEndTime: number;
   #held: { otel: OtelSpan; endTime: number }[] | undefined;
   #unchanged = false;
   #failed = false;
@@ -73,6 +74,7 @@ class SpanTree {
 
   constructor(startTime: number, keepNoop: boolean) {
     this.#startTime = startTime;
+    this.#lastEndTime = startTime;
     this.#held = keepNoop ? undefined : [];
   }
 
@@ -90,6 +92,7 @@ class SpanTree {
 
   childEnded(otel: OtelSpan, endTime: number): void {
     if (this.#dropped) return;
+    this.#lastEndTime = Math.max(this.#lastEndTime, endTime);
     if (!this.#held) return otel.end(hrTime(endTime));
     this.#held.push({ otel, endTime });
     if (this.#held.length > MAX_HELD) this.#release();
@@ -102,7 +105,8 @@ class SpanTree {
       return;
     }
     this.#release();
-    otel.end(hrTime(endTime));
+    // A time in whole milliseconds can be before the start of a short span, or before the end of its last child.
+    otel.end(hrTime(Math.max(endTime, this.#lastEndTime)));
   }
 
   #release(): void {
@@ -145,7 +149,7 @@ class RecordedSpan implements Span {
     if (!this.#ended && typeof this.otel.addLink === "function") this.otel.addLink({ context });
   }
 
-  /** Also if the span is not sampled, so that a sampler that follows the parent drops the application's spans too. */
+  /** Also if the span is not sampled, so that the application's spans are dropped with it. */
   activate<T>(run: () => Promise<T>): Promise<T> {
     return contexts.with(trace.setSpan(contexts.active(), this.otel), run);
   }

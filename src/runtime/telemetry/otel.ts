@@ -61,9 +61,7 @@ export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Pr
   const traces = hasSdk || options.tracer ? undefined : otlpSettings("traces", variables, invalid);
   const metrics = options.meter && otlpSettings("metrics", variables, invalid);
   const isExporting = traces !== undefined || metrics !== undefined;
-  // With OTEL_LOG_LEVEL, the SDK has its own log.
-  const hasOurLog =
-    isExporting && !hasSdk && !variables["OTEL_LOG_LEVEL"] && diag.setLogger(sdkLogger(warn), DiagLogLevel.WARN);
+  const hasOurLog = isExporting && !hasSdk && registerLog(variables, warn);
   const stops = isExporting ? await startExports({ traces, metrics }, { ...options, clock }, warn) : [];
   if (traces && !registeredTracer()) log.warn("Reconciles are not traced", SECOND_COPY);
   return {
@@ -140,6 +138,11 @@ function problemOf(error: unknown): string {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
   const isStatus = first instanceof Error && "code" in first && Number(first.code) >= 400;
   return isStatus ? `HTTP ${String(first.code)} ${oneLine(first.message)}` : messageOf(first);
+}
+
+/** Returns whether the SDK now uses our log. With OTEL_LOG_LEVEL, it has its own. */
+function registerLog(variables: EnvironmentVariables, warn: Warn): boolean {
+  return !variables["OTEL_LOG_LEVEL"] && diag.setLogger(sdkLogger(warn), DiagLogLevel.WARN);
 }
 
 /** Logs the warnings and errors of the SDK, such as invalid settings. Numbers in them may change all the time. */

@@ -89,6 +89,10 @@ it.each([
   expect(named.get("test_seconds")?.histogram?.aggregationTemporality).toBe(temporality);
 });
 
+function histogramOf(counts: number[], sum: number): unknown {
+  return { buckets: { boundaries: [0.1, 1], counts }, count: counts.reduce((all, one) => all + one), sum };
+}
+
 it("a delta is the increase since the last export, also if the series has started again", async () => {
   const clock = new ManualClock();
   const meter = new PrometheusMeter({ processMetrics: false, clock });
@@ -108,31 +112,28 @@ it("a delta is the increase since the last export, also if the series has starte
       return point && [point.value, point.endTime[0] - point.startTime[0]];
     });
   };
-  const histogram = (counts: number[], sum: number): unknown => {
-    return { buckets: { boundaries: [0.1, 1], counts }, count: counts.reduce((all, one) => all + one), sum };
-  };
 
   expect(await exportAfter(1, 5)).toEqual([
     [6, 60],
     [5, 60],
-    [histogram([0, 1, 1], 6), 60],
+    [histogramOf([0, 1, 1], 6), 60],
   ]);
   expect(await exportAfter(2)).toEqual([
     [2, 60],
     [2, 120],
-    [histogram([0, 0, 1], 2), 60],
+    [histogramOf([0, 0, 1], 2), 60],
   ]);
   expect(await exportAfter()).toEqual([
     [0, 60],
     [2, 180],
-    [histogram([0, 0, 0], 0), 60],
+    [histogramOf([0, 0, 0], 0), 60],
   ]);
   meter.counter(total).remove(labels);
   meter.histogram(seconds).remove(labels);
   expect(await exportAfter(3)).toEqual([
     [3, 60],
     [3, 240],
-    [histogram([0, 0, 1], 3), 60],
+    [histogramOf([0, 0, 1], 3), 60],
   ]);
 });
 

@@ -119,6 +119,19 @@ describe("startOpenTelemetry", () => {
     expect(receiver.resource["service.name"]).toBe(name);
   });
 
+  it("ends a reconcile no earlier than its last child", async () => {
+    const { receiver, tracing, clock } = await traced();
+    await using _receiver = receiver;
+    const wholeMs = clock.now();
+    const root = tracing.tracer.startSpan("reconcile jobs");
+    const child = tracing.tracer.startSpan("GET jobs", { parent: root });
+    clock.advance(0.5);
+    child.end();
+    root.end(wholeMs);
+    await tracing.stop(5_000);
+    expect(receiver.spans.map(lastedMs)).toEqual([0.5, 0.5]);
+  });
+
   it("describes the process without its arguments and its user", async () => {
     const { receiver, tracing } = await traced();
     await using _receiver = receiver;

@@ -75,19 +75,19 @@ export class ReconcileSpan {
     return this.#tracer.startSpan(`wait for ${resource.resource}`, { parent: this.span, attributes });
   }
 
-  /** `now` is wall time in milliseconds. */
+  /** `now` is wall time in whole milliseconds. It is the end of a span that has to wait for links. Otherwise, the tracer knows better. */
   end(completion: ReconcileCompletion, now: number): void {
     const { span } = this;
     const links = this.#links;
-    if (!links) return span.end(now);
+    if (!links) return span.end();
     span.set(completionAttributes(completion));
     if ("error" in completion) span.fail(completion.error);
-    const finish = (): void => {
+    const finish = (endTime?: number): void => {
       for (const link of links.next()) span.link(link);
-      span.end(now);
+      span.end(endTime);
     };
     const responses = links.pending();
-    if (responses) void responses.then(finish);
+    if (responses) void responses.then(() => finish(now));
     else finish();
   }
 }
