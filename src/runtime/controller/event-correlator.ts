@@ -32,19 +32,20 @@ export interface CountedEvent {
 
 /** As in client-go (k8s.io/client-go/tools/record). */
 const REMEMBERED = 4_096;
-const SIMILAR_EVENTS = 10;
+const FIRST_COMBINED = 10;
 const SIMILAR_WITHIN_MS = 600_000;
 const BURST = 25;
 const REFILL_MS = 300_000;
 
 /** The API server rejects longer messages. */
 const MAX_MESSAGE_LENGTH = 1_024;
+const MAX_NAME_LENGTH = 253;
 
 /**
  * Decides which occurrences become one Event object, by the rules of client-go:
  *
  * - Identical occurrences share an Event.
- * - After 10 messages with the same object, type and reason, further ones share an Event with the latest message. This ends after 10
+ * - From the tenth message with the same object, type and reason on, they share an Event with the latest message. This ends after 10
  *   minutes without an occurrence.
  * - Each object may cause 25 writes, then one per five minutes, so that it cannot fill etcd with Events. Other occurrences are only counted.
  */
@@ -83,7 +84,7 @@ export class EventCorrelator {
       known && now - known.lastAt <= SIMILAR_WITHIN_MS ? known : { messages: new Set<string>(), lastAt: now };
     similar.lastAt = now;
     this.#similar.set(group, similar);
-    if (similar.messages.size < SIMILAR_EVENTS) similar.messages.add(message);
+    if (similar.messages.size < FIRST_COMBINED - 1) similar.messages.add(message);
     return !similar.messages.has(message);
   }
 
@@ -92,7 +93,7 @@ export class EventCorrelator {
     const now = this.#env.clock.now();
     const unique = `${now.toString(16)}${Math.floor(this.#env.random() * 2 ** 32).toString(16)}`;
     return {
-      ref: { name: `${name.slice(0, 252 - unique.length)}.${unique}`, namespace: namespace || "default" },
+      ref: { name: eventName(name, unique), namespace: namespace || "default" },
       involvedObject: {
         apiVersion: apiVersionOf(resource),
         kind: resource.kind,
@@ -110,4 +111,14 @@ export class EventCorrelator {
       isCreated: false,
     };
   }
+}
+
+/** Returns a DNS subdomain. The name of an object need not be one, and a cut may leave a dot or a hyphen at its end. */
+function eventName(objectName: string, unique: string): string {
+  const labels = objectName
+    .toLowerCase()
+    .slice(0, MAX_NAME_LENGTH - unique.length - 1)
+    .split(".")
+    .map((label) => label.replaceAll(/[^a-z\d]/g, "-").replaceAll(/^-+|-+$/g, ""));
+  return [...labels.filter((label) => label !== ""), unique].join(".");
 }

@@ -198,31 +198,42 @@ describe("on a cluster, the event recorder", () => {
     expect([result("failed"), result("dropped")]).toEqual([1, 2]);
   });
 
-  test("combines Events that differ only in their message after 10 messages", async () => {
+  test("combines Events that differ only in their message from the tenth message on", async () => {
     for (let nth = 1; nth <= 13; nth++) recorder.record(run, "Warning", "Failed", `Job ${nth} failed`);
     recorder.record(run, "Warning", "Failed", "Job 1 failed");
     recorder.record(run, "Normal", "Failed", "Job 14 failed");
     await advance(0);
-    expect(stored()).toHaveLength(12);
+    expect(stored()).toHaveLength(11);
     expect(stored()).toEqual(
       expect.arrayContaining([
         "Job 1 failed x2",
-        "Job 10 failed x1",
-        "(combined from similar events): Job 13 failed x3",
+        "Job 9 failed x1",
+        "(combined from similar events): Job 13 failed x4",
         "Job 14 failed x1",
       ]),
     );
   });
 
   test.each([
-    [600_000, "(combined from similar events): Job 11 failed x1"],
-    [600_001, "Job 11 failed x1"],
-  ])("%i ms after the tenth message, the next one is recorded as %s", async (ms, expected) => {
-    for (let nth = 1; nth <= 10; nth++) recorder.record(run, "Warning", "Failed", `Job ${nth} failed`);
+    [600_000, "(combined from similar events): Job 10 failed x1"],
+    [600_001, "Job 10 failed x1"],
+  ])("%i ms after the ninth message, the next one is recorded as %s", async (ms, expected) => {
+    for (let nth = 1; nth <= 9; nth++) recorder.record(run, "Warning", "Failed", `Job ${nth} failed`);
     await advance(ms);
-    recorder.record(run, "Warning", "Failed", "Job 11 failed");
+    recorder.record(run, "Warning", "Failed", "Job 10 failed");
     await advance(0);
     expect(stored()).toContain(expected);
+  });
+
+  test.each([
+    ["are cut at a dot", [`${"a.".repeat(126)}a`, `a${"a.".repeat(125)}a`]],
+    ["are cut at hyphens", [`a${"-".repeat(251)}a`]],
+    ["are not DNS names, like those of roles", ["system:Node.:x", "2001:db8::", "::"]],
+  ])("writes Events for objects whose names %s", async (_what, names) => {
+    for (const name of names) recorder.record({ resource: runs, object: runNamed(name) }, "Normal", "Seen", "seen");
+    await advance(0);
+    const written = cluster.objects.list(resources.events).map(({ involvedObject }) => involvedObject.name);
+    expect(new Set(written)).toEqual(new Set(names));
   });
 
   test("counts Events that it did not write because of the limit", async () => {
