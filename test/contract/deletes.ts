@@ -99,6 +99,20 @@ export function deletesContract(client: () => Promise<Client>): void {
       expect((await api.get(`${api.jobs}/a`)).status).toBe(404);
     });
 
+    test("end with a write whose response has the old resourceVersion, unlike the DELETED event", async () => {
+      const api = await client();
+      await api.create(api.configMaps, configMap("a", { finalizers: [FINALIZER] }));
+      const { resourceVersion } = (await remove(api, `${api.configMaps}/a`)).json.metadata;
+      const watch = await api.watch(`${api.configMaps}?watch=1&resourceVersion=${resourceVersion as string}`);
+      const { metadata } = await api.patch(`${api.configMaps}/a`, { metadata: { finalizers: [] } });
+      expect(metadata).toMatchObject({ resourceVersion, deletionGracePeriodSeconds: 0 });
+      expect(metadata.deletionTimestamp).toBeDefined();
+      expect(metadata.finalizers).toBeUndefined();
+      await api.until("the end", () => watch.types.includes("DELETED"));
+      watch.stop();
+      expect(watch.frames[0]?.object.metadata.resourceVersion).not.toBe(resourceVersion);
+    });
+
     test("make a second delete a no-op", async () => {
       const api = await client();
       await api.create(api.jobs, idleJob("a", {}, { finalizers: [FINALIZER] }));

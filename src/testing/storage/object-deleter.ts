@@ -44,6 +44,8 @@ export class ObjectDeleter {
     const metadata = this.#marked(current.metadata, grace);
     if (finalizers.length > 0) metadata.finalizers = finalizers;
     else delete metadata.finalizers;
+    // With a grace period of zero, a client would conclude that the namespace is gone.
+    if (resource.rules.terminating) delete metadata.deletionGracePeriodSeconds;
     const next: StoredObject = { ...(resource.rules.terminating?.(current) ?? current), metadata };
     if (!resource.rules.terminating && metadata.deletionGracePeriodSeconds === 0 && finalizers.length === 0) {
       return { object: options.dryRun ? next : this.#store.remove(resource, key, next), gone: true };

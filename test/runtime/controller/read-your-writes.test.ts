@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { Controller, defineWatch } from "../../../src/runtime/controller/index.ts";
+import { Controller, defineWatch, removeFinalizer } from "../../../src/runtime/controller/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 import { trials } from "../../trials.ts";
 
-const { configMaps, jobs } = resources;
+const { configMaps, jobs, namespaces, pods } = resources;
 const OWNERS = trials({ quick: 100, full: 1_000 });
 const stale = { controller: "runner", group: "batch", resource: "jobs" };
 
@@ -132,4 +132,81 @@ test.each([
   rig.cluster.objects.patch(runs, "shop/export", { metadata: { labels: { touched: "yes" } } });
   await rig.settle();
   expect(rig.status.waitingForCache).toBe(waiting);
+});
+
+describe("after a write that removes an object which was already terminating, a controller", () => {
+  const FINALIZER = "example.com/hold";
+  const held = { name: "held", namespace: "shop", finalizers: [FINALIZER] };
+
+  test("does not reconcile its own object again, and counts the change", async () => {
+    await using rig = await Rig.make();
+    const controller = new Controller<Run>("runner", {
+      for: runs,
+      async reconcile({ object, write }) {
+        if (object.metadata.deletionTimestamp) await removeFinalizer(write, runs, object, FINALIZER);
+      },
+    });
+    rig.createRun("export", { finalizers: [FINALIZER] });
+    await rig.run(controller);
+    rig.cluster.faults.delay(runs, 1_000);
+    rig.cluster.objects.delete(runs, "shop/export");
+    await rig.settle(1_000);
+    controller.enqueue({ namespace: "shop", name: "export" });
+    await rig.settle(10_000);
+    expect(rig.status.reconciles).toMatchObject({ changed: 1, skipped: 1, error: 0 });
+    expect(rig.status.waitingForCache).toBe(0);
+  });
+
+  test.each([
+    ["the last finalizer", held],
+    ["a delete without grace period", { ...held, finalizers: [] }],
+  ])("waits until the cache lacks another object: %s", async (_what, metadata) => {
+    await using rig = await Rig.make();
+    const controller = new Controller<Run>("runner", {
+      for: runs,
+      watches: [defineWatch(pods, () => [])],
+      async reconcile({ cached, write }) {
+        for (const pod of cached(pods).list()) {
+          if (await removeFinalizer(write, pods, pod, FINALIZER)) continue;
+          await write.delete(pods, pod.metadata, { gracePeriodSeconds: 0 });
+        }
+      },
+    });
+    // Only a pod on a node has a grace period.
+    const node = metadata.finalizers.length === 0 && { nodeName: "node" };
+    rig.cluster.objects.create(pods, { metadata, spec: { ...node, containers: [{ name: "a", image: "a" }] } });
+    await rig.client.delete(pods, metadata);
+    await rig.run(controller);
+    rig.cluster.faults.delay(pods, 1_000);
+    rig.createRun("export");
+    await rig.settle();
+    controller.enqueue({ namespace: "shop", name: "export" });
+    await rig.settle(10_000);
+    expect(rig.cluster.objects.list(pods)).toEqual([]);
+    expect(rig.status.reconciles).toMatchObject({ changed: 1, skipped: 1, unchanged: 1, error: 0 });
+  });
+});
+
+test("a controller does not wait for the end of a namespace that it has deleted and released", async () => {
+  await using rig = await Rig.make();
+  const finalizers = ["example.com/hold"];
+  rig.cluster.objects.create(namespaces, { metadata: { name: "old", finalizers } });
+  rig.cluster.objects.create(configMaps, { metadata: { name: "blocks", namespace: "old", finalizers } });
+  const controller = new Controller<Run>("runner", {
+    for: runs,
+    watches: [defineWatch(namespaces, () => [])],
+    async reconcile({ write }) {
+      await write.patch(namespaces, { name: "old" }, { type: "merge", body: { metadata: { finalizers: [] } } });
+      await write.delete(namespaces, { name: "old" });
+    },
+  });
+  await rig.run(controller);
+  rig.createRun("export");
+  for (let nth = 0; nth < 2; nth++) {
+    await rig.settle(1_000);
+    controller.enqueue({ namespace: "shop", name: "export" });
+  }
+  await rig.settle(1_000);
+  expect(rig.cluster.objects.get(namespaces, "old")?.metadata.deletionTimestamp).toBeDefined();
+  expect(rig.status).toMatchObject({ waitingForCache: 0, reconciles: { skipped: 0, error: 0 } });
 });

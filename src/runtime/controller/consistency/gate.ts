@@ -11,7 +11,13 @@ import {
 import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
-import { ConsistencyStore, type OwnerKey, PendingDeletes, UnconfirmedWrites } from "./own-writes.ts";
+import {
+  ConsistencyStore,
+  type DeletionStage,
+  type OwnerKey,
+  PendingDeletes,
+  UnconfirmedWrites,
+} from "./own-writes.ts";
 
 /** A bookmark arrives about once a minute. A cache that takes longer to catch up may have lost an event. */
 const RELIST_AFTER_MS = 90_000;
@@ -132,6 +138,10 @@ export class ConsistencyGate {
     if (!this.enabled || !this.#caches.willContain(resource, written)) return;
     const { key, uid } = ownerKey(owner);
     this.#writes.wroteAt(key, uid, groupResourceOf(resource), written.resourceVersion);
+    // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
+    if (written.deletionTimestamp !== undefined && !written.finalizers?.length) {
+      this.deleted(owner, resource, written, written.uid, "finalized");
+    }
   }
 
   /** Records a write that was sent and got no response. */
@@ -141,13 +151,19 @@ export class ConsistencyGate {
   }
 
   /** Records a delete. `uid` is undefined if the UID of the deleted object is unknown. */
-  deleted(owner: DeepReadonly<KubeObject>, resource: Resource, ref: ObjectRef, uid: string | undefined): void {
+  deleted(
+    owner: DeepReadonly<KubeObject>,
+    resource: Resource,
+    ref: ObjectRef,
+    uid: string | undefined,
+    stage: DeletionStage = "terminating",
+  ): void {
     const cached = this.#caches.get(resource);
     if (!this.enabled || !cached) return;
     const { namespace } = cached.scope;
     // That cache gets no event, so the key would wait for a bookmark.
     if (resource.namespaced && namespace && namespace !== ref.namespace) return;
-    if (uid) this.#deletes.add(ownerKey(owner), cached, ref, uid);
+    if (uid) this.#deletes.add(ownerKey(owner), cached, ref, uid, stage);
     else this.#unconfirmed.add(ownerKey(owner), cached);
   }
 

@@ -1,6 +1,6 @@
 import { StalewatchError } from "../../base/index.ts";
 import type { VersionedStore } from "../../cache/index.ts";
-import { compareVersions, keyOf, type ObjectRef } from "../../kube/index.ts";
+import { compareVersions, type DeepReadonly, keyOf, type ObjectMeta, type ObjectRef } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 
 /** A cache that does not contain the latest write for an owner. */
@@ -131,8 +131,16 @@ export interface OwnerKey {
 export interface PendingDelete {
   readonly cached: CachedResource;
   readonly uid: string;
-  /** Whether the cache no longer contains the object, or shows its deletionTimestamp. */
+  /** Whether the cache no longer contains the object, or shows the stage that its deletion has reached. */
   readonly isObserved: () => boolean;
+}
+
+/** What is known about a deleted object. `terminating`: it has a deletionTimestamp. `finalized`: it also has no finalizers. */
+export type DeletionStage = "terminating" | "finalized" | "gone";
+
+function hasReached({ deletionTimestamp, finalizers }: DeepReadonly<ObjectMeta>, stage: DeletionStage): boolean {
+  if (deletionTimestamp === undefined || stage === "gone") return false;
+  return stage === "terminating" || !finalizers?.length;
 }
 
 const NONE: readonly PendingDelete[] = [];
@@ -144,14 +152,14 @@ const NONE: readonly PendingDelete[] = [];
 export class PendingDeletes {
   readonly #owners: Map<string, { readonly uid: string; readonly byUid: Map<string, PendingDelete> }> = new Map();
 
-  add(owner: OwnerKey, cached: CachedResource, ref: ObjectRef, uid: string): void {
+  add(owner: OwnerKey, cached: CachedResource, ref: ObjectRef, uid: string, stage: DeletionStage): void {
     const known = this.#owners.get(owner.key);
     const deletes = known?.uid === owner.uid ? known : { uid: owner.uid, byUid: new Map<string, PendingDelete>() };
     this.#owners.set(owner.key, deletes);
     const key = keyOf(ref);
     const isObserved = (): boolean => {
       const metadata = cached.cache.lister.get(key)?.metadata;
-      return metadata?.uid !== uid || metadata.deletionTimestamp !== undefined;
+      return metadata?.uid !== uid || hasReached(metadata, stage);
     };
     deletes.byUid.set(uid, { cached, uid, isObserved });
   }

@@ -5,6 +5,7 @@ import {
   type DeleteCollectionOptions,
   type DeleteOptions,
   type Draft,
+  isGone,
   isNotFound,
   keyOf,
   type KubeObject,
@@ -21,6 +22,7 @@ import {
 import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "../api.ts";
 import type { ControllerCaches } from "../caches.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
+import type { DeletionStage } from "../consistency/own-writes.ts";
 import type { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
 import type { WriteSpans } from "./tracing.ts";
@@ -83,11 +85,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
         return send();
       });
     } catch (error) {
-      if (isNotFound(error)) deleted?.();
+      if (isNotFound(error)) deleted?.("gone");
       if (!isRejection(error) || verb === "deletecollection") onDoubt();
       throw error;
     }
-    deleted?.();
+    deleted?.("terminating");
     if (verb !== "deletecollection") return;
     onDoubt();
     this.#lostResponse(resource);
@@ -168,10 +170,10 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       const remaining = await this.#write("delete", resource, ref, options, (options) =>
         this.#options.client.delete(resource, ref, options),
       );
-      if (!remaining && !options.dryRun) deleted();
+      if (!remaining && !options.dryRun) deleted("gone");
       return remaining;
     } catch (error) {
-      if (isNotFound(error)) deleted();
+      if (isNotFound(error)) deleted("gone");
       throw error;
     }
   }
@@ -210,19 +212,19 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     try {
       const status = await create();
       this.#changed = true;
-      deleted();
+      deleted("terminating");
       return status;
     } catch (error) {
-      if (isNotFound(error)) deleted();
+      if (isNotFound(error)) deleted("gone");
       throw error;
     }
   }
 
   /** Returns a function that records the delete. Looks up the UID first: the delete event often arrives before the response. */
-  #expectDelete(resource: Resource, ref: ObjectRef, knownUid?: string): () => void {
+  #expectDelete(resource: Resource, ref: ObjectRef, knownUid?: string): (stage: DeletionStage) => void {
     const { gate, object } = this.#options;
     const uid = knownUid ?? this.#uidOf(resource, ref);
-    return () => gate.deleted(object, resource, ref, uid);
+    return (stage) => gate.deleted(object, resource, ref, uid, stage);
   }
 
   #uidOf(resource: Resource, ref: ObjectRef): string | undefined {
@@ -291,7 +293,9 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const key = writtenKey(resource, answer.metadata);
     // A scale lacks the labels, which decide whether a cache will contain the object.
     const metadata = { ...(resource.subresource && this.#written.get(key)), ...answer.metadata };
-    if (!calls.hasSeen(resource, metadata.resourceVersion)) this.#changed = true;
+    // A write that removes the last finalizer gets no new version.
+    const wasRemoved = answer.metadata.deletionTimestamp !== undefined && isGone(answer);
+    if (wasRemoved || !calls.hasSeen(resource, metadata.resourceVersion)) this.#changed = true;
     calls.saw(resource, metadata.resourceVersion);
     this.#written.set(key, metadata);
     gate.wrote(object, resource, metadata);
