@@ -129,6 +129,45 @@ export function appliesContract(client: () => Promise<Client>): void {
       ]);
     });
 
+    test("scales, and shares the replicas with the managers of the Deployment", async () => {
+      const api = await client();
+      const path = `${api.path("deployments", "apps/v1")}/a`;
+      const scale = (query: string, spec: object, metadata: object = {}): Promise<Answer> =>
+        apply(api, `${path}/scale`, query, {
+          apiVersion: "autoscaling/v1",
+          kind: "Scale",
+          metadata: { name: "a", ...metadata },
+          spec,
+        });
+      const applyDeployment = (): Promise<Answer> => applyPodSpec(api, "one", { containers: [container("a")] });
+      expect((await scale("scaler", { replicas: 2 })).status).toBe(404);
+      const { resourceVersion } = (await applyDeployment()).json.metadata;
+      expect(conflicts(await scale("scaler", { replicas: 2 }))).toEqual([".spec.replicas"]);
+      const forced = await scale("scaler&force=true", { replicas: 2 });
+      expect([forced.status, forced.json]).toMatchObject([200, { kind: "Scale", spec: { replicas: 2 } }]);
+      const { json } = await api.get(path);
+      expect(json).toMatchObject({ metadata: { generation: 2 }, spec: { replicas: 2 } });
+      expect((json.metadata.managedFields as Json[]).find(({ manager }) => manager === "scaler")).toMatchObject({
+        operation: "Apply",
+        apiVersion: "apps/v1",
+        subresource: "scale",
+        fieldsV1: { "f:spec": { "f:replicas": {} } },
+      });
+      expect((await applyDeployment()).json.details.causes).toMatchObject([
+        { message: 'conflict with "scaler" with subresource "scale"', field: ".spec.replicas" },
+      ]);
+      const rejected = [
+        await scale("", { replicas: 3 }),
+        await scale("scaler", { replicas: -1 }),
+        await scale("scaler", { replicas: 3 }, { name: "b" }),
+        await scale("scaler", { replicas: 3 }, { uid: "deleted" }),
+        await scale("scaler", { replicas: 3 }, { resourceVersion }),
+      ];
+      expect(rejected.map(({ status }) => status)).toEqual([422, 422, 400, 409, 409]);
+      expect((await scale("scaler", {})).status).toBe(200);
+      expect((await api.get(path)).json.spec.replicas).toBe(0);
+    });
+
     test("checks the manager, kind, name, UID and resourceVersion", async () => {
       const api = await client();
       expect((await applyData(api, "", {})).status).toBe(422);

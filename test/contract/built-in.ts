@@ -55,6 +55,12 @@ export function builtInContract(client: () => Promise<Client>): void {
       });
       expect(await kube.get(resources.namespaces, { name })).toMatchObject({ spec: {}, status: { phase: "Active" } });
     });
+
+    test("does not report a terminating namespace as gone", async () => {
+      const { kube, namespace } = await connect();
+      const { metadata } = await kube.create(resources.namespaces, { metadata: { name: `${namespace}-old` } });
+      expect(await kube.delete(resources.namespaces, metadata)).toMatchObject({ status: { phase: "Terminating" } });
+    });
   });
 
   describe("subresources", () => {
@@ -70,6 +76,13 @@ export function builtInContract(client: () => Promise<Client>): void {
       expect((await kube.get(resources.deployments, metadata)).spec.replicas).toBe(0);
       await expect(kube.update(scale, before)).rejects.toMatchObject({ code: "API_CONFLICT" });
       await expect(scaleTo(-1)).rejects.toMatchObject({ code: "API_INVALID" });
+      const apply = (force: boolean) =>
+        kube.patch(scale, metadata, { type: "apply", body: { spec: { replicas: 2 } }, force });
+      await expect(apply(false)).rejects.toMatchObject({
+        code: "API_FIELD_MANAGER_CONFLICT",
+        message: expect.stringContaining('with subresource "scale"') as unknown,
+      });
+      expect((await apply(true)).spec).toEqual({ replicas: 2 });
     });
 
     test("evicts a pod", async () => {

@@ -17,8 +17,15 @@ import type { ServerRequest, Target } from "./request.ts";
 
 export const APPLY = "application/apply-patch+yaml";
 
-/** Parses the object of a server-side apply, which must be JSON, and removes what this endpoint cannot change. */
-export function readApplied(request: ServerRequest, { resource, path }: Target): StoredObject {
+/**
+ * Parses the object of a server-side apply, which must be JSON, and removes what this endpoint cannot change. `type` is for a subresource
+ * with a kind of its own.
+ */
+export function readApplied(
+  request: ServerRequest,
+  { resource, path }: Target,
+  type: ServedResource = resource,
+): StoredObject {
   if (!TYPES_WITH_SCHEMA.includes(resource.id)) {
     throw unsupportedMediaType(
       `the embedded API server cannot apply ${resource.id}, because it does not know the keys of their lists: ` +
@@ -32,7 +39,7 @@ export function readApplied(request: ServerRequest, { resource, path }: Target):
   const body = readBody(request, undefined, (problem) => `the embedded API server applies only JSON: ${problem}`);
   if (!isRecord(body) || !body["apiVersion"] || !body["kind"])
     throw badRequest("an apply requires apiVersion and kind");
-  const fields: Fields = { metadata: {}, ...typedObject(body, resource) };
+  const fields: Fields = { metadata: {}, ...typedObject(body, type) };
   if (resource.status) delete fields[path.subresource === "status" ? "spec" : "status"];
   const object = fields as StoredObject;
   if (object.metadata.managedFields) throw badRequest("metadata.managedFields must be nil");

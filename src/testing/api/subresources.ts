@@ -1,13 +1,15 @@
 import { keyOf } from "../../runtime/kube/index.ts";
-import { invalid, methodNotAllowed, notFound } from "../errors.ts";
+import { conflict, invalid, methodNotAllowed, notFound } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";
+import type { WriteOptions } from "../storage/object-writer.ts";
 import { type ServedResource, servedResource, type StoredObject } from "../storage/served-resource.ts";
 import { randomUid, timestamp } from "../storage/values.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
-import { readObject } from "./body.ts";
+import { APPLY, applyTo, readApplied } from "./apply.ts";
+import { mediaTypeOf, readObject } from "./body.ts";
 import type { Backend } from "./backend.ts";
 import type { ServerRequest, ServerResponse, Target, Verb } from "./request.ts";
-import { optionsOf, patching, refOf, replacement } from "./write.ts";
+import { applyOptionsOf, checkIdentity, optionsOf, patching, refOf, replacement } from "./write.ts";
 
 interface Subresource {
   readonly type: ServedResource;
@@ -43,15 +45,11 @@ export function answerSubresource(
   return { status: verb === "create" ? 201 : 200, headers: { "content-type": jsonCodec.contentType }, body };
 }
 
-function scale(
-  { writer }: Backend,
-  request: ServerRequest,
-  { resource, path, verb }: Target,
-  parent: StoredObject,
-): Uint8Array {
+function scale({ writer }: Backend, request: ServerRequest, target: Target, parent: StoredObject): Uint8Array {
+  const { resource, path, verb } = target;
   if (verb === "get") return jsonCodec.object(SCALE, scaleOf(parent));
   const ref = refOf(path);
-  const wanted = (verb === "update" ? replacement : patching)(request, SCALE, ref)(scaleOf(parent));
+  const { wanted, options } = readScale(request, target, parent);
   const replicas = numberOf(fieldsOf(wanted["spec"])["replicas"], 0);
   if (replicas < 0) {
     const message = `Invalid value: ${replicas}: must be greater than or equal to 0`;
@@ -59,8 +57,34 @@ function scale(
   }
   const metadata = { ...parent.metadata, resourceVersion: wanted.metadata.resourceVersion };
   const scaled = { ...parent, metadata, spec: { ...fieldsOf(parent["spec"]), replicas } };
-  const written = writer.update(resource, ref, () => scaled, optionsOf(request, path));
+  const written = writer.update(resource, ref, () => scaled, options);
   return jsonCodec.object(SCALE, scaleOf(written));
+}
+
+/** `wanted` has the new replicas, and the resourceVersion that the write requires. */
+function readScale(
+  request: ServerRequest,
+  target: Target,
+  parent: StoredObject,
+): { wanted: StoredObject; options: WriteOptions } {
+  const { resource, path, verb } = target;
+  const ref = refOf(path);
+  if (verb === "update" || mediaTypeOf(request) !== APPLY) {
+    const wanted = (verb === "update" ? replacement : patching)(request, SCALE, ref)(scaleOf(parent));
+    return { wanted, options: optionsOf(request, path) };
+  }
+  const { metadata, spec } = readApplied(request, target, SCALE);
+  const { name, namespace, uid, resourceVersion } = metadata;
+  checkIdentity(ref, name, namespace);
+  if (uid && uid !== parent.metadata.uid) {
+    const why = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${parent.metadata.uid}`;
+    throw conflict(resource, name, why);
+  }
+  // The replicas have the same path in the parent, which stores their managers.
+  const { replicas } = fieldsOf(spec);
+  const applied = { metadata: { name, uid, resourceVersion }, ...(replicas !== undefined && { spec: { replicas } }) };
+  const options = applyOptionsOf(request, target, applied);
+  return { wanted: applyTo(resource, parent, applied, options), options };
 }
 
 function scaleOf(parent: StoredObject): StoredObject {

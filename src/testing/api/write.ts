@@ -9,7 +9,7 @@ import {
   notFound,
   StatusError,
 } from "../errors.ts";
-import { changedFields } from "../storage/managed-fields.ts";
+import { changedFields, type FieldTree } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
 import { NAMESPACES, type ServedResource, type StoredObject } from "../storage/served-resource.ts";
@@ -49,8 +49,7 @@ function apply(backend: Backend, request: ServerRequest, target: Target): Writte
   const wanted = readApplied(request, target);
   const { name, namespace, uid } = wanted.metadata;
   checkIdentity(ref, name, namespace);
-  const force = path.query.get("force") === "true";
-  const options = { ...optionsOf(request, path), applied: changedFields(resource, wanted), force };
+  const options = applyOptionsOf(request, target, wanted);
   const current = backend.store.table(resource).get(keyOf(ref));
   if (current) {
     const next = applyTo(resource, current, wanted, options);
@@ -117,7 +116,7 @@ function checkUid(resource: ServedResource, { metadata }: StoredObject, current:
   throw invalid(resource, metadata.name, [{ reason: "FieldValueInvalid", message, field: "metadata.uid" }]);
 }
 
-function checkIdentity(ref: ObjectRef, name: string, namespace: string | undefined): void {
+export function checkIdentity(ref: ObjectRef, name: string, namespace: string | undefined): void {
   if (name !== ref.name) {
     throw badRequest(`the name of the object (${name}) does not match the name on the URL (${ref.name})`);
   }
@@ -166,8 +165,17 @@ export function optionsOf(request: ServerRequest, { query, subresource }: ApiPat
   return {
     dryRun: isDryRun(query),
     fieldManager: query.get("fieldManager") ?? agent,
-    subresource: subresource === "status" ? "status" : undefined,
+    subresource: subresource === "status" || subresource === "scale" ? subresource : undefined,
   };
+}
+
+export function applyOptionsOf(
+  request: ServerRequest,
+  { resource, path }: Target,
+  wanted: StoredObject,
+): WriteOptions & { applied: FieldTree; force: boolean } {
+  const force = path.query.get("force") === "true";
+  return { ...optionsOf(request, path), applied: changedFields(resource, wanted), force };
 }
 
 /** Throws 404 if the namespace does not exist and 403 if it is terminating. */

@@ -9,7 +9,7 @@ import { checkName, randomSuffix, randomUid, timestamp } from "./values.ts";
 
 export interface WriteOptions extends ManagedWrite {
   dryRun?: boolean;
-  subresource?: "status" | undefined;
+  subresource?: "status" | "scale" | undefined;
   /** Skips validation and keeps the given status, for tests that set up a state. */
   trusted?: boolean;
 }
@@ -122,7 +122,7 @@ export class ObjectWriter {
     options: WriteOptions,
   ): void {
     const causes: FieldCause[] = previous ? newFinalizers(object, previous) : checkName(object.metadata);
-    if (!options.trusted && options.subresource === undefined) {
+    if (!options.trusted && options.subresource !== "status") {
       causes.push(...(resource.rules.validate?.(object, previous) ?? []));
     }
     if (causes.length > 0) throw invalid(resource, object.metadata.name, causes);
@@ -167,7 +167,7 @@ function bumpGeneration(
   current: StoredObject,
   options: WriteOptions,
 ): void {
-  if (!resource.generation || options.subresource) return;
+  if (!resource.generation || options.subresource === "status") return;
   const changed = resource.custom
     ? !isDeepStrictEqual({ ...next, metadata: null, status: null }, { ...current, metadata: null, status: null })
     : !isDeepStrictEqual(next["spec"], current["spec"]);
