@@ -104,6 +104,7 @@ export {
   isVersionTooLarge,
   type Job,
   KubeClient,
+  type KubeConfigLike,
   type KubeObject,
   type Lease,
   type ListOptions,

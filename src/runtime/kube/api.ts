@@ -185,9 +185,20 @@ export interface Cluster extends AsyncDisposable {
   close(): Promise<void>;
 }
 
+/** A `KubeConfig` of any version of `@kubernetes/client-node`. */
+export interface KubeConfigLike {
+  getClusters(): readonly object[];
+  getUsers(): readonly object[];
+  getContexts(): readonly object[];
+  getCurrentContext(): string;
+}
+
 export interface LoadClusterOptions {
-  /** Path of a kubeconfig. Defaults to the files in KUBECONFIG, the service account of the pod, or ~/.kube/config. */
-  kubeconfig?: string;
+  /**
+   * Path of a kubeconfig, or a loaded `KubeConfig`. Defaults to the files in KUBECONFIG, the service account of the pod, or ~/.kube/config.
+   * Later changes of a `KubeConfig` have no effect, and neither has its `addAuthenticator`.
+   */
+  kubeconfig?: string | KubeConfigLike;
   /** Defaults to the current context. */
   context?: string;
   env?: Partial<Env>;

@@ -6,7 +6,7 @@ import { selectCluster } from "./select-cluster.ts";
 
 /**
  * Loads the configuration of a cluster, like controller-runtime. Does not connect to it yet. Throws `KUBECONFIG_NOT_FOUND`,
- * `KUBECONFIG_UNREADABLE`, `KUBECONFIG_INVALID`, `KUBECONFIG_NO_CONTEXT` or `KUBECONFIG_UNKNOWN_CONTEXT`.
+ * `KUBECONFIG_UNREADABLE`, `KUBECONFIG_INVALID`, `KUBECONFIG_NO_CONTEXT`, `KUBECONFIG_UNKNOWN_CONTEXT` or `BAD_ARGUMENTS`.
  */
 export async function loadCluster(options: LoadClusterOptions = {}): Promise<Cluster> {
   // The transport loads an HTTP client. Commands that need no cluster should not pay for it.

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { RequestOptions } from "node:https";
 import { type Clock, messageOf, omitUndefined } from "../base/index.ts";
 import type { CredentialPlugin } from "./credential-plugin.ts";
+import { looksLikeContent } from "./kubeconfig-input.ts";
 import { TransportFailure } from "./transport-failure.ts";
 
 export interface TlsOptions {
@@ -94,9 +95,12 @@ export class Credentials {
   }
 }
 
-/** Hides the text of a SyntaxError, because it quotes the token. */
+/** Hides the text of a SyntaxError, because it quotes the token. So does a file system error if a token or a key is in place of a path. */
 function problemOf(thrown: unknown): string {
   if (thrown instanceof SyntaxError) return "a token is not valid JSON";
+  if (thrown instanceof Error && "path" in thrown && looksLikeContent(String(thrown.path))) {
+    return "cannot read a file whose path looks like a certificate, a key or a token";
+  }
   return messageOf(thrown).slice(0, MAX_MESSAGE_LENGTH);
 }
 

@@ -2,9 +2,13 @@ import { KubeConfig, type User } from "@kubernetes/client-node";
 import { readFile } from "node:fs/promises";
 import { delimiter, dirname, resolve } from "node:path";
 import { fileProblem, messageOf, oneLine, StalewatchError, yamlProblem } from "../base/index.ts";
-import type { Cluster } from "./api.ts";
+import type { Cluster, KubeConfigLike } from "./api.ts";
 import type { PluginOptions } from "./credential-plugin.ts";
 import type { CredentialSource } from "./credentials.ts";
+import { looksLikeContent } from "./kubeconfig-input.ts";
+
+/** The context that `loadFromCluster` of client-node creates. */
+const POD_CONTEXT = "inClusterContext";
 
 export interface SelectedCluster extends Pick<Cluster, "server" | "contextName" | "namespace" | "source"> {
   /** Contains only this cluster and its user, without `plugin`. */
@@ -21,12 +25,28 @@ export async function kubeconfigCluster(
   return selectContext(config, `kubeconfig ${files.join(delimiter)}`, context);
 }
 
+/** Takes only the entries of the application's `KubeConfig`, so that the limits for credential plugins apply to it too. */
+export function loadedCluster(loaded: KubeConfigLike, context: string | undefined): SelectedCluster {
+  const config = merge([loaded]);
+  if (!(context ?? config.getCurrentContext())) {
+    const remedy = "call one of its load methods, or setCurrentContext";
+    throw new StalewatchError("KUBECONFIG_NO_CONTEXT", "the KubeConfig has no current context", remedy);
+  }
+  const selected = selectContext(config, "the KubeConfig", context);
+  return selected.contextName === POD_CONTEXT ? { ...selected, contextName: undefined, source: "pod" } : selected;
+}
+
 async function loadFile(file: string): Promise<KubeConfig> {
   const config = new KubeConfig();
   let text: string;
   try {
     text = await readFile(file, "utf8");
   } catch (thrown) {
+    if (looksLikeContent(file)) {
+      const message = "cannot read the kubeconfig, whose path looks like the content of a file";
+      const remedy = "pass the path of the file. In a program, you can also pass a KubeConfig after its loadFromString";
+      throw new StalewatchError("KUBECONFIG_UNREADABLE", message, remedy);
+    }
     const message = `cannot read kubeconfig ${file}: ${fileProblem(thrown)}`;
     throw new StalewatchError("KUBECONFIG_UNREADABLE", message, "check its path and permissions");
   }
@@ -68,12 +88,13 @@ function problemOf(thrown: unknown): string {
 }
 
 /** Like kubectl, uses the first of several entries with the same name, and the first current context. */
-function merge(configs: readonly KubeConfig[]): KubeConfig {
+function merge(configs: readonly KubeConfigLike[]): KubeConfig {
   const merged = new KubeConfig();
+  // `loadFromOptions` checks nothing, so a list may be missing.
   merged.loadFromOptions({
-    clusters: configs.flatMap(({ clusters }) => clusters),
-    users: configs.flatMap(({ users }) => users),
-    contexts: configs.flatMap(({ contexts }) => contexts),
+    clusters: configs.flatMap((config) => config.getClusters() ?? []),
+    users: configs.flatMap((config) => config.getUsers() ?? []),
+    contexts: configs.flatMap((config) => config.getContexts() ?? []),
     currentContext: configs.map((config) => config.getCurrentContext()).find(Boolean),
   });
   return merged;
@@ -89,13 +110,19 @@ function selectContext(config: KubeConfig, source: string, wanted: string | unde
   }
   const context = config.getContextObject(contextName);
   if (!context) {
-    const message = `${source} has no context "${contextName}"`;
+    const name = looksLikeContent(contextName)
+      ? "with this name, which looks like the content of a file"
+      : `"${contextName}"`;
+    const message = `${source} has no context ${name}`;
     throw new StalewatchError("KUBECONFIG_UNKNOWN_CONTEXT", message, `choose another context (${available})`);
   }
   const cluster = config.getCluster(context.cluster);
   if (!cluster) {
     const message = `${source} has no cluster "${context.cluster}", but context "${contextName}" uses it`;
     throw new StalewatchError("KUBECONFIG_INVALID", message);
+  }
+  if (typeof cluster.server !== "string") {
+    throw new StalewatchError("KUBECONFIG_INVALID", `cluster "${context.cluster}" in ${source} has no server`);
   }
   const { exec, ...user } = config.getUser(context.user) ?? { name: "anonymous" };
   requireSupported(user, exec);

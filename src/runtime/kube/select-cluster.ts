@@ -4,24 +4,37 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { StalewatchError } from "../base/index.ts";
 import type { LoadClusterOptions } from "./api.ts";
+import { isKubeConfig, looksLikeContent, requireClusterOptions } from "./kubeconfig-input.ts";
 import type { SelectedCluster } from "./kubeconfig.ts";
 
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Loads client-node only for a kubeconfig, because it takes more memory than the rest of a controller. */
 export async function selectCluster(options: LoadClusterOptions): Promise<SelectedCluster> {
-  const files = kubeconfigFiles(options.kubeconfig);
+  requireClusterOptions(options);
+  const { kubeconfig, context } = options;
+  if (isKubeConfig(kubeconfig)) return (await import("./kubeconfig.ts")).loadedCluster(kubeconfig, context);
+  const files = kubeconfigFiles(kubeconfig);
   if (files === "in-cluster") return podCluster(SERVICE_ACCOUNT);
   const { kubeconfigCluster } = await import("./kubeconfig.ts");
-  return kubeconfigCluster(files, options.context);
+  return kubeconfigCluster(files, context);
 }
 
 function kubeconfigFiles(kubeconfig: string | undefined): readonly string[] | "in-cluster" {
   if (kubeconfig) return [kubeconfig];
   // Like kubectl, ignores missing files in KUBECONFIG.
-  const listed = (process.env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
+  const variable = process.env["KUBECONFIG"] ?? "";
+  const listed = variable.split(delimiter).filter((file) => file !== "");
   const existing = listed.filter((file) => existsSync(file));
   if (existing.length > 0) return existing;
+  if (looksLikeContent(variable)) {
+    const message = "KUBECONFIG names no file, and looks like the content of one";
+    throw new StalewatchError(
+      "KUBECONFIG_NOT_FOUND",
+      message,
+      "write the content to a file, and set KUBECONFIG to its path",
+    );
+  }
   if (listed.length > 0) throw notFound(`KUBECONFIG is ${listed.join(", ")}, which does not exist`);
   if (process.env["KUBERNETES_SERVICE_HOST"] && existsSync(join(SERVICE_ACCOUNT, "token"))) return "in-cluster";
   const defaultFile = join(homedir(), ".kube", "config");

@@ -8,6 +8,7 @@ export type DeprecatedOption = "client" | "cacheName" | "independent" | "startWh
 /** A Manager with a `client` opens no listeners, so these would have no effect. */
 const NEED_CLUSTER = [
   "cluster",
+  "kubeconfig",
   "metricsBindAddress",
   "metricsSecure",
   "metricsCertDir",

@@ -35,6 +35,7 @@ export class Manager implements AsyncDisposable {
     if (!(options.controllers?.length >= (options.independent ? 0 : 1))) {
       throw new StalewatchError("BAD_MANAGER", "Manager has no controllers", "pass at least one");
     }
+    requireOneCluster(options);
     this.#options = options;
     this.#group = new ControllerGroup(options);
     this.#urls.promise.catch(() => {}); // `run` rejects too
@@ -120,6 +121,16 @@ export class Manager implements AsyncDisposable {
   }
 }
 
+function requireOneCluster({ cluster, kubeconfig }: ManagerOptions): void {
+  if (cluster && kubeconfig) {
+    throw new StalewatchError("BAD_MANAGER", "Manager has both cluster and kubeconfig", "remove one of them");
+  }
+  if (cluster && !cluster.transport) {
+    const remedy = "pass the result of await loadCluster(), or pass a path or a KubeConfig as the option kubeconfig";
+    throw new StalewatchError("BAD_MANAGER", "the option cluster of Manager is not a Cluster", remedy);
+  }
+}
+
 function isController(added: Runnable | ManagedController): added is ManagedController {
   return "attach" in Object(added) && !("run" in added);
 }
@@ -129,6 +140,7 @@ const NO_LISTENERS: ListenerUrls = { metrics: undefined, health: undefined, stat
 const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOption>, true>> = {
   controllers: true,
   cluster: true,
+  kubeconfig: true,
   leaderElection: true,
   syncPeriod: true,
   featureGates: true,

@@ -1,12 +1,14 @@
 import type { Env } from "../base/index.ts";
 import type { BaseManagerOptions, ControllerGroupOptions } from "../controller/index.ts";
-import type { Cluster, LiveReader, Writer } from "../kube/index.ts";
+import type { Cluster, KubeConfigLike, LiveReader, Writer } from "../kube/index.ts";
 import type { MetricsSecurity } from "../server/index.ts";
 import type { AttachedRegistry } from "../telemetry/index.ts";
 
 export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
   /** Defaults to the cluster of the kubeconfig, or of the pod. */
   cluster?: Cluster;
+  /** Instead of `cluster`: the path of a kubeconfig, or a loaded `KubeConfig` of `@kubernetes/client-node`. See `loadCluster`. */
+  kubeconfig?: string | KubeConfigLike;
   /** Address of `/metrics`. Defaults to ":8443" in a pod, otherwise to "127.0.0.1:8443". "0" turns it off. */
   metricsBindAddress?: string;
   /** Address of `/healthz` and `/readyz`. Defaults to ":8081". "0" turns them off. */
