@@ -1,10 +1,21 @@
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { inspect } from "node:util";
+import { delimiter, dirname, join } from "node:path";
+import { inspect, promisify } from "node:util";
 import { loadCluster, type Log, Manager } from "stalewatch";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { cronJobController } from "../../examples/cronjob/controller.ts";
-import { clusterTools, describeReal, eventually, type Json, sharedCluster } from "./harness/index.ts";
+import { codeBlocks, codeSpans, read, root } from "../docs/markdown.ts";
+import {
+  clusterTools,
+  Daemon,
+  describeReal,
+  eventually,
+  type Json,
+  requireTool,
+  sharedCluster,
+} from "./harness/index.ts";
 
 /** Creates the objects of a file until the test ends. */
 async function create(file: string, defaultNamespace?: string): Promise<void> {
@@ -20,7 +31,37 @@ async function create(file: string, defaultNamespace?: string): Promise<void> {
   }
 }
 
-describeReal("examples/cronjob", clusterTools, () => {
+/** A missed run starts immediately, so a test does not wait for the next minute. */
+async function missRun(path: string): Promise<void> {
+  await sharedCluster().raw.patch(`${path}/status`, { status: { lastScheduleTime: "2020-01-01T00:00:00Z" } });
+}
+
+describeReal("examples/cronjob", [...clusterTools, "kubectl"], () => {
+  test("runs with the commands of its README", async () => {
+    const access = sharedCluster();
+    const namespace = await access.namespace("cronjob");
+    const cwd = join(root, "examples/cronjob");
+    const PATH = [dirname(process.execPath), dirname(requireTool("kubectl")), process.env["PATH"]].join(delimiter);
+    const env = { PATH, HOME: access.directory, KUBECONFIG: access.kubeconfig({ namespace }) };
+    const shell = async (line: string): Promise<string> =>
+      (await promisify(execFile)("sh", ["-c", line], { cwd, env })).stdout;
+    const readme = read("examples/cronjob/README.md");
+    const commands = codeBlocks(readme).flatMap(({ text }) => text.trim().split("\n"));
+    const [showJobs = "", showStatus = ""] = codeSpans(readme).filter((code) => code.startsWith("kubectl "));
+
+    onTestFinished(async () => void (await shell("kubectl delete --ignore-not-found -f crd.yaml")));
+    for (const line of commands.slice(0, -1)) await shell(line);
+    await missRun(`/apis/batch.example.com/v1/namespaces/${namespace}/cronjobs/clock`);
+    const args = ["-c", `cd "$0" && exec ${commands.at(-1)}`, cwd];
+    await using controller = new Daemon({ name: namespace, command: "sh", args, directory: access.directory, env });
+    await controller.whenReady(async () => /^clock-\d+ /m.test(await shell(showJobs)));
+    await controller.whenReady(async () => /active:\n[^]* name: clock-\d+\n/.test(await shell(showStatus)));
+
+    await controller.kill("SIGINT");
+    expect(controller.exitCode).toBe(0);
+    expect(readFileSync(controller.log, "utf8")).not.toMatch(/"level":"(warn|error)"/i);
+  });
+
   test("creates the Job of its sample with only its own role", async () => {
     const access = sharedCluster();
     const namespace = await access.namespace("cronjob");
@@ -28,8 +69,7 @@ describeReal("examples/cronjob", clusterTools, () => {
     await create("rbac.yaml");
     await create("sample.yaml", namespace);
     const path = `/apis/batch.example.com/v1/namespaces/${namespace}/cronjobs/clock`;
-    // A missed run starts immediately, so the test does not wait for the next minute.
-    await access.raw.patch(`${path}/status`, { status: { lastScheduleTime: "2020-01-01T00:00:00Z" } });
+    await missRun(path);
 
     const token = await access.serviceAccountToken("default", "cronjob-example", 600);
     const cluster = await loadCluster({ kubeconfig: access.kubeconfig({ credentials: { token }, namespace }) });
