@@ -78,6 +78,9 @@ export function builtInContract(client: () => Promise<Client>): void {
       await expect(scaleTo(-1)).rejects.toMatchObject({ code: "API_INVALID" });
       const apply = (force: boolean) =>
         kube.patch(scale, metadata, { type: "apply", body: { spec: { replicas: 2 } }, force });
+      // Nobody owns the replicas after a patch to zero.
+      expect((await apply(false)).spec).toEqual({ replicas: 2 });
+      await scaleTo(3);
       await expect(apply(false)).rejects.toMatchObject({
         code: "API_FIELD_MANAGER_CONFLICT",
         message: expect.stringContaining('with subresource "scale"') as unknown,

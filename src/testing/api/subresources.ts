@@ -71,7 +71,8 @@ function readScale(
   const ref = refOf(path);
   if (verb === "update" || mediaTypeOf(request) !== APPLY) {
     const wanted = (verb === "update" ? replacement : patching)(request, SCALE, ref)(scaleOf(parent));
-    return { wanted, options: optionsOf(request, path) };
+    // A Scale omits zero replicas, so kube-apiserver sees a removed field, which has no manager.
+    return { wanted, options: { ...optionsOf(request, path), isUnowned: !fieldsOf(wanted["spec"])["replicas"] } };
   }
   const { metadata, spec } = readApplied(request, target, SCALE);
   const { name, namespace, uid, resourceVersion } = metadata;

@@ -21,6 +21,8 @@ export interface ManagedWrite {
   subresource?: string | undefined;
   /** The fields of a server-side apply. They replace those that the manager owned. */
   applied?: FieldTree;
+  /** For an update: its manager does not own the fields that it changes. */
+  isUnowned?: boolean;
 }
 
 /** Metadata fields that have no manager. */
@@ -79,7 +81,8 @@ export function recordManager(
     apiVersion: resource.apiVersion,
     time: write.time,
     fieldsType: "FieldsV1",
-    fieldsV1: write.applied ?? united(without(own, lost), changedFields(resource, next, previous)),
+    fieldsV1:
+      write.applied ?? united(without(own, lost), write.isUnowned ? {} : changedFields(resource, next, previous)),
   });
   next.metadata.managedFields = entries.filter(({ fieldsV1 }) => !isLeaf(fieldsV1));
   if (next.metadata.managedFields.length === 0) delete next.metadata.managedFields;
