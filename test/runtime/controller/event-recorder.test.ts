@@ -232,7 +232,7 @@ describe("on a cluster, the event recorder", () => {
   ])("writes Events for objects whose names %s", async (_what, names) => {
     for (const name of names) recorder.record({ resource: runs, object: runNamed(name) }, "Normal", "Seen", "seen");
     await advance(0);
-    const written = cluster.objects.list(resources.events).map(({ involvedObject }) => involvedObject.name);
+    const written = cluster.objects.list(resources.events).map(({ involvedObject }) => involvedObject?.name);
     expect(new Set(written)).toEqual(new Set(names));
   });
 
