@@ -1,8 +1,11 @@
 import type { Dispatcher } from "undici";
 import type { Clock } from "../base/index.ts";
 
-/** Stops reading from the socket while this many bytes are waiting for the reader. */
-const MAX_BUFFERED_BYTES = 256 * 1024;
+/**
+ * Stops reading from the socket while this many bytes are waiting for the reader. While it decodes more than that, the next buffers of the
+ * socket grow old, and only a full garbage collection frees them (bench/profiles.ts).
+ */
+const MAX_BUFFERED_BYTES = 32 * 1024;
 /** A larger read is worth a turn of the event loop, so the next one need not wait. */
 const SMALL_READ_BYTES = 32 * 1024;
 
