@@ -5,14 +5,22 @@ import { resources } from "../src/runtime/kube/index.ts";
 import { EmbeddedCluster, type ObjectDraft } from "../src/testing/index.ts";
 import { eventually } from "../test/real/harness/daemon.ts";
 import { usageOf } from "../test/real/harness/process-usage.ts";
-import { type Benchmark, limit } from "./benchmark.ts";
+import { type Benchmark, limit, median } from "./benchmark.ts";
 import { BuiltSidecar } from "./load/built-sidecar.ts";
 
 const FEW = 1_000;
 const MORE = 20_000;
 const MOST_MIB = 30;
+/** The maximum depends on when garbage is collected. */
+const RUNS = 5;
 
-/** Compares the memory of two sidecars, one before and one after Deployments were added. A threshold makes them keep a label. */
+/** In MiB. */
+interface Memory {
+  readonly heap: number;
+  readonly resident: number;
+}
+
+/** Compares the memory of sidecars that start before and after Deployments were added. A threshold makes them keep a label. */
 export const profiles: Benchmark = {
   name: "profiles",
   async run() {
@@ -22,16 +30,12 @@ export const profiles: Benchmark = {
     writeFileSync(kubeconfig, cluster.kubeconfig());
     writeFileSync(thresholds, "- { check: no-answer, labels: team=payments, warning: 5m }");
     let total = 0;
-    const memoryWith = async (more: number): Promise<{ heap: number; resident: number }> => {
+    const memoryWith = async (more: number): Promise<Memory> => {
       for (const end = total + more; total < end; total += 1)
         cluster.objects.create(resources.deployments, deployment(total));
-      const size = { cronJobs: 0, stuck: 0 };
-      await using sidecar = await BuiltSidecar.start({ kubeconfig, size }, [`--thresholds=${thresholds}`]);
-      const hasAll = async (): Promise<boolean> =>
-        (await sidecar.controllers()).controllers.some(({ objects }) => objects.total === total);
-      await eventually("the sidecar has all Deployments", hasAll, { timeoutMs: 120_000, everyMs: 1_000 });
-      const resident = usageOf(sidecar.pid).maximumResidentBytes;
-      return { heap: (await sidecar.used()).heapBytes / 2 ** 20, resident: resident / 2 ** 20 };
+      const runs: Memory[] = [];
+      while (runs.length < RUNS) runs.push(await memoryOfSidecar(kubeconfig, thresholds, total));
+      return { heap: median(runs.map(({ heap }) => heap)), resident: median(runs.map(({ resident }) => resident)) };
     };
     const [before, after] = [await memoryWith(FEW), await memoryWith(MORE)];
     return [
@@ -40,6 +44,16 @@ export const profiles: Benchmark = {
     ];
   },
 };
+
+async function memoryOfSidecar(kubeconfig: string, thresholds: string, deployments: number): Promise<Memory> {
+  const size = { cronJobs: 0, stuck: 0 };
+  await using sidecar = await BuiltSidecar.start({ kubeconfig, size }, [`--thresholds=${thresholds}`]);
+  const hasAll = async (): Promise<boolean> =>
+    (await sidecar.controllers()).controllers.some(({ objects }) => objects.total === deployments);
+  await eventually("the sidecar has all Deployments", hasAll, { timeoutMs: 120_000, everyMs: 1_000 });
+  const resident = usageOf(sidecar.pid).maximumResidentBytes;
+  return { heap: (await sidecar.used()).heapBytes / 2 ** 20, resident: resident / 2 ** 20 };
+}
 
 /** Returns the `fieldsV1` of a manager that owns all fields of the value. */
 function fieldsOf(value: unknown): object {
