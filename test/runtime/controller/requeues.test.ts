@@ -204,6 +204,8 @@ describe("a lost trigger", () => {
         controller: "runner",
         object: "shop/export",
         recoveredBy: "resync",
+        trace_id: marked[0]?.context.traceId,
+        span_id: marked[0]?.context.spanId,
         change: `configmaps.v1 shop/export at version ${resourceVersion}`,
       },
     ]);
