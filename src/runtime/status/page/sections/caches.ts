@@ -37,7 +37,7 @@ export const apiServerSection: Section = {
   },
 };
 
-/** Returns the worst watch cache of the API server, which stands for all that are behind. */
+/** Returns the worst watch cache of the API server, which represents all that are behind. */
 function serverCache(caches: readonly PageCache[]): PageCache | undefined {
   const [worst, ...others] = caches
     .filter(({ isServer }) => isServer)
