@@ -74,7 +74,8 @@ describeReal("the consistency gate with watches that are 500 ms late", clusterTo
       owns: [{ resource: resources.leases, scope: { namespace } }],
       concurrency: 16,
       async reconcile({ object, cached, write }) {
-        if (cached(resources.leases).ownedBy(object).length > 0) return;
+        // On a busy machine, the reconcile that created the child may have failed afterwards.
+        if (cached(resources.leases).ownedBy(object).length > 0) return marked.get(object.metadata.name)?.();
         await write.create(resources.leases, { metadata: { generateName: "child-" }, spec: {} });
         const mark = { metadata: { annotations: { "example.com/child": "made" } } };
         await write.patch(resources.configMaps, object.metadata, { type: "merge", body: mark });

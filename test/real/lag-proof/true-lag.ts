@@ -66,7 +66,7 @@ export class EventRecord implements AsyncDisposable {
     return busy.map(([key]) => key);
   }
 
-  /** Rejects if a watch ended early, because events would be missing. */
+  /** Rejects if a watch has failed, because events would be missing. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.all(this.#running);
@@ -82,19 +82,27 @@ export class EventRecord implements AsyncDisposable {
     const versions: number[] = [];
     this.#versions.set(key(kind), versions);
     const { signal } = this.#stopping;
-    const query = new URLSearchParams({
-      watch: "true",
-      timeoutSeconds: "7200",
-      resourceVersion: from,
-      ...kind.selectors,
-    });
-    const url = `${path(kind)}/${kind.resource}?${query.toString()}`;
     try {
-      for await (const { object } of client.lines(url, signal)) versions.push(Number(object.metadata.resourceVersion));
+      // The API server ends a watch that cannot keep up with a burst. The next one continues without a gap.
+      while (!signal.aborted) {
+        const resourceVersion = String(versions.at(-1) ?? from);
+        const query = new URLSearchParams({
+          watch: "true",
+          timeoutSeconds: "7200",
+          resourceVersion,
+          ...kind.selectors,
+        });
+        for await (const { type, object } of client.lines(
+          `${path(kind)}/${kind.resource}?${query.toString()}`,
+          signal,
+        )) {
+          if (type === "ERROR") throw new Error(`watch of ${key(kind)} failed: ${JSON.stringify(object)}`);
+          versions.push(Number(object.metadata.resourceVersion));
+        }
+      }
     } catch (thrown) {
       if (!signal.aborted) throw thrown;
     }
-    if (!signal.aborted) throw new Error(`watch of ${key(kind)} ended`);
   }
 }
 
