@@ -127,8 +127,12 @@ describe("the npm package", () => {
   });
 
   test.each(["program.mts", "program.cts"])("type-checks a user's %s", async (file) => {
-    const program =
-      'import { Controller, resources } from "stalewatch";\nnew Controller("x", { for: resources.jobs, reconcile() {} });\n';
+    const program = `
+      import { Controller, resources } from "stalewatch";
+      import { InformerController, type InformerSource, type ApplicationRegistry } from "stalewatch/client-node";
+      declare const jobs: InformerSource, registry: ApplicationRegistry;
+      new Controller("x", { for: resources.jobs, reconcile() {} });
+      new InformerController("y", { for: { ...jobs, resource: resources.jobs }, reconcile() {}, registry });`;
     await installed.write(file, program);
     const types = ["--typeRoots", join(root, "node_modules/@types"), "--types", "node"];
     const options = ["--noEmit", "--strict", "--module", "nodenext", "--lib", "es2024,esnext.disposable", ...types];

@@ -1,4 +1,4 @@
-import { type Env, messageOf, StalewatchError, whenAborted } from "../base/index.ts";
+import { type BackoffOptions, type Env, messageOf, StalewatchError, whenAborted } from "../base/index.ts";
 import {
   keptFields,
   type KubeObject,
@@ -15,6 +15,8 @@ export interface InformerSetOptions {
   /** The label `name` of the caches' metrics; defaults to "stalewatch". Further caches of the same type add their scope to it, and a number if necessary. */
   name?: string;
   resyncPeriodMs?: number;
+  /** Delays after failures. */
+  backoff?: Partial<BackoffOptions>;
   /** Delays the start of the cache of this type until the promise settles. A rejection is logged, unless the signal has aborted. */
   startWhen?: (resource: Resource, signal: AbortSignal) => Promise<void> | undefined;
   env?: Partial<Env>;

@@ -1,4 +1,4 @@
-import { type Env, omitUndefined, requireKnownOptions, resolveEnv, StalewatchError, version } from "../base/index.ts";
+import { type Env, omitUndefined, requireKnownOptions, resolveEnv, StalewatchError } from "../base/index.ts";
 import { CLIENT_NODE_PREFIX } from "../cache/index.ts";
 import {
   type BaseManagerOptions,
@@ -11,11 +11,12 @@ import {
   type SourceOptions,
 } from "../controller/index.ts";
 import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer } from "../kube/index.ts";
-import { ApplicationMeter, type ApplicationRegistry, createLog, startOpenTelemetry } from "../telemetry/index.ts";
+import { ApplicationMeter, type ApplicationRegistry, createLog } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import type { InformerSource, ListedObject } from "./api.ts";
 import { InformerFeed } from "./informer-feed.ts";
 import { hasRecordingClients, recorders } from "./recorded-writes.ts";
+import { shareTracing } from "./shared-tracing.ts";
 
 /** Argument of a reconcile. Read your informers and write with your API clients. */
 export interface InformerReconcileContext<T, N extends string = string> extends Pick<
@@ -60,7 +61,8 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
   env: true,
 };
 
-const FLUSH_TIMEOUT_MS = 5_000;
+/** A cache that retries sends no request, so it can notice soon that its informer runs again. */
+const CACHE_BACKOFF = { maxMs: 2_000 };
 
 /**
  * A `Controller` for an application that has its own informers and API clients of client-node. It has the same work queue, metrics and
@@ -69,11 +71,12 @@ const FLUSH_TIMEOUT_MS = 5_000;
 export class InformerController<T extends ListedObject, N extends string = never> {
   readonly #name: string;
   readonly #env: Env;
-  readonly #tracer: Env["tracer"] | undefined;
+  readonly #hasOwnTracer: boolean;
   /** By `group/resource`. */
   readonly #feeds: Map<string, InformerFeed> = new Map();
   readonly #controller: Controller<KubeObject, N>;
   readonly #group: ControllerGroup;
+  #hasRun = false;
 
   /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER` or `BAD_INTERVAL`. */
   constructor(name: string, options: InformerControllerOptions<T, N>) {
@@ -83,10 +86,10 @@ export class InformerController<T extends ListedObject, N extends string = never
     const base = resolveEnv({ log, ...env });
     this.#name = name;
     this.#env = { ...base, meter: ApplicationMeter.of(registry, base) };
-    this.#tracer = env?.tracer;
+    this.#hasOwnTracer = env?.tracer !== undefined;
     const informers = new Map<InformerFeed, unknown>();
     const sourceOf = (source: InformerSource): SourceOptions => {
-      const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source);
+      const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base.clock);
       if ((informers.get(feed) ?? source.informer) !== source.informer) throw twoInformers(name, feed.resource);
       informers.set(feed, source.informer);
       this.#feeds.set(`${feed.resource.group}/${feed.resource.resource}`, feed);
@@ -103,6 +106,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       controllers: [this.#controller],
       independent: true,
       cacheName: CLIENT_NODE_PREFIX + name,
+      cacheBackoff: CACHE_BACKOFF,
       ...omitUndefined({ syncPeriod, shutdownTimeoutMs }),
     });
   }
@@ -114,30 +118,27 @@ export class InformerController<T extends ListedObject, N extends string = never
 
   /**
    * Reconciles from when all informers have listed their objects until the signal aborts. Resolves after the last reconcile. Neither starts
-   * nor stops the informers.
+   * nor stops the informers. A second call rejects with `BAD_CONTROLLER`.
    */
   async run({ signal = new AbortController().signal }: { signal?: AbortSignal } = {}): Promise<void> {
-    const { clock, log, meter } = this.#env;
+    if (this.#hasRun)
+      throw new StalewatchError("BAD_CONTROLLER", `cannot run controller ${this.#name} twice`, "create a new one");
+    this.#hasRun = true;
+    const { log, meter } = this.#env;
     if (!hasRecordingClients()) {
       const remedy = "create the API clients from recordWrites(kubeConfig)";
       log.warn("Reconciles cannot wait for their own writes", { controller: this.#name, remedy });
     }
-    const otel = await startOpenTelemetry({
-      serviceName: this.#name,
-      version,
-      clock,
-      log,
-      ...omitUndefined({ tracer: this.#tracer }),
-    });
-    const env = { ...this.#env, tracer: otel.tracer };
+    const tracing = this.#hasOwnTracer ? undefined : await shareTracing(this.#name, this.#env);
+    const env = { ...this.#env, ...omitUndefined({ tracer: tracing?.tracer }) };
     const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
     try {
       // A reconcile gets neither `live` nor `write`, so only caches use this client.
-      await this.#group.run({ signal, env, client: this.#listerWatcher(env) as LiveReader & Writer });
+      await this.#group.run({ signal, env, client: this.#listerWatcher() as LiveReader & Writer });
     } finally {
       unpublish();
       for (const feed of this.#feeds.values()) feed.close();
-      await otel.stop(FLUSH_TIMEOUT_MS);
+      await tracing?.release();
     }
   }
 
@@ -161,16 +162,16 @@ export class InformerController<T extends ListedObject, N extends string = never
     return this.#feeds.get(`${group}/${resource}`);
   }
 
-  #listerWatcher(env: Env): ListerWatcher {
+  #listerWatcher(): ListerWatcher {
     const feedOf = (resource: Resource): InformerFeed => this.#feedOf(resource) as InformerFeed;
     return {
       async *list(resource: Resource, { signal } = {}) {
         const feed = feedOf(resource);
         // A cache lists metadata only to read the version.
-        if (resource.metadataOnly) yield { items: [], resourceVersion: await feed.readVersion(), last: true };
-        else yield* feed.list(env, signal);
+        if (resource.metadataOnly) yield { items: [], resourceVersion: await feed.readVersion(signal), last: true };
+        else yield* feed.list(signal);
       },
-      watch: (resource: Resource, options) => feedOf(resource).watch(env, options),
+      watch: (resource: Resource, options) => feedOf(resource).watch(options),
     } as ListerWatcher;
   }
 }

@@ -1,4 +1,4 @@
-import { type Env, messageOf, pause, sleep, StalewatchError } from "../base/index.ts";
+import { type Clock, isRecord, messageOf, pause, sleep, StalewatchError } from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
@@ -18,6 +18,8 @@ const POLL_MS = 100;
 const START_TIMEOUT_MS = 10_000;
 /** A cache replaces a watch that stays silent for minutes. */
 const HEARTBEAT_MS = 60_000;
+/** An informer reports the abort of its previous watch as an error, but only after `start` has begun the next one. */
+const LATE_ABORT_MS = 1_000;
 
 type Event = WatchEvent<KubeObject>;
 
@@ -35,22 +37,25 @@ export class InformerFeed {
   readonly #source: InformerSource;
   readonly #latestVersion: () => string;
   readonly #live: LiveList;
+  readonly #clock: Clock;
   readonly #removeListeners: (() => void)[] = [];
   /** Changes that no watch has delivered. Undefined if only a list can continue, because the informer has listed. */
   #events: Change[] | undefined;
   #hasConnected = false;
-  /** Set from an error of the informer until it is started again. */
+  #lateAbortUntil = Number.NEGATIVE_INFINITY;
+  /** Set from an error of the informer until it is started again, or has a change. */
   #failure: string | undefined;
   #wake: AbortController = new AbortController();
 
   /** Throws `BAD_CONTROLLER`. */
-  constructor(controller: string, source: InformerSource) {
+  constructor(controller: string, source: InformerSource, clock: Clock) {
     const { informer } = requireSource(controller, source);
     const { group, version, kind, resource, namespaced = true } = source.resource;
     this.resource = defineResource({ group, version, kind, resource, namespaced });
     this.#source = source;
     this.#latestVersion = () => informer.latestResourceVersion();
-    this.#live = new LiveList(source, this.#latestVersion);
+    this.#live = new LiveList(source, this.#latestVersion, clock);
+    this.#clock = clock;
     for (const [verb, type] of [
       ["add", "ADDED"],
       ["update", "MODIFIED"],
@@ -77,23 +82,23 @@ export class InformerFeed {
   }
 
   /** Returns a version that includes all writes in doubt. The feed reaches it when the informer has them. */
-  async readVersion(): Promise<string> {
+  async readVersion(signal?: AbortSignal): Promise<string> {
     this.#requireRunning();
-    const version = await this.#live.version();
+    const version = await unlessAborted(this.#live.version(), signal);
     this.#wake.abort();
     return version;
   }
 
-  async *list(env: Env, signal: AbortSignal | undefined): AsyncIterable<ListPage<KubeObject>> {
-    for await (const _ of this.#untilListed(env, signal));
+  async *list(signal: AbortSignal | undefined): AsyncIterable<ListPage<KubeObject>> {
+    for await (const _ of this.#untilListed(signal));
     yield { ...this.#contents(), last: true };
   }
 
-  async *watch(env: Env, options: WatchOptions): AsyncIterable<readonly Event[]> {
+  async *watch(options: WatchOptions): AsyncIterable<readonly Event[]> {
     const { signal, sendInitialEvents, onOpen } = options;
     let version = options.resourceVersion;
     if (sendInitialEvents) {
-      yield* this.#untilListed(env, signal);
+      yield* this.#untilListed(signal);
       const { items, resourceVersion } = this.#contents();
       version = resourceVersion;
       const end = { type: "BOOKMARK", resourceVersion, initialEventsEnd: true } as const;
@@ -107,12 +112,13 @@ export class InformerFeed {
       const events = this.#takeEvents();
       version = newest(version, events.at(-1)?.object.metadata.resourceVersion, this.#live.reachedVersion());
       yield [...events, { type: "BOOKMARK", resourceVersion: version, initialEventsEnd: false }];
-      await untilWoken(env, this.#wake, signal);
+      await untilWoken(this.#clock, this.#wake, signal);
     }
   }
 
   /** Yields no events, but shows that it is not dead. */
-  async *#untilListed({ clock }: Env, signal: AbortSignal | undefined): AsyncIterable<readonly Event[]> {
+  async *#untilListed(signal: AbortSignal | undefined): AsyncIterable<readonly Event[]> {
+    const clock = this.#clock;
     const startedAt = clock.monotonic();
     for (this.#requireRunning(); this.#latestVersion() === ""; this.#requireRunning()) {
       if (!this.#hasConnected && clock.monotonic() - startedAt >= START_TIMEOUT_MS)
@@ -142,12 +148,14 @@ export class InformerFeed {
   }
 
   #changed(event: Change): void {
+    this.#failure = undefined;
     this.#events?.push(event);
     this.#wake.abort();
   }
 
   /** The events of a list have no order, and its deletions have old versions. */
   #connected(): void {
+    if (this.#hasConnected) this.#lateAbortUntil = this.#clock.monotonic() + LATE_ABORT_MS;
     this.#hasConnected = true;
     this.#failure = undefined;
     if (this.#latestVersion() !== "") return;
@@ -157,6 +165,9 @@ export class InformerFeed {
   }
 
   #failed(error: unknown): void {
+    const mayBeLate = this.#clock.monotonic() < this.#lateAbortUntil;
+    this.#lateAbortUntil = Number.NEGATIVE_INFINITY;
+    if (mayBeLate && isRecord(error) && error["name"] === "AbortError") return;
     // The message of an ApiException continues with the headers and the body of the response.
     this.#failure = messageOf(error).split("\n").slice(0, 2).join(" ");
     this.#wake.abort();
@@ -176,12 +187,22 @@ export class InformerFeed {
   }
 }
 
-async function untilWoken({ clock }: Env, wake: AbortController, signal: AbortSignal | undefined): Promise<void> {
+async function untilWoken(clock: Clock, wake: AbortController, signal: AbortSignal | undefined): Promise<void> {
   const stop = (): void => wake.abort();
   if (signal?.aborted) return;
   signal?.addEventListener("abort", stop);
   await pause(clock, HEARTBEAT_MS, wake.signal);
   signal?.removeEventListener("abort", stop);
+}
+
+/** The list function of an informer takes no signal. */
+function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal?.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
+    void promise.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
+  });
 }
 
 function newest(first: string, ...others: readonly (string | undefined)[]): string {

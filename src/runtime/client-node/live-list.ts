@@ -1,5 +1,9 @@
-import { compareVersions } from "../kube/index.ts";
+import { type Clock, endsWithin, formatDuration } from "../base/index.ts";
+import { ApiError, compareVersions } from "../kube/index.ts";
 import type { InformerSource } from "./api.ts";
+
+/** The API server ends a list after 60 s, but the clients of client-node 1 wait forever on a dead connection. */
+const LIST_TIMEOUT_MS = 70_000;
 
 /** What a consistent list contained. */
 interface Listed {
@@ -16,6 +20,7 @@ interface Listed {
 export class LiveList {
   readonly #source: InformerSource;
   readonly #informerVersion: () => string;
+  readonly #clock: Clock;
   /** The last list, while no write has been in doubt since it was sent. */
   #current: Promise<string> | undefined;
   #isInDoubt = false;
@@ -23,7 +28,8 @@ export class LiveList {
   #awaited: Listed | undefined;
   #reached: string | undefined;
 
-  constructor(source: InformerSource, informerVersion: () => string) {
+  constructor(source: InformerSource, informerVersion: () => string, clock: Clock) {
+    this.#clock = clock;
     this.#source = source;
     this.#informerVersion = informerVersion;
   }
@@ -56,7 +62,12 @@ export class LiveList {
   }
 
   async #list(): Promise<string> {
-    const { items, metadata } = await this.#source.list();
+    const listing = this.#source.list();
+    if (!(await endsWithin(listing, LIST_TIMEOUT_MS, this.#clock))) {
+      const message = `the list function of ${this.#source.resource.resource} has not returned in ${formatDuration(LIST_TIMEOUT_MS)}`;
+      throw new ApiError({ status: 0, reason: "IdleTimeout", message });
+    }
+    const { items, metadata } = await listing;
     const version = metadata?.resourceVersion ?? "";
     const versions = items.map((item) => item.metadata?.resourceVersion ?? "0");
     const newest = versions.reduce((a, b) => (compareVersions(b, a) === 1 ? b : a), "1");

@@ -43,9 +43,10 @@ class Configured {
 /** Follows the `await`s of a reconcile, so that no call has to pass it on. */
 export const recorders: AsyncLocalStorage<Recorder> = new AsyncLocalStorage();
 
+const recordingLibraries: WeakSet<HttpLibrary> = new WeakSet();
 let isRecording = false;
 
-/** Whether this process has called `recordWrites`. */
+/** Whether this process has created an API client from the result of `recordWrites`. */
 export function hasRecordingClients(): boolean {
   return isRecording;
 }
@@ -55,25 +56,28 @@ export function hasRecordingClients(): boolean {
  * work as before. The argument is not changed.
  */
 export function recordWrites<C extends { makeApiClient(type: never): unknown }>(kubeConfig: C): C {
-  isRecording = true;
   // Middleware would see no failed request, and the options of a call can replace it. The `httpApi` below it has neither problem.
   function makeApiClient(this: C, type: new (configuration: Configuration) => unknown): unknown {
     const { configuration } = kubeConfig.makeApiClient.call(this, Configured as never) as Configured;
+    isRecording = true;
     return new type({ ...configuration, httpApi: recording(configuration.httpApi) });
   }
   return Object.assign(Object.create(kubeConfig) as C, { makeApiClient });
 }
 
 function recording(http: HttpLibrary): HttpLibrary {
-  return {
+  if (recordingLibraries.has(http)) return http;
+  const library: HttpLibrary = {
     send(request) {
       const recorder = recorders.getStore();
       if (!recorder) return http.send(request);
       const send = (): Promise<HttpResponse> => measured(http, request, recorder.env);
-      const write = recorder.write.isRunning ? writeOf(request) : undefined;
+      const write = recorder.write.hasEnded ? undefined : writeOf(request);
       return observable(write ? record(recorder, write, send) : send());
     },
   };
+  recordingLibraries.add(library);
+  return library;
 }
 
 function observable<T>(promise: Promise<T>): Observable<T> {

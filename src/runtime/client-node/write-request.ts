@@ -19,6 +19,9 @@ const VERBS: Readonly<Record<string, ForeignWrite["verb"]>> = {
   DELETE: "delete",
 };
 
+/** Subresources whose response comes from a container or a node. */
+const CONNECTIONS: ReadonlySet<string | undefined> = new Set(["attach", "exec", "portforward", "proxy"]);
+
 /** Returns undefined for a request that stores nothing, such as a read or a dry run. */
 export function writeOf(request: HttpRequest): ForeignWrite | undefined {
   const method = VERBS[request.getHttpMethod()];
@@ -26,6 +29,7 @@ export function writeOf(request: HttpRequest): ForeignWrite | undefined {
   const parts = PATH.exec(pathname)?.groups;
   if (method === undefined || parts === undefined || searchParams.has("dryRun")) return undefined;
   const { group = "", version = "", namespace, plural = "", name, subresource } = parts;
+  if (CONNECTIONS.has(subresource)) return undefined;
   const deletes = method === "delete" || subresource === "eviction";
   if (deletes && /"dryRun":\s*\[\s*"All"/.test(String(request.getBody()))) return undefined;
   return {

@@ -1,4 +1,5 @@
 import {
+  type BackoffOptions,
   type Env,
   formatDuration,
   omitUndefined,
@@ -45,6 +46,8 @@ export interface ControllerGroupOptions extends BaseManagerOptions {
    * "stalewatch".
    */
   cacheName?: string;
+  /** Delays after failures of the caches. */
+  cacheBackoff?: Partial<BackoffOptions>;
   /**
    * Starts each controller as soon as its own caches have synced, without a timeout. So a resource type that cannot be read blocks only
    * its own controllers. Cannot be combined with `leaderElection`.
@@ -203,14 +206,14 @@ export class ControllerGroup {
   async #run(options: ControllerGroupRun): Promise<void> {
     const { signal: stop, client, electionClient = client, namespace = "default" } = options;
     const env = resolveEnv(options.env);
-    const { leaderElection, cacheName, startWhen, independent } = this.#options;
+    const { leaderElection, cacheName, cacheBackoff, startWhen, independent } = this.#options;
     const lease = leaderElection && { namespace, ...leaderElection.lease };
     const leadership = lease && new Leadership({ client: electionClient, ...leaderElection, lease }, client, env);
     const informers = new InformerSet({
       client,
       resyncPeriodMs: this.#syncPeriodMs,
       env,
-      ...omitUndefined({ name: cacheName, startWhen }),
+      ...omitUndefined({ name: cacheName, backoff: cacheBackoff, startWhen }),
     });
     this.#informers = informers;
     const host: ControllerHost = {

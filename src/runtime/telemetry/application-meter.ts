@@ -1,4 +1,5 @@
-import { Burst, type Env, getOrCreate, type MetricDefinition } from "../base/index.ts";
+import { Burst, type Env, getOrCreate, type MetricDefinition, version } from "../base/index.ts";
+import { buildInfo } from "./catalog.ts";
 import { counterName, type FamilyValues, withGoBounds } from "./format.ts";
 import { DEFAULT_MAX_SERIES, RegistryMeter } from "./registry-meter.ts";
 
@@ -24,6 +25,8 @@ export class ApplicationMeter extends RegistryMeter {
       const remedy = "remove or rename your own metrics of these names";
       log.warn("Skipping metrics that the registry has already", { metrics, remedy });
     });
+    // The dashboards find clusters and processes by it.
+    this.gauge(buildInfo).labels({ version, node_version: process.version }).set(1);
   }
 
   /** Returns the meter that all controllers with this registry share. */

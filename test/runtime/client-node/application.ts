@@ -77,7 +77,8 @@ export function informerOf<T extends KubernetesObject>(
         }
       };
       follow().then(() => onEnd(null), onEnd);
-      return Promise.resolve(stop);
+      // Like a response over the network, it comes after the abort of an earlier watch has been reported.
+      return sleep(cluster.clock, 1).then(() => stop);
     },
   };
   const delayFn = (ms: number): Promise<void> => sleep(cluster.clock, ms);

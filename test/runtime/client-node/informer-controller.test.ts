@@ -3,7 +3,7 @@ import { Counter, Registry } from "prom-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { InformerController, type InformerControllerOptions } from "../../../src/client-node.ts";
 import { defineInterval, resources } from "../../../src/index.ts";
-import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
+import { type LogFields, noopLog, sleep } from "../../../src/runtime/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { batchOf, informerOf } from "./application.ts";
 
@@ -33,9 +33,12 @@ async function application(
 ) {
   const { isRecorded = true, startsJobs = true, jobNamespace = namespace, registry = new Registry() } = setup;
   const batch = batchOf(cluster, isRecorded);
-  const state = { reconciles: 0, jobLists: 0, errors: [] as unknown[] };
+  const state = { reconciles: 0, jobLists: 0, errors: [] as unknown[], hangs: false, workMs: 0 };
   const listCronJobs = () => batch.listCronJobForAllNamespaces();
-  const listJobs = () => ((state.jobLists += 1), batch.listNamespacedJob({ namespace }));
+  const listJobs = () => (
+    (state.jobLists += 1),
+    state.hangs ? new Promise<never>(() => {}) : batch.listNamespacedJob({ namespace })
+  );
   const cronJobs = informerOf(cluster, "/apis/batch/v1/cronjobs", listCronJobs);
   const jobs = informerOf(cluster, `/apis/batch/v1/namespaces/${namespace}/jobs`, listJobs);
   const warnings: string[] = [];
@@ -51,6 +54,7 @@ async function application(
     async reconcile({ object: { metadata: { name = "", uid = "" } = {} } }) {
       state.reconciles += 1;
       if (jobs.list().some(({ metadata }) => metadata?.ownerReferences?.[0]?.uid === uid)) return "no requeue";
+      if (state.workMs > 0) await sleep(cluster.clock, state.workMs);
       const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
       const body = { metadata: { generateName: `${name}-`, ownerReferences }, spec: { template } };
       return batch.createNamespacedJob({ namespace: jobNamespace, body }).catch((error: unknown) => {
@@ -62,15 +66,14 @@ async function application(
   });
   const stop = new AbortController();
   const running = controller.run(stop);
-  await Promise.all([cronJobs.start(), startsJobs && jobs.start()]);
-  await advance(1_000);
+  await Promise.all([cronJobs.start(), startsJobs && jobs.start(), advance(1_000)]);
   const end = async (): Promise<void> => {
     stop.abort();
     await advance(1_000);
     await running;
     await Promise.all([cronJobs.stop(), jobs.stop()]);
   };
-  return { batch, jobs, state, warnings, registry, [Symbol.asyncDispose]: end };
+  return { controller, batch, jobs, state, warnings, registry, [Symbol.asyncDispose]: end };
 }
 
 describe("with Jobs 5 s late, a controller", () => {
@@ -101,8 +104,41 @@ describe("with Jobs 5 s late, a controller", () => {
       `\nstore_resource_version{name="client-node-report",group="batch",version="v1",resource="jobs"} ${version}\n`,
     );
     expect(page).toContain('rest_client_requests_total{code="201",method="POST",host="cluster.test"} 1');
+    expect(page).toMatch(/^stalewatch_build_info\{.* 1$/m);
     expect(app.warnings).toEqual([]);
     expect(app.state.jobLists).toBe(1);
+  });
+
+  it("waits for a write that a reconcile sends after its timeout", async () => {
+    await using app = await application({}, { reconcileTimeout: "1s" });
+    app.state.workMs = 2_000;
+    cluster.faults.delay(resources.jobs, 5_000);
+    addCronJob();
+    await advance(3_000);
+    touch();
+    await advance(20_000);
+    expect(jobCount()).toBe(1);
+  });
+
+  it("never sees a Job that it has deleted before the informer had it", async () => {
+    const seen: number[] = [];
+    await using app = await application(
+      {},
+      {
+        async reconcile({ requeue }) {
+          seen.push(app.jobs.list().length);
+          if (seen.length > 1) return undefined;
+          await app.batch.deleteNamespacedJob({ namespace, name: "old", propagationPolicy: "Background" });
+          return requeue.after(Poll, 3_000);
+        },
+      },
+    );
+    cluster.faults.delay(resources.jobs, 5_000);
+    cluster.objects.create(resources.jobs, { metadata: { name: "old", namespace } });
+    await advance(3_000);
+    addCronJob();
+    await advance(20_000);
+    expect(seen).toEqual([0, 0]);
   });
 
   it("does not see a Job again that it has deleted", async () => {
@@ -177,6 +213,46 @@ describe("a controller", () => {
     expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
   });
 
+  it("rejects a second run, and continues the first", async () => {
+    await using app = await application();
+    await expect(app.controller.run()).rejects.toThrow("cannot run controller report twice");
+    addCronJob();
+    await advance(1_000);
+    expect(jobCount()).toBe(1);
+  });
+
+  it("follows an informer that is stopped and started at once", async () => {
+    await using app = await application();
+    await advance(5_000);
+    await Promise.all([app.jobs.stop(), app.jobs.start(), advance(60_000)]);
+    addCronJob();
+    await advance(1_000);
+    touch();
+    await advance(1_000);
+    expect([app.warnings, app.state.reconciles, jobCount()]).toEqual([[], 3, 1]);
+  });
+
+  it("shares its informers and its registry with another one, and outlives it", async () => {
+    await using app = await application();
+    const keys: string[] = [];
+    const other = new InformerController("other", {
+      for: { informer: app.jobs, list: () => app.batch.listNamespacedJob({ namespace }), resource: resources.jobs },
+      reconcile: ({ key }) => keys.push(key),
+      registry: app.registry,
+      env: { clock: cluster.clock, log: noopLog },
+    });
+    const stop = new AbortController();
+    const running = other.run(stop);
+    addCronJob();
+    await advance(1_000);
+    expect((await app.registry.metrics()).match(/^store_resource_version\{.*"jobs"/gm)).toHaveLength(2);
+    stop.abort();
+    await Promise.all([running, advance(1_000)]);
+    addCronJob("b");
+    await advance(1_000);
+    expect([keys.length, app.state.reconciles, app.warnings]).toEqual([1, 4, []]);
+  });
+
   it("gets client-node's own error for a rejected write", async () => {
     await using app = await application();
     cluster.faults.failRequests({ match: { verb: "create" }, status: 403, times: 1 });
@@ -196,8 +272,7 @@ describe("one message is logged, and reconciles continue,", () => {
       expect.stringMatching(/informer of jobs.v1.batch has not listed its objects.*call its start\(\)/),
     ]);
     expect(jobCount()).toBe(0);
-    await app.jobs.start();
-    await advance(30_000);
+    await Promise.all([app.jobs.start(), advance(30_000)]);
     expect(jobCount()).toBe(1);
   });
 
@@ -213,8 +288,7 @@ describe("one message is logged, and reconciles continue,", () => {
       expect.stringMatching(/informer of jobs.v1.batch has stopped.*call its start\(\) again/),
     ]);
     expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
-    await app.jobs.start();
-    await advance(30_000);
+    await Promise.all([app.jobs.start(), advance(5_000)]);
     expect([app.state.reconciles > 1, jobCount(), app.state.jobLists]).toEqual([true, 1, 1]);
   });
 
@@ -229,6 +303,28 @@ describe("one message is logged, and reconciles continue,", () => {
     await advance(20_000);
     expect(app.warnings).toEqual([expect.stringContaining("Reconciler error")]);
     expect([jobCount(), app.state.jobLists]).toEqual([1, 2]);
+  });
+
+  it("if an informer is stopped", async () => {
+    await using app = await application();
+    await advance(5_000);
+    await app.jobs.stop();
+    await advance(60_000);
+    addCronJob();
+    await advance(1_000);
+    expect([app.warnings, jobCount()]).toEqual([[expect.stringContaining("informer of jobs.v1.batch has stopped")], 1]);
+  });
+
+  it("if the list function never returns", async () => {
+    await using app = await application();
+    app.state.hangs = true;
+    cluster.faults.failRequests({ match: { verb: "create" }, status: 504, times: 1 });
+    addCronJob();
+    await advance(10_000);
+    app.state.hangs = false;
+    await advance(70_000);
+    expect(app.warnings.slice(1)).toEqual([expect.stringContaining("list function of jobs has not returned")]);
+    expect(jobCount()).toBe(1);
   });
 
   it("if the registry has some of the names", async () => {

@@ -15,6 +15,7 @@ it.each([
   ],
   ["DELETE", "/api/v1/namespaces/a/pods", "deletecollection /pods a/"],
   ["POST", "/api/v1/namespaces/a/pods/b/eviction", "delete /pods a/b"],
+  ["POST", "/api/v1/namespaces/a/pods/b/proxy", undefined],
   ["GET", "/api/v1/namespaces/a/pods/b", undefined],
   ["POST", "/api/v1/namespaces/a/pods?dryRun=All", undefined],
   ["DELETE", "/api/v1/namespaces/a/pods/dry", undefined],

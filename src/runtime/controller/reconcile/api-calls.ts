@@ -36,13 +36,14 @@ export class ReconcileCalls {
     this.#hasEnded = true;
   }
 
-  get isRunning(): boolean {
-    return !this.#hasEnded && !this.signal.aborted;
+  /** Whether the reconcile function has returned. */
+  get hasEnded(): boolean {
+    return this.#hasEnded;
   }
 
   /** Throws `RECONCILE_ENDED`. */
   requireRunning(): void {
-    if (this.isRunning) return;
+    if (!this.#hasEnded && !this.signal.aborted) return;
     const why = this.#hasEnded ? "the reconcile function has returned" : "the signal has aborted";
     throw new StalewatchError(
       "RECONCILE_ENDED",

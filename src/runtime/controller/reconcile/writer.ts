@@ -62,14 +62,15 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     return this.#changed;
   }
 
-  /** False once a write would reject with `RECONCILE_ENDED`. */
-  get isRunning(): boolean {
-    return this.#options.calls.isRunning;
+  /** Whether the reconcile function has returned. */
+  get hasEnded(): boolean {
+    return this.#options.calls.hasEnded;
   }
 
   /**
    * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
-   * failure status. Calls `onDoubt` if only a consistent read can show what has changed.
+   * failure status. Calls `onDoubt` if only a consistent read can show what has changed. Such a client ignores the signal, so its writes
+   * are also recorded after an abort.
    */
   async record(
     { verb, resource, ref }: ForeignWrite,
@@ -77,22 +78,29 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     send: () => Promise<KubeObject | undefined>,
   ): Promise<void> {
     const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
-    // No cache shows an object whose UID is unknown, so there is no deletion to wait for.
-    const deleted = uid === undefined ? undefined : this.#expectDelete(resource, ref as ObjectRef, uid);
+    const deleted = (stage: DeletionStage): void =>
+      this.#options.gate.deleted(this.#options.object, resource, ref as ObjectRef, uid, stage);
+    let answer: KubeObject | undefined;
     try {
-      await this.#write(verb, resource, ref, {}, ({ beforeSend }: WriteOptions) => {
+      await this.#observe(verb, resource, ref, {}, async ({ beforeSend }: WriteOptions) => {
         beforeSend?.();
-        return send();
+        answer = await send();
+        this.#wrote(resource, answer);
       });
     } catch (error) {
-      if (isNotFound(error)) deleted?.("gone");
+      if (isNotFound(error) && uid !== undefined) deleted("gone");
       if (!isRejection(error) || verb === "deletecollection") onDoubt();
       throw error;
     }
-    deleted?.("terminating");
-    if (verb !== "deletecollection") return;
-    onDoubt();
-    this.#lostResponse(resource);
+    if (uid !== undefined) deleted("terminating");
+    else if (verb === "delete" && !answer) {
+      // The cache did not have the object yet, and may still add it.
+      onDoubt();
+      deleted("terminating");
+    } else if (verb === "deletecollection") {
+      onDoubt();
+      this.#lostResponse(resource);
+    }
   }
 
   async create<O extends KubeObject>(
@@ -245,8 +253,20 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     });
   }
 
+  /** Throws `RECONCILE_ENDED`. */
+  #send<A, W extends WriteOptions>(
+    verb: string,
+    resource: Resource,
+    ref: Partial<ObjectRef>,
+    options: W,
+    send: (options: W) => Promise<A>,
+  ): Promise<A> {
+    this.#options.calls.requireRunning();
+    return this.#observe(verb, resource, ref, options, send);
+  }
+
   /** Sends a write, and records it if its outcome is unknown. */
-  async #send<A, W extends WriteOptions>(
+  async #observe<A, W extends WriteOptions>(
     verb: string,
     resource: Resource,
     ref: Partial<ObjectRef>,
@@ -254,7 +274,6 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     send: (options: W) => Promise<A>,
   ): Promise<A> {
     const { calls, caches, writeSpans } = this.#options;
-    calls.requireRunning();
     // Look up the version first: the event often arrives before the response.
     if (ref.name !== undefined) {
       calls.saw(resource, caches.metadataOf(resource, { ...ref, name: ref.name })?.resourceVersion);
