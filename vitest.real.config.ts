@@ -9,6 +9,7 @@ const idle = filesOf(["no-false-alarm", "healthy-load", "stuck-jobs", "scheduler
 
 /** Wait for the default thresholds, in clusters of their own. They all run at the same time. */
 const controllers = filesOf([
+  "client-node-example",
   "healthy-controllers",
   "healthy-go-controllers",
   "lag-proof-go",

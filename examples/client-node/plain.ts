@@ -1,7 +1,7 @@
 // Runs one Job for each Report. Written with @kubernetes/client-node alone.
 import { BatchV1Api, CustomObjectsApi, KubeConfig, type KubernetesObject, makeInformer } from "@kubernetes/client-node";
 import express from "express";
-import { register } from "prom-client";
+import { collectDefaultMetrics, register } from "prom-client";
 
 const kubeConfig = new KubeConfig();
 kubeConfig.loadFromDefault();
@@ -45,6 +45,7 @@ reports.on("change", ({ metadata }) => enqueue(metadata?.namespace, metadata?.na
 jobs.on("change", ({ metadata }) => enqueue(metadata?.namespace, metadata?.ownerReferences?.[0]?.name));
 for (const { metadata } of reports.list()) enqueue(metadata?.namespace, metadata?.name);
 
+collectDefaultMetrics();
 express()
   .get("/metrics", async (_, response) => response.type(register.contentType).send(await register.metrics()))
   .listen(Number(process.env["PORT"] ?? 8080), "127.0.0.1");

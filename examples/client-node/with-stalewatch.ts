@@ -1,7 +1,7 @@
 // Runs one Job for each Report. The same as plain.ts, with the work queue, metrics and traces of Stalewatch.
 import { BatchV1Api, CustomObjectsApi, KubeConfig, type KubernetesObject, makeInformer } from "@kubernetes/client-node";
 import express from "express";
-import { register } from "prom-client";
+import { collectDefaultMetrics, register } from "prom-client";
 import { InformerController, recordWrites } from "stalewatch/client-node";
 
 const kubeConfig = recordWrites(new KubeConfig());
@@ -47,6 +47,7 @@ for (const informer of [jobs, reports]) {
   await informer.start();
 }
 
+collectDefaultMetrics();
 express()
   .get("/metrics", async (_, response) => response.type(register.contentType).send(await register.metrics()))
   .listen(Number(process.env["PORT"] ?? 8080), "127.0.0.1");

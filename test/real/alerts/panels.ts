@@ -14,9 +14,15 @@ const dashboards = Object.values(dashboardFiles()).map(
   (text) => JSON.parse(text) as { title: string; panels: Panel[] },
 );
 
-export const panelQueries: readonly string[] = dashboards
-  .flatMap(({ panels }) => panels)
-  .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+/** The queries of the dashboards with such a title. */
+export function queriesOf(title: RegExp): readonly string[] {
+  return dashboards
+    .filter((dashboard) => title.test(dashboard.title))
+    .flatMap(({ panels }) => panels)
+    .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+}
+
+export const panelQueries: readonly string[] = queriesOf(/./);
 
 /** Runs a query of a panel as Grafana does, with all values of each variable, or with one cluster. */
 export async function resultsOf(prometheus: Prometheus, expr: string, cluster = ".*"): ReturnType<Prometheus["query"]> {

@@ -90,6 +90,8 @@ export class DelayingProxy implements AsyncDisposable {
     upstream.on("error", () => outgoing.destroy());
     upstream.on("response", (answer) => {
       outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
+      // A client of a quiet watch waits for them.
+      outgoing.flushHeaders();
       if (this.#holdsBack(url)) this.#delay(answer, outgoing);
       else answer.pipe(outgoing);
     });
@@ -97,7 +99,6 @@ export class DelayingProxy implements AsyncDisposable {
   }
 
   #delay(answer: IncomingMessage, outgoing: ServerResponse): void {
-    outgoing.flushHeaders();
     this.#watches.add(outgoing);
     outgoing.on("close", () => this.#watches.delete(outgoing));
     let last = Promise.resolve();
