@@ -81,7 +81,7 @@ function readScale(
     const why = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${parent.metadata.uid}`;
     throw conflict(resource, name, why);
   }
-  // The replicas have the same path in the parent, which stores their managers.
+  // The replicas have the same path in the scaled object, which stores their managers.
   const { replicas } = fieldsOf(spec);
   const applied = { metadata: { name, uid, resourceVersion }, ...(replicas !== undefined && { spec: { replicas } }) };
   const options = applyOptionsOf(request, target, applied);
