@@ -7,7 +7,7 @@ export function nameOf(kind: string, object: DeepReadonly<KubeObject>): string {
   return `${kind} ${oneLine(keyOf(object.metadata))}`;
 }
 
-/** Builds a command line. Each value becomes a single word of a POSIX shell, whatever it contains. */
+/** Builds a command line. Each value becomes a single word in bash, zsh and fish, and never a flag, whatever it contains. */
 export function shell(template: TemplateStringsArray, ...values: readonly string[]): string {
   return template.map((text, index) => text + (index < values.length ? shellWord(values[index] ?? "") : "")).join("");
 }
@@ -17,9 +17,14 @@ export function kubectl({ metadata: { namespace = "" } }: DeepReadonly<KubeObjec
   return (...args) => `kubectl -n ${shellWord(namespace)} ${shell(...args)}`;
 }
 
+/** Replaces a value that kubectl would read as a flag. No valid name starts with a dash. */
+const INVALID_NAME = "INVALID_NAME";
+
+/** fish also reads a backslash within single quotes as an escape, and zsh expands a leading `=`. */
 function shellWord(text: string): string {
   const printable = oneLine(text);
-  return /^[\w./:@=-]+$/.test(printable) ? printable : `'${printable.replaceAll("'", `'\\''`)}'`;
+  if (printable.startsWith("-")) return INVALID_NAME;
+  return /^[\w./][\w./:@=-]*$/.test(printable) ? printable : `'${printable.replaceAll(/['\\]/g, "'\\$&'")}'`;
 }
 
 /** A step that runs `kubectl describe`. */
