@@ -82,7 +82,7 @@ export async function main(argv: readonly string[], options: MainOptions = {}): 
 }
 
 async function dispatch(argv: readonly string[], { terminal, signal }: MainOptions & { terminal: Terminal }) {
-  const args = argv[0] === "--version" || argv[0] === "-V" ? ["version", ...argv.slice(1)] : argv;
+  let args = argv[0] === "--version" || argv[0] === "-V" ? ["version", ...argv.slice(1)] : argv;
   const selected = args[0] === "help" ? args[1] : args[0];
   const program = strict(new Parser("stalewatch"), terminal)
     .description("Finds Kubernetes controllers that have stopped answering, stuck Jobs and stale caches.")
@@ -96,6 +96,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     const command = (await load()).command as AnyCommand;
     aliases = aliasesOf(name, command.flags);
     declare(parser, command, aliases);
+    args = args.map((argument) => withLongFlag(argument, parser));
     parser.action(async () => {
       const settings = await settingsOf(command, parser, aliases, terminal);
       exitCode = await command.run(settings, { terminal, commands, argument: parser.args[0], signal });
@@ -147,6 +148,12 @@ function declare(parser: Parser, { flags, argument, examples }: AnyCommand, alia
   declareFlags(parser, Object.fromEntries(aliases.map(({ flag }) => [nameOf(flag), flag])));
   const title = examples.length === 1 ? "Example" : "Examples";
   parser.addHelpText("after", `\n${title}:\n${examples.map((example) => `  ${example}`).join("\n")}`);
+}
+
+/** kubectl reads `-n=shop` as `--namespace=shop`. For commander, the value would be `=shop`. */
+function withLongFlag(argument: string, { options }: Parser): string {
+  const long = options.find(({ short }) => short !== undefined && argument.startsWith(`${short}=`))?.long;
+  return long === undefined ? argument : long + argument.slice(2);
 }
 
 /** Makes commander throw errors instead of exiting, and reject unknown arguments. */

@@ -22,6 +22,15 @@ async function run(argv: readonly string[], stdin = "", interactive = false) {
   return { code, out: terminal.stdout(), err: terminal.stderr() };
 }
 
+it.each([
+  ["-n", "shop"],
+  ["-o", "json"],
+])("%s=%s means the same as with a space, as in kubectl", async (flag, value) => {
+  const expected = await jobs(DUMP, "--at", AT, flag, value);
+  expect(expected.out).toContain("export-1");
+  expect(await jobs(DUMP, "--at", AT, `${flag}=${value}`)).toEqual(expected);
+});
+
 /** A dump of the Job, and of a pod in its namespace that cannot pull its image. */
 function withPod(owner: WireObject): string {
   const { metadata, ...rest } = wirePod("p", owner, "ImagePullBackOff");
