@@ -42,6 +42,22 @@ describe("YAML means the same as in kubectl:", () => {
   });
 });
 
+describe("output that was appended without a separator is read whole:", () => {
+  const [a, b] = [job("a", ""), job("b", "")];
+  it.each([
+    ["objects", a + b],
+    ["Lists", listOf(a) + listOf(b)],
+    ["an object after a List", listOf(a) + b],
+    ["a List after an object", a + listOf(b)],
+    ["objects that start with their kind", [a, b].map((text) => text.replace(/^(.*\n)(.*\n)/, "$2$1")).join("")],
+  ])("%s", async (_, text) => {
+    expect(await read(text)).toMatchObject({
+      jobs: [{ metadata: { name: "a" } }, { metadata: { name: "b" } }],
+      notes: [],
+    });
+  });
+});
+
 function onCall(text: string): object {
   return { metadata: { annotations: { "on-call": text } } };
 }

@@ -36,6 +36,8 @@ export async function* yamlObjects(batches: AsyncIterable<readonly string[]>): A
 const ITEMS = /^items:\s*(?:#.*)?\n?$/;
 const DASH = /^( *)-(?:\s|$)/;
 const EMPTY = /^\s*(?:#.*)?\n?$/;
+/** Every object has these keys once. */
+const TYPE_KEY = /^(apiVersion|kind):/;
 const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
 
 /** Splits text into documents and items. */
@@ -92,6 +94,8 @@ class Splitter {
   #addLine(line: string): void {
     if (SEPARATOR.test(line)) return this.#endDocument();
     if (this.#dashColumn !== undefined && this.#addItemLine(line)) return;
+    // `kubectl get -o yaml >> FILE` writes no separator.
+    if (this.#document.repeats(line)) this.#endDocument(this.#line);
     if (ITEMS.test(line)) {
       if (!this.#isList) this.#list = typeIn(this.#document.parse());
       this.#isList = true;
@@ -131,13 +135,13 @@ class Splitter {
     this.#item = undefined;
   }
 
-  #endDocument(): void {
+  #endDocument(nextLine: number = this.#line + 1): void {
     this.#endItem();
     const document = this.#document.parse();
     if (this.#isList) Object.assign(this.#list, typeIn(document));
     // The rest of a List is not an object.
     if (!this.#isList || (document && "problem" in document)) this.#push(document);
-    this.#document = new Part(this.#line + 1);
+    this.#document = new Part(nextLine);
     this.#dashColumn = undefined;
     this.#isList = false;
   }
@@ -158,6 +162,7 @@ class Part {
   #text = "";
   #isEmpty = true;
   #isTooLong = false;
+  readonly #typeKeys: string[] = [];
 
   constructor(firstLine: number) {
     this.#firstLine = firstLine;
@@ -165,12 +170,19 @@ class Part {
 
   add(line: string): void {
     this.#isEmpty &&= EMPTY.test(line);
+    const key = TYPE_KEY.exec(line)?.[1];
+    if (key !== undefined && !this.#typeKeys.includes(key)) this.#typeKeys.push(key);
     this.#isTooLong ||= this.#text.length + line.length > MAX_OBJECT_LENGTH;
     this.#text = this.#isTooLong ? "" : this.#text + line;
   }
 
   hasKind(): boolean {
-    return /^kind:/m.test(this.#text);
+    return this.#typeKeys.includes("kind");
+  }
+
+  /** Whether the line has a key that names the type for the second time. */
+  repeats(line: string): boolean {
+    return this.#typeKeys.includes(TYPE_KEY.exec(line)?.[1] ?? "");
   }
 
   /** Returns undefined if there are only comments. */
