@@ -26,13 +26,15 @@ const faults = filesOf([
   "contract",
   "failed-jobs",
   "lag-command",
-  "lag-proof",
   "outage",
   "reliability",
   "restore",
   "target-sources",
   "undecodable-history",
 ]);
+
+/** Needs all caches to be fresh at once, which they are not while the clusters of `controllers` take all CPU time. */
+const lag = filesOf(["lag-proof"]);
 
 /** Need no cluster, and mostly compute. */
 const packaging = filesOf(["demo", "install", "kubectl", "package", "released", "status-page-memory"]);
@@ -55,7 +57,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "shared",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...controllers, ...alerts, ...faults, ...packaging, ...browser],
+          exclude: [...idle, ...controllers, ...alerts, ...faults, ...lag, ...packaging, ...browser],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
@@ -66,6 +68,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       },
       { extends: true, test: { name: "alerts", include: alerts } },
       { extends: true, test: { name: "faults", include: faults } },
+      { extends: true, test: { name: "lag", include: lag } },
       { extends: true, test: { name: "packaging", include: packaging } },
       { extends: true, test: { name: "browser", include: browser } },
     ],

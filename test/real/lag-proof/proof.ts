@@ -75,7 +75,10 @@ export async function prove({ late, runs }: ProofOptions): Promise<Run[]> {
     "every cache is fresh",
     () => {
       const caches = readings.latest.filter(isMeasured);
-      return caches.length > 0 && caches.every(({ state }) => state === "fresh");
+      const others = caches.filter(({ state }) => state !== "fresh");
+      if (others.length > 0)
+        throw new Error(`${others.length} are not fresh, such as ${JSON.stringify(others.slice(0, 3))}`);
+      return caches.length > 0;
     },
     { timeoutMs: 100_000 },
   );
