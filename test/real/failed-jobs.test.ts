@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { CachesAnswer, QueuesAnswer } from "../../src/runtime/status/index.ts";
 import {
   clusterTools,
   describeReal,
@@ -59,6 +60,17 @@ describeReal("failed Jobs on a real cluster", clusterTools, () => {
     await expect.poll(() => jobs(namespace, `--sidecar=${sidecar.urls.status}`), { timeout: 30_000 }).toMatch(expected);
   }
 
+  /** A kubelet takes seconds to kill a container. A test is so fast that the sidecar could see only the final state. */
+  async function whenEvaluated({ metadata }: Json): Promise<void> {
+    await eventually("the sidecar has evaluated the pod", async () => {
+      const { caches } = await sidecar.api<CachesAnswer>("caches");
+      const version = caches.find(({ resource }) => resource === "pods")?.storeResourceVersion;
+      if (Number(version ?? 0) < Number(metadata.resourceVersion)) return false;
+      const { controllers } = await sidecar.api<QueuesAnswer>("queues?limit=0");
+      return controllers.every(({ totals }) => totals.depth + totals.processing === 0);
+    });
+  }
+
   test("an OOM kill is reported until a later run succeeds", async () => {
     const namespace = await TestNamespace.create(cluster, "oom");
     const { name, uid } = (await namespace.createCronJob({ schedule: "@yearly", suspend: true })).metadata;
@@ -97,6 +109,7 @@ describeReal("failed Jobs on a real cluster", clusterTools, () => {
     const pod = await startPod(namespace);
     const crashed = { restartCount: 1, lastState: ended(3, { message: "table orders is missing" }) };
     await namespace.report(pod, podStatus("Running", { main: { ...crashed, ...running() } }));
+    await whenEvaluated(await namespace.waitForPod());
     await kill(namespace, pod, crashed);
     await expectOutput(
       namespace,
