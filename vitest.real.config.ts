@@ -37,9 +37,10 @@ const faults = filesOf([
 const lag = filesOf(["lag-proof"]);
 
 /** Need no cluster, and mostly compute. */
-const packaging = filesOf(["demo", "install", "kubectl", "package", "released", "status-page-memory"]);
+const packaging = filesOf(["install", "kubectl", "package", "released", "status-page-memory"]);
 
-const browser = filesOf(["status-page"]);
+/** Run in real time, so a low priority would make them time out. */
+const browser = filesOf(["demo", "status-page"]);
 
 // .ci/run runs several projects side by side.
 const config: ReturnType<typeof defineConfig> = defineConfig({
