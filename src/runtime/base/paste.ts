@@ -1,0 +1,47 @@
+/** The fence of a code block, and the prompts of common shells. No line at the top level of YAML or JSON looks like these. */
+const BOUNDARIES: readonly RegExp[] = [
+  /^(?:`{3,}|~{3,}) ?[\w-]*$/,
+  /^[$%❯➜](?: |$)/,
+  // ann@laptop:~/work$, ann@laptop work %, [root@node ~]#, bash-5.2$
+  /^(?:\(\S+\) )?(?:[\w.-]+@[\w.-]+(?::\S*| \S+)?(?: \(\S+\))? ?|\[[\w.-]+@[^\]]+\]|[\w.~/-]+)[$#%](?: |$)/,
+  // PS C:\work>, C:\work>
+  /^(?:PS(?: [^>]*)?|[A-Z]:\\[^>]*)>/,
+  // A command without a prompt, or as `set -x` prints it.
+  /^(?:[>+] )?(?:sudo )?(?:kubectl|oc|k|cat) [\w./-]/,
+];
+
+/** What kubectl prints to standard error although it succeeds: warnings of the API server, its own log, and the note for an empty list. */
+const REMARK = /^(?:Warning: |[IW]\d{4} \d\d:\d\d:\d\d\.\d+ |No resources found\b)/;
+const DOCUMENT_MARKER = /^(?:---|\.\.\.)(?:\s|$)/;
+/** A longer line is judged by its start. */
+const MAX_PROMPT_LENGTH = 512;
+
+/**
+ * Removes what surrounds YAML or JSON that was copied from a terminal, a ticket or a chat: prompts, warnings, fences and indentation. Lines
+ * that are indented further than the first line of the content are never removed, so a script or a message in a value stays whole.
+ */
+export class PasteFilter {
+  /** The indentation of the content. Undefined before its first line. */
+  #margin: number | undefined;
+
+  /** Takes the next line with its "\n", or its start. Returns undefined for a prompt or a fence, after which other content may start. */
+  clean(pasted: string): string | undefined {
+    // Web pages indent with no-break spaces.
+    const line = pasted.includes("\u00A0") ? pasted.replace(/^[ \u00A0]+/, ({ length }) => " ".repeat(length)) : pasted;
+    if (this.#margin === 0 && line.startsWith(" ")) return line;
+    const column = line.search(/\S/);
+    if (column < 0) return line.endsWith("\n") ? "\n" : line;
+    if (this.#margin !== undefined && column > this.#margin) return line.slice(this.#margin);
+    const start = line.slice(column, column + MAX_PROMPT_LENGTH).trimEnd();
+    if (start.startsWith("#") || REMARK.test(start)) return "\n";
+    const isBoundary = BOUNDARIES.some((pattern) => pattern.test(start));
+    this.#margin = isBoundary || DOCUMENT_MARKER.test(start) ? undefined : column;
+    return isBoundary ? undefined : line.slice(column);
+  }
+}
+
+/** Applies a `PasteFilter` to decoded text. All lines keep their numbers. */
+export function withoutPaste(text: string): string {
+  const filter = new PasteFilter();
+  return text.replaceAll(/[^\n]*\n|[^\n]+/g, (line) => filter.clean(line) ?? "\n");
+}
