@@ -61,6 +61,16 @@ describe("stalewatch jobs -f", () => {
     expect(parse((await jobs(yamlList([job, pod, doneJob("done")]), "--at", AT, "-o", "yaml")).out)).toEqual(json);
   });
 
+  it("shows a mistake in the annotation that should silence a finding", async () => {
+    const annotations = { "stalewatch.dev/silence": "image-pull=24h" };
+    const { out } = await jobs(withPod({ ...job, metadata: { ...job.metadata, annotations } }), "--at", AT);
+    expect(out).toMatch(/ warning .*; annotation stalewatch\.dev\/silence: "image-pull=24h" must have the form /);
+  });
+
+  it.each(["2026-01-02 03:20:05 UTC", "2026-01-02 03:20:05+00:00"])("accepts --at %s", async (at) => {
+    expect(await jobs(DUMP, "--at", at)).toEqual(await jobs(DUMP, "--at", AT));
+  });
+
   it("never wraps columns", async () => {
     const name = `a-${"very-".repeat(9)}long-name`;
     const named = wireJob(name, { metadata: { ...job.metadata, name, namespace: "n".repeat(63) } });
@@ -189,6 +199,7 @@ describe("stalewatch jobs -f", () => {
 
   it.each([
     [["--at", "2026-11-30T05:05:00"], 'invalid --at "2026-11-30T05:05:00": use a time with a time zone'],
+    [["--at", "2026-06-31T11:00:00Z"], 'invalid --at "2026-06-31T11:00:00Z": use a date and a time that exist'],
     [["--at", "yesterday"], 'invalid --at "yesterday": use a time with a time zone'],
     [["--sidecar", "http://127.0.0.1:1"], "--sidecar cannot be used with --filename"],
     [["--thresholds", "/no/such"], "cannot read --thresholds /no/such: ENOENT: no such file or directory\n"],
@@ -215,6 +226,7 @@ describe("--thresholds", () => {
     expect(await severityWith("- {check: image-pull, namespace: shop, warning: 1h, critical: never}")).toBeUndefined();
     expect(await severityWith("- {check: image-pull, namespace: other, critical: 15m}")).toBe("warning");
     expect(await severityWith("- {check: image-pull, labels: team=x, critical: 15m}")).toBe("warning");
+    expect(await severityWith("- {check: image-pull, warning: 1d}")).toBeUndefined();
     expect(await severityWith("# nothing\n")).toBe("warning");
   });
 

@@ -1,5 +1,12 @@
 import type { Command } from "commander";
-import { formatDuration, messageOf, oneLine, parseDuration, StalewatchError } from "../../runtime/base/index.ts";
+import {
+  formatDuration,
+  messageOf,
+  oneLine,
+  parseDuration,
+  parseTime,
+  StalewatchError,
+} from "../../runtime/base/index.ts";
 import { UsageError } from "../errors.ts";
 
 /**
@@ -131,13 +138,12 @@ export function oneOf<const V extends readonly string[]>(...values: V): ValueTyp
   };
 }
 
-const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}:\d{2})$/;
-
-/** RFC 3339, as wall time in milliseconds. */
+/** Wall time in milliseconds. */
 export const time: ValueType<number> = {
   parse(value) {
-    const ms = TIME.test(value) ? Date.parse(value) : Number.NaN;
-    return Number.isNaN(ms) ? fail("use a time with a time zone, such as 2026-01-02T03:04:05Z") : ms;
+    const parsed = parseTime(value);
+    if (parsed === "impossible") return fail("use a date and a time that exist");
+    return parsed && !parsed.lacks ? parsed.ms : fail("use a time with a time zone, such as 2026-01-02T03:04:05Z");
   },
   format: (ms) => new Date(ms).toISOString(),
 };

@@ -13,12 +13,11 @@ import {
   type ValueType,
 } from "./definition.ts";
 
-/** Also accepts days, as Prometheus does. */
 function inSeconds(milliseconds: ValueType<number>): ValueType<number> {
   return {
     parse(text) {
       if (Number(text) > 0) throw new Error(`add a unit, such as ${text}ms, ${text}s or ${text}m`);
-      return milliseconds.parse(text.replace(/^(\d+)d/, (_, days) => `${days * 24}h`)) / 1_000;
+      return milliseconds.parse(text) / 1_000;
     },
     format: (value) => (value >= 172_800 ? `${Number((value / 86_400).toFixed(1))}d` : roundedDuration(value)),
   };

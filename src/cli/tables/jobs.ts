@@ -1,5 +1,6 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
+import { silenceMistakes } from "../../monitor/evaluation/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -48,7 +49,7 @@ function renderLog({ object, log }: Finding): string {
 
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
 export function renderFindings(findings: readonly Finding[], terminal: Pick<Terminal, "color">): string {
-  const byCause = Map.groupBy(findings, (finding) => (isOpen(finding) ? rowKeyOf(finding) : finding));
+  const byCause = Map.groupBy(findings, (finding) => (sharesRow(finding) ? rowKeyOf(finding) : finding));
   const table = renderTable(HEADER, [...byCause.values()].map(rowOf), colored(terminal, "STATUS", COLORS));
   const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
   if (!next) return table;
@@ -61,8 +62,8 @@ function rowKeyOf(finding: Finding): string {
   return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), whyOf(finding)]);
 }
 
-function isOpen({ state, silencedUntil }: Finding): boolean {
-  return state !== "pending" && silencedUntil === undefined;
+function sharesRow(finding: Finding): boolean {
+  return finding.state !== "pending" && finding.silencedUntil === undefined && silenceMistakes(finding).length === 0;
 }
 
 function rowOf(findings: readonly Finding[]): readonly string[] {
@@ -83,7 +84,11 @@ function rowOf(findings: readonly Finding[]): readonly string[] {
   ];
 }
 
-function whyOf({ message, terminationMessage, causedBy }: Finding): string {
+function whyOf(finding: Finding): string {
+  return [causeOf(finding), ...silenceMistakes(finding)].join("; ");
+}
+
+function causeOf({ message, terminationMessage, causedBy }: Finding): string {
   if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
   return terminationMessage === undefined ? message : `${message}: ${terminationMessage}`;
 }

@@ -1,4 +1,4 @@
-import { compareText, getOrCreate, omitUndefined, oneLine } from "../../runtime/base/index.ts";
+import { compareText, getOrCreate, omitUndefined, oneLine, parseTime } from "../../runtime/base/index.ts";
 import {
   apiVersionOf,
   controllerOf,
@@ -192,7 +192,14 @@ function stateOf({ state }: RawFinding, isOldEnough: boolean): FindingState {
   return isOldEnough || state === "queued" ? (state ?? "stuck") : "pending";
 }
 
-const SILENCE_ENTRY = /^([\w-]+)=(\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2})?(?:Z|[+-]\d{2}:\d{2}))?)$/;
+const SILENCE_ENTRY = /^([\w-]+) *=(.*)$/;
+
+const SILENCE_MISTAKE = `annotation ${annotationNames.silence}: `;
+
+/** Returns the lines of evidence that say why an entry of the object's annotation silences nothing. */
+export function silenceMistakes({ evidence }: Pick<Finding, "evidence">): readonly string[] {
+  return evidence.filter((line) => line.startsWith(SILENCE_MISTAKE));
+}
 
 interface Silence {
   /** Until when the annotation silences the check, wall time in milliseconds. Undefined if it does not. */
@@ -208,15 +215,17 @@ export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: strin
   for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {
     const [, typed = "", until = ""] = SILENCE_ENTRY.exec(entry.trim()) ?? [];
     const id = renamedCheck(typed) ?? typed;
-    const at = Date.parse(until);
-    if (Number.isNaN(at)) {
-      remarks.push(
-        `annotation ${annotationNames.silence}: "${oneLine(entry.trim())}" must have the form image-pull=2026-12-31`,
-      );
+    const time = parseTime(until);
+    if (time === "impossible") {
+      remarks.push(`${SILENCE_MISTAKE}"${oneLine(until.trim())}" does not exist`);
+    } else if (time?.lacks === "zone") {
+      remarks.push(`${SILENCE_MISTAKE}"${oneLine(until.trim())}" needs a time zone, such as Z or +02:00`);
+    } else if (!time) {
+      remarks.push(`${SILENCE_MISTAKE}"${oneLine(entry.trim())}" must have the form image-pull=2026-12-31`);
     } else if (!allChecks.some((check) => check.id === id)) {
-      remarks.push(`annotation ${annotationNames.silence}: there is no check "${id}"`);
-    } else if (id === checkId && at > now) {
-      untilMs = Math.max(at, untilMs ?? 0);
+      remarks.push(`${SILENCE_MISTAKE}there is no check "${id}"`);
+    } else if (id === checkId && time.ms > now) {
+      untilMs = Math.max(time.ms, untilMs ?? 0);
       if (id !== typed)
         remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is deprecated: use ${id}`);
     }

@@ -1,5 +1,5 @@
 import { Cron } from "croner";
-import { messageOf, parseDuration } from "../../runtime/base/index.ts";
+import { messageOf, parseGoDuration } from "../../runtime/base/index.ts";
 
 export type ParsedSchedule =
   | { readonly schedule: Schedule }
@@ -262,7 +262,7 @@ const MAX_DURATION_MS = 2 ** 63 / 1e6;
  */
 function parseExpression(text: string): CronExpression {
   if (text.startsWith(EVERY)) {
-    const ms = parseDuration(text.slice(EVERY.length));
+    const ms = parseGoDuration(text.slice(EVERY.length));
     if (ms > MAX_DURATION_MS) throw new Error(`duration ${text.slice(EVERY.length)} is too long`);
     return { everyMs: Math.max(1_000, Math.floor(ms / 1_000) * 1_000) };
   }

@@ -1,20 +1,40 @@
 import { StalewatchError } from "./errors.ts";
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const UNITS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  min: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
 
-/** Parses a duration in Go syntax, such as "300ms", "1h30m" or "0". Returns milliseconds. Throws `BAD_DURATION`. */
+const PART = /(\d+(?:\.\d+)?)\s?(ms|min|s|m|h|d)\s?/gy;
+const GO_PART = /(\d+(?:\.\d+)?)(ms|s|m|h)/gy;
+
+/** Parses a duration such as "300ms", "1h30m", "2d3h", "3 h 5 min" or "0". Returns milliseconds. Throws `BAD_DURATION`. */
 export function parseDuration(text: string): number {
+  return sumOf(text, PART);
+}
+
+/** For text that a Go program interprets, such as a field of an object. Go has no days. */
+export function parseGoDuration(text: string): number {
+  return sumOf(text, GO_PART);
+}
+
+function sumOf(text: string, part: RegExp): number {
   const trimmed = text.trim();
-  if (/^[+-]?0$/.test(trimmed)) return 0;
-  const match = /^([+-]?)((?:\d+(?:\.\d+)?(?:ms|s|m|h))+)$/.exec(trimmed);
-  if (!match) {
+  const unsigned = trimmed.replace(/^[+-]/, "");
+  if (unsigned === "0") return 0;
+  let [total, length] = [0, 0];
+  for (const [whole, amount, unit = ""] of unsigned.matchAll(part)) {
+    total += Number(amount) * (UNITS[unit] ?? Number.NaN);
+    length += whole.length;
+  }
+  if (length === 0 || length < unsigned.length || !Number.isFinite(total)) {
     throw new StalewatchError("BAD_DURATION", `"${text}" is not a duration`, 'write it as "30s", "10m" or "1h30m"');
   }
-  let total = 0;
-  for (const [, amount, unit] of (match[2] ?? "").matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g)) {
-    total += Number(amount) * (UNITS[unit ?? ""] ?? Number.NaN);
-  }
-  return match[1] === "-" ? -total : total;
+  return trimmed.startsWith("-") ? -total : total;
 }
 
 /** Formats milliseconds with at most two units: "350ms", "1.5s", "12m5s", "2d4h". */

@@ -4,7 +4,14 @@ export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
 export { BoundedMap, getOrCreate, KeyedHeap, omitUndefined, recordOf } from "./collections.ts";
 export { requireOneName, withAliases } from "./deprecated.ts";
-export { exactDuration, formatDuration, parseDuration, roundedDuration, spacedDuration } from "./duration.ts";
+export {
+  exactDuration,
+  formatDuration,
+  parseDuration,
+  parseGoDuration,
+  roundedDuration,
+  spacedDuration,
+} from "./duration.ts";
 export {
   type Clock,
   endsWithin,
@@ -51,6 +58,7 @@ export {
   type Tracer,
 } from "./telemetry.ts";
 export { compareText, pluralize, similarName } from "./text.ts";
+export { parseTime } from "./time.ts";
 export { TokenBucket } from "./token-bucket.ts";
 export type { ExchangeRequest, ExchangeResponse, Transport } from "./transport.ts";
 export { callHandler, immediateResult, requireKnownOptions } from "./user-input.ts";

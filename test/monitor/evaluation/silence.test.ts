@@ -24,6 +24,20 @@ describe("the annotation stalewatch.dev/silence", () => {
     );
   });
 
+  it.each(["2026-02-01T11:00:00.000Z", "2026-02-01 11:00:00 UTC", "2026-02-01T13:00+0200"])("accepts %s", (until) => {
+    expect(silenced(`job-ignored=${until}`, 600).finding?.silencedUntil).toBe("2026-02-01T11:00:00Z");
+  });
+
+  it.each([
+    ["2026-06-31", "does not exist"],
+    ["2026-13-01", "does not exist"],
+    ["2026-02-01T00:00", "needs a time zone, such as Z or +02:00"],
+  ])("reports that %s %s", (until, mistake) => {
+    const { finding } = silenced(`job-ignored=${until}`, 600);
+    expect(finding).not.toHaveProperty("silencedUntil");
+    expect(finding?.evidence.at(-1)).toBe(`annotation stalewatch.dev/silence: "${until}" ${mistake}`);
+  });
+
   it("reports an unknown check", () => {
     const { finding } = silenced("job-ignord=2026-02-01", 600);
     expect(finding).not.toHaveProperty("silencedUntil");
@@ -35,9 +49,7 @@ describe("the annotation stalewatch.dev/silence", () => {
     "job-ignored=",
     "job-ignored=soon",
     "job-ignored=2026",
-    "job-ignored=2026-02-01T00:00",
     "job-ignored 2026-02-01",
-    "job-ignored=2026-13-01",
     "\u001b[2J",
   ])("reports the invalid entry %j", (annotation) => {
     const { finding } = silenced(annotation, 600);

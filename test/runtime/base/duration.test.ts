@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatDuration, parseDuration } from "../../../src/runtime/base/index.ts";
+import { formatDuration, parseDuration, parseGoDuration, spacedDuration } from "../../../src/runtime/base/index.ts";
 
 describe("parseDuration", () => {
   test.each([
@@ -16,21 +16,47 @@ describe("parseDuration", () => {
     ["+5s", 5_000],
     [" 5s ", 5_000],
     ["0s", 0],
+    ["1d", 86_400_000],
+    ["2d3h", 183_600_000],
+    ["1.5d", 129_600_000],
+    ["5 min", 300_000],
+    [spacedDuration(10_980), 10_980_000],
   ])("parses %j as %d ms", (text, ms) => {
     expect(parseDuration(text) + 0).toBe(ms);
   });
 
-  test.each(["", " ", "5", "10 m", "1d", "5S", "s", "1h-30m", "--5s", ".5s", "1.s", "1e3s", "five seconds"])(
-    "rejects %j",
-    (text) => {
-      expect(() => parseDuration(text)).toThrow(
-        expect.objectContaining({
-          code: "BAD_DURATION",
-          message: `"${text}" is not a duration: write it as "30s", "10m" or "1h30m"`,
-        }),
-      );
-    },
-  );
+  test.each([
+    "",
+    " ",
+    "5",
+    "1h30",
+    "1w",
+    "5M",
+    "- 5s",
+    "5S",
+    "s",
+    "1h-30m",
+    "--5s",
+    ".5s",
+    "1.s",
+    "1e3s",
+    "five seconds",
+  ])("rejects %j", (text) => {
+    expect(() => parseDuration(text)).toThrow(
+      expect.objectContaining({
+        code: "BAD_DURATION",
+        message: `"${text}" is not a duration: write it as "30s", "10m" or "1h30m"`,
+      }),
+    );
+  });
+});
+
+test("a duration that no number can hold is rejected", () => {
+  expect(() => parseDuration(`${"9".repeat(400)}s`)).toThrow(expect.objectContaining({ code: "BAD_DURATION" }));
+});
+
+test.each(["1d", "5min", "1h 30m"])("parseGoDuration rejects %j, as Go does", (text) => {
+  expect(() => parseGoDuration(text)).toThrow(expect.objectContaining({ code: "BAD_DURATION" }));
 });
 
 describe("formatDuration", () => {
@@ -66,8 +92,8 @@ test("parsing a formatted duration returns the same seconds below an hour", () =
 
 test("a formatted duration is accurate to its last unit", () => {
   fc.assert(
-    fc.property(fc.integer({ min: 0, max: 86_399_000 }), (ms) => {
-      const unit = ms < 1_000 ? 1 : ms < 10_000 ? 100 : ms < 3_600_000 ? 1_000 : 60_000;
+    fc.property(fc.integer({ min: 0, max: 10 * 86_400_000 }), (ms) => {
+      const unit = ms < 1_000 ? 1 : ms < 10_000 ? 100 : ms < 3_600_000 ? 1_000 : ms < 86_400_000 ? 60_000 : 3_600_000;
       expect(Math.abs(parseDuration(formatDuration(ms)) - ms)).toBeLessThanOrEqual(unit);
     }),
   );

@@ -5,6 +5,7 @@ import {
   type Json,
   omitUndefined,
   parseDuration,
+  parseGoDuration,
   StalewatchError,
 } from "../../../runtime/base/index.ts";
 import type { KubeObject, ObjectMeta } from "../../../runtime/kube/index.ts";
@@ -157,7 +158,7 @@ function runReader({ name, every, last, due, unless }: ProfileSchedule): (json: 
 /** A number is seconds. */
 function millisecondsOf(value: unknown): number {
   try {
-    return typeof value === "number" ? value * 1_000 : parseDuration(String(value));
+    return typeof value === "number" ? value * 1_000 : parseGoDuration(String(value));
   } catch {
     return Number.NaN;
   }

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../runtime/base/index.ts";
+import { isRecord, parseTime } from "../../../runtime/base/index.ts";
 import type { Field, Shape } from "../../../runtime/kube/index.ts";
 
 /** Receives the timestamps of an object. */
@@ -11,7 +11,7 @@ export interface TimeListener {
   onInvalidTime(field: string): void;
 }
 
-const RFC_3339 = /^\d{4}-\d{2}-\d{2}[T ]\d{2}:\d{2}:\d{2}(?:\.\d+)?(Z|[+-]\d{2}:?\d{2})?$/i;
+const API_TIME = /^[\d-]{10}T[\d:]{8}(?:\.\d+)?Z$/;
 
 /**
  * Copies the fields of a shape from parsed JSON, and writes times as the API does. The copy does not keep the text of the file in memory.
@@ -34,21 +34,20 @@ function pick({ fields }: Shape<unknown>, json: unknown, listener: TimeListener)
 
 function pickField(field: Field, value: unknown, listener: TimeListener): unknown {
   const { shape } = field;
-  if (field.type === "time" || field.type === "microTime") return parseTime(field.name, value, listener);
+  if (field.type === "time" || field.type === "microTime") return pickTime(field.name, value, listener);
   if (!shape) return value;
   if (!field.repeated) return pick(shape, value, listener);
   return Array.isArray(value) ? value.map((item: unknown) => pick(shape, item, listener)) : value;
 }
 
-function parseTime(field: string, value: unknown, listener: TimeListener): string | undefined {
-  const [text, zone] = typeof value === "string" ? (RFC_3339.exec(value) ?? []) : [];
-  const time = text === undefined || zone !== undefined ? text : `${text.replace(" ", "T")}Z`;
-  const ms = Date.parse(time ?? "");
-  if (time === undefined || Number.isNaN(ms)) {
+function pickTime(field: string, value: unknown, listener: TimeListener): string | undefined {
+  const text = typeof value === "string" ? value : "";
+  const time = parseTime(text);
+  if (typeof time !== "object" || time.lacks === "time") {
     listener.onInvalidTime(field);
     return undefined;
   }
-  if (zone === undefined) listener.onMissingZone(field);
-  listener.onTime(field, ms);
-  return time;
+  if (time.lacks === "zone") listener.onMissingZone(field);
+  listener.onTime(field, time.ms);
+  return API_TIME.test(text) ? text : new Date(time.ms).toISOString().replace(".000Z", "Z");
 }

@@ -1,7 +1,7 @@
 import { createReadStream, type Stats } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { fileProblem, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import { fileProblem, oneLine, parseTime, StalewatchError } from "../../../runtime/base/index.ts";
 import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives.ts";
 import { type Bytes, decompressed } from "./bytes.ts";
 import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
@@ -211,8 +211,8 @@ async function* objectLines(batches: Batches, onProblem: (problem: string) => vo
 
 /** Parses a time such as "2026-01-02 03:04:05.123456789 +0000 UTC m=+0.123456789". Returns NaN for any other text. */
 function parseGoTime(text: string): number {
-  const [, day, time, hours, minutes] = /^(\S+) (\d{2}:\d{2}:\d{2})\S* ([+-]\d{2})(\d{2}) /.exec(text) ?? [];
-  return Date.parse(`${day}T${time}${hours}:${minutes}`);
+  const time = parseTime(text.replace(/ m=.*|\n.*/s, "").replace(/\.\d+/, ""));
+  return typeof time === "object" && !time.lacks ? time.ms : Number.NaN;
 }
 
 async function* withProgress(
