@@ -215,22 +215,26 @@ export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: strin
   for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {
     const [, typed = "", until = ""] = SILENCE_ENTRY.exec(entry.trim()) ?? [];
     const id = renamedCheck(typed) ?? typed;
-    const time = parseTime(until);
-    if (time === "impossible") {
-      remarks.push(`${SILENCE_MISTAKE}"${oneLine(until.trim())}" does not exist`);
-    } else if (time?.lacks === "zone") {
-      remarks.push(`${SILENCE_MISTAKE}"${oneLine(until.trim())}" needs a time zone, such as Z or +02:00`);
-    } else if (!time) {
-      remarks.push(`${SILENCE_MISTAKE}"${oneLine(entry.trim())}" must have the form image-pull=2026-12-31`);
+    const end = endOfSilence(entry.trim(), until.trim());
+    if (typeof end === "string") {
+      remarks.push(SILENCE_MISTAKE + oneLine(end));
     } else if (!allChecks.some((check) => check.id === id)) {
       remarks.push(`${SILENCE_MISTAKE}there is no check "${id}"`);
-    } else if (id === checkId && time.ms > now) {
-      untilMs = Math.max(time.ms, untilMs ?? 0);
+    } else if (id === checkId && end > now) {
+      untilMs = Math.max(end, untilMs ?? 0);
       if (id !== typed)
         remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is deprecated: use ${id}`);
     }
   }
   return { untilMs, remarks };
+}
+
+/** Returns wall time in milliseconds, or the mistake in the entry. */
+function endOfSilence(entry: string, until: string): number | string {
+  const time = parseTime(until);
+  if (time === undefined) return `"${entry}" must have the form image-pull=2026-12-31`;
+  if (time === "impossible") return `"${until}" does not exist`;
+  return time.lacks === "zone" ? `"${until}" needs a time zone, such as Z or +02:00` : time.ms;
 }
 
 /**
