@@ -336,7 +336,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue"
-            description: "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers. Next: stalewatch tune {{ $labels.controller }} --prometheus URL"
+            description: 'The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers. Next: stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }} --prometheus URL'
         - alert: StalewatchStaleSkips
           expr: |-
             ((sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)

@@ -163,6 +163,6 @@ function webhookServiceStep(text: string): NextStep {
   if (service === undefined || namespace === undefined) return WEBHOOKS;
   return {
     text: "Check that the webhook's Service has endpoints.",
-    command: shell`kubectl -n ${namespace} get endpointslices -l ${`kubernetes.io/service-name=${service}`}`,
+    command: shell`kubectl -n ${namespace} get endpointslices -l kubernetes.io/service-name=${service}`,
   };
 }

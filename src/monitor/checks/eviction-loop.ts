@@ -1,7 +1,7 @@
 import { type DeepReadonly, isFinishedPod, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { type ClusterView, eventLine, evictionsOf, gistOf, lastMs, startedSince } from "../objects/index.ts";
-import { firstLines, infoAfter, kubectl, quoted } from "../findings/index.ts";
+import { firstLines, infoAfter, identifier, kubectl, quoted } from "../findings/index.ts";
 
 /** The API server keeps events for this long by default. */
 const WINDOW_MS = 60 * 60_000;
@@ -45,7 +45,7 @@ export const evictionLoop: Check<Job> = {
       next: [
         {
           text: "Read who evicts the pods.",
-          command: kubectl(job)`get events --field-selector ${`reason=${latest.reason}`}`,
+          command: kubectl(job)`get events --field-selector reason=${identifier(latest.reason ?? "")}`,
         },
         { text: "Protect the pods, for example with karpenter.sh/do-not-disrupt, or save checkpoints." },
       ],

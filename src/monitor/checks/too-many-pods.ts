@@ -1,6 +1,6 @@
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { kubectl, mergePatch, nameOf, sinceOf, warningAfter } from "../findings/index.ts";
+import { identifier, kubectl, mergePatch, nameOf, sinceOf, warningAfter } from "../findings/index.ts";
 import { podSelectorOf } from "../objects/index.ts";
 
 /** Multiple of the number of pods that the spec explains. */
@@ -47,7 +47,7 @@ export const tooManyPods: Check<Job> = {
         mergePatch("job", job, "Suspend the Job.", { spec: { suspend: true } }),
         {
           text: "Check what happens to its pods.",
-          command: kubectl(job)`get pods -l ${podSelectorOf(job)} --sort-by=.metadata.creationTimestamp`,
+          command: kubectl(job)`get pods -l ${identifier(podSelectorOf(job))} --sort-by=.metadata.creationTimestamp`,
         },
       ],
     };

@@ -1,5 +1,5 @@
 import type { DeepReadonly, KubeObject, Lease } from "../../runtime/kube/index.ts";
-import { type Finding, type NextStep, shell } from "../findings/index.ts";
+import { type Finding, type NextStep, identifier, shell } from "../findings/index.ts";
 import type { ControllerCause } from "./answer.ts";
 import type { Digest } from "./profiles/digest.ts";
 import { matcherOf } from "./profiles/paths.ts";
@@ -130,12 +130,13 @@ function withoutLeader(
 }
 
 function workloadSteps({ kind, object: { metadata } }: Workload): readonly NextStep[] {
-  const [namespace, name] = [metadata.namespace ?? "", `${kind.toLowerCase()}/${metadata.name}`];
+  const { namespace = "", name } = metadata;
+  const type = kind.toLowerCase();
   return [
-    { text: "Read its log.", command: shell`kubectl -n ${namespace} logs ${name} --tail=100` },
+    { text: "Read its log.", command: shell`kubectl -n ${namespace} logs ${type}/${name} --tail=100` },
     {
       text: "If it runs but does nothing, restart it.",
-      command: shell`kubectl -n ${namespace} rollout restart ${name}`,
+      command: shell`kubectl -n ${namespace} rollout restart ${type}/${name}`,
     },
   ];
 }
@@ -174,7 +175,10 @@ function causeOfQueue({
   }
   if (depth >= DEEP_QUEUE) {
     const next = [
-      { text: "Find out how many workers it needs.", command: shell`stalewatch tune ${name} --prometheus URL` },
+      {
+        text: "Find out how many workers it needs.",
+        command: shell`stalewatch tune ${identifier(name)} --prometheus URL`,
+      },
     ];
     return { cause: "deep-queue", remark: ": its work queue is deep", next };
   }

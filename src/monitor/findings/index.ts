@@ -4,5 +4,6 @@ export * from "./finding.ts";
 export { RootCauses } from "./root-causes.ts";
 export * from "./since.ts";
 export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
+export { identifier, kubectl, shell } from "./shell.ts";
 export * from "./text.ts";
 export * from "./thresholds.ts";

@@ -1,30 +1,11 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
 import type { NextStep } from "./finding.ts";
+import { jsonWord, kubectl, shell } from "./shell.ts";
 
 /** Returns `Job shop/export-1`, safe to print. */
 export function nameOf(kind: string, object: DeepReadonly<KubeObject>): string {
   return `${kind} ${oneLine(keyOf(object.metadata))}`;
-}
-
-/** Builds a command line. Each value becomes a single word in bash, zsh and fish, and never a flag, whatever it contains. */
-export function shell(template: TemplateStringsArray, ...values: readonly string[]): string {
-  return template.map((text, index) => text + (index < values.length ? shellWord(values[index] ?? "") : "")).join("");
-}
-
-/** Like `shell`, for the arguments of kubectl in the namespace of an object. */
-export function kubectl({ metadata: { namespace = "" } }: DeepReadonly<KubeObject>): typeof shell {
-  return (...args) => `kubectl -n ${shellWord(namespace)} ${shell(...args)}`;
-}
-
-/** Replaces a value that kubectl would read as a flag. No valid name starts with a dash. */
-const INVALID_NAME = "INVALID_NAME";
-
-/** fish also reads a backslash within single quotes as an escape, and zsh expands a leading `=`. */
-function shellWord(text: string): string {
-  const printable = oneLine(text);
-  if (printable.startsWith("-")) return INVALID_NAME;
-  return /^[\w./][\w./:@=-]*$/.test(printable) ? printable : `'${printable.replaceAll(/['\\]/g, "'\\$&'")}'`;
 }
 
 /** A step that runs `kubectl describe`. */
@@ -49,23 +30,23 @@ export function readEvents(kind: string, object: DeepReadonly<KubeObject>, resou
 }
 
 export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job>): NextStep {
-  return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs ${`job/${name}`} --tail=50` };
+  return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs job/${name} --tail=50` };
 }
 
 /** A step that starts a run of a CronJob. */
 export function runByHand({ metadata: { namespace = "", name } }: DeepReadonly<KubeObject>, text: string): NextStep {
-  return { text, command: shell`kubectl -n ${namespace} create job ${`${name}-manual`} --from=${`cronjob/${name}`}` };
+  return { text, command: shell`kubectl -n ${namespace} create job ${name}-manual --from=cronjob/${name}` };
 }
 
 /** A step that changes the spec of a CronJob. */
 export function patchCronJob(cronJob: DeepReadonly<KubeObject>, text: string, spec: object): NextStep {
-  return { text, command: kubectl(cronJob)`patch cronjob ${cronJob.metadata.name} -p ${JSON.stringify({ spec })}` };
+  return { text, command: kubectl(cronJob)`patch cronjob ${cronJob.metadata.name} -p ${jsonWord({ spec })}` };
 }
 
 /** A step that applies a JSON merge patch. */
 export function mergePatch(resource: string, object: DeepReadonly<KubeObject>, text: string, patch: object): NextStep {
   const { name } = object.metadata;
-  return { text, command: kubectl(object)`patch ${resource} ${name} --type=merge -p ${JSON.stringify(patch)}` };
+  return { text, command: kubectl(object)`patch ${resource} ${name} --type=merge -p ${jsonWord(patch)}` };
 }
 
 const MAX_LINES = 5;

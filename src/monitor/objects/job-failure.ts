@@ -136,7 +136,7 @@ function readJob(job: DeepReadonly<Job>, verb: "describe" | "get" = "describe"):
 function readEventsAbout(job: DeepReadonly<Job>, name: string): NextStep {
   return {
     text: `Read the events of ${quoted(name)}, which expire after an hour.`,
-    command: kubectl(job)`get events --field-selector ${`involvedObject.name=${name}`}`,
+    command: kubectl(job)`get events --field-selector involvedObject.name=${name}`,
   };
 }
 

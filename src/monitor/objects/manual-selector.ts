@@ -3,7 +3,7 @@ import { compareText } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, JOB_NAME_LABEL } from "../../runtime/kube/index.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { conditionOf, isFinishing, isManagedElsewhere, isSuspended } from "./job.ts";
-import { kubectl, type NextStep } from "../findings/index.ts";
+import { identifier, kubectl, type NextStep } from "../findings/index.ts";
 
 /** Returns a label that all pods of the Job have, and its value. Undefined if its manual selector names none. */
 export function podLabelOf({ metadata, spec }: DeepReadonly<Job>): readonly [string, string] | undefined {
@@ -32,5 +32,5 @@ export function hasUnreadPods(job: DeepReadonly<Job>, cluster: ClusterView): boo
 
 /** A step that lists the pods of a Job. */
 export function listPods(job: DeepReadonly<Job>, text: string): NextStep {
-  return { text, command: kubectl(job)`get pods -l ${podSelectorOf(job)}` };
+  return { text, command: kubectl(job)`get pods -l ${identifier(podSelectorOf(job))}` };
 }

@@ -113,7 +113,7 @@ describe("image-pull", () => {
     pod.spec.containers = [{ name: "main", image: "evil\u001b[2Jname" }];
     const found = seen([pod], DAY);
     expect(found?.message).toContain("evil\\x1b[2Jname");
-    expect(found?.next[0]?.command).toBe(`kubectl -n shop describe pod 'x'\\''; rm -rf /'`);
+    expect(found?.next[0]?.command).toBe("kubectl -n shop describe pod INVALID_NAME");
   });
 });
 

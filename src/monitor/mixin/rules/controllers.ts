@@ -104,7 +104,7 @@ and
       summary: `${NAME} cannot drain its queue`,
       description:
         "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers.",
-      next: "stalewatch tune {{ $labels.controller }} --prometheus URL",
+      next: 'stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }} --prometheus URL',
       dashboard: "sync-period",
     },
     {

@@ -1,0 +1,45 @@
+// Commands that people paste into bash, zsh or fish. Their values come from dumps and messages, so they may contain anything.
+import { oneLine } from "../../runtime/base/index.ts";
+import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
+
+/** A value that is not the name of an object. */
+export interface Word {
+  readonly word: string;
+}
+
+/** Replaces a value that Kubernetes would not accept. */
+const INVALID_NAME = "INVALID_NAME";
+
+/** A DNS subdomain, which covers the names of namespaces, containers, resource types and all objects in the printed commands. */
+const NAME = /^(?=.{1,253}$)[a-z0-9](?:[-a-z0-9.]*[a-z0-9])?$/;
+
+/** A label, a reason or the name of a controller. */
+const IDENTIFIER = /^\w[\w./:=-]*$/;
+
+/** Builds a command line. A string is a name, and is replaced unless it is valid. No value becomes a flag or several words. */
+export function shell(template: TemplateStringsArray, ...values: readonly (string | Word)[]): string {
+  return values.reduce<string>((line, value, at) => line + wordOf(value) + template[at + 1], template[0] ?? "");
+}
+
+/** Like `shell`, for the arguments of kubectl in the namespace of an object. */
+export function kubectl({ metadata: { namespace = "" } }: DeepReadonly<KubeObject>): typeof shell {
+  return (...args) => `kubectl -n ${wordOf(namespace)} ${shell(...args)}`;
+}
+
+export function identifier(text: string): Word {
+  return { word: checked(text, IDENTIFIER) };
+}
+
+/** Backslashes stay outside the quotes, because fish reads them as escapes there too. */
+export function jsonWord(value: object): Word {
+  return { word: `'${oneLine(JSON.stringify(value)).replaceAll(/['\\]/g, "'\\$&'")}'` };
+}
+
+function wordOf(value: string | Word): string {
+  return typeof value === "string" ? checked(value, NAME) : value.word;
+}
+
+function checked(text: string, valid: RegExp): string {
+  if (text === "") return "''";
+  return valid.test(text) ? text : INVALID_NAME;
+}

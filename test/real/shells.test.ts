@@ -1,0 +1,8 @@
+import { execFileSync } from "node:child_process";
+import { expect, it } from "vitest";
+import { pastedWords } from "../monitor/findings/pasted-words.ts";
+
+it.each(["bash", "zsh", "fish"])("%s reads each value of a printed command as one unchanged argument", (name) => {
+  const { script, expected } = pastedWords();
+  expect(execFileSync(name, ["-c", script], { encoding: "utf8" })).toBe(expected);
+});
