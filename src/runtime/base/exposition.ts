@@ -21,7 +21,7 @@ const LABEL = /[ \t]*(?:([A-Za-z_][\w.]*)|"((?:[^"\\]|\\[^])*)")[ \t]*=[ \t]*"((
 const END_OF_LABELS = /[ \t]*\}/y;
 /** A value, optionally with a timestamp and an OpenMetrics exemplar, which is ignored. Takes linear time. */
 const VALUE = /[ \t]*([^\s#]+)(?:[ \t]+[-+\d.eE]+)?[ \t\r]*(?:#|$)/y;
-const NUMBER = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/;
+const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?$/;
 const SPECIAL: Readonly<Record<string, number>> = {
   nan: Number.NaN,
   inf: Number.POSITIVE_INFINITY,

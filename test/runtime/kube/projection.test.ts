@@ -31,6 +31,10 @@ function protobufList(...items: Buffer[]): ScriptedResponse {
   return { headers: { "content-type": "application/vnd.kubernetes.protobuf" }, body: [unknown(list)] };
 }
 
+function jobAt(name: string, seconds: number): Buffer {
+  return bytesField(1, Buffer.concat([bytesField(1, name), bytesField(8, intField(1, seconds))]));
+}
+
 function jsonList(...items: unknown[]): ScriptedResponse {
   return json({ kind: "List", metadata: { resourceVersion: "9" }, items });
 }
@@ -185,6 +189,11 @@ describe("shapes", () => {
       { metadata, spec: { approved: false }, status },
       { metadata },
     ]);
+  });
+
+  it("lose only the object whose time is out of range", async () => {
+    const jobs = await listed(resources.jobs, protobufList(jobAt("a", 2 ** 52), jobAt("b", 0)));
+    expect(jobs).toMatchObject([{ metadata: { name: "b" } }]);
   });
 
   it("let objects share equal parts", async () => {

@@ -1,3 +1,5 @@
+import { DecodeError } from "./frames.ts";
+
 /** Longer strings are mostly messages. They rarely repeat, so a lookup costs more than it saves. */
 const MAX_LENGTH = 48;
 const SLOTS = 8_192;
@@ -155,7 +157,11 @@ export class TimeFormatter {
   }
 }
 
+/** The limit of `Date`, about 270,000 years before or after 1970. */
+const MAX_SECONDS = 8.64e12;
+
 function wholeSeconds(seconds: number): string {
+  if (Math.abs(seconds) > MAX_SECONDS) throw new DecodeError(`a time is out of range: ${seconds} seconds`);
   return new Date(seconds * 1_000).toISOString().slice(0, -".000Z".length);
 }
 
