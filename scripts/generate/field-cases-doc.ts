@@ -21,7 +21,7 @@ export async function fieldCaseTable(): Promise<FieldCaseTable> {
   const rows = [...results.map(recordedRow), ...unrecordedCases.map(unrecordedRow)].sort();
   const related = unrecordedCases.filter((one) => "related" in one).length;
   const text = [
-    `${fieldCases.length} of ${rows.length} reports have a constructed recording. ${correct} of them give the expected findings, with ${falseAlarms} false alarms in the healthy recordings.`,
+    `${fieldCases.length} of ${rows.length} reports have a constructed case. ${correct} of them give the expected findings, with ${falseAlarms} false alarms in the healthy cases.`,
     `No test reproduces the other ${unrecordedCases.length}. For ${related} of them, the table names a related test of the behavior that prevents or shows the problem.`,
     "",
     "| Report | Problem | Result |",
@@ -40,7 +40,7 @@ function recordedRow({ fieldCase, outcome }: { fieldCase: FieldCase; outcome: Ou
   const checks = [...new Set(findings.map(({ check }) => `\`${check}\``))].join(", ") || "no finding";
   const mistake = isCorrect(outcome) ? "" : `**wrong**: ${[...outcome.wrong, ...outcome.wrongAfterRestart][0]}; `;
   const alarm = outcome.falseAlarms.length === 0 ? "" : `; **false alarm**: ${outcome.falseAlarms[0]}`;
-  const difference = fieldCase.difference === undefined ? "" : ` *In the recording:* ${fieldCase.difference}`;
+  const difference = fieldCase.difference === undefined ? "" : ` *In the constructed case:* ${fieldCase.difference}`;
   return rowOf(fieldCase, `${fieldCase.problem}${difference}`, `${mistake}${checks}${alarm}`);
 }
 
@@ -64,28 +64,20 @@ export async function fieldCasesDoc(): Promise<string> {
 
 const INTRODUCTION = `# Field cases
 
-These tests are based on public reports of stuck Jobs, stale caches, expensive resyncs, lost leaders and wrong alerts. This page is generated from the
-cases in \`test/field\`: run \`npm run generate\`. \`npm run field-cases\` replays the cases and prints the table.
+These tests are constructed after public reports of stuck Jobs, stale caches, expensive resyncs, lost leaders and wrong alerts. None of their data comes from
+a cluster, and the expected answers are model-labelled. \`npm run generate\` writes this page from \`test/field\`.
 
-Most reports have a recording, which \`npm run field-cases\` writes to \`test/field/recordings\`. A clone has those of A08 and A38.
-A recording is constructed from the report, with made-up names, and does not come from a cluster.
-Next to it is a constructed recording of a similar healthy cluster. Replay one of them:
+A constructed case is a series of watch events. A test compares the check, object, owner, severity and start of its findings, also after a restart in the middle.
+Each case has a similar healthy case, which must cause no warning except \`job-failed\` for a Job that is meant to fail.
 
-\`\`\`sh
-stalewatch replay test/field/recordings/A08.ndjson
-\`\`\`
-
-The first line of a recording contains the address of the report and the expected findings. A test compares their check, object, owner, severity and
-start. It also replays each recording from the middle, as after a restart. The healthy recording must not cause a warning, except \`job-failed\`
-where the healthy behavior is that a Job fails (A15 and A38).
-
-Each folder in \`test/field/reports\` has a dump that is constructed after another report, and the exact output of \`stalewatch jobs\` for it. These answers are
-model-labelled.
-
-If a case needs \`--owners\` or \`--thresholds\`, the first line contains these settings:
+\`npm run field-cases\` writes all cases to \`test/field/recordings\`, in the format that \`replay\` reads. A clone already has two of them. The first line of a file
+contains the expected findings, and any settings for \`--owners\` or \`--thresholds\`:
 
 \`\`\`sh
-head -n 1 test/field/recordings/A38.ndjson | jq .case.owners > owners.yaml
-stalewatch replay test/field/recordings/A38.ndjson --owners owners.yaml
+stalewatch replay test/field/recordings/image-never-pulled.ndjson
+head -n 1 test/field/recordings/owner-ignores-failure.ndjson | jq .case.owners > owners.yaml
+stalewatch replay test/field/recordings/owner-ignores-failure.ndjson --owners owners.yaml
 \`\`\`
+
+\`test/field/reports\` has constructed dumps for more reports, each with the exact output of \`stalewatch jobs\`.
 `;

@@ -87,11 +87,15 @@ describe("stalewatch tune with flags", () => {
   });
 
   it.each([
-    ["C12", load(100, "1s", 1, "1m"), "--sync-period=10m"],
-    ["C13", load(300, "100ms", 10, "1h", "--requeue-after=1m --calls=3 --kube-api-qps=10"), "--kube-api-qps=22"],
-    ["C15", load(3_000, "30ms", 1, "1m"), "--sync-period=10m"],
-    ["C16", load(600, "100ms", 10, "10m", "--call-budget=0.2"), "--sync-period=1h"],
-    ["C19", load(20, "10s", 1, "1m"), "--sync-period=20m"],
+    ["one-worker-polls", load(100, "1s", 1, "1m"), "--sync-period=10m"],
+    [
+      "client-rate-limit",
+      load(300, "100ms", 10, "1h", "--requeue-after=1m --calls=3 --kube-api-qps=10"),
+      "--kube-api-qps=22",
+    ],
+    ["resync-never-finishes", load(3_000, "30ms", 1, "1m"), "--sync-period=10m"],
+    ["resync-constant-load", load(600, "100ms", 10, "10m", "--call-budget=0.2"), "--sync-period=1h"],
+    ["slow-reconciles-poll", load(20, "10s", 1, "1m"), "--sync-period=20m"],
   ])("has advice for a load like that of field case %s, and keeps it once it is applied", async (_, flags, apply) => {
     expect(await answerTo(flags)).toMatchObject({ apply });
     expect(await answerTo(`${flags} ${apply}`)).toMatchObject(keep);

@@ -4,7 +4,7 @@ import type { RecordingBuilder } from "./recording-builder.ts";
 
 /** A public report, and a recording of the watch events that show it. Times are in seconds from the start of the recording. */
 export interface FieldCase {
-  /** A letter and a number. A: stuck Jobs, B: caches, D: leaders and locks, E: alerts. */
+  /** A short name, which is also the name of its file. */
   readonly id: string;
   readonly url: string;
   /** The problem in one or two sentences. */

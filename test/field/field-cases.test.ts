@@ -22,8 +22,8 @@ describe("field cases", () => {
   );
 
   it.each([
-    ["A04", 5, "webhook mpod.operator.example.com"],
-    ["A45", 12, "node worker-7"],
+    ["webhook-blocks-jobs", 5, "webhook mpod.operator.example.com"],
+    ["process-cannot-be-killed", 12, "node worker-7"],
   ])("%s has one group of %i findings", async (id, members, cause) => {
     const [text = ""] = fieldCases.filter((fieldCase) => fieldCase.id === id).map(recordingOf);
     const path = join(folderOf({ "case.ndjson": text }), "case.ndjson");
@@ -34,11 +34,11 @@ describe("field cases", () => {
 });
 
 describe("outcomeOf", () => {
-  const fieldCase = fieldCases.find(({ id }) => id === "A11");
-  if (!fieldCase) throw new Error("A11 does not exist");
+  const fieldCase = fieldCases.find(({ id }) => id === "missing-secret");
+  if (!fieldCase) throw new Error("missing-secret does not exist");
   const [, evaluation] = fieldCase.expected;
   const [finding] = evaluation?.findings ?? [];
-  if (!evaluation || !finding) throw new Error("A11 has no finding");
+  if (!evaluation || !finding) throw new Error("missing-secret has no finding");
 
   it.each([
     ["check", { check: "image-pull" }],

@@ -7,7 +7,9 @@ import { iso } from "./time.ts";
 const FOLDER = "test/field/recordings";
 
 /** Only the cases that docs/field-cases.md replays have a recording in Git. */
-export const DOCUMENTED: readonly FieldCase[] = fieldCases.filter(({ id }) => id === "A08" || id === "A38");
+export const DOCUMENTED: readonly FieldCase[] = fieldCases.filter(
+  ({ id }) => id === "image-never-pulled" || id === "owner-ignores-failure",
+);
 
 /** Returns the recordings of the cases by path. */
 export function recordingFiles(cases: readonly FieldCase[]): Readonly<Record<string, string>> {

@@ -17,26 +17,26 @@ const javascript = (path: string): string => `https://github.com/kubernetes-clie
 
 export const unrecordedCases: readonly UnrecordedCase[] = [
   {
-    id: "B01",
+    id: "old-deletion-replayed",
     url: "https://github.com/instaclustr/cassandra-operator/issues/402",
     problem:
       "After a restart, a stale API server replays an old deletion, and the controller deletes objects of the new owner.",
     why: "no test replays an old deletion to a controller",
   },
   {
-    id: "B02",
+    id: "volume-deleted-cassandra",
     url: "https://github.com/instaclustr/cassandra-operator/issues/407",
     problem: "After scaling, a controller with a stale list of pods deletes a volume in use.",
     why: "no test has a controller that deletes volumes",
   },
   {
-    id: "B04",
+    id: "volume-deleted-zookeeper",
     url: "https://github.com/pravega/zookeeper-operator/issues/312",
-    problem: "Another operator also deletes a volume in use.",
+    problem: "An operator for ZooKeeper acts on a stale cache, and deletes a volume in use.",
     why: "no test has a controller that deletes volumes",
   },
   {
-    id: "B06",
+    id: "own-delete-unseen",
     url: "https://github.com/opensearch-project/opensearch-k8s-operator/issues/1471",
     problem: "A controller acts on a cache that does not yet show its own delete.",
     related: {
@@ -45,7 +45,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B07",
+    id: "duplicate-children",
     url: "https://github.com/tektoncd/pipeline/issues/3557",
     problem: "A tenth of the runs have duplicate children.",
     related: {
@@ -54,7 +54,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B09",
+    id: "duplicate-pods",
     url: kubernetes("issues/120790"),
     problem: "A controller with a stale cache creates pods twice.",
     related: {
@@ -63,13 +63,13 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B10",
+    id: "skips-need-alert",
     url: kubernetes("pull/137210"),
     problem: "Reconciles with a stale cache are skipped and counted. An alert needs a rate and a duration.",
     related: { file: "test/monitor/mixin/cases/controllers.ts", name: "the skips end after 5 minutes" },
   },
   {
-    id: "B12",
+    id: "skipped-write-not-retried",
     url: "https://github.com/ai-dynamo/grove/pull/747",
     problem: "A write is skipped because the cache is stale, and nothing reconciles the object again.",
     related: {
@@ -78,13 +78,13 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B14",
+    id: "exporter-shards-stale",
     url: "https://github.com/kubernetes/kube-state-metrics/issues/2372",
     problem: "Some shards of an exporter are an hour behind.",
     why: "no test has an exporter with shards",
   },
   {
-    id: "B18",
+    id: "informer-stops-after-hour",
     url: javascript("issues/958"),
     problem: "An informer stops after an hour without an error.",
     related: {
@@ -93,7 +93,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B19",
+    id: "informer-restarted-by-timer",
     url: javascript("issues/596"),
     problem: "An informer stops, and users restart it with a timer.",
     related: {
@@ -102,7 +102,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B22",
+    id: "watch-request-storm",
     url: javascript("issues/1933"),
     problem: "A client sends dozens of watch requests per second after a reconnect.",
     related: {
@@ -111,7 +111,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B24",
+    id: "informer-stops-after-outage",
     url: "https://github.com/kubernetes-client/java/issues/2330",
     problem: "An informer stops without an error after five minutes without a network.",
     related: {
@@ -120,7 +120,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "B26",
+    id: "proxy-drops-bookmark",
     url: "https://github.com/derailed/k9s/pull/4186",
     problem: "A proxy drops the bookmark that ends a streamed list, so the cache never syncs.",
     related: {
@@ -129,7 +129,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "C01",
+    id: "resync-delays-events",
     url: kubernetes("issues/68179"),
     problem: "Each resync of 10,000 objects delays events for minutes.",
     related: {
@@ -138,19 +138,19 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "C02",
+    id: "first-list-delays-events",
     url: kubernetes("issues/24375"),
     problem: "A list of 10,000 objects takes 20 s, and users wait.",
     related: { file: "test/runtime/controller/aging.test.ts", name: "is reconciled before them" },
   },
   {
-    id: "C04",
+    id: "low-priority-starves",
     url: runtime("issues/3496"),
     problem: "Low-priority objects of the initial list starve under load.",
     related: { file: "test/runtime/controller/aging.test.ts", name: "105 %, are reconciled within a minute" },
   },
   {
-    id: "C06",
+    id: "lock-waiters-starve",
     url: "https://github.com/ironcore-dev/network-operator/pull/285",
     problem: "Objects that did not get a lock are requeued with the same priority and starve.",
     related: {
@@ -159,13 +159,13 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "C07",
+    id: "requeue-keeps-failures",
     url: runtime("issues/392"),
     problem: "A requeue does not reset the failure count, and the next failure waits 16 minutes.",
     related: { file: "test/runtime/controller/reconcile.test.ts", name: "resets the number of failures" },
   },
   {
-    id: "C09",
+    id: "resync-burst",
     url: "https://github.com/rabbitmq/messaging-topology-operator/issues/864",
     problem: "A resync every ten hours causes an unexpected burst of reconciles.",
     related: {
@@ -174,7 +174,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "C10",
+    id: "resync-without-jitter",
     url: "https://github.com/argoproj/argo-cd/issues/29767",
     problem: "Hundreds of clusters resync without jitter.",
     related: {
@@ -183,49 +183,49 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "C12",
+    id: "one-worker-polls",
     url: "https://github.com/crossplane/upjet/issues/116",
     problem: "With one worker and a poll interval of a minute, new objects wait longer the more objects exist.",
-    related: { file: "test/cli/tune.test.ts", name: "C12" },
+    related: { file: "test/cli/tune.test.ts", name: "one-worker-polls" },
   },
   {
-    id: "C13",
+    id: "client-rate-limit",
     url: "https://github.com/crossplane-contrib/provider-kubernetes/issues/32",
-    problem: "300 claims take half an hour.",
-    related: { file: "test/cli/tune.test.ts", name: "C13" },
+    problem: "A provider needs half an hour to reconcile 300 Crossplane claims.",
+    related: { file: "test/cli/tune.test.ts", name: "client-rate-limit" },
   },
   {
-    id: "C15",
+    id: "resync-never-finishes",
     url: "https://github.com/open-policy-agent/kube-mgmt/pull/45",
     problem: "The sync period is too short, so the controller never finishes a resync.",
-    related: { file: "test/cli/tune.test.ts", name: "C15" },
+    related: { file: "test/cli/tune.test.ts", name: "resync-never-finishes" },
   },
   {
-    id: "C16",
+    id: "resync-constant-load",
     url: "https://github.com/kubernetes-sigs/cluster-api/issues/8052",
     problem: "600 clusters with a sync period of ten minutes cause a constant load.",
-    related: { file: "test/cli/tune.test.ts", name: "C16" },
+    related: { file: "test/cli/tune.test.ts", name: "resync-constant-load" },
   },
   {
-    id: "C18",
+    id: "reconcile-hangs",
     url: "https://github.com/fluxcd/kustomize-controller/issues/1624",
     problem: "A reconcile hangs. Nothing makes progress, and nothing fails.",
     related: { file: "test/monitor/mixin/cases/controllers.ts", name: "StalewatchControllerStopped" },
   },
   {
-    id: "C19",
+    id: "slow-reconciles-poll",
     url: "https://github.com/crossplane-contrib/provider-terraform/issues/73",
     problem: "With one worker, ten seconds per object and a poll interval of a minute, 20 objects are too many.",
-    related: { file: "test/cli/tune.test.ts", name: "C19" },
+    related: { file: "test/cli/tune.test.ts", name: "slow-reconciles-poll" },
   },
   {
-    id: "D03",
+    id: "election-skipped",
     url: "https://github.com/cilium/cilium/issues/17870",
     problem: "Leader election is skipped if discovery fails, and all replicas are active.",
     why: "there is no Lease, and caches do not keep `managedFields`",
   },
   {
-    id: "D04",
+    id: "leader-acts-before-sync",
     url: "https://github.com/cilium/cilium/issues/21482",
     problem: "A new leader acts before its cache has synced.",
     related: {
@@ -234,7 +234,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "D11",
+    id: "clock-change-two-leaders",
     url: kubernetes("issues/125761"),
     problem: "A clock changes, and two replicas lead for two seconds.",
     related: {
@@ -243,7 +243,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "D13",
+    id: "expired-lease-not-acquired",
     url: "https://github.com/kubernetes-client/csharp/issues/1599",
     problem: "An expired lease is not acquired immediately.",
     related: {
@@ -252,13 +252,13 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "E01",
+    id: "route-mutes-alerts",
     url: "https://github.com/mitodl/ol-infrastructure/pull/5457",
     problem: "An Alertmanager route that mutes `Kube.*` also mutes the project's own alerts.",
     related: { file: "test/field/alert-delivery.test.ts", name: "Alertmanager routes" },
   },
   {
-    id: "E05",
+    id: "rule-on-removed-metric",
     url: "https://github.com/Smana/cloud-native-ref/issues/1733",
     problem: "An alert rule on a removed metric never fires.",
     related: {
@@ -267,7 +267,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     },
   },
   {
-    id: "E06",
+    id: "rule-labels-do-not-match",
     url: "https://github.com/prometheus-operator/prometheus-operator/issues/3767",
     problem: "The Prometheus Operator ignores a PrometheusRule because its labels do not match.",
     related: {

@@ -4,7 +4,7 @@ import { changed, complete, ended, job, pod, running } from "../objects.ts";
 
 export const alertCases: readonly FieldCase[] = [
   {
-    id: "E03",
+    id: "alert-for-succeeded-job",
     url: "https://github.com/kubernetes-monitoring/kubernetes-mixin/issues/295",
     problem: "An alert reports failed pods of a Job that has succeeded.",
     healthyCase: "No pod fails.",

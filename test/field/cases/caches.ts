@@ -25,7 +25,7 @@ function upTo(count: number): readonly number[] {
 
 export const cacheCases: readonly FieldCase[] = [
   {
-    id: "B13",
+    id: "exporter-stale-after-outage",
     url: "https://github.com/kubernetes/kube-state-metrics/issues/694",
     problem: "After a long outage of the API server, an exporter still serves old objects.",
     healthyCase: "The Jobs that are deleted meanwhile are healthy.",
@@ -50,7 +50,7 @@ export const cacheCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "B16",
+    id: "alert-for-deleted-job",
     url: "https://github.com/kubernetes/kube-state-metrics/issues/813",
     problem: "Alerts continue for a deleted Job, because its deletion was missed.",
     healthyCase: "The watch delivers the deletion.",
@@ -72,7 +72,7 @@ export const cacheCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "B21",
+    id: "deletions-missed-on-reconnect",
     url: "https://github.com/kubernetes-client/javascript/issues/494",
     problem: "Objects that are deleted during a reconnect never leave the cache, which grows.",
     healthyCase: "The Jobs that are deleted are healthy.",

@@ -34,7 +34,7 @@ function started(cron: ApiObject, due: number, ...runs: readonly ApiObject[]): A
 
 export const cronJobCases: readonly FieldCase[] = [
   {
-    id: "A01",
+    id: "job-without-pod",
     url: "https://github.com/kubernetes/kubernetes/issues/128358",
     problem: "A CronJob with `concurrencyPolicy: Forbid` runs every five minutes. Its Job has no pod for 84 minutes.",
     healthyCase: "The pod is replaced within ten seconds.",
@@ -80,7 +80,7 @@ export const cronJobCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A10",
+    id: "jobs-pile-up",
     url: "https://github.com/kubernetes/kubernetes/issues/58748",
     problem: "An image cannot be pulled, and Jobs accumulate although `concurrencyPolicy` is `Forbid`.",
     healthyCase: "The policy is `Allow`, and the pods run.",
@@ -115,7 +115,7 @@ export const cronJobCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A27",
+    id: "hanging-run-blocks-cronjob",
     url: "https://github.com/harn3ss/open-infra/issues/104",
     problem: "A hanging run has blocked an hourly CronJob with `concurrencyPolicy: Forbid` for twelve hours.",
     healthyCase: "The CronJob is suspended.",
@@ -140,7 +140,7 @@ export const cronJobCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A29",
+    id: "deleted-job-stays-active",
     url: "https://github.com/kubernetes/kubernetes/issues/82753",
     problem: "`status.active` lists a Job that a user has deleted, and the weekly run is skipped.",
     healthyCase: "The controller reports the missing Job and removes the entry.",
@@ -170,7 +170,7 @@ export const cronJobCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A30",
+    id: "cronjob-status-update-fails",
     url: "https://github.com/kubernetes/kubernetes/pull/120649",
     problem:
       "The Job is created, but the update of the CronJob's status fails. Each reconcile tries to create the Job again.",

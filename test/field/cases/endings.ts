@@ -15,7 +15,7 @@ function uncounted(uid: string): object {
 
 export const endingCases: readonly FieldCase[] = [
   {
-    id: "A15",
+    id: "deadline-enforced-late",
     url: "https://github.com/kubernetes/kubernetes/issues/32149",
     problem: "The Job controller enforces a deadline only at the next resync, about ten minutes late.",
     healthyCase: "The Job fails one second after its deadline.",
@@ -46,7 +46,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A17",
+    id: "deadline-never-enforced",
     url: "https://github.com/kubernetes/kubernetes/issues/110239",
     problem: "A version of Kubernetes does not enforce deadlines.",
     healthyCase: "The Job is suspended, so its deadline does not run.",
@@ -73,7 +73,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A18",
+    id: "pod-keeps-finalizer",
     url: "https://github.com/kubernetes/kubernetes/issues/109429",
     problem: "About one pod in a thousand keeps the tracking finalizer after its Job was deleted.",
     healthyCase: "The finalizer is removed three seconds after the Job.",
@@ -101,7 +101,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A19",
+    id: "foreground-deletion-hangs",
     url: "https://github.com/k8up-io/k8up/issues/689",
     problem: "A Job with the finalizer `foregroundDeletion` is terminating for days, and its pods keep a finalizer.",
     healthyCase: "The pod uses its grace period of ten minutes.",
@@ -138,7 +138,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A20",
+    id: "garbage-collector-rejected",
     url: "https://github.com/dc-tec/openbao-operator/pull/53",
     problem: "An admission policy rejects requests of the garbage collector, so Jobs remain after their TTL.",
     healthyCase: "The Job is deleted two seconds later.",
@@ -167,7 +167,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A22",
+    id: "pod-never-counted",
     url: "https://github.com/kubernetes/kubernetes/issues/109164",
     problem: "The pod has succeeded, but its UID stays in `uncountedTerminatedPods` and the Job does not complete.",
     healthyCase: "In a large Job, the list is never empty, but it changes every few seconds.",
@@ -201,7 +201,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A24",
+    id: "orphan-finalizers-pile-up",
     url: "https://github.com/kubernetes/kubernetes/issues/59676",
     problem: "Deleted Jobs with the finalizer `orphan` accumulate.",
     healthyCase: "The finalizer is removed after five seconds.",
@@ -222,7 +222,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A48",
+    id: "status-counts-deleted-pod",
     url: "https://github.com/kubernetes/kubernetes/issues/125089",
     problem: "The status counts a terminating pod for almost a minute after the pod was deleted.",
     healthyCase: "The status is updated after a second.",

@@ -71,7 +71,7 @@ function lockForLife(recording: RecordingBuilder, healthy: boolean, status: obje
 
 export const leaseCases: readonly FieldCase[] = [
   {
-    id: "D01",
+    id: "no-election-after-failed-renewal",
     url: "https://github.com/kuberhealthy/kuberhealthy/issues/1533",
     problem:
       "One lease renewal fails, and no replica runs for election again. All pods are ready, but nothing is reconciled for 19 hours.",
@@ -97,7 +97,7 @@ export const leaseCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "D06",
+    id: "leader-pod-succeeded",
     url: "https://github.com/operator-framework/operator-lib/issues/158",
     problem: "The pod that is leader for life has succeeded but still exists. All other pods wait forever.",
     healthyCase: "The leader's pod runs.",
@@ -112,7 +112,7 @@ export const leaseCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "D07",
+    id: "leader-pod-preempted",
     url: "https://github.com/operator-framework/operator-lib/issues/156",
     problem: "The pod that is leader for life was preempted but still exists. All other pods wait forever.",
     healthyCase: "The leader's pod runs.",
@@ -123,7 +123,7 @@ export const leaseCases: readonly FieldCase[] = [
     expected: [{ at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR)] }],
   },
   {
-    id: "D08",
+    id: "leader-pod-evicted",
     url: "https://github.com/grafana/grafana-operator/issues/158",
     problem: "After an eviction, every pod logs forever that it is not the leader.",
     healthyCase: "The leader's pod runs.",
@@ -137,7 +137,7 @@ export const leaseCases: readonly FieldCase[] = [
     expected: [{ at: HOUR + 15 * MINUTE, findings: [lockFinding(HOUR)] }],
   },
   {
-    id: "D10",
+    id: "failover-delayed",
     url: "https://github.com/kubernetes/kubernetes/issues/125530",
     problem: "A half-open connection delays a failover to 60 s, although the lease duration is 25 s.",
     healthyCase: "The failover takes 26 s.",
@@ -158,11 +158,11 @@ export const leaseCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "D15",
+    id: "leases-of-removed-components",
     url: "https://github.com/Azure/AKS/issues/5862",
     problem: "Leases of removed components look like leaders that no longer renew.",
     healthyCase: "The lease has no pod, because its component was removed.",
-    difference: "The report is about the healthy case. In the recording, a pod of the component still runs.",
+    difference: "The report is about the healthy case. In the faulty case, a pod of the component still runs.",
     record(recording, healthy) {
       recording.list(0, "v1", "Pod", healthy ? [] : [podNamed("operator-0", -DAY, running(-DAY))]);
       recording.add(0, election(15, { holder: "operator-0", acquired: -DAY, renewed: -HOUR }));
@@ -172,7 +172,7 @@ export const leaseCases: readonly FieldCase[] = [
     expected: [{ at: DAY, findings: [leaderFinding(15 - HOUR)] }],
   },
   {
-    id: "D17",
+    id: "state-lock-after-node-refresh",
     url: "https://github.com/flux-iac/tofu-controller/issues/250",
     problem: "A node refresh kills a runner, and its state lock is held for days.",
     healthyCase: "The runner still runs.",
@@ -192,7 +192,7 @@ export const leaseCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "D18",
+    id: "state-lock-older-than-runner",
     url: "https://github.com/flux-iac/tofu-controller/issues/1876",
     problem: "The state lock is older than the runner that needs it, so every plan fails.",
     healthyCase: "The runner acquired the lock after it had started.",
@@ -227,7 +227,7 @@ export const leaseCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "D20",
+    id: "state-lock-after-crash",
     url: "https://github.com/opentofu/opentofu/issues/2997",
     problem: "A crash leaves the lease of the Terraform state held forever.",
     healthyCase: "The pod that holds the lease runs.",
@@ -247,7 +247,7 @@ export const leaseCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "D22",
+    id: "state-lock-after-restart",
     url: "https://github.com/crossplane-contrib/provider-terraform/issues/291",
     problem: "Each restart of a provider leaves the locks of its workspaces held. Users delete them with a CronJob.",
     healthyCase: "The provider has not restarted.",

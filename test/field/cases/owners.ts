@@ -35,7 +35,7 @@ const failedDestroy = { ...jobFailed, object: "Job/network-destroy", owner: "Ter
 
 export const ownerCases: readonly FieldCase[] = [
   {
-    id: "A26",
+    id: "ttl-deletes-hook",
     url: "https://github.com/argoproj/argo-cd/issues/21055",
     problem:
       "A short TTL deletes the Job of a hook before the controller reads its result, and the sync waits forever.",
@@ -61,7 +61,7 @@ export const ownerCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A38",
+    id: "owner-ignores-failure",
     url: "https://github.com/kubevela/terraform-controller/issues/383",
     problem: "The Job has failed, but its owner reports forever that it is being provisioned.",
     healthyCase: "The owner reports the failure after 30 s.",
@@ -97,7 +97,7 @@ export const ownerCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A40",
+    id: "deletion-waits-for-provisioning",
     url: "https://github.com/kubevela/terraform-controller/issues/169",
     problem: "A deletion waits for a provisioning Job that cannot finish, and no destroy Job is created.",
     healthyCase: "A destroy Job runs.",
@@ -123,7 +123,7 @@ export const ownerCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A41",
+    id: "destroy-job-fails",
     url: "https://github.com/GalleyBytes/terraform-operator/issues/104",
     problem: "The destroy Job fails three times, and the deletion is blocked.",
     healthyCase: "The destroy Job succeeds, and the finalizer is removed.",
@@ -160,7 +160,7 @@ export const ownerCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A42",
+    id: "cleanup-in-terminating-namespace",
     url: "https://github.com/ray-project/kuberay/issues/3388",
     problem: "The cleanup Job cannot be created in a terminating namespace, and the finalizer remains.",
     healthyCase: "The object is deleted before its namespace.",
@@ -202,7 +202,7 @@ export const ownerCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A44",
+    id: "ready-but-not-synced",
     url: "https://github.com/devantler-tech/platform/issues/2820",
     problem: "Most resources have the conditions Ready=True and Synced=False at the same time.",
     healthyCase: "Synced is False for 20 s.",

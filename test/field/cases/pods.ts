@@ -37,7 +37,7 @@ function unkillable(of: ApiObject, deletionTimestamp?: string): ApiObject {
 
 export const podCases: readonly FieldCase[] = [
   {
-    id: "A08",
+    id: "image-never-pulled",
     url: "https://github.com/kubernetes/kubernetes/issues/66756",
     problem: "The image cannot be pulled for two days, and the Job neither fails nor completes.",
     healthyCase: "The container waits with `ContainerCreating` for four minutes, and then runs.",
@@ -72,7 +72,7 @@ export const podCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A11",
+    id: "missing-secret",
     url: "https://github.com/kubernetes/kubernetes/issues/103643",
     problem: "A Secret or ConfigMap does not exist, so the container cannot be created and the Job waits forever.",
     healthyCase: "The Secret is created 30 s later.",
@@ -97,7 +97,7 @@ export const podCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A13",
+    id: "mesh-proxy-keeps-running",
     url: "https://github.com/istio/istio/issues/6324",
     problem: "The work is done, but the proxy of a service mesh keeps the pod running.",
     healthyCase: "The proxy is a native sidecar, which does not keep the pod running.",
@@ -145,7 +145,7 @@ export const podCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A14",
+    id: "restarts-without-failing",
     url: "https://github.com/kubernetes/kubernetes/issues/54870",
     problem:
       "With `restartPolicy: OnFailure`, a container crashes and restarts 60 times in five hours, but the Job does not fail.",
@@ -171,7 +171,7 @@ export const podCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A45",
+    id: "process-cannot-be-killed",
     url: "https://github.com/kubevirt/project-infra/issues/5070",
     problem: "Pods of Jobs are terminating for 7 to 50 days on a ready node, because a process cannot be killed.",
     healthyCase: "The pods terminate within their grace period of an hour.",
@@ -200,7 +200,7 @@ export const podCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A47",
+    id: "pod-on-lost-node",
     url: "https://github.com/kubernetes/kubernetes/issues/72226",
     problem: "A node is lost. Its pod remains, and the Job creates no other one.",
     healthyCase: "The node is ready again after 90 s.",
@@ -248,7 +248,7 @@ export const podCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A51",
+    id: "job-floods-pods",
     url: "https://github.com/kubernetes/kubernetes/issues/27997",
     problem: "One Job creates 84,000 pods.",
     healthyCase: "The Job has as many pods, because its `parallelism` is that high.",

@@ -28,7 +28,7 @@ function check(state: string, since: number, message: string): object {
 
 export const queueCases: readonly FieldCase[] = [
   {
-    id: "A32",
+    id: "admitted-but-suspended",
     url: "https://github.com/kubernetes-sigs/kueue/issues/1726",
     problem: "Kueue has admitted the Job, but the Job stays suspended.",
     healthyCase: "The Job starts three seconds after its admission.",
@@ -57,7 +57,7 @@ export const queueCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A33",
+    id: "admission-check-pending",
     url: "https://github.com/kubernetes-sigs/kueue/issues/1787",
     problem:
       "Jobs for other clusters stay suspended, because the admission check that dispatches them stays `Pending`.",
@@ -82,7 +82,7 @@ export const queueCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A35",
+    id: "remote-job-out-of-sync",
     url: "https://github.com/kubernetes-sigs/kueue/pull/13087",
     problem: "Kueue treats a remote Job that is out of sync as finished, and ignores the Job in the manager cluster.",
     healthyCase: "The admission check is set to `Retry`, and the Job is queued again.",
@@ -104,12 +104,11 @@ export const queueCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A36",
+    id: "remote-name-conflict",
     url: "https://github.com/kubernetes-sigs/kueue/pull/11877",
     problem: "A Job with the same name in the worker cluster blocks the Job of the manager cluster.",
     healthyCase: "The Job in the worker cluster has the label of this cluster, so it counts as the copy.",
-    difference:
-      "The recording contains only the manager cluster, which shows the conflict in the message of the admission check.",
+    difference: "It contains only the manager cluster, which shows the conflict in the message of the admission check.",
     record(recording, healthy) {
       const work = waiting(REMOTE);
       recording.add(0, work);

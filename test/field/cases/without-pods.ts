@@ -44,7 +44,7 @@ const policyJobs = Array.from({ length: 50 }, (_, index) => {
 
 export const withoutPodsCases: readonly FieldCase[] = [
   {
-    id: "A02",
+    id: "quota-rejects-pods",
     url: "https://github.com/kubernetes/kubernetes/issues/90124",
     problem: "A quota rejects the Job's pods, and no condition of the Job reports it.",
     healthyCase: "The pod starts after two rejections.",
@@ -79,7 +79,7 @@ export const withoutPodsCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A04",
+    id: "webhook-blocks-jobs",
     url: "https://github.com/kubernetes-sigs/jobset/issues/361",
     problem: "The webhook of one operator does not answer, so unrelated Jobs cannot start.",
     healthyCase: "The webhook answers again after two minutes, and the pods start.",
@@ -110,7 +110,7 @@ export const withoutPodsCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A06",
+    id: "no-service-account",
     url: "https://github.com/kubernetes/kubernetes/issues/100726",
     problem: "The ServiceAccount does not exist, and the Job's status stays empty.",
     healthyCase: "The ServiceAccount is created 20 s later, and the pod follows.",
@@ -143,7 +143,7 @@ export const withoutPodsCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A07",
+    id: "image-policy-rejects-pods",
     url: "https://github.com/hjacobs/kube-job-cleaner/pull/9",
     problem:
       "An image policy rejects the pods of a CronJob. The status of 50 Jobs stays empty, so the history limits do not apply.",
@@ -174,7 +174,7 @@ export const withoutPodsCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "A50",
+    id: "slow-event-handler",
     url: "https://github.com/kubernetes/kubernetes/issues/126510",
     problem:
       "A slow event handler lets its buffer grow without limit, so each new Job waits longer than the one before.",
