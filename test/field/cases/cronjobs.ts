@@ -80,7 +80,7 @@ export const cronJobCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "jobs-pile-up",
+    id: "jobs-accumulate",
     url: "https://github.com/kubernetes/kubernetes/issues/58748",
     problem: "An image cannot be pulled, and Jobs accumulate although `concurrencyPolicy` is `Forbid`.",
     healthyCase: "The policy is `Allow`, and the pods run.",

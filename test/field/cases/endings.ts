@@ -201,7 +201,7 @@ export const endingCases: readonly FieldCase[] = [
     ],
   },
   {
-    id: "orphan-finalizers-pile-up",
+    id: "orphaned-jobs-accumulate",
     url: "https://github.com/kubernetes/kubernetes/issues/59676",
     problem: "Deleted Jobs with the finalizer `orphan` accumulate.",
     healthyCase: "The finalizer is removed after five seconds.",
