@@ -50,6 +50,7 @@ test("the TypeScript examples in the docs compile, and would not if a method wer
     ...guideSteps().flatMap((step, nth) =>
       [...step.files].map(([name, text]): [string, string] => [`guide-${nth}/${name}`, text]),
     ),
+    ["backup.ts", read("examples/backup/backup.ts")], // the how-tos import it
     ["broken.ts", broken?.replace("write.create(", "write.make(") ?? ""],
   ]);
   expect(await compile(files)).toEqual([

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { resources } from "stalewatch";
 import { EmbeddedCluster, simulateJobs } from "stalewatch/testing";
-import { GUIDE, guideSteps } from "./guide.ts";
+import { guideSteps } from "./guide.ts";
 import { codeBlocks, read, root } from "./markdown.ts";
 
 const SOURCE = "--conditions=stalewatch-source";
@@ -71,8 +71,8 @@ test("LagGuard protects a deleted object even then, and the previous controller 
 });
 
 test("the controller with predicates and an index starts", async () => {
-  const blocks = codeBlocks(read(GUIDE)).filter(({ file }) => ["backup.ts", "start.ts", "triggers.ts"].includes(file));
-  const files = new Map(blocks.map(({ file, text }) => [file, text]));
+  const files = new Map(codeBlocks(read("docs/how-to.md")).map(({ file, text }) => [file, text]));
+  for (const name of ["backup.ts", "start.ts"]) files.set(name, read(`examples/backup/${name}`));
   const check = `import { test } from "node:test";
     import { start } from "./start.ts";
     import { audit } from "./triggers.ts";

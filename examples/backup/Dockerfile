@@ -1,0 +1,7 @@
+FROM node:24-slim
+WORKDIR /app
+COPY package*.json stalewatch-*.tgz ./
+RUN npm ci --omit=dev
+COPY *.ts ./
+USER 65532
+CMD ["node", "main.ts"]
