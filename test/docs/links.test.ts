@@ -1,13 +1,15 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, globSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { codeSpans, documents, read, root, withoutBlocks } from "./markdown.ts";
 
 /** Returns links and images whose file or heading does not exist. Ignores external links. */
 function brokenLinks(document: string, text: string): string[] {
-  const links = withoutBlocks(text).matchAll(/\]\(([^)\s]+)[^)]*\)|^\[[^\]]+\]: *(\S+)|<img[^>]* src="([^"]+)"/gm);
+  const links = withoutBlocks(text).matchAll(
+    /\]\(([^)\s]+)[^)]*\)|^\[[^\]]+\]: *(\S+)|<(?:img|a)\b[^>]* (?:src|href)="([^"]+)"/gm,
+  );
   return [...links]
-    .map(([, inline, omitUndefined, picture]) => inline ?? omitUndefined ?? picture ?? "")
+    .map(([, inline, reference, html]) => inline ?? reference ?? html ?? "")
     .filter((target) => !/^[a-z]+:/.test(target) && !leads(document, text, target));
 }
 
@@ -51,12 +53,22 @@ describe("relative links", () => {
     expect(brokenLinks(document, read(document))).toEqual([]);
   });
 
+  it("in the sources, alerts, dashboards and chart lead to a page of docs/", () => {
+    const patterns = ["src/**/*.ts", "{alerts,dashboards,deploy}/*.{yaml,json}", "charts/**/*.{yaml,txt}"];
+    const links = globSync(patterns, { cwd: root }).flatMap(
+      (file) => read(file).match(/\bdocs\/(?<!https:\S*)[\w/-]+\.md(?:#[\w-]+)?/g) ?? [],
+    );
+    expect(links).toContain("docs/targets.md#go-controllers");
+    expect([...new Set(links)].filter((link) => !leads("README.md", "", link))).toEqual([]);
+  });
+
   it.each([
     "[x](no-such-file.md)",
     "[x](README.md#no-such-heading)",
     "[x](#b)",
     "[x]: gone.md",
     '<img src="gone.png">',
+    '<a href="gone.md">x</a>',
   ])("that are broken are reported: %s", (link) => expect(brokenLinks("NEW.md", `# A\n\n${link}\n`)).toHaveLength(1));
 
   it.each(["[x](README.md)", "[x](README.md#try-it)", "[x](#a)", "[x](docs)", "[x](https://example.com/gone)"])(
