@@ -1,5 +1,12 @@
 // Packs this checkout, and saves its stored files, names and programs in test/released/NAME. Later releases are tested against them.
 // Usage: node scripts/freeze-release.ts NAME. An absolute path instead of a name writes the folder elsewhere.
+// It needs Helm, and never overwrites a release.
+//
+// names.json lists the promised names, and the release itself writes recordings/ and state-dir/. config/ and programs/ are copied from the
+// previous release: add new settings to config/, and a program for each new entry point. Only these programs protect options and methods,
+// because names.json has no members of types. Their suffix .txt keeps linters and formatters away.
+//
+// If test/real/released.test.ts fails later, restore the name or add a migration. Edit a frozen folder only to correct a wrong result.
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";

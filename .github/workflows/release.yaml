@@ -1,4 +1,4 @@
-# Publishes the image, the chart and the package for a tag. See docs/releases.md.
+# Publishes the image, the chart and the package for a tag. See CONTRIBUTING.md.
 name: Release
 on:
   push:

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 
-/** docs/versions.md names this version. */
+/** docs/releases.md names this version. */
 const OLDEST = "1.34.3";
 const INSTALL_MS = 600_000;
 const root = join(import.meta.dirname, "../..");

@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 
 /** The first version that labels the pods of Jobs with `batch.kubernetes.io/job-name`, which selects the pods to cache. */
 const MIN_MINOR = 27;
-/** See docs/versions.md. */
+/** See docs/releases.md. */
 const TESTED = { oldest: 34, newest: 37 };
 
 /** Says whether Stalewatch works with this `gitVersion` of an API server. Only a version that is known to be too old fails. */

@@ -1,4 +1,4 @@
-// Includes the counterexamples of docs/lag.md. Times are seconds.
+// Includes counterexamples to simpler rules. Times are seconds.
 import { describe, expect, it } from "vitest";
 import {
   type CacheObservation,
@@ -108,6 +108,7 @@ describe("lag bounds", () => {
 });
 
 describe("a counterexample", () => {
+  // A probe returns the latest version of all types. It proves nothing until the head watch has reached that version.
   it("a dead watch next to a recent probe", () => {
     const { read, bookmark, lag } = head();
     read(100, 0);
@@ -119,6 +120,7 @@ describe("a counterexample", () => {
     expect(lag(100, 40)).toMatchObject({ lowerBoundMs: 0, upperBoundMs: 1_000 });
   });
 
+  // The API server may be far beyond the version of a bookmark that has just arrived.
   it("a delayed bookmark", () => {
     const { read, event, bookmark, lag } = head();
     read(240, 0);
@@ -131,6 +133,7 @@ describe("a counterexample", () => {
     expect(lag(250, 26).upperBoundMs).toBeGreaterThanOrEqual(truth);
   });
 
+  // The arrival of one event does not prove that the next one was committed later.
   it("two delayed events", () => {
     const { read, event, lag } = head();
     read(100, 0);
@@ -140,6 +143,7 @@ describe("a counterexample", () => {
     expect(lag(101, 31).upperBoundMs).toBeGreaterThanOrEqual(29_000);
   });
 
+  // The bounds describe the time of the scrape, not the present.
   it("a cache that catches up after its scrape", () => {
     const { read, event, lag } = head();
     read(100, 0);
@@ -148,6 +152,7 @@ describe("a counterexample", () => {
     expect(lag(105, 11)).toMatchObject({ lowerBoundMs: 1_000, upperBoundMs: 11_000 });
   });
 
+  // A newer event may concern an object that the cache does not select.
   it("a filtered cache", () => {
     const { read, event, lag } = head();
     read(100, 0);
@@ -159,6 +164,7 @@ describe("a counterexample", () => {
     });
   });
 
+  // The cache may be missing the first or the last of the merged events, so the range must cover both.
   it("a merged point", () => {
     const { table, read, event, lag } = head({ limit: 4 });
     read(100, 0);
@@ -176,6 +182,7 @@ describe("a counterexample", () => {
     expect(table.view()?.points.length).toBeLessThanOrEqual(4);
   });
 
+  // No events may have arrived only because the API server no longer has them.
   it("a gap", () => {
     const { table, read, event, lag } = head();
     read(100, 0);
@@ -234,6 +241,7 @@ describe("a counterexample", () => {
     expect(table.rewinds).toBe(1);
   });
 
+  // The lower version does not mean a restore.
   it("two concurrent reads that are answered in reverse order", () => {
     const { table, read, lag } = head();
     read(100, 0);
