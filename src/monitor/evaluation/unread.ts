@@ -96,6 +96,11 @@ export class UnreadParts {
     this.#add({ what: FILES, namespace: null, required: true, message });
   }
 
+  /** A file consists of several recordings, with time between them. */
+  addGap(message: string): void {
+    this.#add({ what: FILES, namespace: null, required: false, message });
+  }
+
   /** A type that controls Jobs was discovered, but is not evaluated. */
   addOwners(message: string): void {
     this.#add({ what: "owners", namespace: null, required: false, message });

@@ -159,7 +159,7 @@ describe("a problem affects no other object:", () => {
 
   it.each([
     ["other resource types", [{ apiVersion: "v1", kind: "Service", metadata: { name: "x" } }, two[0]], ["a"], []],
-    ["no object", [7, null, "text", two[0]], ["a"], []],
+    ["no object", [7, null, "text", two[0]], ["a"], ["is not an object"]],
     ["no kind", [{ metadata: { name: "x" } }, two[0]], ["a"], ["has no apiVersion or no kind"]],
     [
       "no name",
@@ -210,9 +210,7 @@ describe("a problem affects no other object:", () => {
     for (const text of [jsonList(items), yamlList(items)]) {
       const dump = await dumpOf(text);
       expect(jobNames(dump)).toEqual(names);
-      expect(dump.notes().map(({ message }) => message)).toEqual(
-        typeof items[0] === "number" && text.startsWith("apiVersion") ? ["is not an object"] : notes,
-      );
+      expect(dump.notes().map(({ message }) => message)).toEqual(notes);
     }
   });
 
@@ -284,7 +282,7 @@ describe("a problem affects no other object:", () => {
     const items = [nested.replace('"parallelism":0', `"parallelism":${deep}`), JSON.stringify(two[0])];
     const dump = await dumpOf(`{"kind":"List","items":[\n${items.join(",\n")}\n]}`);
     expect(jobNames(dump)).toEqual(["a"]);
-    expect(messages(dump)).toEqual([expect.stringMatching(/^2: cannot be decoded: Maximum call stack/)]);
+    expect(messages(dump)).toEqual(["2: contains an object nested deeper than 100 levels, which is skipped"]);
   });
 
   it("a Job whose resourceVersion was removed", async () => {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { pack } from "tar-stream";
@@ -7,8 +8,9 @@ import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { ZipFile } from "yazl";
 import { main } from "../../../src/cli/index.ts";
+import { type Dump, readDump } from "../../../src/monitor/files/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
-import { doneJob, dumpOf, folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
+import { doneJob, dumpOf, folderOf, jsonList, NOW, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -60,10 +62,30 @@ describe("an archive", () => {
     expect(await jobs(fileOf(await archive(MUST_GATHER)))).toEqual(expected);
   });
 
-  it("is read from standard input, except a zip archive", async () => {
+  it("is read from standard input", async () => {
     expect((await dumpOf(gzipSync(await tar(MUST_GATHER)), 7)).kept).toBe(3);
-    expect((await dumpOf(await zip(MUST_GATHER))).notes()).toMatchObject([
-      { message: expect.stringContaining("save it") },
+    expect((await dumpOf(await zip(MUST_GATHER))).kept).toBe(3);
+  });
+
+  it("is read within another archive or a folder", async () => {
+    const expected = await jobs(folderOf(MUST_GATHER));
+    const inner = { "a.tar.gz": gzipSync(await tar(MUST_GATHER)), "a.zip": await zip(MUST_GATHER), "a.tar.xz": xz() };
+    for (const [name, content] of Object.entries(inner)) {
+      const files = { [name]: content };
+      for (const path of [fileOf(await zip(files)), fileOf(gzipSync(await tar(files))), folderOf(files)]) {
+        expect(await jobs(path)).toEqual(expected);
+      }
+    }
+  });
+
+  it("is named if it is within three others", async () => {
+    const third = await tar({ "b.tar": await tar({ "a.tar": await tar(MUST_GATHER) }) });
+    expect((await dumpOf(third)).kept).toBe(3);
+    expect((await dumpOf(await tar({ "c.tar": third }))).unread.list()).toMatchObject([
+      {
+        required: true,
+        message: expect.stringContaining("c.tar/b.tar/a.tar: is skipped, because it is within 3 other"),
+      },
     ]);
   });
 
@@ -111,6 +133,38 @@ it.each<[string, () => string | Buffer | Promise<Buffer>]>([
   expect(code).toBe(1);
   expect(err).toMatch(new RegExp(`^error: \\S+: ${problem}[ -~]* kubectl get [ -~]*\n$`));
   expect((await jobs(file, fileOf(xz()))).out).toMatch(STUCK);
+});
+
+describe.each<[string, (files: Files) => string | Promise<string>]>([
+  ["a folder", folderOf],
+  ["a tar archive", async (files) => fileOf(await tar(files))],
+  ["a zip archive", async (files) => fileOf(await zip(files))],
+])("a skipped file in %s", (_, pathOf) => {
+  const read = async (files: Files): Promise<Dump> => {
+    return await readDump({ paths: [await pathOf({ ...files, ...MUST_GATHER })], stdin: Readable.from([]), now: NOW });
+  };
+
+  it("is named, unless it is a log or hidden", async () => {
+    const others = Object.fromEntries(["a", "b", "c", "d", "e", "f"].map((name) => [`${name}.txt`, "text"]));
+    const dump = await read({ ".git/HEAD": "text", "pod/logs.txt": "text", ...others });
+    expect([dump.kept, dump.unread.list()]).toEqual([3, []]);
+    expect(dump.notes()).toMatchObject([
+      { message: expect.stringMatching(/skipped: a.txt, b.txt, c.txt, d.txt, e.txt and 1 other file$/) },
+    ]);
+  });
+
+  it.each([yamlList, jsonList])("prevents an all-clear if it contains objects (%#)", async (list) => {
+    const dump = await read({ "jobs.txt": Buffer.from(list([job]), "utf16le") });
+    expect([dump.kept, dump.unread.list()]).toMatchObject([
+      3,
+      [{ required: true, message: expect.stringContaining("jobs.txt: contains objects, but is skipped") }],
+    ]);
+  });
+});
+
+it("reads a file of any name in a folder if the user names it too", async () => {
+  const folder = folderOf({ "jobs.txt": yamlList([job]), "pods.yaml": yamlList([pod]) });
+  expect(await jobs(folder, join(folder, "jobs.txt"))).toMatchObject({ err: "", out: expect.stringMatching(STUCK) });
 });
 
 function typedList({ apiVersion, kind, ...item }: WireObject): object {

@@ -1,5 +1,6 @@
 import { pipeline, Readable } from "node:stream";
 import { crc32 } from "node:zlib";
+import { StalewatchError } from "../../../runtime/base/index.ts";
 import type { Bytes } from "./bytes.ts";
 
 /** A regular file in an archive. It can be read until the next one is requested. Nothing is written to disk. */
@@ -44,11 +45,32 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
   if (failure) throw failure;
 }
 
-/** Needs a file on disk, because the list of contents is at its end. */
-export async function* zipFiles(path: string): AsyncGenerator<ArchivedFile, void, void> {
-  const { openPromise } = await import("yauzl");
+/** The list of contents is at the end of a zip archive, so one that is not a file on disk is held in memory. */
+const MAX_ZIP_BYTES = 128 << 20;
+
+async function wholeZip(bytes: Bytes): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of bytes) {
+    size += chunk.length;
+    if (size > MAX_ZIP_BYTES) {
+      const message = `is a zip archive larger than ${MAX_ZIP_BYTES >> 20} MiB`;
+      throw new StalewatchError("FILE_UNREADABLE", message, "save it as a file of its own, and pass that with -f");
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+/** `source` is the path of the archive, or its bytes. */
+export async function* zipFiles(source: string | Bytes): AsyncGenerator<ArchivedFile, void, void> {
+  const { fromBufferPromise, openPromise } = await import("yauzl");
   // With decoded names, one path outside the root would end the whole archive.
-  const zip = await openPromise(path, { decodeStrings: false });
+  const options = { decodeStrings: false };
+  const zip =
+    typeof source === "string"
+      ? await openPromise(source, options)
+      : await fromBufferPromise(await wholeZip(source), options);
   for await (const entry of zip.eachEntry()) {
     yield {
       path: entry.fileNameRaw.toString(),

@@ -15,6 +15,8 @@ interface Peeked {
   readonly bytes: Bytes;
   /** Releases the source. Call it even if you have read nothing. */
   readonly close: () => Promise<void>;
+  /** The decoder of xz reads one stream at a time, so it is busy until `close`. */
+  readonly usesXz?: boolean;
 }
 
 /** Decompresses gzip and xz, whatever the file is named. Yields everything before the end of a truncated file. */
@@ -25,7 +27,11 @@ export async function decompressed(source: Bytes, { xz = true }: { readonly xz?:
     // The iteration throws the errors of both streams.
     return await peek(pipeline(Readable.from(file.bytes), gunzip, () => {}));
   }
-  return xz && file.start.startsWith("\u00fd7zXZ") ? await peek(fromXz(file.bytes)) : file;
+  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), usesXz: true } : file;
+}
+
+export function isXz(start: string): boolean {
+  return start.startsWith("\u00fd7zXZ");
 }
 
 async function* fromXz(bytes: Bytes): Bytes {

@@ -72,9 +72,14 @@ const MIN_ITEM_BYTES = 1_024;
 /** A file can have another problem in each of its objects. */
 const MAX_NOTES = 100;
 
+const API_ERROR =
+  "is an error of the API server, so objects may be missing: remove its cause, and create the dump again";
+
 interface Position {
   readonly file: string;
   readonly line: number;
+  /** The object is in a watch event, so earlier versions of it are expected. */
+  readonly isEvent?: boolean;
 }
 
 interface Decoded<T> {
@@ -105,6 +110,8 @@ export class Dump {
   #untypedBytes = 0;
 
   readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
+  /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
+  readonly #deleted: Set<unknown> = new Set();
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
   #others = 0;
@@ -228,6 +235,12 @@ export class Dump {
     }
     if (apiVersion === undefined || kind === undefined)
       return this.#noteUnknown(position, json, "has no apiVersion or no kind");
+    if (kind === "Status" && json["status"] === "Failure")
+      return this.noteUnread(position.file, position.line, API_ERROR);
+    return this.#addObject(position, { apiVersion, kind }, json);
+  }
+
+  #addObject(position: Position, { apiVersion, kind }: { apiVersion: string; kind: string }, json: Json): void {
     const type = this.#types.find(apiVersion, kind);
     const note = this.#onObject?.(position.file, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.
@@ -254,8 +267,11 @@ export class Dump {
   #addWatchEvent(position: Position, json: Json, depth: number): void {
     if (json["at"] !== undefined)
       return this.noteUnread(position.file, position.line, "is a line of a recording: use stalewatch replay");
-    if (json["type"] === "DELETED") return undefined;
-    return this.#add(position, json["object"], undefined, depth + 1);
+    const { type, object } = json;
+    if (type === "BOOKMARK") return undefined;
+    const metadata = isRecord(object) ? object["metadata"] : undefined;
+    if (type === "DELETED" && isRecord(metadata)) this.#deleted.add(metadata["uid"]);
+    return this.#add({ ...position, isEvent: true }, object, undefined, depth + 1);
   }
 
   #keep<T extends KubeObject>(resource: Resource<T>, { position, name, result }: Decoded<T>): void {
@@ -270,8 +286,14 @@ export class Dump {
     }
     this.#kept += 1;
     const known = this.snapshot.find(resource, object.metadata);
+    if (this.#deleted.has(object.metadata.uid)) {
+      this.snapshot.declare(resource);
+      if (known?.metadata.uid === object.metadata.uid) this.snapshot.delete(resource, object.metadata);
+      return;
+    }
     if (known) {
-      this.#noteAt(position, "is a duplicate: the newest version is used", describe(resource, object));
+      if (!position.isEvent)
+        this.#noteAt(position, "is a duplicate: the newest version is used", describe(resource, object));
       if (compareVersions(object.metadata.resourceVersion, known.metadata.resourceVersion) === -1) return;
     }
     this.snapshot.set(resource, object);

@@ -21,6 +21,26 @@ export type Parsed = FileObject | ParseProblem;
 
 /** Maximum length in characters. The API server accepts at most 3 MiB. */
 export const MAX_OBJECT_LENGTH: number = 16 << 20;
+/** A short value, such as `{}`, needs twenty times more memory than its text. */
+export const MAX_VALUES = 1_000_000;
+/** The schemas in CustomResourceDefinitions are the deepest objects, with a few dozen levels. */
+export const MAX_DEPTH = 100;
+
+export const TOO_LONG: string = `contains an object larger than ${MAX_OBJECT_LENGTH >> 20} MiB, which is skipped`;
+export const TOO_MANY_VALUES = "contains an object with more than a million values, which is skipped";
+export const TOO_DEEP: string = `contains an object nested deeper than ${MAX_DEPTH} levels, which is skipped`;
+
+/** The remedy for a file that is not a dump. */
+export const CREATE_DUMP = "create a dump with kubectl get jobs,pods,cronjobs,events,leases -A -o yaml";
+
+/** Parses one section of a file, and passes on each object as soon as it is complete. */
+export interface ObjectParser {
+  /** Whether this line starts a section in another format. */
+  endsBefore(line: string): boolean;
+  /** Adds a line including its "\n", or part of a line. */
+  add(piece: string): void;
+  end(): void;
+}
 
 /** Finds resource types by the apiVersion and kind of an object. */
 export class TypeIndex {

@@ -1,76 +1,125 @@
 import { Assembler } from "stream-json/core/assembler.js";
 import { jsonParser, type Token } from "stream-json/core/parser.js";
 import { messageOf } from "../../../runtime/base/index.ts";
-import { MAX_OBJECT_LENGTH, type Parsed } from "./format.ts";
+import {
+  MAX_DEPTH,
+  MAX_OBJECT_LENGTH,
+  MAX_VALUES,
+  type ObjectParser,
+  type Parsed,
+  TOO_DEEP,
+  TOO_LONG,
+  TOO_MANY_VALUES,
+} from "./format.ts";
+
+/** To skip an object, the tokenizer still needs memory for each open bracket, and for the current string. */
+const MAX_SKIPPED_DEPTH = 100_000;
+const MAX_TOKEN_LENGTH = 4 * MAX_OBJECT_LENGTH;
 
 /**
- * Yields the objects of JSON text as soon as each is complete: single objects, consecutive objects, and the items of lists. Never holds a
- * whole list. After invalid JSON, the rest of the text is lost.
+ * Parses JSON: single objects, consecutive objects, and the items of lists. Never holds a whole list. An object beyond a limit loses only
+ * itself. After invalid JSON, the rest of the section is lost.
  *
  * Parses line by line, so that a problem has its line, and does not affect the objects before it.
  */
-export async function* jsonObjects(batches: AsyncIterable<readonly string[]>): AsyncGenerator<Parsed, void, void> {
-  const parse = jsonParser({ streamValues: false, jsonStreaming: true });
-  const items = new ObjectAssembler();
-  for await (const pieces of batches) {
-    for (const piece of pieces) {
-      try {
-        items.add(piece, parse(piece));
-      } catch (error) {
-        yield* items.takeObjects();
-        yield { line: items.line, problem: `is not valid JSON from here on: ${messageOf(error)}` };
-        return;
-      }
-    }
-    yield* items.takeObjects();
+export class JsonParser implements ObjectParser {
+  readonly #onParsed: (parsed: Parsed) => void;
+  readonly #objects: ObjectAssembler;
+  /** Undefined after invalid JSON. */
+  #tokenize: ReturnType<typeof jsonParser> | undefined = jsonParser({ streamValues: false, jsonStreaming: true });
+  #tokenLength = 0;
+
+  constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
+    this.#onParsed = onParsed;
+    this.#objects = new ObjectAssembler(firstLine, onParsed);
   }
-  if (items.depth > 0) yield { line: items.line, problem: "is truncated: it ends within an object or list" };
+
+  endsBefore(line: string): boolean {
+    return this.#objects.depth === 0 && this.#tokenize !== undefined && /^[A-Za-z-]/.test(line);
+  }
+
+  add(piece: string): void {
+    const tokens = this.#tokensIn(piece);
+    if (!this.#tokenize) return;
+    this.#objects.add(piece, tokens);
+    this.#tokenLength = tokens.length > 0 || piece.endsWith("\n") ? 0 : this.#tokenLength + piece.length;
+    if (this.#objects.depth > MAX_SKIPPED_DEPTH)
+      this.#fail(`is skipped from here on: it is nested deeper than ${MAX_DEPTH} levels`);
+    else if (this.#tokenLength > MAX_TOKEN_LENGTH)
+      this.#fail(`is skipped from here on: a value is larger than ${MAX_TOKEN_LENGTH >> 20} MiB`);
+  }
+
+  end(): void {
+    if (this.#tokenize && this.#objects.depth > 0) this.#fail("is truncated: it ends within an object or list");
+  }
+
+  #tokensIn(piece: string): readonly Token[] {
+    try {
+      const tokens = this.#tokenize?.(piece);
+      return typeof tokens === "object" ? tokens.values : [];
+    } catch (error) {
+      this.#fail(`is not valid JSON from here on: ${messageOf(error)}`);
+      return [];
+    }
+  }
+
+  #fail(problem: string): void {
+    this.#tokenize = undefined;
+    this.#onParsed({ line: this.#objects.line, problem });
+  }
 }
 
 /** Fields of a list that its items may need. */
 const LIST_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind"]);
 
-/** Assembles objects from tokens. Omits `items` from the object that contains them. */
+/** Assembles objects from tokens. Of a list, it assembles only the items. */
 class ObjectAssembler {
   depth = 0;
-  line = 1;
+  line: number;
+  readonly #onParsed: (parsed: Parsed) => void;
   /** Depth of the current list's items. Infinity outside of a list. */
   #itemDepth = Number.POSITIVE_INFINITY;
   #key = "";
-  #outer = new Assembler();
-  #item: Assembler | undefined;
-  #isList = false;
+  /** The value at the top level, unless it is a list, or the current item. */
+  #value: Value | undefined;
   /** Fields of the list so far. */
   #list: Record<string, unknown> = {};
-  #startLine = 1;
-  #length = 0;
-  readonly #objects: Parsed[] = [];
 
-  /** Returns the objects that have been completed since the last call. */
-  takeObjects(): readonly Parsed[] {
-    return this.#objects.splice(0);
+  constructor(line: number, onParsed: (parsed: Parsed) => void) {
+    this.line = line;
+    this.#onParsed = onParsed;
   }
 
-  /** Adds the tokens that end in this piece of text. Throws if an object is too long. */
-  add(piece: string, tokens: ReturnType<ReturnType<typeof jsonParser>>): void {
-    if (typeof tokens === "object") for (const token of tokens.values) this.#add(token);
+  /** Adds the tokens that end in this piece of text. */
+  add(piece: string, tokens: readonly Token[]): void {
+    this.#value?.addLength(piece.length);
+    for (const token of tokens) this.#add(token);
     if (piece.endsWith("\n")) this.line += 1;
-    if (this.depth === 0 && typeof tokens === "object") this.#length = 0;
-    if (piece === "\n") return;
-    this.#length += piece.length;
-    if (this.#length > MAX_OBJECT_LENGTH) throw new Error(`object larger than ${MAX_OBJECT_LENGTH >> 20} MiB`);
   }
 
   #add(token: Token): void {
     const { name } = token;
-    const isStart = name === "startObject" || name === "startArray";
-    const isEnd = name === "endObject" || name === "endArray";
-    if (isStart) this.#start(name);
-    if (isEnd) this.depth -= 1;
+    if (name === "endObject" || name === "endArray") this.depth -= 1;
+    else this.#start(token);
+    if (this.depth < this.#itemDepth) this.#itemDepth = Number.POSITIVE_INFINITY;
+    this.#value?.add(token, this.depth);
+    if (this.#value?.depth !== this.depth) return;
+    const parsed = this.#value.parsed();
+    this.#value = undefined;
+    this.#onParsed(this.depth === 0 ? parsed : { ...parsed, list: this.#list });
+  }
+
+  /** Starts a key or a value. */
+  #start(token: Token): void {
+    const { name } = token;
+    if (this.depth === 0) [this.#list, this.#key] = [{}, ""];
+    if (this.depth === 0 || this.depth === this.#itemDepth) this.#value = new Value(this.line, this.depth);
     if (this.depth === 1) this.#addListField(token);
-    if (isEnd && this.depth < this.#itemDepth) this.#itemDepth = Number.POSITIVE_INFINITY;
-    (this.#item ?? this.#outer).consume(token);
-    if (isEnd || (!isStart && name !== "keyValue")) this.#end();
+    if (name === "startArray" && (this.depth === 0 || (this.depth === 1 && this.#key === "items"))) {
+      this.#value = undefined;
+      this.#itemDepth = this.depth + 1;
+    }
+    if (name === "startObject" || name === "startArray") this.depth += 1;
   }
 
   #addListField(token: Token): void {
@@ -78,38 +127,39 @@ class ObjectAssembler {
     if (token.name !== "stringValue" || !LIST_FIELDS.has(this.#key)) return;
     this.#list[this.#key] = token.value;
   }
+}
 
-  #start(name: "startObject" | "startArray"): void {
-    if (this.depth === 0) this.#startOuter();
-    if (this.depth === this.#itemDepth) {
-      this.#item = new Assembler();
-      this.#startLine = this.line;
-      this.#length = 0;
-    }
-    this.depth += 1;
-    const isItems = this.depth === 2 && this.#key === "items" && !this.#isList;
-    if (name === "startArray" && (this.depth === 1 || isItems)) {
-      this.#isList = true;
-      this.#itemDepth = this.depth;
-    }
+/** One value, which is dropped as soon as it exceeds a limit. */
+class Value {
+  /** Number of brackets around it. */
+  readonly depth: number;
+  readonly #line: number;
+  /** Or the limit that the value exceeds. */
+  #assembler: Assembler | string = new Assembler();
+  #length = 0;
+  #tokens = 0;
+
+  constructor(line: number, depth: number) {
+    this.#line = line;
+    this.depth = depth;
   }
 
-  #startOuter(): void {
-    this.#outer = new Assembler();
-    this.#isList = false;
-    this.#list = {};
-    this.#key = "";
-    this.#startLine = this.line;
-    this.#length = 0;
+  addLength(length: number): void {
+    this.#length += length;
+    if (this.#length > MAX_OBJECT_LENGTH && typeof this.#assembler !== "string") this.#assembler = TOO_LONG;
   }
 
-  #end(): void {
-    if (this.#item && this.depth === this.#itemDepth) {
-      this.#objects.push({ json: this.#item.current, line: this.#startLine, list: this.#list });
-      this.#item = undefined;
-      this.#length = 0;
-    } else if (this.depth === 0 && !this.#isList) {
-      this.#objects.push({ json: this.#outer.current, line: this.#startLine });
-    }
+  /** `depth` is the number of open brackets after the token. */
+  add(token: Token, depth: number): void {
+    if (typeof this.#assembler === "string") return;
+    this.#assembler.consume(token);
+    this.#tokens += 1;
+    if (depth - this.depth > MAX_DEPTH) this.#assembler = TOO_DEEP;
+    else if (this.#tokens > MAX_VALUES) this.#assembler = TOO_MANY_VALUES;
+  }
+
+  parsed(): Parsed {
+    const [line, assembler] = [this.#line, this.#assembler];
+    return typeof assembler === "string" ? { line, problem: assembler } : { line, json: assembler.current };
   }
 }

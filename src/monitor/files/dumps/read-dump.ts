@@ -1,13 +1,14 @@
 import { createReadStream, type Stats } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { fileProblem, oneLine, parseTime, StalewatchError } from "../../../runtime/base/index.ts";
 import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives.ts";
-import { type Bytes, decompressed } from "./bytes.ts";
+import { type Bytes, decompressed, isXz } from "./bytes.ts";
 import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
-import { jsonObjects } from "./json.ts";
+import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
+import { CREATE_DUMP } from "./format.ts";
+import { Sections } from "./sections.ts";
 import { textPieces } from "./text.ts";
-import { yamlObjects } from "./yaml.ts";
 
 export interface DumpOptions extends DumpSettings {
   /** Files, directories and archives. "-" is standard input. */
@@ -30,10 +31,7 @@ export interface DumpProgress {
   readonly objects: number;
 }
 
-/** The remedy for a file that is not a dump. */
-export const CREATE_DUMP = "create a dump with kubectl get jobs,pods,cronjobs,events,leases -A -o yaml";
-
-/** A file on disk, or standard input. */
+/** A file on disk or in an archive, or standard input. */
 interface Input extends DumpFile {
   readonly path?: string;
   readonly size?: number;
@@ -49,9 +47,10 @@ interface Input extends DumpFile {
 export async function readDump(options: DumpOptions): Promise<Dump> {
   const { paths, now, signal } = options;
   const dump = new Dump(now, options);
-  const files = await Promise.all(paths.map(async (path) => await filesIn(path, options.stdin, dump)));
+  const files = await Promise.all(paths.map(async (path) => await filesIn(path, dump, options)));
   for (const file of files.flat()) {
-    await readInput(file, dump, options).catch((error: unknown) => noteDamage(file.name, error, dump, signal));
+    const reading = { dump, signal, archives: 0, isInXz: false, seen: { files: 0 } };
+    await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
   }
   dump.end(paths.map(dumpName).join(", "));
   return dump;
@@ -62,35 +61,27 @@ export function dumpName(path: string): string {
   return path === "-" ? "standard input" : oneLine(path);
 }
 
-/** Files that are read from a directory or archive. A must-gather also contains logs and archives. */
-const DUMP = /\.(?:ya?ml|json)(?:\.gz)?$/i;
-/** A must-gather writes into this file when it starts and ends. */
-const TIMESTAMP = /(?:^|[\\/])timestamp$/;
-/** The extension in the examples of `stalewatch record`. */
-const RECORDING = /\.ndjson(?:\.gz)?$/i;
-
-/** macOS adds such a file for the attributes of each file in an archive. */
-const ATTRIBUTES = /(?:^|\/)\._/;
 const OUTSIDE_ROOT = /^[\\/]|^[a-z]:[\\/]|(?:^|[\\/])\.\.[\\/]/i;
 
-function isPartOfDump(path: string): boolean {
-  return (DUMP.test(path) || TIMESTAMP.test(path)) && !ATTRIBUTES.test(path);
-}
-
 /** Searches directories recursively, without following links. */
-async function filesIn(path: string, stdin: AsyncIterable<Uint8Array>, dump: Dump): Promise<readonly Input[]> {
+async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions): Promise<readonly Input[]> {
   if (path === "-") return [{ name: dumpName(path), modifiedMs: undefined, isNamed: true, open: () => stdin }];
   try {
     const stats = await stat(path);
     if (!stats.isDirectory()) return [{ ...fileAt(path, stats), isNamed: true }];
     const entries = await readdir(path, { recursive: true, withFileTypes: true });
-    const files = entries.filter((entry) => entry.isFile() && isPartOfDump(entry.name));
-    if (files.length === 0) {
-      const hasRecording = entries.some(({ name }) => RECORDING.test(name));
-      const hint = hasRecording ? ": use stalewatch replay for its recordings" : "";
-      dump.noteUnread(oneLine(path), undefined, `contains no YAML or JSON files${hint}`);
+    const named = new Set(paths.map((each) => resolve(each)));
+    const folder = new FolderFiles(oneLine(path), dump);
+    const all = entries.filter((entry) => !entry.isDirectory());
+    const regular = new Map(all.map((entry) => [join(entry.parentPath, entry.name), entry.isFile()]));
+    const names: string[] = [];
+    for (const name of [...regular.keys()].toSorted()) {
+      if (named.has(resolve(name))) folder.addNamed();
+      else if (!regular.get(name)) folder.skip(relative(path, name));
+      else if (await folder.includes(relative(path, name), oneLine(name), () => createReadStream(name)))
+        names.push(name);
     }
-    const names = files.map((entry) => join(entry.parentPath, entry.name)).toSorted();
+    folder.end(true);
     return await Promise.all(names.map(async (name) => fileAt(name, await stat(name))));
   } catch (error) {
     const message = `cannot read ${oneLine(path)}: ${fileProblem(error)}`;
@@ -102,33 +93,49 @@ function fileAt(path: string, { size, mtimeMs }: Stats): Input {
   return { name: oneLine(path), path, size, modifiedMs: mtimeMs, open: () => createReadStream(path) };
 }
 
-async function readInput(file: Input, dump: Dump, options: DumpOptions): Promise<void> {
-  const { start, bytes, close } = await decompressed(withProgress(file, dump, options));
+/** The state of reading one file on disk, including the archives in it. */
+interface Reading {
+  readonly dump: Dump;
+  readonly signal: AbortSignal | undefined;
+  /** Number of archives around the current file. */
+  readonly archives: number;
+  readonly isInXz: boolean;
+  readonly seen: { files: number };
+}
+
+async function readInput(file: Input, reading: Reading): Promise<void> {
+  const { dump, signal, archives, isInXz } = reading;
   try {
-    const format = archiveFormat(start);
-    if (format === undefined) await readFile(file, bytes, dump);
-    else if (format === "tar") await readArchive(file.name, tarFiles(bytes), dump, options.signal);
-    else if (file.path !== undefined) await readArchive(file.name, zipFiles(file.path), dump, options.signal);
-    else dump.noteUnread(file.name, undefined, "is a zip archive: save it, and run stalewatch jobs -f FILE");
-  } finally {
-    await close();
+    const { start, bytes, close, usesXz = false } = await decompressed(file.open(), { xz: !isInXz });
+    try {
+      const format = archiveFormat(start);
+      if (format === undefined && !isXz(start)) await readFile(file, bytes, dump);
+      else if (format === undefined || archives >= MAX_ARCHIVE_DEPTH) {
+        const where = format === undefined ? "is xz within xz" : `is within ${archives} other archives`;
+        dump.noteUnread(file.name, undefined, `is skipped, because it ${where}: unpack the outer archive`);
+      } else {
+        const files = format === "tar" ? tarFiles(bytes) : zipFiles(file.path ?? bytes);
+        await readArchive(file, files, { ...reading, archives: archives + 1, isInXz: isInXz || usesXz });
+      }
+    } finally {
+      await close();
+    }
+  } catch (error) {
+    noteDamage(file.name, error, dump, signal);
   }
 }
 
-async function readArchive(
-  archive: string,
-  files: AsyncIterable<ArchivedFile>,
-  dump: Dump,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  let count = 0;
+async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, reading: Reading): Promise<void> {
+  const { dump, signal, seen } = reading;
+  const folder = new FolderFiles(archive.name, dump);
   for await (const file of files) {
     signal?.throwIfAborted();
-    if (!isPartOfDump(file.path)) continue;
-    count += 1;
-    if (count > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
     // A slice alone would keep the whole path in memory.
-    const name = `${archive}/${oneLine(structuredClone(file.path.slice(-MAX_PATH_LENGTH)))}`;
+    const path = structuredClone(file.path.slice(-MAX_PATH_LENGTH));
+    const name = `${archive.name}/${oneLine(path)}`;
+    if (!(await folder.includes(path, name, () => file.open()))) continue;
+    seen.files += 1;
+    if (seen.files > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
     if (OUTSIDE_ROOT.test(file.path)) {
       dump.noteUnread(
         name,
@@ -137,36 +144,29 @@ async function readArchive(
       );
       continue;
     }
-    try {
-      // Not xz: its decoder reads one stream at a time, which may be this archive.
-      const { bytes } = await decompressed(file.open(), { xz: false });
-      await readFile({ name, modifiedMs: file.modifiedMs }, bytes, dump);
-    } catch (error) {
-      noteDamage(name, error, dump, signal);
-    }
+    await readInput({ name, modifiedMs: file.modifiedMs, open: () => file.open() }, reading);
   }
+  folder.end(archive.isNamed === true);
 }
 
+/** A support system may pack an attachment again. An archive can also contain itself. */
+const MAX_ARCHIVE_DEPTH = 3;
 /** A must-gather has a file per pod, and a cluster has at most 150,000 pods. */
 const MAX_FILES = 500_000;
 const MAX_PATH_LENGTH = 1_024;
 
 function noteDamage(file: string, error: unknown, dump: Dump, signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
-  dump.noteUnread(
+  if (error instanceof StalewatchError) return dump.noteUnread(file, undefined, error.message);
+  return dump.noteUnread(
     file,
     undefined,
     `cannot be read completely (${oneLine(fileProblem(error))}): copy it again, or ${CREATE_DUMP}`,
   );
 }
 
-/** What users pass by mistake, by the start of its text. */
-const NOT_A_DUMP: readonly (readonly [RegExp, string])[] = [
-  // oxlint-disable-next-line no-control-regex -- text has no such characters
-  [/^[^]{0,64}[\0-\u0008\u000e-\u001a]/, "is a binary file"],
-  [/^Name: {2,}\S/, "is the output of kubectl describe"],
-  [/^(?:NAMESPACE|NAME|LAST SEEN) {2,}[A-Z]/, "is a table"],
-];
+// oxlint-disable-next-line no-control-regex -- text has no such characters
+const BINARY = /^[^]{0,64}[\0-\u0008\u000e-\u001a]/;
 
 async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void> {
   const { name } = file;
@@ -175,38 +175,17 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void>
   try {
     const { start, pieces } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
-    const [, mistake] = NOT_A_DUMP.find(([pattern]) => pattern.test(start)) ?? [];
-    if (mistake !== undefined) return dump.noteUnread(name, undefined, `${mistake}: ${CREATE_DUMP}`);
-    const lines = objectLines(pieces, (problem) => dump.noteUnread(name, undefined, `${problem}: ${CREATE_DUMP}`));
-    const objects = /^[[{]/.test(start) ? jsonObjects(lines) : yamlObjects(lines);
-    for await (const object of objects) dump.add(name, object);
+    if (BINARY.test(start)) return dump.noteUnread(name, undefined, `is a binary file: ${CREATE_DUMP}`);
+    const sections = new Sections(
+      (parsed) => dump.add(name, parsed),
+      (problem) => dump.noteUnread(name, undefined, problem),
+    );
+    for await (const batch of pieces) for (const piece of batch) sections.add(piece);
+    sections.end();
   } finally {
     await text.return();
     await dump.endFile(name);
   }
-}
-
-/** `kubectl cluster-info dump` prints logs between its Lists. The end follows on the same line if the log's last line is incomplete. */
-const LOG_START = "==== START logs for container ";
-const LOG_END = "==== END logs for container ";
-/** PowerShell appends UTF-16 to any file. */
-// oxlint-disable-next-line no-control-regex -- every other byte is zero
-const UTF_16 = /\0[^\0]\0|^\0\n$/;
-
-/** Empties the lines that are not part of objects, so that the others keep their numbers. */
-async function* objectLines(batches: Batches, onProblem: (problem: string) => void): Batches {
-  let isInLog = false;
-  let hasOtherEncoding = false;
-  const filter = (piece: string): string => {
-    if (isInLog || piece.startsWith(LOG_START)) isInLog = !piece.includes(LOG_END);
-    else if (piece.includes("\0") && UTF_16.test(piece)) hasOtherEncoding = true;
-    // The second byte of a line break in UTF-16 starts the next line.
-    else return hasOtherEncoding && piece.startsWith("\0") ? piece.slice(1) : piece;
-    return piece.endsWith("\n") ? "\n" : "";
-  };
-  for await (const pieces of batches) yield pieces.map(filter);
-  if (hasOtherEncoding) onProblem("has lines in another encoding, which are skipped");
-  if (isInLog) onProblem("is truncated within the log of a container");
 }
 
 /** Parses a time such as "2026-01-02 03:04:05.123456789 +0000 UTC m=+0.123456789". Returns NaN for any other text. */

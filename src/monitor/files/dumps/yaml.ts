@@ -1,65 +1,51 @@
-import {
-  boolYaml11Tag,
-  CORE_SCHEMA,
-  intCoreTag,
-  intYaml11Tag,
-  load,
-  type LoadOptions,
-  mapTag,
-  mergeTag,
-  NOT_RESOLVED,
-  type Schema,
-  seqTag,
-  type YAMLException,
-} from "js-yaml";
-import { isRecord, yamlProblem } from "../../../runtime/base/index.ts";
-import { MAX_OBJECT_LENGTH, type Parsed } from "./format.ts";
-
-/**
- * Yields the objects of YAML text: documents, and the items of Lists one by one. A problem affects only its item or document.
- *
- * No YAML parser can parse a List of 250 MB, or only one item of it. Therefore the text is split first, where that is safe: below a
- * top-level `items:`, each line with a dash at the indentation of the first one starts an item, because YAML indents the contents of an
- * item further (https://yaml.org/spec/1.2.2/#821-block-sequences). Each item is then parsed on its own.
- */
-export async function* yamlObjects(batches: AsyncIterable<readonly string[]>): AsyncGenerator<Parsed, void, void> {
-  const splitter = new Splitter();
-  for await (const pieces of batches) {
-    for (const piece of pieces) splitter.add(piece);
-    yield* splitter.takeObjects();
-  }
-  splitter.end();
-  yield* splitter.takeObjects();
-}
+import { isRecord } from "../../../runtime/base/index.ts";
+import { MAX_OBJECT_LENGTH, MAX_VALUES, type ObjectParser, type Parsed, TOO_LONG, TOO_MANY_VALUES } from "./format.ts";
+import { ItemParser, parseYaml } from "./yaml-parse.ts";
 
 /** `items:` of a List in block style, as kubectl writes it. */
 const ITEMS = /^items:\s*(?:#.*)?\n?$/;
 const DASH = /^( *)-(?:\s|$)/;
 const EMPTY = /^\s*(?:#.*)?\n?$/;
 /** Every object has these keys once. */
-const TYPE_KEY = /^(apiVersion|kind):/;
+const OWN_KEY = /^(apiVersion|kind|metadata):/;
 const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
+/** Each of these starts a value, unless it is in a text. */
+const VALUE_START = /[\n,[{]|[-?:] /g;
 
-/** Splits text into documents and items. */
-class Splitter {
-  #line = 0;
+/**
+ * Parses YAML: documents, and the items of Lists and arrays one by one. A problem affects only its item or document.
+ *
+ * No YAML parser can parse a List of 250 MB, or only one item of it. Therefore the text is split first, where that is safe: below a
+ * top-level `items:`, each line with a dash at the indentation of the first one starts an item, because YAML indents the contents of an
+ * item further (https://yaml.org/spec/1.2.2/#821-block-sequences). Each item is then parsed on its own.
+ */
+export class YamlParser implements ObjectParser {
+  readonly #onParsed: (parsed: Parsed) => void;
+  #line: number;
   #incomplete = "";
   /** The current document without its items. */
-  #document = new Part(1);
+  #document: Part;
   #item: Part | undefined;
+  #items: ItemParser = new ItemParser();
   /** Column of the items' dashes. Undefined outside of `items:`, "first" before the first item. */
   #dashColumn: number | "first" | undefined;
   #isList = false;
+  /** The document consists of its items. */
+  #isArray = false;
   /** Fields of the List so far. */
   #list: object = {};
-  readonly #objects: Parsed[] = [];
 
-  /** Returns the objects that have been completed since the last call. */
-  takeObjects(): readonly Parsed[] {
-    return this.#objects.splice(0);
+  constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
+    this.#onParsed = onParsed;
+    this.#line = firstLine - 1;
+    this.#document = new Part(firstLine);
   }
 
-  /** Adds a line including its "\n", or part of a line. */
+  /** JSON follows, unless the brace starts a document in flow style, as `kubectl get -o kyaml` writes it. */
+  endsBefore(line: string): boolean {
+    return line.startsWith("{") && (this.#isArray || this.#document.hasKind());
+  }
+
   add(piece: string): void {
     if (!piece.endsWith("\n")) {
       // Beyond this length, the object is rejected anyway.
@@ -69,7 +55,7 @@ class Splitter {
     const line = this.#incomplete + piece;
     this.#incomplete = "";
     this.#line += 1;
-    this.#addLine(line.endsWith("\r\n") ? `${line.slice(0, -2)}\n` : line);
+    this.#addLine(line);
   }
 
   end(): void {
@@ -83,9 +69,9 @@ class Splitter {
    * would look stuck.
    */
   #dropTruncatedItem(): void {
-    if (!this.#item || this.#document.hasKind()) return;
+    if (!this.#item || this.#isArray || this.#document.hasKind()) return;
     this.#item = undefined;
-    this.#objects.push({
+    this.#onParsed({
       line: this.#line,
       problem: "is truncated: it ends within a List, whose last object is skipped",
     });
@@ -93,9 +79,13 @@ class Splitter {
 
   #addLine(line: string): void {
     if (SEPARATOR.test(line)) return this.#endDocument();
+    if (!this.#isList && !this.#isArray && this.#document.isEmpty && DASH.test(line)) {
+      this.#isArray = true;
+      this.#dashColumn = "first";
+    }
     if (this.#dashColumn !== undefined && this.#addItemLine(line)) return;
     // `kubectl get -o yaml >> FILE` writes no separator.
-    if (this.#document.repeats(line)) this.#endDocument(this.#line);
+    if (this.#isArray || this.#document.repeats(line)) this.#endDocument(this.#line);
     if (ITEMS.test(line)) {
       if (!this.#isList) this.#list = typeIn(this.#document.parse());
       this.#isList = true;
@@ -130,8 +120,8 @@ class Splitter {
   }
 
   #endItem(): void {
-    const item = this.#item?.parse();
-    this.#push(item && "json" in item ? { ...item, list: this.#list } : item);
+    const item = this.#item?.parse((text, line) => this.#items.parse(text, line, Number(this.#dashColumn)));
+    this.#push(item && "json" in item && this.#isList ? { ...item, list: this.#list } : item);
     this.#item = undefined;
   }
 
@@ -144,10 +134,12 @@ class Splitter {
     this.#document = new Part(nextLine);
     this.#dashColumn = undefined;
     this.#isList = false;
+    this.#isArray = false;
+    this.#items = new ItemParser();
   }
 
   #push(parsed: Parsed | undefined): void {
-    if (parsed) this.#objects.push(parsed);
+    if (parsed) this.#onParsed(parsed);
   }
 }
 
@@ -161,69 +153,50 @@ class Part {
   readonly #firstLine: number;
   #text = "";
   #isEmpty = true;
-  #isTooLong = false;
-  readonly #typeKeys: string[] = [];
+  #lines = 0;
+  /** The limit that the text exceeds. */
+  #excess: string | undefined;
+  readonly #ownKeys: string[] = [];
 
   constructor(firstLine: number) {
     this.#firstLine = firstLine;
   }
 
+  /** Whether there are only comments. */
+  get isEmpty(): boolean {
+    return this.#isEmpty;
+  }
+
   add(line: string): void {
     this.#isEmpty &&= EMPTY.test(line);
-    const key = TYPE_KEY.exec(line)?.[1];
-    if (key !== undefined && !this.#typeKeys.includes(key)) this.#typeKeys.push(key);
-    this.#isTooLong ||= this.#text.length + line.length > MAX_OBJECT_LENGTH;
-    this.#text = this.#isTooLong ? "" : this.#text + line;
+    const key = OWN_KEY.exec(line)?.[1];
+    if (key !== undefined && !this.#ownKeys.includes(key)) this.#ownKeys.push(key);
+    this.#lines += 1;
+    if (this.#text.length + line.length > MAX_OBJECT_LENGTH) this.#excess ??= TOO_LONG;
+    if (this.#lines > MAX_VALUES) this.#excess ??= TOO_MANY_VALUES;
+    this.#text = this.#excess === undefined ? this.#text + line : "";
   }
 
   hasKind(): boolean {
-    return this.#typeKeys.includes("kind");
+    return this.#ownKeys.includes("kind");
   }
 
-  /** Whether the line has a key that names the type for the second time. */
+  /** Whether the line has one of these keys for the second time. */
   repeats(line: string): boolean {
-    return this.#typeKeys.includes(TYPE_KEY.exec(line)?.[1] ?? "");
+    return this.#ownKeys.includes(OWN_KEY.exec(line)?.[1] ?? "");
   }
 
   /** Returns undefined if there are only comments. */
-  parse(): Parsed | undefined {
-    const line = this.#firstLine;
-    if (this.#isTooLong) return { line, problem: `contains an object larger than ${MAX_OBJECT_LENGTH >> 20} MiB` };
+  parse(parser: typeof parseYaml = parseYaml): Parsed | undefined {
     if (this.#isEmpty) return undefined;
-    try {
-      return { line, json: load(this.#text, OPTIONS) };
-    } catch (error) {
-      const { reason = error, mark } = error as Partial<YAMLException>;
-      return { line: line + (mark?.line ?? 0), problem: `is not valid YAML: ${yamlProblem(reason)}` };
-    }
+    const problem = this.#excess ?? (hasTooManyValues(this.#text) ? TOO_MANY_VALUES : undefined);
+    return problem === undefined ? parser(this.#text, this.#firstLine) : { line: this.#firstLine, problem };
   }
 }
 
-/**
- * Reads `yes`, `on`, `010`, `<<` and times as kubectl does, which differs from both YAML 1.1 and 1.2. The exceptions are `y` and `n`: they
- * remain text, because many programs write such text without quotes.
- */
-const SCHEMA: Schema = CORE_SCHEMA.withTags(
-  mergeTag,
-  {
-    ...boolYaml11Tag,
-    resolve: (text, ...more) => (text.length === 1 ? NOT_RESOLVED : boolYaml11Tag.resolve(text, ...more)),
-  },
-  {
-    ...intYaml11Tag,
-    resolve: (text, ...more) => {
-      // In YAML 1.1, 1:20 is 80.
-      const value = text.includes(":") ? NOT_RESOLVED : intYaml11Tag.resolve(text, ...more);
-      return value === NOT_RESOLVED ? intCoreTag.resolve(text, ...more) : value;
-    },
-  },
-  // Rejects an anchor that contains itself.
-  { ...mapTag, carrierIsResult: false },
-  { ...seqTag, carrierIsResult: false },
-);
-
-/** kubectl writes no aliases. Aliases of aliases grow exponentially: with ten, an object becomes at most 40 times as large. */
-const MAX_ALIASES = 10;
-
-/** `json` accepts duplicate keys. */
-const OPTIONS: LoadOptions = { schema: SCHEMA, json: true, maxAliases: MAX_ALIASES };
+function hasTooManyValues(text: string): boolean {
+  if (text.length <= MAX_VALUES) return false;
+  const starts = text.matchAll(VALUE_START);
+  for (let count = 0; count <= MAX_VALUES; count += 1) if (starts.next().done) return false;
+  return true;
+}

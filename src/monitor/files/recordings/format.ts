@@ -7,16 +7,17 @@ import { createGzip } from "node:zlib";
 import {
   type Clock,
   codesOf,
+  decodeText,
   fileProblem,
   isRecord,
   type Json,
   oneLine,
   StalewatchError,
+  withoutPaste,
 } from "../../../runtime/base/index.ts";
 import { decompressed } from "../dumps/bytes.ts";
-import { MAX_OBJECT_LENGTH } from "../dumps/format.ts";
-import { textPieces } from "../dumps/text.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
+import { LineLimitError, linesOf } from "./lines.ts";
 
 /**
  * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
@@ -165,6 +166,7 @@ export async function* readRecording(path: string): AsyncGenerator<RecordedLine,
     }
   } catch (error) {
     if (error instanceof StalewatchError) throw error;
+    if (error instanceof LineLimitError) line += 1;
     const where = line === 0 ? oneLine(path) : `${oneLine(path)} line ${line}`;
     const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && (line > 0 || codesOf(error).includes("EISDIR"));
     const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
@@ -179,26 +181,11 @@ export async function isRecording(path: string): Promise<boolean> {
     // The decoder of xz must read each stream to its end.
     const { start, close } = await decompressed(createReadStream(path), { xz: false });
     await close();
-    return /^\s*\{\s*"at"\s*:/.test(start) || path.endsWith(".ndjson.xz");
+    const text = withoutPaste(decodeText(Buffer.from(start, "latin1")));
+    return /^\s*\{\s*"at"\s*:/.test(text) || path.endsWith(".ndjson.xz");
   } catch {
     return false;
   }
-}
-
-async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string, void, void> {
-  // A list is one line. This is half of the longest string that Node supports.
-  const maxLength = 16 * MAX_OBJECT_LENGTH;
-  let line = "";
-  for await (const pieces of textPieces((await decompressed(bytes)).bytes)) {
-    for (const piece of pieces) {
-      line += piece;
-      if (line.length > maxLength) throw new Error("the line is too long");
-      if (!piece.endsWith("\n")) continue;
-      yield line;
-      line = "";
-    }
-  }
-  if (line !== "") yield line;
 }
 
 /** Any line may have a version, because a file may be joined from several recordings. */

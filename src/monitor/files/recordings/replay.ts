@@ -47,12 +47,15 @@ export interface Replayed {
   readonly startedAt: number;
 }
 
-/** Evaluates a recording. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if its first line cannot be used. */
+/**
+ * Evaluates a recording, or several joined ones in turn. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if its first line cannot be
+ * used.
+ */
 export async function replayRecording(path: string, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
   const found = discoverOwners ? await recordedOwners(path, ownerRules) : [];
   const unread = new UnreadParts(ownerRules);
-  const replay = new Replay({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
+  const replay = new JoinedReplays({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
   let startedAt: number | undefined;
   try {
     for await (const line of readRecording(path)) {
@@ -66,7 +69,6 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
         throw new StalewatchError("BAD_RECORDING", message, "", { cause: error });
       }
       startedAt ??= line.at;
-      if (line.type === "END") break;
     }
   } catch (error) {
     if (!(error instanceof StalewatchError) || startedAt === undefined) throw error;
@@ -75,6 +77,46 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
   }
   if (startedAt === undefined) throw new StalewatchError("BAD_RECORDING", `${oneLine(path)} is empty`);
   return { answer: replay.end(), failure: undefined, startedAt };
+}
+
+/** Nothing is known about the time between two recordings, so each one is evaluated on its own. */
+class JoinedReplays {
+  readonly #options: ReplayOptions;
+  readonly #unread: UnreadParts;
+  readonly #earlier: Pick<ReplayAnswer, "transitions" | "controllers">[] = [];
+  #replay: Replay;
+  #endedAt: number | undefined;
+
+  constructor(options: ReplayOptions, unread: UnreadParts) {
+    this.#options = options;
+    this.#unread = unread;
+    this.#replay = new Replay(options, unread);
+  }
+
+  apply(line: RecordedLine): void {
+    if (this.#endedAt !== undefined && line.type === "END") return;
+    if (this.#endedAt !== undefined) {
+      this.#earlier.push(this.#replay.end({ until: this.#endedAt }));
+      const [from, to] = [this.#endedAt, line.at].map((ms) => new Date(ms).toISOString());
+      this.#unread.addGap(
+        `nothing was recorded from ${from} to ${to}, so findings are raised anew from line ${line.line} on`,
+      );
+      this.#replay = new Replay(this.#options, this.#unread);
+    }
+    this.#replay.apply(line);
+    this.#endedAt = line.type === "END" ? line.at : undefined;
+  }
+
+  /** `isCut`: the file continues after `until`. */
+  end({ isCut = false }: { readonly isCut?: boolean } = {}): ReplayAnswer {
+    const last = this.#replay.end({ isCut: isCut && this.#endedAt === undefined, until: this.#options.until });
+    const all = [...this.#earlier, last];
+    return {
+      ...last,
+      transitions: all.flatMap(({ transitions }) => transitions),
+      controllers: { ...last.controllers, transitions: all.flatMap(({ controllers }) => controllers.transitions) },
+    };
+  }
 }
 
 /** Drives the evaluation with the lines of a recording and their clock. */
@@ -135,8 +177,13 @@ class Replay {
   }
 
   /** `isCut`: the recording continues after `until`. */
-  end({ isCut = false }: { readonly isCut?: boolean } = {}): ReplayAnswer {
-    const { until = this.#now } = this.#options;
+  end({
+    isCut = false,
+    until = this.#now,
+  }: {
+    readonly isCut?: boolean;
+    readonly until: number | undefined;
+  }): ReplayAnswer {
     this.#objects.end();
     // The recording lacks the later answers of controllers, so they would all look silent.
     const atEnd = !isCut && until > this.#now ? this.#endControllers(true) : undefined;
