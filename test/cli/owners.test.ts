@@ -12,7 +12,7 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function read(...sources: readonly string[]): OwnerOptions {
-  return ownersFlag.parse(sources, { flag: "--owners", note: () => {} });
+  return ownersFlag.parse(sources, { flag: "--owners", where: "", note: () => {}, warn: () => {} });
 }
 
 function file(text: string): string {

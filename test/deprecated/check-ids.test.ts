@@ -58,7 +58,12 @@ note: image-cannot-be-pulled in ${LIMITS} is deprecated: use image-pull
 
   it("can name every check by its number and by its name", () => {
     const entries = OLD_CHECKS.flatMap(([number, name]) => [number, name]).map((old) => `- {kind: ${old}, info: 1s}\n`);
-    const rules = thresholdsFlag.parse([fileWith(entries.join(""))], { flag: "--limits", note: () => {} });
+    const rules = thresholdsFlag.parse([fileWith(entries.join(""))], {
+      flag: "--limits",
+      where: "",
+      note: () => {},
+      warn: () => {},
+    });
     expect(rules).toHaveLength(2 * 43);
     expect(rules.map(({ check }) => check)).toEqual(OLD_CHECKS.flatMap(([, , id]) => [id, id]));
   });

@@ -29,6 +29,7 @@ import {
   terminationMessagesFlag,
 } from "../flags/common.ts";
 import { flag, type Flags, list, text, time, toggle } from "../flags/definition.ts";
+import { splitPaths } from "../flags/lists.ts";
 import { renderJobs } from "../tables/jobs.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
@@ -47,6 +48,7 @@ export const fileFlags: Flags<FileSettings> = {
     "-f, --filename FILE",
     "files, directories or archives to read instead of a cluster; - is standard input",
     text,
+    { split: splitPaths },
   ),
   at: flag("--at TIME", "evaluate files as of this time", time, { defaultHelp: "when they were made" }),
 };

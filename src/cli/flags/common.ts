@@ -1,6 +1,7 @@
 import { isTimeZone, type OwnerOptions } from "../../monitor/objects/index.ts";
 import type { ThresholdRules } from "../../monitor/findings/index.ts";
-import { duration, flag, type Flag, type Flags, list, text, toggle } from "./definition.ts";
+import { duration, flag, type Flag, type Flags, text, toggle } from "./definition.ts";
+import { namespacesFlag } from "./names.ts";
 import { ownersFlag } from "./owners.ts";
 import { thresholdsFlag } from "./thresholds.ts";
 
@@ -24,7 +25,7 @@ export interface ScopeSettings {
 }
 
 export const scopeFlags: Flags<ScopeSettings> = {
-  namespaces: list("-n, --namespace NAMESPACE", "namespaces to include", text, { defaultHelp: "all namespaces" }),
+  namespaces: namespacesFlag("namespaces to include"),
   allNamespaces: toggle("-A, --all-namespaces", "include all namespaces, regardless of --namespace"),
 };
 

@@ -2,6 +2,8 @@ import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/in
 import { checkProfile, frameworks, type Profile } from "../../monitor/controllers/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";
+import { splitPaths } from "./lists.ts";
+import { warnAboutType } from "./names.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const controllersFlag: Flag<readonly Profile[]> = {
@@ -10,7 +12,12 @@ export const controllersFlag: Flag<readonly Profile[]> = {
   default: [],
   defaultHelp: "only the built-in profiles",
   repeatable: true,
-  parse: (paths, { flag }) => paths.flatMap((path) => readEntries(path, flag, KEYS).map(profileOf)),
+  split: splitPaths,
+  parse(paths, { flag, warn }) {
+    const entries = paths.flatMap((path) => readEntries(path, flag, KEYS));
+    for (const entry of entries) warnAboutType(entry, warn, { hasPatterns: true });
+    return entries.map(profileOf);
+  },
   format: () => "",
 };
 

@@ -22,6 +22,8 @@ export interface Flag<T> {
   readonly defaultHelp?: string;
   /** Users can set it several times, as a comma-separated list, or as a list in the file. */
   readonly repeatable?: boolean;
+  /** Splits a list whose values may contain commas. Defaults to splitting at every comma. */
+  readonly split?: (text: string) => readonly string[];
   /** Where users can set it, if not everywhere. */
   readonly only?: "flag" | "file";
   /** Names of flags that users cannot combine with this one. */
@@ -38,9 +40,15 @@ export interface Flag<T> {
 export interface ParseContext {
   /** The flag under the name that the user chose, such as `--owners`. */
   readonly flag: string;
+  /** How the user set it, such as `STALEWATCH_OWNERS` or `owners in config.yaml`. */
+  readonly where: string;
   /** Tells the user about a deprecated name in the value. */
   readonly note: (message: string) => void;
+  /** Tells the user about a part of the value that has no effect. */
+  readonly warn: (message: string) => void;
 }
+
+export type Remarks = Pick<ParseContext, "note" | "warn">;
 
 /** The flags that set the properties of S. A property without a default must be optional in S. */
 export type Flags<S> = { readonly [K in keyof S]-?: Flag<Exclude<S[K], undefined>> };
@@ -59,7 +67,7 @@ export interface ValueType<T> {
   readonly format?: (value: T) => string;
 }
 
-type FlagOptions<T> = Pick<Flag<T>, "default" | "defaultHelp" | "only" | "conflicts">;
+type FlagOptions<T> = Pick<Flag<T>, "default" | "defaultHelp" | "only" | "conflicts" | "split">;
 
 export function flag<T>(usage: string, help: string, type: ValueType<T>, options: FlagOptions<T> = {}): Flag<T> {
   return {
@@ -157,9 +165,9 @@ export function nameOf({ usage }: Pick<Flag<unknown>, "usage">): string {
 }
 
 /** Parses the texts of a setting. `where` is how the user set it, such as `--sync-period` or `STALEWATCH_SYNC_PERIOD`. */
-export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: string, note: ParseContext["note"]): T {
+export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: string, remarks: Remarks): T {
   try {
-    return flag.parse(texts, { flag: `--${nameOf(flag)}`, note });
+    return flag.parse(texts, { flag: `--${nameOf(flag)}`, where, ...remarks });
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const remedy = error instanceof StalewatchError && error.remedy !== "" ? error.remedy : messageOf(error);

@@ -8,6 +8,8 @@ import {
 } from "../../monitor/objects/index.ts";
 import { isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
 import type { Flag, ParseContext } from "./definition.ts";
+import { splitPaths } from "./lists.ts";
+import { warnAboutType } from "./names.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const ownersFlag: Flag<OwnerOptions> = {
@@ -16,6 +18,7 @@ export const ownersFlag: Flag<OwnerOptions> = {
   default: { ownerRules: [], discoverOwners: false },
   defaultHelp: "",
   repeatable: true,
+  split: splitPaths,
   parse: readOwners,
   format: () => "",
 };
@@ -33,10 +36,10 @@ const KEYS = [
   "activeJob",
 ];
 
-function readOwners(sources: readonly string[], { flag }: ParseContext): OwnerOptions {
+function readOwners(sources: readonly string[], context: ParseContext): OwnerOptions {
   const rules = sources.filter((source) => source !== "generic");
   return {
-    ownerRules: rules.flatMap((source) => (source === "captf" ? captfOwners : readRules(source, flag))),
+    ownerRules: rules.flatMap((source) => (source === "captf" ? captfOwners : readRules(source, context))),
     discoverOwners: rules.length < sources.length,
   };
 }
@@ -45,8 +48,16 @@ function readOwners(sources: readonly string[], { flag }: ParseContext): OwnerOp
  * Reads a YAML list. Each entry names a resource type, and how it differs from `genericOwner`: a type that owns its Jobs and has the
  * condition Ready or Available.
  */
-function readRules(path: string, flag: string): readonly OwnerRules[] {
-  return readEntries(path, flag, [...KEYS, "finalizers", "jobs", "waits", "schedules"]).map(rulesOf);
+function readRules(path: string, { flag, warn }: ParseContext): readonly OwnerRules[] {
+  return readEntries(path, flag, [...KEYS, "finalizers", "jobs", "waits", "schedules"]).map((entry) => {
+    warnAboutType(entry, warn, { hasPatterns: false });
+    if (entry.get("group") === undefined)
+      warn(`${entry.where} matches no custom resource: add its group, such as example.com`);
+    if (!["true", "false"].includes(entry.text("namespaced") ?? "true")) {
+      warn(`${entry.where}: namespaced counts as true: use true or false`);
+    }
+    return rulesOf(entry);
+  });
 }
 
 function rulesOf(entry: Entry): OwnerRules {

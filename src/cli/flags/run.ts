@@ -25,6 +25,7 @@ import {
   text,
   toggle,
 } from "./definition.ts";
+import { namespacesFlag } from "./names.ts";
 import { prometheusFlags, type PrometheusSettings } from "./prometheus.ts";
 import { targetFlags, type TargetSettings } from "./targets.ts";
 
@@ -72,7 +73,7 @@ export type RunSettings = ClusterSettings &
 /** The flags of `run`, in the order of its help. Their properties are the options of `Sidecar`. */
 export const runFlags: Flags<RunSettings> = {
   ...clusterFlags,
-  namespaces: list("-n, --namespace NAMESPACE", "namespaces to watch", text, { defaultHelp: "all namespaces" }),
+  namespaces: namespacesFlag("namespaces to watch"),
   watchResources: list(
     "--watch-resource GROUP/VERSION/RESOURCE",
     "also cache the metadata of this resource type, report the lag of the cache, and check its controller",

@@ -1,5 +1,6 @@
+import { isRecord } from "../../runtime/base/index.ts";
 import type { Alias } from "./aliases.ts";
-import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag } from "./definition.ts";
+import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag, type Remarks } from "./definition.ts";
 
 export interface Sources {
   /** Values that commander has read from the command line. */
@@ -13,11 +14,6 @@ export interface Sources {
   readonly deprecatedKeys?: readonly string[];
   /** Receives a note for each deprecated name that works, and a warning for each that has no effect. */
   readonly remarks?: Remarks;
-}
-
-interface Remarks {
-  readonly note: (message: string) => void;
-  readonly warn: (message: string) => void;
 }
 
 const NO_REMARKS: Remarks = { note: () => {}, warn: () => {} };
@@ -47,9 +43,7 @@ export async function readSettings<S>(flags: Flags<S>, sources: Sources): Promis
   }
   const settings = Object.entries(table).flatMap(([property, flag]) => {
     const given = valueOf(flag) ?? renamed.get(flag);
-    const value = given
-      ? parseFlag(given.flag, splitLists(flag, given.texts), given.where, remarks.note)
-      : flag.default;
+    const value = given ? parseFlag(given.flag, splitLists(flag, given), given.where, remarks) : flag.default;
     return value === undefined ? [] : [[property, value]];
   });
   return Object.fromEntries(settings) as S;
@@ -67,6 +61,8 @@ interface UserValue {
   readonly source: "flag" | "variable" | "file";
   readonly texts: readonly string[];
   readonly where: string;
+  /** The texts are the entries of a map in the file, so none of them is a list. */
+  readonly isMap?: boolean;
 }
 
 function userValue(flag: Flag<unknown>, { options, env }: Sources): UserValue | undefined {
@@ -86,8 +82,9 @@ export function variableOf(flag: Flag<unknown>): string | undefined {
   return flag.only === undefined ? `STALEWATCH_${nameOf(flag).toUpperCase().replaceAll("-", "_")}` : undefined;
 }
 
-function splitLists({ repeatable, only }: Flag<unknown>, texts: readonly string[]): readonly string[] {
-  return repeatable && only !== "file" ? texts.flatMap((text) => text.split(",")).filter(Boolean) : texts;
+function splitLists({ repeatable, only, split }: Flag<unknown>, { texts, isMap }: UserValue): readonly string[] {
+  if (!repeatable || only === "file" || isMap) return texts;
+  return texts.flatMap((text) => split?.(text) ?? text.split(",").map((each) => each.trim())).filter(Boolean);
 }
 
 async function readConfigFile(
@@ -99,14 +96,15 @@ async function readConfigFile(
   const { readMap } = await import("./yaml.ts");
   const current = Object.values(flags);
   const deprecated = aliases.map(({ flag }) => flag);
-  const entry = readMap(path, "--config", current.map(nameOf), deprecatedKeys);
+  const { entry, spelled } = readMap(path, "--config", current.map(nameOf), deprecatedKeys);
   const given = [...current, ...deprecated].filter((flag) => entry.keys().includes(nameOf(flag)));
   return new Map(
     given.map((flag) => {
       const name = nameOf(flag);
-      const texts = textsOf(entry.get(name), flag);
-      if (!texts) throw entry.invalid(name, "use a single value");
-      return [name, { flag, source: "file", texts, where: `${name} in ${entry.where}` }];
+      const isMap = flag.repeatable === true && flag.only !== "file" && isRecord(entry.get(name));
+      const texts = isMap ? pairsOf(spelled.get(name)) : textsOf(entry.get(name), flag);
+      if (!texts) throw entry.invalid(name, isMap ? "use a single value for each name" : "use a single value");
+      return [name, { flag, source: "file", texts, isMap, where: `${name} in ${entry.where}` }];
     }),
   );
 }
@@ -115,10 +113,16 @@ async function readConfigFile(
 function textsOf(value: unknown, flag: Flag<unknown>): readonly string[] | undefined {
   if (flag.only === "file") return [value].flat().map((each) => JSON.stringify(each));
   if (isScalar(value)) return [String(value)];
-  if (!flag.repeatable || typeof value !== "object" || value === null) return undefined;
-  // Feature gates and targets can be a map.
-  const texts = Array.isArray(value) ? value : Object.entries(value).map(([name, each]) => `${name}=${String(each)}`);
-  return texts.every(isScalar) ? texts.map(String) : undefined;
+  return flag.repeatable && Array.isArray(value) && value.every(isScalar) ? value.map(String) : undefined;
+}
+
+/** Converts a map, such as of labels or targets, to texts of the form NAME=VALUE. */
+function pairsOf(map: unknown): readonly string[] | undefined {
+  const pairs = Object.entries(isRecord(map) ? map : {}).map(([name, value]) => {
+    const texts = [value ?? ""].flat();
+    return texts.every(isScalar) ? `${name}=${texts.join(",")}` : undefined;
+  });
+  return pairs.every((pair) => pair !== undefined) ? pairs : undefined;
 }
 
 function isScalar(value: unknown): value is string | number | boolean {

@@ -6,6 +6,7 @@ import { parseLabelSelector } from "../../runtime/kube/index.ts";
 import { DEPRECATED_CHECK_KEY } from "../deprecated.ts";
 import { unknownName, UsageError } from "../errors.ts";
 import type { Flag, ParseContext } from "./definition.ts";
+import { warnAboutNamespaces } from "./names.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const thresholdsFlag: Flag<ThresholdRules> = {
@@ -21,20 +22,32 @@ const AGES = { info: "infoMs", warning: "warningMs", critical: "criticalMs" } as
 const KEYS = ["check", "namespace", "labels", ...Object.keys(AGES)];
 
 /**
- * Reads a YAML list. Each entry sets `info`, `warning` or `critical` of one `check` to a duration or "never", optionally for one `namespace`
- * or for objects with certain `labels`. Later entries override earlier ones.
+ * Reads a YAML list. Each entry sets `info`, `warning` or `critical` of one `check` to a duration or "never", optionally for each
+ * `namespace` in a list or for objects with certain `labels`. Later entries override earlier ones.
  */
-function readThresholds(path: string, { flag, note }: ParseContext): ThresholdRules {
+function readThresholds(path: string, { flag, note, warn }: ParseContext): ThresholdRules {
   const entries = readEntries(path, flag, KEYS, [DEPRECATED_CHECK_KEY]);
   const onDeprecated: OnDeprecated = (name, current) =>
     note(`${name} in ${oneLine(path)} is deprecated: use ${current}`);
-  return entries.map((entry) => ruleOf(entry, onDeprecated));
+  return entries.flatMap((entry) => {
+    const rule = ruleOf(entry, onDeprecated);
+    const namespaces = namespacesOf(entry, warn);
+    return namespaces?.map((namespace) => ({ ...rule, namespace })) ?? rule;
+  });
+}
+
+/** Returns undefined for all namespaces. */
+function namespacesOf(entry: Entry, warn: ParseContext["warn"]): readonly string[] | undefined {
+  const text = Array.isArray(entry.get("namespace")) ? entry.texts("namespace")?.join(",") : entry.text("namespace");
+  const names = text?.match(/[^\s,]+|^[\s,]*$/g);
+  if (!names || names.includes("*")) return undefined;
+  warnAboutNamespaces(names, { where: entry.where, warn });
+  return names;
 }
 
 type OnDeprecated = (name: string, current: string) => void;
 
 function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
-  const namespace = entry.text("namespace");
   const labels = entry.parse("labels", parseLabelSelector);
   const ages = Object.entries(AGES).flatMap(([key, property]) => {
     const age = entry.parse(key, parseAge);
@@ -43,7 +56,7 @@ function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
   if (ages.length === 0) throw new UsageError(`${entry.where} sets no age`, "add one, such as warning: 5m");
   return {
     check: checkOf(entry, onDeprecated),
-    ...omitUndefined({ namespace, labels }),
+    ...omitUndefined({ labels }),
     ages: Object.fromEntries(ages) as ThresholdRule["ages"],
   };
 }

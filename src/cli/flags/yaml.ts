@@ -1,84 +1,117 @@
-import { readFileSync } from "node:fs";
-import { type Alias, isSeq, LineCounter, type Node, parseDocument, visit } from "yaml";
+import { type Alias, type Document, isScalar, isSeq, LineCounter, type Node, parseAllDocuments, visit } from "yaml";
 import {
   fileProblem,
   isRecord,
   type Json,
   messageOf,
   oneLine,
+  readTextSync,
   StalewatchError,
+  withoutPaste,
   yamlProblem,
 } from "../../runtime/base/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
 
 /** Much more than any configuration needs. The parser uses a kilobyte for each level of nesting. */
 const MAX_LENGTH = 128 * 1_024;
+/** No encoding needs more for `MAX_LENGTH` characters. */
+const MAX_BYTES = 4 * MAX_LENGTH;
 
-/** Reads a map from the YAML file that a flag names. */
+/** Reads a map from the YAML file that a flag names. In `spelled`, also `True`, `0.0` and an empty value are the text in the file. */
 export function readMap(
   path: string,
   flag: string,
   keys: readonly string[],
   deprecatedKeys: readonly string[] = [],
-): Entry {
-  return new Entry(parse(path, flag).value ?? {}, oneLine(path), keys, deprecatedKeys);
+): { readonly entry: Entry; readonly spelled: Entry } {
+  const [first, second] = parse(path, flag);
+  if (second) {
+    throw new UsageError(
+      `${oneLine(path)} line ${second.lineOf(second.contents)} starts a second document`,
+      "remove the --- before it",
+    );
+  }
+  const entryOf = (value: unknown): Entry => new Entry(value ?? {}, oneLine(path), keys, deprecatedKeys);
+  return { entry: entryOf(first?.value), spelled: entryOf(first?.spelled) };
 }
 
-/** Reads a list of maps from the YAML file that a flag names. */
+/** Reads a list of maps from the YAML file that a flag names. The lists of several documents are joined. */
 export function readEntries(
   path: string,
   flag: string,
   keys: readonly string[],
   deprecatedKeys: readonly string[] = [],
 ): readonly Entry[] {
-  const { contents, value, lineOf } = parse(path, flag);
-  if (contents === null) return [];
-  if (!isSeq<Node>(contents)) {
-    throw new UsageError(
-      `${oneLine(path)} is not a list`,
-      `start each entry with "- " and use the keys ${keys.join(", ")}`,
-    );
-  }
-  const values = value as unknown[];
-  return contents.items.map((item, index) => {
-    return new Entry(values[index], `${oneLine(path)} line ${lineOf(item)}`, keys, deprecatedKeys);
+  return parse(path, flag).flatMap(({ contents, value, lineOf }) => {
+    if (!isSeq<Node>(contents)) {
+      throw new UsageError(
+        `${oneLine(path)} is not a list`,
+        `start each entry with "- " and use the keys ${keys.join(", ")}`,
+      );
+    }
+    const values = value as unknown[];
+    return contents.items.map((item, index) => {
+      return new Entry(values[index], `${oneLine(path)} line ${lineOf(item)}`, keys, deprecatedKeys);
+    });
   });
 }
 
-interface ParsedFile {
-  readonly contents: Node | null;
+interface ParsedDocument {
+  readonly contents: Node;
+  /** Numbers other than zero are text, so that `1.10` and `0123` stay what they are. */
   readonly value: unknown;
+  /** All scalars are text. */
+  readonly spelled: unknown;
   readonly lineOf: (node: Node | undefined) => number;
 }
 
-function parse(path: string, flag: string): ParsedFile {
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    throw new UsageError(`cannot read ${flag} ${oneLine(path)}: ${fileProblem(error)}`);
-  }
-  if (text.length > MAX_LENGTH) {
-    throw new UsageError(`${oneLine(path)} is larger than ${MAX_LENGTH >> 10} KiB`, "remove unrelated content");
-  }
+/** Returns the documents that are not empty. */
+function parse(path: string, flag: string): readonly ParsedDocument[] {
   const lineCounter = new LineCounter();
   // Warnings would go to standard error and quote the file.
-  const document = parseDocument(text, { lineCounter, prettyErrors: false, logLevel: "error" });
+  const documents = parseAllDocuments(read(path, flag), { lineCounter, prettyErrors: false, logLevel: "error" });
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
+  const lineOf = (node: Node | undefined): number => lineAt(node?.range?.[0]);
   const invalid = (line: number, error: unknown): UsageError => {
     return new UsageError(`${oneLine(path)} line ${line} is not valid YAML: ${yamlProblem(error)}`);
   };
-  const [problem] = document.errors;
+  const [problem] = "empty" in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
   if (problem) throw invalid(lineAt(problem.pos[0]), problem);
-  const lineOf = (node: Node | undefined): number => lineAt(node?.range?.[0]);
+  return documents.flatMap((document) => {
+    const { contents } = document;
+    if (contents === null || (isScalar(contents) && contents.value === null)) return [];
+    try {
+      const value = withSpelling(document, (scalar) => typeof scalar === "number" && scalar !== 0);
+      const spelled = withSpelling(document, (scalar) => typeof scalar !== "symbol");
+      return { contents, value, spelled, lineOf };
+    } catch (error) {
+      // An alias without an anchor, or too many aliases.
+      const aliases: Alias[] = [];
+      visit(document, { Alias: (_, alias) => void aliases.push(alias) });
+      throw invalid(lineOf(aliases.find((alias) => !alias.resolve(document)) ?? aliases[0]), error);
+    }
+  });
+}
+
+function read(path: string, flag: string): string {
+  let text: string;
   try {
-    return { contents: document.contents, value: document.toJS(), lineOf };
+    text = readTextSync(path, MAX_BYTES);
   } catch (error) {
-    // An alias without an anchor, or too many aliases.
-    const aliases: Alias[] = [];
-    visit(document, { Alias: (_, alias) => void aliases.push(alias) });
-    throw invalid(lineOf(aliases.find((alias) => !alias.resolve(document)) ?? aliases[0]), error);
+    throw new UsageError(`cannot read ${flag} ${oneLine(path)}: ${fileProblem(error)}`);
   }
+  if (text.length <= MAX_LENGTH) return withoutPaste(text);
+  throw new UsageError(`${oneLine(path)} is larger than ${MAX_LENGTH >> 10} KiB`, "remove unrelated content");
+}
+
+/** Replaces the selected scalars of the document with their text, and returns its value. */
+function withSpelling(document: Document, selects: (value: unknown) => boolean): unknown {
+  visit(document, {
+    Scalar(_, scalar) {
+      if (selects(scalar.value)) scalar.value = scalar.source ?? scalar.value;
+    },
+  });
+  return document.toJS();
 }
 
 /** A map that a user has written. Errors start with its position. */

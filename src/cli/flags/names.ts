@@ -1,0 +1,44 @@
+// A name that cannot match would hide findings. These only warn, because files with such names must keep opening.
+import { type Flag, list, type ParseContext, text } from "./definition.ts";
+import type { Entry } from "./yaml.ts";
+
+/** The keys that name a resource type, the names that types have, and what to use instead. */
+const NAMES = [
+  ["group", /^[-.a-z\d]*$/, "the part of apiVersion before the slash, such as example.com"],
+  ["version", /^[a-z][-a-z\d]*$/, "the part of apiVersion after the slash, such as v1"],
+  ["kind", /^[A-Z][-A-Za-z\d]*$/, "the spelling in the objects, such as Run"],
+  ["resource", /^[a-z][-a-z\d]*$/, "one plural in lower case, without the group, such as runs"],
+] as const;
+
+/** Warns about each name that differs from those of resource types. With `hasPatterns`, the group may contain a `*`, and the resource may be one. */
+export function warnAboutType(
+  entry: Entry,
+  warn: ParseContext["warn"],
+  { hasPatterns }: { hasPatterns: boolean },
+): void {
+  for (const [key, valid, remedy] of NAMES) {
+    const name = entry.text(key);
+    const isPattern = hasPatterns && (key === "group" || (key === "resource" && name === "*"));
+    if (name === undefined || valid.test(isPattern ? name.replace("*", "a") : name)) continue;
+    warn(`${entry.where}: ${key} "${name}" probably matches nothing: use ${remedy}`);
+  }
+}
+
+export function warnAboutNamespaces(
+  names: readonly string[],
+  { where, warn }: Pick<ParseContext, "where" | "warn">,
+): void {
+  for (const name of names.filter((each) => !/^[a-z\d](?:[-a-z\d]{0,61}[a-z\d])?$/.test(each))) {
+    warn(`${where}: no namespace can have the name "${name}": use whole names in lower case, such as shop,batch`);
+  }
+}
+
+export function namespacesFlag(help: string): Flag<readonly string[]> {
+  return {
+    ...list("-n, --namespace NAMESPACE", help, text, { defaultHelp: "all namespaces" }),
+    parse(names, context) {
+      warnAboutNamespaces(names, context);
+      return names;
+    },
+  };
+}
