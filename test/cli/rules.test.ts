@@ -64,6 +64,26 @@ describe("stalewatch rules", () => {
     expect(out).not.toContain("StalewatchJobFailed");
   });
 
+  it("keeps the spelling of labels", async () => {
+    const config = fileWith("label:\n  page: yes\n  version: 1.10\n  a: True\n  b:\n  teams: a,b=c\n");
+    const { out } = await run("rules", "--operator", "--config", config);
+    expect(out.replaceAll(/\n +/g, "; ")).toContain('page: "yes"; version: "1.10"; a: "True"; b: ""; teams: a,b=c;');
+  });
+
+  const RANGE = "{{ range $i, $x := $labels }}{{ $x }},{{ end }}";
+  const PRINT = '{{ printf "}},b=%s" $value }}';
+  const NEWER = "{{ with now }}a{{ else with toDuration 1 }}b{{ end }}";
+  it.each([
+    ["a=1,b=2,", { a: "1", b: "2" }],
+    ["a=1,2, b=", { a: "1,2", b: "" }],
+    [`a=${RANGE},c=${PRINT}`, { a: RANGE, c: PRINT }],
+    [`a=${NEWER}`, { a: NEWER }],
+  ])("reads --label %s", async (label, labels) => {
+    const { groups } = parse((await run("rules", "--label", label)).out) as RuleFile;
+    const { severity: _, ...own } = groups[0]?.rules.find(({ alert }) => alert)?.labels ?? {};
+    expect(own).toEqual(labels);
+  });
+
   it.skipIf(promtoolMissing)("prints rules that promtool accepts", async () => {
     const { out } = await run("rules", "--config", fileWith(CONFIG));
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
@@ -80,6 +100,11 @@ describe("stalewatch rules", () => {
     ["threshold: [StalewatchDown=1]", "has no threshold"],
     ["for: [StalewatchDown=5parsecs]", "5parsecs"],
     ["label: [severity=page]", "use --severity"],
+    ["label: {a: {b: c}}", "use a single value for each name"],
+    ["label: {team: '{{ oops'}", "Go template: {{ has no }}"],
+    ["label: {team: '{{ $labels.team | lower }}'}", "unknown function lower"],
+    ["label: {__name__: a}", "Prometheus reserves"],
+    ["for: {StalewatchDown: 3000000h}", "below 292 years"],
     ["cluster-label: k8s.cluster", "use a label name"],
     ["grafana-url: grafana.test", "use an http or https address"],
     ["grafana-url: https://user@grafana.test", "without a user"],
@@ -130,13 +155,19 @@ describe.each(["rules", "dashboards"])("stalewatch %s --selector", (command) => 
     'a="b"} #',
     'a="b" c="d"',
     'job=~"*"',
+    'job=~"(?!test).*"',
+    "job=~'('",
+    '"up"',
     'job!~"(a"',
     '__name__="up"',
   ])("rejects %s", async (selector) => {
     expect(await run(command, "--selector", selector)).toEqual(usageError("use PromQL label matchers"));
   });
 
-  it.each(['job="(*"', 'job=~"(?i)a.*"', String.raw`job=~"a\\(",`])("accepts %s", async (selector) => {
-    expect(await run(command, "--selector", selector)).toMatchObject({ code: 0, err: "" });
-  });
+  it.each(['job="(*"', 'job=~"(?i)a.*"', String.raw`job=~"a\\(",`, '"k8s.pod"=~"(?<a>b)"'])(
+    "accepts %s",
+    async (selector) => {
+      expect(await run(command, "--selector", selector)).toMatchObject({ code: 0, err: "" });
+    },
+  );
 });

@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { Document, isScalar, visit } from "yaml";
 import { operatorRules, ruleFile, type RuleSettings } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
@@ -16,7 +16,27 @@ export const command: Command<RuleSettings & { readonly operator: boolean }> = {
     "stalewatch rules --operator --namespace-label exported_namespace",
   ],
   async run(settings, { terminal }) {
-    terminal.out(stringify(settings.operator ? operatorRules(settings) : ruleFile(settings), { lineWidth: 0 }));
+    terminal.out(yamlOf(settings.operator ? operatorRules(settings) : ruleFile(settings)));
     return EXIT.success;
   },
 };
+
+/** Prometheus and kubectl read YAML 1.1, in which these may be a boolean, a number, a time or null. */
+const AMBIGUOUS = /^(?:y|n|yes|no|on|off|<<|=|[-+.\d][-+.:\w]*|\d{4}-.*)$/i;
+/** Their parser takes these for line breaks, or rejects them. */
+const SPECIAL = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
+
+function yamlOf(rules: object): string {
+  const document = new Document(rules);
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (!isScalar<string>(key) || !isScalar<string>(value)) return;
+      if (AMBIGUOUS.test(key.value)) key.type = "QUOTE_DOUBLE";
+      const isAmbiguous = AMBIGUOUS.test(value.value) && !/^\d+[ms]$/.test(value.value);
+      if (isAmbiguous || /[\t\n]/.test(value.value) || value.value.search(SPECIAL) >= 0) value.type = "QUOTE_DOUBLE";
+    },
+  });
+  return document
+    .toString({ lineWidth: 0, doubleQuotedAsJSON: true })
+    .replaceAll(SPECIAL, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}

@@ -2,38 +2,48 @@ import { parseDuration } from "../../runtime/base/index.ts";
 import {
   type AlertRule,
   alerts,
-  isSelector,
   type MixinSettings,
   type RuleSettings,
+  selectorProblem,
+  templateProblem,
 } from "../../monitor/mixin/index.ts";
 import { unknownName } from "../errors.ts";
 import { duration, flag, type Flags, list, number, oneOf, text, type ValueType } from "./definition.ts";
+import { splitPairs } from "./lists.ts";
 
 const selector: ValueType<string> = {
   parse(value) {
-    const matchers = value.trim().replace(/^\{(.*)\}$/, "$1");
-    if (isSelector(matchers)) return matchers;
-    throw new Error(`use PromQL label matchers, such as 'job="stalewatch", env=~"prod|staging"'`);
+    const matchers = value.trim().replace(/^\{(.*)\}$/s, "$1");
+    const problem = selectorProblem(matchers);
+    if (problem === undefined) return matchers;
+    throw new Error(`${problem}; use PromQL label matchers, such as 'job="stalewatch", env=~"prod|staging"'`);
   },
 };
 
+function parseLabelName(name: string): string {
+  if (name.startsWith("__")) throw new Error("use a label name without __ at its start, which Prometheus reserves");
+  if (/^[a-z_]\w*$/i.test(name)) return name;
+  throw new Error("use a label name with letters, digits and underscores");
+}
+
+/** A label that queries group by. */
 const labelName: ValueType<string> = {
-  parse(value) {
-    if (/^[a-z]\w*$/i.test(value)) return value;
-    throw new Error("use a label name with letters, digits and underscores");
+  parse(name) {
+    if (/^(?:inf|nan|without)$/i.test(name)) throw new Error("use a label name that is not a keyword of PromQL");
+    return parseLabelName(name);
   },
 };
 
 /** Everyone who receives an alert can read the address. */
 const address: ValueType<string> = {
   parse(value) {
-    if (/^https?:\/\/[^\s@?#{}]+$/.test(value) && URL.canParse(value)) return value.replace(/\/+$/, "");
+    if (/^https?:\/\/[^\s@?#{}\p{Cs}]+$/u.test(value) && URL.canParse(value)) return value.replace(/\/+$/, "");
     throw new Error("use an http or https address without a user or a query");
   },
 };
 
 function split(entry: string): readonly [string, string] {
-  const [, name, value] = /^([^=]+)=(.+)$/.exec(entry) ?? [];
+  const [, name, value] = /^([^=]+)=(.*)$/s.exec(entry) ?? [];
   if (name === undefined || value === undefined) throw new Error("use NAME=VALUE");
   return [name, value];
 }
@@ -41,7 +51,10 @@ function split(entry: string): readonly [string, string] {
 function parseLabel(entry: string): readonly [string, string] {
   const [name, value] = split(entry);
   if (name === "severity") throw new Error("use --severity");
-  return [labelName.parse(name), value];
+  if (/\p{Cs}/u.test(value)) throw new Error("use valid Unicode");
+  const problem = templateProblem(value);
+  if (problem !== undefined) throw new Error(`Prometheus reads the value as a Go template: ${problem}`);
+  return [parseLabelName(name), value];
 }
 
 function perAlert<T>(parse: (value: string, alert: AlertRule) => T): ValueType<readonly [string, T]> {
@@ -67,9 +80,13 @@ function parseThreshold(value: string, { name, threshold }: AlertRule): number {
   return number(0, threshold.unit === "share" ? 1 : 1_000_000).parse(value);
 }
 
+/** Prometheus counts nanoseconds in 64 bits, which ends after 292 years. */
+const MAX_SECONDS = 9_223_372_036;
+
 function parseFor(value: string): string {
   const seconds = Math.round(parseDuration(value) / 1_000);
   if (seconds < 0) throw new Error("use a duration of 0 or more");
+  if (seconds > MAX_SECONDS) throw new Error("use a duration below 292 years");
   return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
 }
 
@@ -104,7 +121,7 @@ export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
   ...mixinFlags,
   grafanaUrl: flag("--grafana-url URL", "address of Grafana, for the annotation dashboard_url", address),
   runbookUrl: flag("--runbook-url URL", "address of a copy of docs/runbooks, for the annotation runbook_url", address),
-  labels: list("--label NAME=VALUE", "label for every alert", { parse: parseLabel }),
+  labels: list("--label NAME=VALUE", "label for every alert", { parse: parseLabel }, { split: splitPairs }),
   severities: list(
     "--severity ALERT=SEVERITY",
     "critical, warning, info, or off to omit the alert",

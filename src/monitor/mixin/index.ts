@@ -2,4 +2,6 @@
 export type { AlertRule } from "./rules/definition.ts";
 export { dashboardFiles } from "./dashboards/files.ts";
 export * from "./rules/rule-file.ts";
-export { isSelector, type MixinSettings } from "./settings.ts";
+export { templateProblem } from "./rules/template.ts";
+export { selectorProblem } from "./selector.ts";
+export type { MixinSettings } from "./settings.ts";

@@ -43,27 +43,6 @@ export function renameLabels(text: string, settings: MixinSettings): string {
   });
 }
 
-/** Whether the text is a list of PromQL label matchers, without braces. */
-export function isSelector(text: string): boolean {
-  const query = `up{${text}}`;
-  const [first] = nodesOf(query, "VectorSelector");
-  const isParsed =
-    first?.to === query.length && nodesOf(query, "⚠").length === 0 && nodesOf(query, "MatchOp").length > 0;
-  return isParsed && nodesOf(query, "UnquotedLabelMatcher").every(({ from, to }) => isMatcher(query.slice(from, to)));
-}
-
-/** Prometheus rejects the whole rule file for an invalid regular expression or a second metric name. */
-function isMatcher(matcher: string): boolean {
-  const [, pattern = '""'] = /^\w+\s*[=!]~\s*(".*")$/.exec(matcher) ?? [];
-  try {
-    // JavaScript has another syntax for flags and named groups.
-    RegExp((JSON.parse(pattern) as string).replaceAll("(?", "("));
-  } catch {
-    return false;
-  }
-  return !matcher.startsWith("__name__");
-}
-
 function nodesOf(query: string, name: string): readonly { from: number; to: number }[] {
   const nodes: { from: number; to: number }[] = [];
   parser.parse(query).iterate({

@@ -11,7 +11,11 @@ if (promtoolMissing) console.warn("promtool is not installed: skipping its tests
 
 /** Returns the problems that promtool reports; "" if there are none. */
 export function promtool(args: readonly string[], input = ""): string {
-  const { status, stdout, stderr, error } = spawnSync("promtool", args, { input, encoding: "utf8" });
+  const { status, stdout, stderr, error } = spawnSync("promtool", args, {
+    input,
+    encoding: "utf8",
+    maxBuffer: 64 << 20,
+  });
   if (error) throw error;
   return status === 0 ? "" : `${stdout}${stderr}`;
 }
