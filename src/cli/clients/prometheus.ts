@@ -1,8 +1,15 @@
-import { HttpClient, type PrometheusConnection, readCredentials, type Series } from "../../monitor/targets/index.ts";
-import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
-import { UsageError } from "../errors.ts";
+import { HttpClient, type PrometheusConnection, type Series } from "../../monitor/targets/index.ts";
+import {
+  isRecord,
+  type Json,
+  messageOf,
+  networkErrorsOf,
+  parseJson,
+  StalewatchError,
+} from "../../runtime/base/index.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
-import { addressOf, type Answer, getAnswer } from "./query.ts";
+import { loginOf, readLogin } from "./prometheus-login.ts";
+import { type Answer, apiUrl, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
 
 interface ConnectionSettings extends PrometheusSettings {
   readonly prometheus: string;
@@ -11,29 +18,27 @@ interface ConnectionSettings extends PrometheusSettings {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Throws `USAGE`. */
-export function prometheusUrl(address: string, path = ""): URL {
-  return addressOf(address, path, { flag: "--prometheus", port: 9090 });
-}
-
-/** Follows no redirect. Rejects with `USAGE`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. */
+/**
+ * Follows no redirect. Rejects with `USAGE`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. A partial answer is
+ * an error too, because the missing series may be the stale or the busy ones.
+ */
 export async function connectPrometheus(settings: ConnectionSettings): Promise<PrometheusConnection> {
   const { prometheus, requestTimeoutMs = 30_000, signal } = settings;
-  const files = { tokenFile: settings.prometheusTokenFile, caFile: settings.prometheusCaFile };
-  const credentials = await readCredentials(files, (what, remedy) => new UsageError(what, remedy));
+  const login = loginOf(prometheus, settings);
+  const { credentials, headers, quote } = await readLogin(login);
   const client = new HttpClient();
   const send = (path: string, parameters: Record<string, string>): Promise<Answer> => {
-    const url = prometheusUrl(prometheus, `${path}?${new URLSearchParams(parameters).toString()}`);
+    const url = apiUrl(login.url, `${path}?${new URLSearchParams(parameters).toString()}`);
     const limited = AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(signal ? [signal] : [])]);
-    return getAnswer(client, { url, credentials, signal: limited }).catch((error: unknown) => {
+    return getAnswer(client, { url, credentials, headers, signal: limited }).catch((error: unknown) => {
       signal?.throwIfAborted();
-      const remedy = "check --prometheus, --prometheus-ca-file and, with tune, --request-timeout";
-      throw new StalewatchError("PROMETHEUS_UNREACHABLE", `cannot query ${url.origin}: ${messageOf(error)}`, remedy);
+      const remedy = limited.aborted ? "check its load; with tune, raise --request-timeout" : networkRemedy(error, url);
+      throw new StalewatchError("PROMETHEUS_UNREACHABLE", `cannot query ${url.origin}: ${problemOf(error)}`, remedy);
     });
   };
   return {
     query: async (query, atSeconds) =>
-      resultOf(await send("query", { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) })),
+      resultOf(await send("query", { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) }), quote),
     async scrapedTargets(metric) {
       // Prometheus serves this from its own scrape loops. /targets would not do: Thanos collects it from other servers.
       const answer = parseJson((await send("targets/metadata", { metric })).text);
@@ -44,27 +49,79 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
   };
 }
 
-function resultOf({ url, status, text }: Answer): readonly Series[] {
-  const answer = parseJson(text);
-  const { data, error, errorType } = isRecord(answer) ? answer : {};
-  if (isRecord(data) && Array.isArray(data["result"])) return data["result"].filter(isRecord).map(seriesOf);
+const SET_CERTIFICATE = "--prometheus-cert-file and --prometheus-key-file";
+
+/** The messages of OpenSSL name its source files. */
+function problemOf(error: unknown): string {
+  const message = messageOf(error);
+  return (/error:\w+:/.test(message) ? networkErrorsOf(error)[0]?.problem : undefined) ?? message;
+}
+
+function networkRemedy(error: unknown, { protocol }: URL): string {
+  const kind = networkErrorsOf(error)[0]?.kind;
+  if (kind === "untrusted") return "set --prometheus-ca-file to the CA of the server";
+  if (kind === "not_tls") return "start --prometheus with http://";
+  if (kind === "client_certificate" || kind === "key_mismatch") return `check ${SET_CERTIFICATE}`;
+  if (kind !== "lost") return "check --prometheus";
+  return protocol === "https:"
+    ? `if the server needs a client certificate, check ${SET_CERTIFICATE}`
+    : "if the server uses TLS, start --prometheus with https://";
+}
+
+/** `quote` prepares a text of the server for a message. */
+function resultOf(answer: Answer, quote: (text: string) => string): readonly Series[] {
+  const { url, status, text, isTooLarge } = answer;
   const failure = (what: string, remedy: string): Error =>
     new StalewatchError("PROMETHEUS_RESPONSE", `${url.origin} ${what}`, remedy);
-  if (status === 401 || status === 403)
-    throw failure(`denies access (status ${status})`, "set --prometheus-token-file to a token that may query it");
+  if (isTooLarge)
+    throw failure(`answers with more than ${MAX_RESPONSE_BYTES >> 20} MiB`, "narrow --prometheus-selector");
+  const parsed = parseJson(text);
+  const body = isRecord(parsed) ? parsed : {};
+  const { data, error, errorType } = body;
+  if (isRecord(data) && Array.isArray(data["result"])) {
+    const gaps = gapsOf(body);
+    if (gaps.length === 0) return data["result"].filter(isRecord).map(seriesOf);
+    const remedy = "repair what is missing, or set --prometheus to the server that scrapes the controller";
+    throw failure(`gives only a partial answer (${quote(gaps.join("; "))})`, remedy);
+  }
+  const remedy = accessRemedy(answer);
+  if (remedy !== undefined) throw failure(`denies access (status ${status})`, remedy);
   if (typeof error === "string") {
     throw failure(
-      `rejects a query: ${oneLine(error.slice(0, 200))}`,
+      `rejects a query: ${quote(error)}`,
       errorType === "bad_data"
         ? `check --prometheus-selector, such as 'job="orders"'`
         : "check its load; with tune, try a shorter --history",
     );
   }
-  const what = text.trimStart().startsWith("<") ? "a web page" : "no query result";
+  if (status === 400 && /HTTP request (?:to an|was sent to) HTTPS/.test(text)) {
+    throw failure("uses TLS", "start --prometheus with https://");
+  }
+  const page = text.trimStart().startsWith("<") ? "a web page" : "no query result";
   throw failure(
-    `answers with ${what} (status ${status})`,
-    "use the address of Prometheus itself, without /graph; behind a login, set --prometheus-token-file",
+    `answers with ${status >= 300 && status < 400 ? "a redirect" : page} (status ${status})`,
+    "use the address of Prometheus itself, without /graph or /api/v1; behind a login, set --prometheus-token-file",
   );
+}
+
+/** Thanos and remote reads warn about missing stores, and VictoriaMetrics sets `isPartial`. Prometheus 2.48 also puts mere hints there. */
+function gapsOf({ warnings, isPartial }: Json): readonly string[] {
+  const texts = Array.isArray(warnings) ? warnings.map(String) : [];
+  return [...texts.filter((text) => !text.startsWith("PromQL info:")), ...(isPartial === true ? ["isPartial"] : [])];
+}
+
+/** Returns undefined unless the answer denies access. */
+function accessRemedy({ url, status, headers, text }: Answer): string | undefined {
+  if (status < 400) return undefined;
+  if (/no org id|no tenant id/i.test(text)) return "set --prometheus-header X-Scope-OrgID=TENANT";
+  if (/No required SSL certificate|SSL certificate error/.test(text)) return `check ${SET_CERTIFICATE}`;
+  if (status !== 401 && status !== 403) return undefined;
+  if (/^basic\b/i.test(String(headers["www-authenticate"])))
+    return "check --prometheus-username and --prometheus-password-file";
+  if (headers["x-amzn-errortype"] !== undefined || url.hostname.endsWith(".amazonaws.com")) {
+    return "set --prometheus to a proxy that signs requests with SigV4 (docs/sync-period.md)";
+  }
+  return "set --prometheus-token-file to a token that may query it, or use --prometheus-username or --prometheus-header";
 }
 
 function labelsOf(labels: unknown): Series["labels"] {

@@ -9,6 +9,7 @@ export const MAX_RESPONSE_BYTES: number = 256 << 20;
 export interface Answer {
   readonly url: URL;
   readonly status: number;
+  readonly headers: Readonly<Record<string, unknown>>;
   /** Incomplete if `isTooLarge`. */
   readonly text: string;
   readonly isTooLarge: boolean;
@@ -16,18 +17,45 @@ export interface Answer {
 
 /** Rejects like `HttpClient.get`. */
 export function getAnswer(client: HttpClient, request: HttpRequest): Promise<Answer> {
-  return client.get(request, async ({ statusCode: status, body }) => {
+  return client.get(request, async ({ statusCode: status, headers, body }) => {
     const bytes = await readBody(body, MAX_RESPONSE_BYTES + 1);
-    return { url: request.url, status, text: bytes.toString(), isTooLarge: bytes.length > MAX_RESPONSE_BYTES };
+    return { url: request.url, status, headers, text: bytes.toString(), isTooLarge: bytes.length > MAX_RESPONSE_BYTES };
   });
 }
 
-/** Returns the address of a path under /api/v1/. Throws `USAGE`. */
-export function addressOf(text: string, path: string, { flag, port }: { flag: string; port: number }): URL {
-  const base = URL.parse(text.endsWith("/") ? text : `${text}/`);
-  if (base && /^https?:$/.test(base.protocol) && base.username === "" && base.password === "") {
-    return new URL(`api/v1/${path}`, base);
+export const LOOPBACK: RegExp = /^(localhost|127\.[\d.]+|\[::1\])$/;
+
+interface AddressFlag {
+  readonly flag: string;
+  /** For the example in errors. */
+  readonly port: number;
+  /** Whether the URL may have a user and a password. */
+  readonly allowsUser?: boolean;
+}
+
+/** Only a loopback address may lack its scheme, because a guess of http could send credentials in the clear. Throws `USAGE`. */
+export function parseAddress(text: string, { flag, port, allowsUser }: AddressFlag): URL {
+  const lacksScheme = !/^\s*https?:|:\/\//i.test(text);
+  const url = URL.parse(lacksScheme ? `http://${text.trim()}` : text);
+  // An @ after the host is the end of a password with an unescaped # or /.
+  const isMisread = url !== null && (url.hash.includes("@") || (url.username !== "" && url.pathname.includes("@")));
+  const invalid = (remedy: string): UsageError => {
+    // Does not quote credentials.
+    const shown = url && !isMisread ? url.host : text.replace(/^.*@|\?.*/gs, "");
+    return new UsageError(`invalid ${flag} ${oneLine(shown || "address")}`, remedy);
+  };
+  const example = `use a URL such as http://127.0.0.1:${port}`;
+  if (!url || isMisread || !/^https?:$/.test(url.protocol)) {
+    throw invalid(allowsUser && text.includes("@") ? `${example}, and percent-encode the password` : example);
   }
-  // Does not quote credentials.
-  throw new UsageError(`invalid ${flag} ${oneLine(base?.host ?? text)}`, `use a URL such as http://127.0.0.1:${port}`);
+  if (!allowsUser && url.username + url.password !== "") throw invalid(`${example}, without a user`);
+  if (lacksScheme && !LOOPBACK.test(url.hostname)) throw invalid("start the URL with https:// or http://");
+  return url;
+}
+
+/** Returns the URL of a path under /api/v1/, without credentials. Keeps the path and the query of the address. */
+export function apiUrl({ origin, pathname, search }: URL, path: string): URL {
+  const url = new URL(`${origin}${pathname.replace(/\/+$/, "")}/api/v1/${path}`);
+  url.search = [search.slice(1), url.search.slice(1)].filter(Boolean).join("&");
+  return url;
 }

@@ -1,7 +1,7 @@
 import { HttpClient } from "../../monitor/targets/index.ts";
 import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
 import type { SidecarSettings } from "../flags/common.ts";
-import { addressOf, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
+import { apiUrl, getAnswer, MAX_RESPONSE_BYTES, parseAddress } from "./query.ts";
 
 /** The process has the API of Stalewatch, but not this route. */
 export class NotServedError extends StalewatchError {}
@@ -16,7 +16,7 @@ export async function querySidecar<T>(
   { sidecar = "", requestTimeoutMs = 30_000 }: SidecarSettings,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  const url = addressOf(sidecar, path, { flag: "--sidecar", port: 8083 });
+  const url = apiUrl(parseAddress(sidecar, { flag: "--sidecar", port: 8083 }), path);
   const timeout = AbortSignal.timeout(requestTimeoutMs);
   try {
     const { status, text, isTooLarge } = await getAnswer(new HttpClient("global"), {

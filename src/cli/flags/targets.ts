@@ -14,7 +14,9 @@ import {
 import type { CacheScope } from "../../monitor/lag/index.ts";
 import { defaults } from "../../monitor/parts/index.ts";
 import { UsageError } from "../errors.ts";
-import { connectPrometheus, prometheusUrl } from "../clients/prometheus.ts";
+import { connectPrometheus } from "../clients/prometheus.ts";
+import { loginOf } from "../clients/prometheus-login.ts";
+import { LOOPBACK } from "../clients/query.ts";
 import { boolean, duration, flag, type Flags, list, oneOf, text, toggle } from "./definition.ts";
 import type { PrometheusSettings } from "./prometheus.ts";
 import { Entry } from "./yaml.ts";
@@ -103,15 +105,15 @@ export function openTargets(
     if (host) return podTargets({ ...common, selection: host, endpoint, client: new KubeClient({ transport }) });
     return { ...common, address: withoutCredentials(href), source: new MetricsEndpoint(endpoint) };
   });
-  const { prometheus, prometheusSelector: selector = "", prometheusTokenFile } = settings;
+  const { prometheus, prometheusSelector: selector = "" } = settings;
   if (prometheus === undefined) return targets;
-  const url = prometheusUrl(prometheus);
+  const { url, secret } = loginOf(prometheus, settings);
   const group = prometheusTargets({
     address: url.origin,
     selector,
     connect: (signal) => connectPrometheus({ ...settings, prometheus, signal }),
   });
-  if (prometheusTokenFile !== undefined) requireTls(group.name, url);
+  if (secret !== undefined) requireTls(group.name, url, secret);
   if (targets.some(({ name }) => name === group.name)) invalid(group.name, "the name is reserved for --prometheus");
   return [...targets, group];
 }
@@ -167,8 +169,6 @@ function urlOf(name: string, address: string): URL {
   return url;
 }
 
-const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
-
 function checked(spec: TargetSpec): TargetSpec {
   const { name, url, host, insecureSkipTlsVerify, tokenFile, certFile, keyFile } = spec;
   if ((certFile === undefined) !== (keyFile === undefined)) invalid(name, "set both the certificate and its key");
@@ -177,12 +177,13 @@ function checked(spec: TargetSpec): TargetSpec {
   if (typeof host === "object" && (url.protocol === "http:" || insecureSkipTlsVerify)) {
     invalid(name, "a token is sent only to verified pods: use https: with --target-ca-file, or a client certificate");
   }
-  requireTls(name, url);
+  requireTls(name, url, "token");
   return spec;
 }
 
-function requireTls(name: string, { protocol, hostname }: URL): void {
-  if (protocol === "http:" && !LOOPBACK.test(hostname)) invalid(name, "use an https:// URL, which protects the token");
+function requireTls(name: string, { protocol, hostname }: URL, secret: string): void {
+  if (protocol === "http:" && !LOOPBACK.test(hostname))
+    invalid(name, `use an https:// URL, which protects the ${secret}`);
 }
 
 /** Never quotes the URL, which may contain a password. */

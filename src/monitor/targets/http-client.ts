@@ -1,8 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { Agent, type Dispatcher, getGlobalDispatcher, request } from "undici";
-import { fileProblem, omitUndefined, oneLine } from "../../runtime/base/index.ts";
+import { fileProblem, omitUndefined, oneLine, readText } from "../../runtime/base/index.ts";
 
 export interface CredentialFiles {
   /** Bearer token. */
@@ -15,13 +14,16 @@ export interface CredentialFiles {
 
 type Credentials = Readonly<Partial<Record<"token" | "ca" | "cert" | "key", string>>>;
 
+/** A bundle of all public CAs has a quarter of a MiB. */
+const MAX_FILE_BYTES = 16 << 20;
+
 /** Rejects with the result of `errorOf`. */
 export async function readCredentials(
   { tokenFile, caFile, certFile, keyFile }: CredentialFiles,
   errorOf: (what: string, remedy?: string, cause?: unknown) => Error,
 ): Promise<Credentials> {
   const read = (path: string): Promise<string> =>
-    readFile(path, "utf8").catch((error: unknown) => {
+    readText(path, MAX_FILE_BYTES).catch((error: unknown) => {
       throw errorOf(`cannot read ${oneLine(path)}: ${fileProblem(error)}`, undefined, error);
     });
   const [token, ca, cert, key] = await Promise.all(

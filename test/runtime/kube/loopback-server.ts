@@ -42,8 +42,12 @@ export class LoopbackServer implements AsyncDisposable {
     return this.#sockets.size;
   }
 
-  static async start(answer: RequestListener, options: { tls?: boolean } = {}): Promise<LoopbackServer> {
-    const server = options.tls ? createTlsServer({ cert: certificate, key }, answer) : createServer(answer);
+  static async start(
+    answer: RequestListener,
+    options: { tls?: boolean; needsCertificate?: boolean } = {},
+  ): Promise<LoopbackServer> {
+    const clients = options.needsCertificate && { requestCert: true, ca: certificate };
+    const server = options.tls ? createTlsServer({ cert: certificate, key, ...clients }, answer) : createServer(answer);
     server.keepAliveTimeout = 120_000;
     server.listen(0, "127.0.0.1");
     await once(server, "listening");
