@@ -193,3 +193,14 @@ describe("stalewatch jobs -f", () => {
     expect((await run(["jobs"], jsonList([cronJob]))).out).toContain(expected);
   });
 });
+
+it("counts the runs of a CronJob of batch/v1beta1", async () => {
+  const job = wireRun("export", "2026-01-09T10:00:00Z", "Complete");
+  const old = JSON.stringify(job).replace('"batch/v1","kind":"CronJob"', '"batch/v1beta1","kind":"CronJob"');
+  expect(old).toContain("v1beta1");
+  const cronJobs = await cronJobsOf(
+    { ...wireCronJob("export"), apiVersion: "batch/v1beta1" },
+    JSON.parse(old) as WireObject,
+  );
+  expect(cronJobs).toMatchObject([{ runs: [{ result: "succeeded" }] }]);
+});

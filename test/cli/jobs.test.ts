@@ -146,19 +146,25 @@ describe("stalewatch jobs -f", () => {
     expect(answer).toMatchObject({ at: "2026-01-02T03:20:05.000Z", atSource: "timestamp file" });
   });
 
-  it("evaluates standard input as of now if nothing shows when it was made", async () => {
-    expect((await jobs(DUMP)).out).toMatch(/^Evaluated as of \S+ \(current time\)\.$/m);
+  it("says what is not known if nothing shows when the dump was made", async () => {
+    const { code, out, err } = await jobs(DUMP, "--exit-code");
+    expect(code).toBe(1);
+    expect(out).toMatch(/^shop +Job\/export-1 +pending +unknown +image-pull /m);
+    expect(out).toContain(`1 unknown. Not read: time.\nEvaluated as of ${CREATED} (newest time in the dump).\n`);
+    expect(err).toMatch(/^warning: the dump does not show when .* Job shop\/export-1 may be stuck: .* --at .*\n$/);
   });
 
   it("warns if a dump has no Jobs", async () => {
-    const { err, out } = await jobs(jsonList([wirePod("a-x", wireJob("a"), "ImagePullBackOff")]));
+    const { err, out } = await jobs(jsonList([wirePod("a-x", wireJob("a"), "ImagePullBackOff")]), "--at", AT);
     expect(err).toMatch(/^warning: standard input: there are no Jobs, [^\n]+\n$/);
     expect(out).toMatch(/^shop +Pod\/a-x +warning +\S+ +image-pull /m);
   });
 
   it("prints that an age is unknown", async () => {
     const other = { ...wirePod("b", wireJob("b"), ""), metadata: { name: "b", namespace: "shop", uid: "b" } };
-    expect((await jobs(jsonList([wireJob("a"), other]))).out).toMatch(/^shop +Job\/a +info +unknown +stale-status /m);
+    expect((await jobs(jsonList([wireJob("a"), other]), "--at", AT)).out).toMatch(
+      /^shop +Job\/a +info +unknown +stale-status /m,
+    );
   });
 
   it("warns if a dump has no pods", async () => {

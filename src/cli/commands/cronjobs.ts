@@ -1,7 +1,8 @@
 import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import { cronJobsIn } from "../../monitor/cronjobs/index.ts";
-import { listCluster, unreadOfCronJobs, UnreadParts } from "../../monitor/evaluation/index.ts";
+import { listCluster, UnreadParts } from "../../monitor/evaluation/index.ts";
+import { cronJobsInDump } from "../../monitor/files/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { renderCronJobs } from "../tables/cronjobs.ts";
@@ -21,7 +22,7 @@ import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
-import { fileFlags, type FileSettings, readFiles } from "./jobs.ts";
+import { fileFlags, type FileSettings, readFiles, renderTime, timesOf } from "./jobs.ts";
 
 /** The source of the answer. */
 const types = [resources.cronJobs, resources.jobs] as const;
@@ -51,7 +52,12 @@ export const command: Command<CronJobsSettings> = {
     );
     const result = { ...answer, cronJobs: selected };
     printRemarks(context.terminal, result);
-    await print(context.terminal, settings, result, () => renderCronJobs(result, namespaces, context.terminal));
+    await print(
+      context.terminal,
+      settings,
+      result,
+      () => renderCronJobs(result, namespaces, context.terminal) + renderTime(result),
+    );
     return 0;
   },
 };
@@ -64,10 +70,8 @@ async function findCronJobs(settings: CronJobsSettings, context: Context): Promi
   }
   if (files.length > 0) {
     const { dump, notes } = await readFiles(settings, context);
-    // Runs that began after the CronJobs were read would look missed, and the other way around.
-    const now = Math.min(dump.times.range[1], ...types.map((type) => dump.times.ofType(type, undefined)));
-    const unread = unreadOfCronJobs(dump.unread.list(namespacesOf(settings)));
-    return { at: new Date(now).toISOString(), ...cronJobsIn(dump.snapshot, now, settings.cronTimeZone), notes, unread };
+    const list = cronJobsInDump(dump, { cronTimeZone: settings.cronTimeZone, namespaces: namespacesOf(settings) });
+    return { ...timesOf(dump), ...list, notes };
   }
   if (at !== undefined) throw new UsageError("--at requires --filename");
   return await fromCluster(settings, context);

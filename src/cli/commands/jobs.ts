@@ -146,8 +146,12 @@ async function fromFiles(settings: JobsSettings, context: Context): Promise<Jobs
   const { all, thresholds, cronTimeZone } = settings;
   const { dump, notes } = await readFiles({ ...settings, ...settings.owners }, context);
   const result = evaluateDump(dump, { thresholds, cronTimeZone, all, namespaces: namespacesOf(settings) });
-  const [from, to] = dump.times.range.map((ms) => new Date(ms).toISOString()) as [string, string];
-  return { at: to, ...omitUndefined({ oldestAt: from, atSource: dump.times.source }), ...result, notes };
+  return { ...timesOf(dump), ...result, notes };
+}
+
+export function timesOf({ times }: Dump): Pick<JobsAnswer, "at" | "oldestAt" | "atSource"> {
+  const [oldestAt, at] = times.range().map((ms) => new Date(ms).toISOString()) as [string, string];
+  return { at, ...omitUndefined({ oldestAt, atSource: times.source }) };
 }
 
 /** Reads the files of a command. Each note is one problem. Rejects with `NO_OBJECTS` if they contain nothing to evaluate. */

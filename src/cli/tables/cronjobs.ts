@@ -20,8 +20,7 @@ export function renderCronJobs(
     const where = namespaces.length === 0 ? "" : ` in namespace${namespaces.length === 1 ? "" : "s"} `;
     return `No CronJobs found${where}${oneLine(namespaces.join(", "))}.\n`;
   }
-  const now = Date.parse(at);
-  const rows = cronJobs.map((cronJob) => rowOf(cronJob, now));
+  const rows = cronJobs.map((cronJob) => rowOf(cronJob, Date.parse(cronJob.at ?? at)));
   const table = renderTable(HEADER, rows, colored(terminal, "STATUS", COLORS));
   const isUrgent = cronJobs.some(({ state }) => COLORS[state] !== undefined);
   return `${table}

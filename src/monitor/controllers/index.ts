@@ -1,6 +1,7 @@
 // controllers/: which controllers have stopped answering, and how long the others take (docs/controllers.md).
 // Start with profiles/profile.ts, then waits/waits.ts and assess.ts. controllers.ts joins them, and watched-controllers.ts feeds it.
 export { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
+export { bySeverity } from "./assess.ts";
 export { controllersInCluster } from "./check-cluster.ts";
 export { Controllers } from "./controllers.ts";
 export { type DelayAnswer, Delays } from "./delays/delays.ts";

@@ -38,6 +38,8 @@ export interface CronJobStatus {
   readonly usualDurationSeconds: number | null;
   /** The newest first, at most 10. */
   readonly runs: readonly CronJobRun[];
+  /** The time of this entry, if it comes from an older file of a dump than the time of the answer. */
+  readonly at?: string;
 }
 
 /**

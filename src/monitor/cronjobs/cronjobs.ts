@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
-import { type Env, noopMeter, pause } from "../../runtime/base/index.ts";
+import { type Env, noopMeter, omitUndefined, pause } from "../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../runtime/cache/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+import { type CronJob, type DeepReadonly, keyOf, resources } from "../../runtime/kube/index.ts";
 import { affectsOthers, asCacheOf, CachedObjects, handleEvents, skipUndecodable } from "../evaluation/index.ts";
 import { rfc3339 } from "../findings/index.ts";
 import type { Snapshot } from "../objects/index.ts";
@@ -16,15 +16,29 @@ export interface CronJobList {
   readonly cronJobs: readonly CronJobStatus[];
 }
 
-/** Lists the CronJobs of a dump or of a cluster that was listed once. `now` is wall time in milliseconds. */
-export function cronJobsIn(snapshot: Snapshot, now: number, cronTimeZone?: string): CronJobList {
+/**
+ * Lists the CronJobs of a dump or of a cluster that was listed once. Times are wall time in milliseconds. `timeOf` says when a CronJob was
+ * read, if that may have been before `now`.
+ */
+export function cronJobsIn(
+  snapshot: Snapshot,
+  now: number,
+  cronTimeZone?: string,
+  timeOf: (cronJob: DeepReadonly<CronJob>) => number = () => now,
+): CronJobList {
   const history = new CronJobHistory(now, { meter: noopMeter }, cronTimeZone);
   for (const object of snapshot.listDecodable(resources.jobs))
     history.onJob({ type: "add", object, cause: "list" }, now);
+  const earlier = new Map<string, string>();
   for (const object of snapshot.listDecodable(resources.cronJobs)) {
-    history.onCronJob({ type: "add", object, cause: "list" }, now);
+    const readMs = timeOf(object);
+    if (readMs < now) earlier.set(keyOf(object.metadata), new Date(readMs).toISOString());
+    history.onCronJob({ type: "add", object, cause: "list" }, readMs);
   }
-  return { observedSince: rfc3339(now), cronJobs: history.list(now) };
+  const cronJobs = history
+    .list(now)
+    .map((status) => ({ ...status, ...omitUndefined({ at: earlier.get(keyOf(status)) }) }));
+  return { observedSince: rfc3339(now), cronJobs };
 }
 
 export interface CronJobsOptions {

@@ -14,7 +14,7 @@ import type { OwnerRules } from "../objects/index.ts";
 
 /** A part of the input that could not be read. */
 export interface Unread {
-  /** A resource type, such as `pods` or `jobs.batch`. Or `files` of a dump or recording, or `owners` that `--owners generic` skipped. */
+  /** A resource type, such as `pods` or `jobs.batch`. Or `files` of a dump or recording, the `time` of a dump, or `owners` that `--owners generic` skipped. */
   readonly what: string;
   /** Null if it is not limited to one namespace. */
   readonly namespace: string | null;

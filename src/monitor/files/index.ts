@@ -3,6 +3,7 @@
 export { controllersInFiles } from "./controllers-in-files.ts";
 export { describeNote, Dump } from "./dumps/dump.ts";
 export type { ControllersInFiles } from "./dumps/dumped-controllers.ts";
+export { cronJobsInDump } from "./dumps/dumped-cronjobs.ts";
 export { evaluateDump } from "./dumps/evaluate-dump.ts";
 export { CREATE_DUMP } from "./dumps/format.ts";
 export { dumpName, type DumpProgress, readDump } from "./dumps/read-dump.ts";

@@ -1,5 +1,4 @@
 import {
-  apiVersionOf,
   type Condition,
   controllerOf,
   type DeepReadonly,
@@ -49,7 +48,8 @@ export function hasEmptyStatus(job: DeepReadonly<Job>): boolean {
 
 export function isRunOfCronJob(job: DeepReadonly<Job>): boolean {
   const owner = controllerOf(job);
-  return owner?.kind === resources.cronJobs.kind && owner.apiVersion === apiVersionOf(resources.cronJobs);
+  // Before Kubernetes 1.21, the controller wrote batch/v1beta1.
+  return owner?.kind === resources.cronJobs.kind && owner.apiVersion.startsWith(`${resources.cronJobs.group}/`);
 }
 
 /** Returns NaN if the time is missing or invalid. */

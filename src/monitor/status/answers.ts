@@ -62,7 +62,8 @@ export interface JobsAnswer extends JobCounts {
 }
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
-export interface CronJobsAnswer extends CronJobList, Pick<JobsAnswer, "unread" | "namespaces"> {
+export interface CronJobsAnswer
+  extends CronJobList, Pick<JobsAnswer, "atSource" | "oldestAt" | "unread" | "namespaces"> {
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { evaluateCluster } from "../../../src/monitor/evaluation/index.ts";
-import { evaluateDump, readDump } from "../../../src/monitor/files/index.ts";
+import { controllersInFiles, cronJobsInDump, evaluateDump, readDump } from "../../../src/monitor/files/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { addJob } from "../evaluation/rig.ts";
@@ -16,8 +16,8 @@ const DAY = 24 * HOUR;
 const CREATED_MS = Date.parse("2026-01-02T03:04:05Z");
 
 interface Reading {
-  /** Modification time of the files. */
-  readonly modifiedMs: number;
+  /** Modification time of all files, or of each. */
+  readonly modifiedMs: number | Readonly<Record<string, number>>;
   readonly now?: number;
   readonly at?: number;
 }
@@ -28,15 +28,30 @@ async function answerOf(
   { modifiedMs, now = CREATED_MS + 99 * DAY, at }: Reading,
 ) {
   const folder = folderOf(files);
-  for (const path of Object.keys(files)) utimesSync(join(folder, path), modifiedMs / 1_000, modifiedMs / 1_000);
+  for (const path of Object.keys(files)) {
+    const time = new Date(typeof modifiedMs === "number" ? modifiedMs : (modifiedMs[path] ?? 0));
+    utimesSync(join(folder, path), time, time);
+  }
   const options = { paths: [folder], stdin: Readable.from([]), now, ...(at === undefined ? {} : { at }) };
   const dump = await readDump(options);
-  return { answer: evaluateDump(dump), times: dump.times };
+  return { answer: evaluateDump(dump), times: dump.times, dump, options };
+}
+
+/** Evaluates one file at a known time. */
+function answerAt(at: number, objects: readonly object[]) {
+  return answerOf({ "dump.json": jsonList(objects) }, { modifiedMs: at, at });
+}
+
+function wireEvent(about: string, firstMs: number, lastMs: number): object {
+  const metadata = { name: `${about}.1`, namespace: "shop", uid: `event-of-${about}`, creationTimestamp: iso(firstMs) };
+  const involvedObject = { kind: "Pod", namespace: "shop", name: about, uid: `uid-of-${about}` };
+  const times = { firstTimestamp: iso(firstMs), lastTimestamp: iso(lastMs) };
+  return { apiVersion: "v1", kind: "Event", metadata, involvedObject, type: "Warning", reason: "Failed", ...times };
 }
 
 function linesOf({ findings }: ReturnType<typeof evaluateDump>): readonly string[] {
-  return findings.map(({ object, check, severity, ageSeconds }) =>
-    [object.kind, object.name, check, severity, ageSeconds ?? "unknown"].join(" "),
+  return findings.map(({ object, check, state, severity, ageSeconds }) =>
+    [object.kind, object.name, check, state === "pending" ? state : severity, ageSeconds ?? "unknown"].join(" "),
   );
 }
 
@@ -111,7 +126,10 @@ describe("a dump of a live cluster", () => {
     for (const later of [MINUTE, HOUR, 7 * DAY]) {
       const now = madeMs + later;
       expect((await answerOf(oneFile, { modifiedMs: now, now })).answer).toMatchObject(live);
-      expect((await answerOf(files, { modifiedMs: now, now })).answer).toMatchObject(live);
+      expect((await answerOf(files, { modifiedMs: madeMs, now })).answer).toMatchObject(live);
+      // The copies of files without leases are only known to be as new as their content.
+      const ageless = live.findings.map(({ ageSeconds: _age, ...finding }) => finding);
+      expect((await answerOf(files, { modifiedMs: now, now })).answer).toMatchObject({ ...live, findings: ageless });
     }
   });
 });
@@ -119,13 +137,54 @@ describe("a dump of a live cluster", () => {
 describe("a dump is evaluated as of", () => {
   const modifiedMs = CREATED_MS + 9 * DAY;
 
-  it("its modification time if nothing in it is updated continuously", async () => {
-    const { answer, times } = await answerOf(
-      { "dump.json": jsonList(stuck) },
-      { modifiedMs: CREATED_MS + 20 * MINUTE },
-    );
+  it("its newest time, and never of its modification time", async () => {
+    const { answer, times } = await answerOf({ "dump.json": jsonList(stuck) }, { modifiedMs });
+    expect(linesOf(answer)).toEqual(["Job a image-pull pending unknown"]);
+    expect(answer).toMatchObject({ healthy: 0, counts: { unknown: 1 }, findings: [{ severity: "info" }] });
+    const message = expect.stringMatching(/Job shop\/a may be stuck: .* --at \(2026-01-11T03:04:05Z at the latest\)/);
+    expect(answer.unread).toEqual([{ what: "time", namespace: null, required: true, message }]);
+    expect(times.range()).toEqual([CREATED_MS, CREATED_MS]);
+  });
+
+  it.each([
+    ["rules out a problem", CREATED_MS + MINUTE, 1],
+    ["is older than the content, and so means nothing", 0, 0],
+  ])("its newest time if its modification time %s", async (_, ms, healthy) => {
+    const { answer } = await answerOf({ "dump.json": jsonList(stuck) }, { modifiedMs: ms });
+    expect([answer.healthy, answer.unread.length]).toEqual([healthy, 1 - healthy]);
+  });
+
+  const later = iso(CREATED_MS + 20 * MINUTE);
+  it.each([
+    { metadata: { creationTimestamp: later } },
+    { metadata: { managedFields: [{ time: later }] } },
+    { metadata: { deletionTimestamp: iso(CREATED_MS + 21 * MINUTE), deletionGracePeriodSeconds: 60 } },
+    { metadata: {}, status: { conditions: [{ lastUpdateTime: later }], notAfter: iso(CREATED_MS + DAY) } },
+  ])("the last write of an object of any type: %j", async (fields) => {
+    const other = { apiVersion: "example.com/v1", kind: "Widget", ...fields };
+    const { answer } = await answerOf({ "dump.json": jsonList([...stuck, other]) }, { modifiedMs });
     expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
-    expect(times.source).toBe("modification time");
+    expect(answer.unread).toMatchObject([{ what: "time", required: false }]);
+  });
+
+  it.each([
+    ["a-x", 0, "warning 1200"],
+    ["a-x", 10, "pending unknown"],
+    ["b-x", 0, "pending unknown"],
+  ])("a warning in another file only if it repeats what the file shows (%s, minute %i)", async (pod, minute, line) => {
+    const event = wireEvent(pod, CREATED_MS + minute * MINUTE, CREATED_MS + 20 * MINUTE);
+    const { answer } = await answerOf({ "a.json": jsonList(stuck), "b.json": jsonList([event]) }, { modifiedMs });
+    expect(linesOf(answer)).toEqual([`Job a image-pull ${line}`]);
+  });
+
+  it.each([
+    [HOUR, "warning"],
+    [2 * DAY, "info"],
+  ])("the time that makes a failure least urgent, up to %i ms later", async (ms, severity) => {
+    const conditions = [{ type: "Failed", status: "True", lastTransitionTime: iso(CREATED_MS) }];
+    const files = { "a.json": jsonList([wireJob("a", { status: { conditions } })]) };
+    const { answer } = await answerOf(files, { modifiedMs: CREATED_MS + ms });
+    expect(linesOf(answer)).toEqual([`Job a job-failed ${severity} unknown`]);
   });
 
   it("the last renewal of a lease", async () => {
@@ -142,11 +201,11 @@ describe("a dump is evaluated as of", () => {
       { leaseDurationSeconds: 3_600, acquireTime: iso(CREATED_MS), renewTime: iso(CREATED_MS) },
     ],
     ["expired before the Job was created", { renewTime: iso(CREATED_MS - HOUR) }],
-  ])("its modification time if its only lease %s", async (_, spec) => {
+  ])("an uncertain time if its only lease %s", async (_, spec) => {
     const lease = wireLease("operator", CREATED_MS, "operator-1", "shop");
     const files = { "dump.json": jsonList([...stuck, { ...lease, spec: { ...lease.spec, ...spec } }]) };
     const { answer } = await answerOf(files, { modifiedMs: CREATED_MS + 20 * MINUTE });
-    expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
+    expect(linesOf(answer)).toEqual(["Job a image-pull pending unknown"]);
   });
 
   it.each([
@@ -173,10 +232,10 @@ describe("a dump is evaluated as of", () => {
     expect(linesOf(later.answer)).toEqual(["Job a image-pull warning 3600"]);
   });
 
-  it("its modification time if a file named timestamp contains something else", async () => {
+  it("its newest time if a file named timestamp contains something else", async () => {
     const files = { timestamp: "yesterday\n", "jobs.yaml": yamlList(stuck) };
     const { times } = await answerOf(files, { modifiedMs });
-    expect(times.source).toBe("modification time");
+    expect(times.source).toBe("newest time in the dump");
   });
 });
 
@@ -207,7 +266,7 @@ describe("a dump that took two hours", () => {
   it("is evaluated file by file", async () => {
     const { answer, times } = await answerOf(files, { modifiedMs: CREATED_MS + 9 * DAY });
     expect(linesOf(answer)).toEqual([]);
-    expect(times.range).toEqual([CREATED_MS, CREATED_MS + 2 * HOUR]);
+    expect(times.range()).toEqual([CREATED_MS, CREATED_MS + 2 * HOUR]);
   });
 
   it("shows a leader that is older than the other leases in its file", async () => {
@@ -219,21 +278,60 @@ describe("a dump that took two hours", () => {
     expect(linesOf(answer)).toEqual(["Lease kube-controller-manager stale-lock critical 585"]);
   });
 
-  it("does not evaluate a Job as of a later time than its pods", async () => {
-    const files = {
-      "jobs.json": jsonList([wireJob("a")]),
-      "pods.json": jsonList([wirePod("a-x", wireJob("a"), "ImagePullBackOff")]),
+  it.each([
+    [MINUTE, []],
+    [20 * MINUTE, ["Job a image-pull warning 1200"]],
+  ])("does not evaluate a Job as of a later time than its pods (%i ms)", async (podsMs, lines) => {
+    const endMs = CREATED_MS + 2 * HOUR;
+    const [job, pod] = stuck;
+    const original = {
+      "jobs.json": jsonList([job]),
+      "pods.json": jsonList([pod]),
+      "leases.json": jsonList([wireLease("kube-scheduler", endMs)]),
     };
-    const folder = folderOf(files);
-    const evaluate = async (podsMs: number) => {
-      utimesSync(join(folder, "jobs.json"), new Date(CREATED_MS + 2 * HOUR), new Date(CREATED_MS + 2 * HOUR));
-      utimesSync(join(folder, "pods.json"), new Date(podsMs), new Date(podsMs));
-      return linesOf(
-        evaluateDump(await readDump({ paths: [folder], stdin: Readable.from([]), now: CREATED_MS + DAY })),
-      );
-    };
-    expect(await evaluate(CREATED_MS + MINUTE)).toEqual([]);
-    expect(await evaluate(CREATED_MS + 20 * MINUTE)).toEqual(["Job a image-pull warning 1200"]);
+    const modifiedMs = { "jobs.json": endMs, "pods.json": CREATED_MS + podsMs, "leases.json": endMs };
+    const { answer } = await answerOf(original, { modifiedMs });
+    expect([linesOf(answer), answer.unread]).toEqual([lines, []]);
+  });
+
+  const healthy = yamlList([cronJob]);
+  const endMs = CREATED_MS + 2 * HOUR;
+  const doubt = [{ what: "time", required: true, message: expect.stringContaining("--at") }];
+  const deployment = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web", namespace: "shop", uid: "web", generation: 1, creationTimestamp: iso(CREATED_MS) },
+    status: {},
+  };
+
+  it.each([
+    ["nothing", {}],
+    ["a later event", { "z.yaml": yamlList([wireEvent("other", endMs, endMs)]) }],
+    ["a later lease", { "z.yaml": yamlList([wireLease("kube-controller-manager", endMs)]) }],
+  ])("has no finding in any command for copied files that %s dates", async (_, more) => {
+    const copied = { "a.yaml": healthy, "b.yaml": yamlList([deployment]), ...more };
+    const { answer, dump, options } = await answerOf(copied, { modifiedMs: CREATED_MS + 9 * DAY });
+    expect(answer).toMatchObject({ findings: [], unread: doubt });
+    const list = cronJobsInDump(dump, { namespaces: [] });
+    expect(list).toMatchObject({ cronJobs: [{ state: "succeeded", missedRuns: 0 }], unread: doubt });
+    const { controllers, unread } = await controllersInFiles({ ...options, profiles: [], namespaces: [], limit: 10 });
+    expect(controllers).toMatchObject([{ finding: null }, { finding: null }]);
+    expect(unread).toMatchObject(doubt);
+  });
+
+  it("lists each CronJob as of its own file", async () => {
+    const other = { ...cronJob, metadata: { ...cronJob.metadata, name: "late", uid: "late" } };
+    const original = { "a.yaml": healthy, "z.yaml": yamlList([other, wireLease("kube-scheduler", endMs)]) };
+    const earlyMs = CREATED_MS + 32 * MINUTE;
+    const { answer, dump } = await answerOf(original, { modifiedMs: { "a.yaml": earlyMs, "z.yaml": endMs } });
+    expect(answer.findings).toMatchObject([{ check: "run-overdue", object: { name: "late" } }]);
+    expect(cronJobsInDump(dump, { namespaces: [] })).toMatchObject({
+      cronJobs: [
+        { name: "late", state: "missed" },
+        { name: "sync", state: "succeeded", at: iso(earlyMs) },
+      ],
+      unread: [],
+    });
   });
 });
 
@@ -241,26 +339,20 @@ describe("a problem without a timestamp", () => {
   const other = { ...wirePod("web-1", wireJob("a"), ""), metadata: { name: "web-1", namespace: "shop", uid: "web" } };
 
   it("is reported with an unknown age", async () => {
-    const { answer } = await answerOf(
-      { "dump.json": jsonList([wireJob("a"), other]) },
-      { modifiedMs: CREATED_MS + DAY },
-    );
+    const { answer } = await answerAt(CREATED_MS + DAY, [wireJob("a"), other]);
     expect(answer.findings).toMatchObject([
       { check: "stale-status", severity: "info", state: "stuck", since: null, ageSeconds: null },
     ]);
   });
 
   it("is not reported if it must be younger than its threshold", async () => {
-    const { answer } = await answerOf(
-      { "dump.json": jsonList([wireJob("a"), other]) },
-      { modifiedMs: CREATED_MS + 59_000 },
-    );
+    const { answer } = await answerAt(CREATED_MS + 59_000, [wireJob("a"), other]);
     expect(answer.findings).toEqual([]);
   });
 });
 
 describe("a pod without its Job", () => {
-  const modifiedMs = CREATED_MS + 20 * MINUTE;
+  const madeMs = CREATED_MS + 20 * MINUTE;
   const pod = wirePod("a-x", wireJob("a"), "ImagePullBackOff");
   const deleted = {
     ...pod,
@@ -280,11 +372,11 @@ describe("a pod without its Job", () => {
     ],
     [
       "is being deleted",
-      [{ ...deleted, metadata: { ...deleted.metadata, deletionTimestamp: iso(modifiedMs + 1_000) } }],
+      [{ ...deleted, metadata: { ...deleted.metadata, deletionTimestamp: iso(madeMs + 1_000) } }],
       [],
     ],
   ])("%s", async (_, objects, expected) => {
-    const { answer } = await answerOf({ "dump.json": jsonList(objects) }, { modifiedMs });
+    const { answer } = await answerAt(madeMs, objects);
     expect(linesOf(answer).filter((line) => line.startsWith("Pod"))).toEqual(expected);
   });
 });
@@ -314,10 +406,7 @@ describe("a Job alone in a dump", () => {
       { status: { startTime: iso(CREATED_MS), active: 1, conditions: [done] } },
     ],
   ])("%s", async (_, more, ...expected) => {
-    const { answer } = await answerOf(
-      { "dump.json": jsonList([wireJob("a", more)]) },
-      { modifiedMs: CREATED_MS + 24 * HOUR },
-    );
+    const { answer } = await answerAt(CREATED_MS + 24 * HOUR, [wireJob("a", more)]);
     expect(linesOf(answer)).toEqual(expected);
   });
 });

@@ -40,9 +40,13 @@ async function zip(files: Files, compress = true): Promise<Buffer> {
   return await buffer(archive.outputStream);
 }
 
-async function jobs(...paths: string[]): Promise<{ code: number; out: string; err: string }> {
+function jobs(...paths: string[]): ReturnType<typeof run> {
+  return run("--at=2026-01-02T03:20:05Z", ...paths.flatMap((path) => ["-f", path]));
+}
+
+async function run(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
   const terminal = memoryTerminal();
-  const code = await main(["jobs", ...paths.flatMap((path) => ["-f", path])], { terminal });
+  const code = await main(["jobs", ...argv], { terminal });
   return { code, out: terminal.stdout(), err: terminal.stderr() };
 }
 
@@ -57,9 +61,9 @@ describe("an archive", () => {
     ["tar.xz", xz],
     ["zip", zip],
   ])("in the format %s gives the same answer as its folder", async (_, archive) => {
-    const expected = await jobs(folderOf(MUST_GATHER));
+    const expected = await run("-f", folderOf(MUST_GATHER));
     expect(expected.out).toMatch(/ warning +16m +image-pull [^]*\(timestamp file\)/);
-    expect(await jobs(fileOf(await archive(MUST_GATHER)))).toEqual(expected);
+    expect(await run("-f", fileOf(await archive(MUST_GATHER)))).toEqual(expected);
   });
 
   it("is read from standard input", async () => {

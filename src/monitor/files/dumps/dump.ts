@@ -241,6 +241,7 @@ export class Dump {
   }
 
   #addObject(position: Position, { apiVersion, kind }: { apiVersion: string; kind: string }, json: Json): void {
+    this.times.addWrites(position.file, json);
     const type = this.#types.find(apiVersion, kind);
     const note = this.#onObject?.(position.file, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.

@@ -4,6 +4,7 @@ import {
   Controllers,
   type ControllersAnswer,
   type ControllerView,
+  hasProblem,
   JobActivity,
   type JobSources,
   type Profile,
@@ -11,7 +12,8 @@ import {
 import { type CheckOptions, pluralOf, type Unread, unreadOfCronJobs } from "../../evaluation/index.ts";
 import { describeNote, type Dump } from "./dump.ts";
 import { DumpedDigests, type DumpedType } from "./dumped-digests.ts";
-import { evaluateDump } from "./evaluate-dump.ts";
+import type { Bound } from "./dump-times.ts";
+import { evaluateAsOf } from "./evaluate-dump.ts";
 import { dumpName, type DumpOptions, readDump } from "./read-dump.ts";
 
 export interface ControllersInFilesOptions extends DumpOptions, CheckOptions {
@@ -34,7 +36,7 @@ const CREATE_DUMP =
 
 /** Rejects with `NO_OBJECTS` if there is nothing to evaluate, or like `readDump`. */
 export async function controllersInDump(options: ControllersInFilesOptions): Promise<ControllersInFiles> {
-  const { paths, namespaces, thresholds = [], cronTimeZone, limit } = options;
+  const { paths, namespaces } = options;
   const digests = new DumpedDigests(options.profiles);
   const dump = await readDump({ ...options, onObject: (file, type, json) => digests.add(file, type, json) });
   const { types, unread } = digests.list();
@@ -48,25 +50,12 @@ export async function controllersInDump(options: ControllersInFilesOptions): Pro
     const message = `${paths.map(dumpName).join(", ")} has no objects of a known controller${where}`;
     throw new StalewatchError("NO_OBJECTS", why === undefined ? message : `${message} (${why})`, CREATE_DUMP);
   }
-  const readAt = new Map(types.map((type) => [type.type, timesOf(type, dump)]));
-  const times = [...readAt.values(), dump.kept > 0 ? dump.times.range : []].flat().toSorted((a, b) => a - b);
-  const [oldest = options.now, now = options.now] = [times[0], times.at(-1)];
-  const controllers = new Controllers({ thresholds, startedAt: now, env: resolveEnv() });
-  for (const type of types) addType(controllers, type, dump);
-  const evaluation = evaluateDump(dump, { thresholds, cronTimeZone, all: true });
-  const leases = dump.snapshot.listDecodable(resources.leases).map((lease) => leaseAsOf(now, lease, dump));
-  const answer = controllers.answer({
-    now,
-    limit,
-    namespaces,
-    jobs,
-    isOnce: true,
-    around: { leases, findings: evaluation.findings, processes: [] },
-    coverageOf: (type) => ({
-      knownUntil: readAt.get(type)?.[0] ?? now,
-      problem: unread.find(({ what, required }) => required && what === pluralOf(type))?.message,
-    }),
-  });
+  const dumped = { dump, types, unread, jobs };
+  const { oldest, now, ...answer } = answerAsOf("earliest", dumped, options);
+  const certain = new Set(answer.controllers.filter(hasProblem).map(({ name }) => name));
+  const doubtful = (dump.times.isCertain ? [] : answerAsOf("latest", dumped, options).controllers)
+    .filter((controller) => hasProblem(controller) && !certain.has(controller.name))
+    .map(({ name }) => `controller ${name}`);
   return {
     at: new Date(now).toISOString(),
     ...omitUndefined({ oldestAt: new Date(oldest).toISOString(), atSource: dump.times.source }),
@@ -76,23 +65,67 @@ export async function controllersInDump(options: ControllersInFilesOptions): Pro
       ...unreadOfCronJobs(dump.unread.list(namespaces)),
       ...unread,
       ...types.flatMap((type) => missingAges(type, answer.controllers)),
+      ...dump.times.doubtAbout(doubtful, "may have stopped answering"),
     ],
   };
 }
 
-/** The times of the files that contain a type, oldest first. */
-function timesOf({ objects, answered }: DumpedType, { times }: Dump): readonly number[] {
-  const files = new Set([...objects.values(), ...answered.values()].map(({ file }) => file));
-  return Array.from(files, (file) => times.ofFile(file)).toSorted((a, b) => a - b);
+interface Dumped {
+  readonly dump: Dump;
+  readonly types: readonly DumpedType[];
+  readonly unread: readonly Unread[];
+  readonly jobs: JobSources;
 }
 
-function addType(controllers: Controllers, { type, objects, answered }: DumpedType, { times }: Dump): void {
+/** `oldest` and `now` are the times of the oldest and the newest file. */
+function answerAsOf(
+  bound: Bound,
+  { dump, types, unread, jobs }: Dumped,
+  options: ControllersInFilesOptions,
+): Pick<ControllersAnswer, "controllers" | "notes"> & { readonly oldest: number; readonly now: number } {
+  const { namespaces, thresholds = [], limit } = options;
+  const timeOf = (file: string): number => dump.times.ofFile(file, bound);
+  const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
+  const times = [...readAt.values(), dump.kept > 0 ? dump.times.range(bound) : []].flat().toSorted((a, b) => a - b);
+  const [oldest = options.now, now = options.now] = [times[0], times.at(-1)];
+  const controllers = new Controllers({ thresholds, startedAt: now, env: resolveEnv() });
+  for (const type of types) addType(controllers, type, timeOf);
+  const { findings } = evaluateAsOf(bound, dump, options).answer({ all: true });
+  const leases = dump.snapshot
+    .listDecodable(resources.leases)
+    .map((lease) => renewedLater(lease, now - dump.times.ofObject(lease, bound)));
+  const answer = controllers.answer({
+    now,
+    limit,
+    namespaces,
+    jobs,
+    isOnce: true,
+    around: { leases, findings, processes: [] },
+    coverageOf: (type) => ({
+      knownUntil: readAt.get(type)?.[0] ?? now,
+      problem: unread.find(({ what, required }) => required && what === pluralOf(type))?.message,
+    }),
+  });
+  return { ...answer, oldest, now };
+}
+
+/** The times of the files that contain a type, oldest first. */
+function timesOf({ objects, answered }: DumpedType, timeOf: (file: string) => number): readonly number[] {
+  const files = new Set([...objects.values(), ...answered.values()].map(({ file }) => file));
+  return Array.from(files, timeOf).toSorted((a, b) => a - b);
+}
+
+function addType(
+  controllers: Controllers,
+  { type, objects, answered }: DumpedType,
+  timeOf: (file: string) => number,
+): void {
   for (const { object, file } of objects.values()) {
-    controllers.set(type, object, { at: times.ofFile(file), isLive: false });
+    controllers.set(type, object, { at: timeOf(file), isLive: false });
   }
   // A bound pod shows only that the scheduler has answered its creation. Its later writes are those of the kubelet.
   for (const { object, file } of answered.values()) {
-    const sighting = { at: times.ofFile(file), isLive: false };
+    const sighting = { at: timeOf(file), isLive: false };
     const writes = { specWrite: undefined, otherWrite: undefined, deletedAt: undefined };
     controllers.set(type, { ...object, ...writes, state: "active", isReconciled: true }, sighting);
     controllers.remove(type, object, sighting);
@@ -100,8 +133,8 @@ function addType(controllers: Controllers, { type, objects, answered }: DumpedTy
 }
 
 /** Moves its renewal by the age of its file, so that a newer file does not make it look expired. */
-function leaseAsOf(now: number, lease: DeepReadonly<Lease>, { times }: Dump): DeepReadonly<Lease> {
-  const renewedAt = Date.parse(lease.spec.renewTime ?? "") + now - times.ofObject(lease);
+function renewedLater(lease: DeepReadonly<Lease>, ageMs: number): DeepReadonly<Lease> {
+  const renewedAt = Date.parse(lease.spec.renewTime ?? "") + ageMs;
   if (Number.isNaN(renewedAt)) return lease;
   return { ...lease, spec: { ...lease.spec, renewTime: new Date(renewedAt).toISOString() } };
 }
