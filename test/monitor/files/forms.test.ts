@@ -159,6 +159,12 @@ describe("an object beyond a limit", () => {
     ]);
   });
 
+  it("ends JSON with a text that would exhaust the memory", async () => {
+    const dump = await dumpOf(around(jsonList, `"${"\\n".repeat(2_200_000)}"`));
+    expect(jobNames(dump)).toEqual(["a"]);
+    expect(problemsOf(dump)).toEqual([expect.stringContaining("is skipped from here on: it has a text")]);
+  });
+
   it("ends a recording at its line, unless the brackets are text", async () => {
     expect((await replay([listed(0, objects), lineWith(`"\\"${nested(200)}"`)])).failure).toBeUndefined();
     const { failure } = await replay([listed(0, objects), lineWith(nested(200))]);

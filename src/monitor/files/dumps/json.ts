@@ -14,7 +14,8 @@ import {
 
 /** To skip an object, the tokenizer still needs memory for each open bracket, and for the current string. */
 const MAX_SKIPPED_DEPTH = 100_000;
-const MAX_TOKEN_LENGTH = 4 * MAX_OBJECT_LENGTH;
+const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
+const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
 
 /**
  * Parses JSON: single objects, consecutive objects, and the items of lists. Never holds a whole list. An object beyond a limit loses only
@@ -27,7 +28,9 @@ export class JsonParser implements ObjectParser {
   readonly #objects: ObjectAssembler;
   /** Undefined after invalid JSON. */
   #tokenize: ReturnType<typeof jsonParser> | undefined = jsonParser({ streamValues: false, jsonStreaming: true });
+  /** Size of the text since the last token. */
   #tokenLength = 0;
+  #tokenEscapes = 0;
 
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
     this.#onParsed = onParsed;
@@ -41,12 +44,16 @@ export class JsonParser implements ObjectParser {
   add(piece: string): void {
     const tokens = this.#tokensIn(piece);
     if (!this.#tokenize) return;
-    this.#objects.add(piece, tokens);
-    this.#tokenLength = tokens.length > 0 || piece.endsWith("\n") ? 0 : this.#tokenLength + piece.length;
-    if (this.#objects.depth > MAX_SKIPPED_DEPTH)
+    const escapes = escapesIn(piece);
+    this.#objects.add(piece, escapes, tokens);
+    const isInToken = tokens.length === 0 && !piece.endsWith("\n");
+    this.#tokenLength = isInToken ? this.#tokenLength + piece.length : 0;
+    this.#tokenEscapes = isInToken ? this.#tokenEscapes + escapes : 0;
+    if (this.#objects.depth > MAX_SKIPPED_DEPTH) {
       this.#fail(`is skipped from here on: it is nested deeper than ${MAX_DEPTH} levels`);
-    else if (this.#tokenLength > MAX_TOKEN_LENGTH)
-      this.#fail(`is skipped from here on: a value is larger than ${MAX_TOKEN_LENGTH >> 20} MiB`);
+    } else if (this.#tokenLength > MAX_TOKEN_LENGTH || this.#tokenEscapes > MAX_TOKEN_ESCAPES) {
+      this.#fail("is skipped from here on: it has a text that is far too long for an object");
+    }
   }
 
   end(): void {
@@ -67,6 +74,13 @@ export class JsonParser implements ObjectParser {
     this.#tokenize = undefined;
     this.#onParsed({ line: this.#objects.line, problem });
   }
+}
+
+/** The tokenizer joins a string at each escape, which needs as much memory as a value. */
+function escapesIn(piece: string): number {
+  let count = 0;
+  for (let at = piece.indexOf("\\"); at >= 0; at = piece.indexOf("\\", at + 2)) count += 1;
+  return count;
 }
 
 /** Fields of a list that its items may need. */
@@ -91,8 +105,8 @@ class ObjectAssembler {
   }
 
   /** Adds the tokens that end in this piece of text. */
-  add(piece: string, tokens: readonly Token[]): void {
-    this.#value?.addLength(piece.length);
+  add(piece: string, escapes: number, tokens: readonly Token[]): void {
+    this.#value?.addText(piece.length, escapes);
     for (const token of tokens) this.#add(token);
     if (piece.endsWith("\n")) this.line += 1;
   }
@@ -144,7 +158,8 @@ class Value {
     this.depth = depth;
   }
 
-  addLength(length: number): void {
+  addText(length: number, escapes: number): void {
+    this.#tokens += escapes;
     this.#length += length;
     if (this.#length > MAX_OBJECT_LENGTH && typeof this.#assembler !== "string") this.#assembler = TOO_LONG;
   }
