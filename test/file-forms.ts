@@ -34,6 +34,7 @@ export const PASTED_FORMS: readonly FileForm[] = [
   ["a prompt of PowerShell", below(String.raw`PS C:\Users\Ann> kubectl get jobs`, String.raw`PS C:\Users\Ann> `)],
   ["a command without a prompt", below("kubectl get jobs -A")],
   ["a comment", below("# kubectl get jobs -A")],
+  ["a comment with slashes", below("// from the cluster")],
   ["a warning", below("Warning: v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice")],
   ["a log line of kubectl", below("I0601 10:00:00.123456   4711 request.go:697] Waited for 1.1s")],
   ["a fence", below("```yaml", "```\n")],

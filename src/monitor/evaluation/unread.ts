@@ -96,8 +96,8 @@ export class UnreadParts {
     this.#add({ what: FILES, namespace: null, required: true, message });
   }
 
-  /** A file consists of several recordings, with time between them. */
-  addGap(message: string): void {
+  /** A recording has a gap or a skipped line that does not make its findings wrong. */
+  addRemark(message: string): void {
     this.#add({ what: FILES, namespace: null, required: false, message });
   }
 

@@ -12,6 +12,7 @@ const BOUNDARIES: readonly RegExp[] = [
 
 /** What kubectl prints to standard error although it succeeds: warnings of the API server, its own log, and the note for an empty list. */
 const REMARK = /^(?:Warning: |[IW]\d{4} \d\d:\d\d:\d\d\.\d+ |No resources found\b)/;
+const COMMENT = /^(?:#|\/\/ )/;
 const DOCUMENT_MARKER = /^(?:---|\.\.\.)(?:\s|$)/;
 /** A longer line is judged by its start. */
 const MAX_PROMPT_LENGTH = 512;
@@ -33,7 +34,7 @@ export class PasteFilter {
     if (column < 0) return line.endsWith("\n") ? "\n" : line;
     if (this.#margin !== undefined && column > this.#margin) return line.slice(this.#margin);
     const start = line.slice(column, column + MAX_PROMPT_LENGTH).trimEnd();
-    if (start.startsWith("#") || REMARK.test(start)) return "\n";
+    if (COMMENT.test(start) || REMARK.test(start)) return "\n";
     const isBoundary = BOUNDARIES.some((pattern) => pattern.test(start));
     this.#margin = isBoundary || DOCUMENT_MARKER.test(start) ? undefined : column;
     return isBoundary ? undefined : line.slice(column);

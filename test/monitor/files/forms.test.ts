@@ -53,6 +53,7 @@ describe("a file with the output of several commands", () => {
     ["JSON after YAML", yamlList(jobs) + jsonList(pods)],
     ["YAML after JSON", jsonList(jobs) + yamlList(pods)],
     ["JSON documents", `---\n${jsonList(jobs)}---\n${jsonList(pods)}`],
+    ["a List as kubectl -o kyaml writes it", `---\n${jsonList(objects).replaceAll(/"(\w+)":/g, "$1:")}`],
     ["an object after an array", stringify(jobs) + stringify(pod)],
     [
       "objects that start with their metadata",
@@ -70,15 +71,18 @@ describe("a file with the output of several commands", () => {
   const status = { apiVersion: "v1", kind: "Status", status: "Failure", reason: "Forbidden" };
   it.each([
     ["is a table", "NAME     STATUS\nexport   Running\n"],
+    ["is not an object", "This is what I get\n"],
     ["is an error of kubectl", "Error from server (Forbidden): cronjobs.batch is forbidden: User\n"],
     ["is an error of the API server", linesOf([status])],
     ["is an error of the API server", linesOf([{ type: "ERROR", object: status }])],
   ])("says that line 2 %s, and loses nothing else (%#)", async (problem, text) => {
-    const dump = await dumpOf(`$ kubectl get all\n${text}${yamlList(objects)}`);
-    expect(answerOf(dump)).toEqual({ ...CLEAN, notes: [expect.anything()] });
-    expect(dump.unread.list()).toMatchObject([
-      { required: true, message: expect.stringContaining(`line 2: ${problem}`) },
-    ]);
+    for (const rest of [yamlList(objects), jsonList(objects), stringify(job) + stringify(pod)]) {
+      const dump = await dumpOf(`$ kubectl get all\n${text}${rest}`);
+      expect(answerOf(dump)).toEqual({ ...CLEAN, notes: [expect.anything()] });
+      expect(dump.unread.list()).toMatchObject([
+        { required: true, message: expect.stringContaining(`line 2: ${problem}`) },
+      ]);
+    }
   });
 });
 

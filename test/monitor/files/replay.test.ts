@@ -91,7 +91,7 @@ describe("a replay", () => {
     ]);
   });
 
-  it("ignores other resource types, bookmarks and unknown lines", async () => {
+  it("ignores other resource types and bookmarks, and names unknown lines", async () => {
     const other = { apiVersion: "v1", kind: "Service", metadata: { name: "s" } };
     const bookmark = { apiVersion: "batch/v1", kind: "Job", metadata: { resourceVersion: "12" } };
     const unknown = { at: after(1), type: "RECONCILED", key: "shop/a" };
@@ -107,7 +107,9 @@ describe("a replay", () => {
         transitions: [],
         final: [],
         caches: [],
-        unread: [],
+        unread: [
+          expect.objectContaining({ required: false, message: expect.stringContaining('unknown type "RECONCILED"') }),
+        ],
         controllers: expect.objectContaining({ transitions: [] }) as object,
       },
       failure: undefined,

@@ -43,7 +43,7 @@ export class YamlParser implements ObjectParser {
 
   /** JSON follows, unless the brace starts a document in flow style, as `kubectl get -o kyaml` writes it. */
   endsBefore(line: string): boolean {
-    return line.startsWith("{") && (this.#isArray || this.#document.hasKind());
+    return line.startsWith("{") && (this.#isArray || this.#document.isBlock);
   }
 
   add(piece: string): void {
@@ -85,7 +85,7 @@ export class YamlParser implements ObjectParser {
     }
     if (this.#dashColumn !== undefined && this.#addItemLine(line)) return;
     // `kubectl get -o yaml >> FILE` writes no separator.
-    if (this.#isArray || this.#document.repeats(line)) this.#endDocument(this.#line);
+    if (this.#isArray || this.#document.endsBefore(line)) this.#endDocument(this.#line);
     if (ITEMS.test(line)) {
       if (!this.#isList) this.#list = typeIn(this.#document.parse());
       this.#isList = true;
@@ -152,7 +152,8 @@ function typeIn(parsed: Parsed | undefined): object {
 class Part {
   readonly #firstLine: number;
   #text = "";
-  #isEmpty = true;
+  /** The first character that is not in a comment. */
+  #start: string | undefined;
   #lines = 0;
   /** The limit that the text exceeds. */
   #excess: string | undefined;
@@ -164,11 +165,15 @@ class Part {
 
   /** Whether there are only comments. */
   get isEmpty(): boolean {
-    return this.#isEmpty;
+    return this.#start === undefined;
+  }
+
+  get isBlock(): boolean {
+    return !this.isEmpty && this.#start !== "{" && this.#start !== "[";
   }
 
   add(line: string): void {
-    this.#isEmpty &&= EMPTY.test(line);
+    if (this.isEmpty && !EMPTY.test(line)) this.#start = line.trimStart()[0];
     const key = OWN_KEY.exec(line)?.[1];
     if (key !== undefined && !this.#ownKeys.includes(key)) this.#ownKeys.push(key);
     this.#lines += 1;
@@ -181,14 +186,18 @@ class Part {
     return this.#ownKeys.includes("kind");
   }
 
-  /** Whether the line has one of these keys for the second time. */
-  repeats(line: string): boolean {
-    return this.#ownKeys.includes(OWN_KEY.exec(line)?.[1] ?? "");
+  /** Whether the line starts an object: after another one, or after text that is not part of any. */
+  endsBefore(line: string): boolean {
+    const key = OWN_KEY.exec(line)?.[1];
+    if (key === undefined) return false;
+    if (this.#ownKeys.length > 0) return this.#ownKeys.includes(key);
+    const parsed = key === "apiVersion" && this.isBlock ? this.parse() : undefined;
+    return parsed !== undefined && "json" in parsed && !isRecord(parsed.json);
   }
 
   /** Returns undefined if there are only comments. */
   parse(parser: typeof parseYaml = parseYaml): Parsed | undefined {
-    if (this.#isEmpty) return undefined;
+    if (this.isEmpty) return undefined;
     const problem = this.#excess ?? (hasTooManyValues(this.#text) ? TOO_MANY_VALUES : undefined);
     return problem === undefined ? parser(this.#text, this.#firstLine) : { line: this.#firstLine, problem };
   }

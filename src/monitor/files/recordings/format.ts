@@ -144,10 +144,14 @@ function unwritable(path: string, error: unknown): StalewatchError {
 }
 
 /**
- * Yields the lines of a recording in order of time. Skips lines of unknown types, which later versions may write. Throws `BAD_RECORDING`
- * with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines before it.
+ * Yields the lines of a recording in order of time. Later versions may write other types of lines, which go to `onUnknown`. Throws
+ * `BAD_RECORDING` with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines before
+ * it.
  */
-export async function* readRecording(path: string): AsyncGenerator<RecordedLine, void, void> {
+export async function* readRecording(
+  path: string,
+  onUnknown?: (type: string) => void,
+): AsyncGenerator<RecordedLine, void, void> {
   let line = 0;
   let lastAt = Number.NEGATIVE_INFINITY;
   try {
@@ -163,6 +167,7 @@ export async function* readRecording(path: string): AsyncGenerator<RecordedLine,
       if (at < lastAt) throw new Error("it is older than the previous line");
       lastAt = at;
       if (read) yield read;
+      else onUnknown?.(textIn(json, "type"));
     }
   } catch (error) {
     if (error instanceof StalewatchError) throw error;

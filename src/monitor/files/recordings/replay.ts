@@ -57,8 +57,13 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
   const unread = new UnreadParts(ownerRules);
   const replay = new JoinedReplays({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
   let startedAt: number | undefined;
+  const onUnknown = (type: string): void => {
+    unread.addRemark(
+      `lines of the unknown type "${oneLine(type.slice(0, 40))}" are skipped: a later Stalewatch may read them`,
+    );
+  };
   try {
-    for await (const line of readRecording(path)) {
+    for await (const line of readRecording(path, onUnknown)) {
       if (until !== undefined && line.at > until) {
         return { answer: replay.end({ isCut: true }), failure: undefined, startedAt: startedAt ?? line.at };
       }
@@ -98,7 +103,7 @@ class JoinedReplays {
     if (this.#endedAt !== undefined) {
       this.#earlier.push(this.#replay.end({ until: this.#endedAt }));
       const [from, to] = [this.#endedAt, line.at].map((ms) => new Date(ms).toISOString());
-      this.#unread.addGap(
+      this.#unread.addRemark(
         `nothing was recorded from ${from} to ${to}, so findings are raised anew from line ${line.line} on`,
       );
       this.#replay = new Replay(this.#options, this.#unread);
