@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { fileFlags } from "../../src/cli/commands/jobs.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
+import { FILE_FORMS } from "../file-forms.ts";
 import { folderOf } from "../monitor/files/files.ts";
 
 type FileFlag = keyof typeof FILES;
@@ -25,19 +26,13 @@ async function open(flag: FileFlag, path: string): Promise<{ settings: RunSettin
 
 const read = (flag: FileFlag, content: string | Uint8Array) => open(flag, join(folderOf({ "a, b": content }), "a, b"));
 
-const windows = (text: string): string => `\ufeff${text.replaceAll("\n", "\r\n")}`;
 const changed = (flag: FileFlag, from: string, to: string) => [flag, `#\n${FILES[flag].replace(from, to)}`] as const;
 
 describe("a settings file", () => {
-  it.each<[string, (text: string) => string | Uint8Array]>([
-    ["with a byte order mark and CRLF", windows],
-    ["in UTF-16", (text) => Buffer.from(windows(text), "utf16le")],
-    ["in big-endian UTF-16", (text) => Buffer.from(windows(text), "utf16le").swap16()],
-    ["between separators", (text) => `---\n# A comment\n---\n${text}---\n`],
-    ["below a prompt", (text) => `ann@laptop:~$ cat settings.yaml\n${text}ann@laptop:~$ `],
-    ["below a warning", (text) => `Warning: v1 is deprecated\n${text}`],
-    ["in an indented fence", (text) => `\`\`\`yaml\n${text}\`\`\`\n`.replaceAll(/^/gm, "    ")],
-  ])("%s means the same", async (_, convert) => {
+  it.each<readonly [string, (text: string) => string | Uint8Array]>([
+    ...FILE_FORMS,
+    ["separators around it", (text) => `---\n# A comment\n---\n${text}---\n`],
+  ])("means the same with %s", async (_, convert) => {
     for (const flag of FLAGS) {
       const clean = await read(flag, FILES[flag]);
       expect(clean.warnings).toEqual([]);

@@ -1,7 +1,14 @@
-import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, type Env, fileProblem, isRecord, type Log, pause } from "../../runtime/base/index.ts";
+import {
+  type Clock,
+  type Env,
+  fileProblem,
+  isRecord,
+  type Log,
+  pause,
+  readTextSync,
+} from "../../runtime/base/index.ts";
 import type { ObservedState, ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
@@ -11,6 +18,8 @@ const VERSION = 1;
 const SAVE_EVERY_MS = 10_000;
 /** Limits the states to about 1 MB. */
 const MAX_SAVED = 10_000;
+/** Far above the states and the failed Jobs that are saved. */
+const MAX_FILE_BYTES = 256 << 20;
 
 /** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
 type Line = readonly [uid: string, name: string, token: string, sinceMs: number];
@@ -90,7 +99,7 @@ export class SavedStates {
   #read(): Saved {
     const nothing = { states: new Map(), failures: [] };
     try {
-      return savedIn(readFileSync(this.#path, "utf8"), this.#clock.now());
+      return savedIn(readTextSync(this.#path, MAX_FILE_BYTES), this.#clock.now());
     } catch (error) {
       // The first start. If the folder is missing, `#save` logs it.
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;

@@ -1,8 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createSecureContext, type SecureContextOptions, type Server } from "node:tls";
-import { fileProblem, messageOf, StalewatchError, type Timer } from "../base/index.ts";
+import { fileProblem, messageOf, readText, StalewatchError, type Timer } from "../base/index.ts";
 import type { AppEnv } from "./api.ts";
 import { type KeyPair, selfSignedPair } from "./self-signed.ts";
 
@@ -79,11 +78,14 @@ function contextOf(pair: KeyPair): SecureContextOptions {
   return { ...pair, minVersion: "TLSv1.2" };
 }
 
+/** Kubernetes allows no larger Secret. */
+const MAX_FILE_BYTES = 1 << 20;
+
 async function readPair(directory: string, setBy: string): Promise<KeyPair> {
   const file = async <T>(name: string, parse: (text: string) => T): Promise<{ text: string; parsed: T }> => {
     const path = join(directory, name);
     try {
-      const text = await readFile(path, "utf8");
+      const text = await readText(path, MAX_FILE_BYTES);
       return { text, parsed: parse(text) };
     } catch (error) {
       throw badCertificate(`${setBy}: cannot use ${path}: ${fileProblem(error)}`);

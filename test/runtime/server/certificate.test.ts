@@ -7,6 +7,7 @@ import { connect } from "node:tls";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Listeners, openListeners } from "../../../src/runtime/server/index.ts";
 import { type KeyPair, selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
+import { SAVED_FORMS } from "../../file-forms.ts";
 import { type TestEnv, testEnv } from "./env.ts";
 
 const app = (): void => {};
@@ -88,6 +89,12 @@ describe("without a folder, the certificate", () => {
 describe("with a folder, the certificate", () => {
   const first = selfSignedPair(Date.now());
   const second = selfSignedPair(Date.now());
+
+  it.each(SAVED_FORMS)("can be saved with %s", async (_, save) => {
+    writeFileSync(join(folder, "tls.crt"), save(first.cert));
+    writeFileSync(join(folder, "tls.key"), save(first.key));
+    expect((await served(await listen(folder))).fingerprint256).toBe(fingerprint(first.cert));
+  });
 
   it("is reloaded when the kubelet replaces it", async () => {
     write(first);
