@@ -25,7 +25,7 @@ const below = (first: string, last = ""): FileForm[1] => {
 };
 
 /** How YAML and JSON arrive from a terminal, a ticket or a chat. */
-export const PASTED_FORMS: readonly FileForm[] = [
+const PASTED_FORMS: readonly FileForm[] = [
   ["empty lines at the start", below("\n")],
   ["a prompt", below("$ kubectl get jobs -A", "$ ")],
   ["a prompt of bash", below("ann@laptop:~/work$ kubectl get jobs -A", "ann@laptop:~/work$ ")],

@@ -14,7 +14,7 @@ const BOUNDARIES: readonly RegExp[] = [
 const REMARK = /^(?:Warning: |[IW]\d{4} \d\d:\d\d:\d\d\.\d+ |No resources found\b)/;
 const COMMENT = /^(?:#|\/\/ )/;
 const DOCUMENT_MARKER = /^(?:---|\.\.\.)(?:\s|$)/;
-/** A longer line is judged by its start. */
+/** Of a longer line, only the start is compared. */
 const MAX_PROMPT_LENGTH = 512;
 
 /**

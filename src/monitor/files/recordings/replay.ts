@@ -104,7 +104,7 @@ class JoinedReplays {
       this.#earlier.push(this.#replay.end({ until: this.#endedAt }));
       const [from, to] = [this.#endedAt, line.at].map((ms) => new Date(ms).toISOString());
       this.#unread.addRemark(
-        `nothing was recorded from ${from} to ${to}, so findings are raised anew from line ${line.line} on`,
+        `nothing was recorded from ${from} to ${to}, so findings are raised again from line ${line.line} on`,
       );
       this.#replay = new Replay(this.#options, this.#unread);
     }
