@@ -1,5 +1,6 @@
 import { Command as Parser, CommanderError, type Option } from "commander";
 import { oneLine } from "../runtime/base/index.ts";
+import { withCommandFirst, withLongFlags } from "./arguments.ts";
 import type { Command, CommandEntry } from "./commands/definition.ts";
 import { deprecatedKeysOf } from "./deprecated.ts";
 import { errorText, EXIT, exitCodeOf, unknownName, UsageError } from "./errors.ts";
@@ -82,7 +83,8 @@ export async function main(argv: readonly string[], options: MainOptions = {}): 
 }
 
 async function dispatch(argv: readonly string[], { terminal, signal }: MainOptions & { terminal: Terminal }) {
-  let args = argv[0] === "--version" || argv[0] === "-V" ? ["version", ...argv.slice(1)] : argv;
+  const isVersion = argv[0] === "--version" || argv[0] === "-V";
+  let args = isVersion ? ["version", ...argv.slice(1)] : await withCommandFirst(argv, commands);
   const selected = args[0] === "help" ? args[1] : args[0];
   const program = strict(new Parser("stalewatch"), terminal)
     .description("Finds Kubernetes controllers that have stopped answering, stuck Jobs and stale caches.")
@@ -96,7 +98,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     const command = (await load()).command as AnyCommand;
     aliases = aliasesOf(name, command.flags);
     declare(parser, command, aliases);
-    args = args.map((argument) => withLongFlag(argument, parser));
+    args = withLongFlags(args, command.flags);
     parser.action(async () => {
       const settings = await settingsOf(command, parser, aliases, terminal);
       exitCode = await command.run(settings, { terminal, commands, argument: parser.args[0], signal });
@@ -107,6 +109,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return EXIT.success;
+    if (args.length > 1 && selected?.startsWith("-")) throw new UsageError("no command", "see stalewatch --help");
     throw usageError(error, program, selected, aliases, terminal);
   }
   return exitCode;
@@ -150,12 +153,6 @@ function declare(parser: Parser, { flags, argument, examples }: AnyCommand, alia
   parser.addHelpText("after", `\n${title}:\n${examples.map((example) => `  ${example}`).join("\n")}`);
 }
 
-/** kubectl reads `-n=shop` as `--namespace=shop`. For commander, the value would be `=shop`. */
-function withLongFlag(argument: string, { options }: Parser): string {
-  const long = options.find(({ short }) => short !== undefined && argument.startsWith(`${short}=`))?.long;
-  return long === undefined ? argument : long + argument.slice(2);
-}
-
 /** Makes commander throw errors instead of exiting, and reject unknown arguments. */
 function strict(parser: Parser, terminal: Terminal): Parser {
   return parser
@@ -194,7 +191,8 @@ function usageError(
   }
   if (parser && error.code === "commander.excessArguments") {
     const argument = oneLine(parser.args.at(-1) ?? "");
-    const isNamespace = /^[a-z0-9-]+$/.test(argument) && parser.options.some(({ long }) => long === "--namespace");
+    const hasNamespace = parser.options.some(({ long }) => long === "--namespace");
+    const isNamespace = hasNamespace && parser.registeredArguments.length === 0 && /^[a-z0-9-]+$/.test(argument);
     let remedy = isNamespace ? `did you mean -n ${argument}?` : help;
     // npm drops the name of a flag and passes its value.
     if (env["npm_lifecycle_event"] !== undefined) remedy = "put -- before the flags, so that npm passes them on";

@@ -29,7 +29,7 @@ export async function print(
 
 const PADDING = 3;
 
-type Paint = (cell: string, column: string) => string;
+export type Paint = (cell: string, column: string) => string;
 
 /** Colors the cells of one column by their first word. */
 export function colored(
@@ -49,14 +49,35 @@ export function renderTable(
   rows: readonly (readonly string[])[],
   paint: Paint = (cell) => cell,
 ): string {
-  const lines = [header, ...rows.map((row) => row.map(oneLine))];
-  const widths = header.map((_, column) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0)) + PADDING);
-  return lines
+  const lines = [header, ...rows];
+  return renderRows(lines, { header, widths: widthsOf(lines), paint });
+}
+
+/** The width of the longest cell of each column. */
+export function widthsOf(rows: readonly (readonly string[])[]): readonly number[] {
+  const widths: number[] = [];
+  for (const cells of rows) {
+    for (const [column, cell] of cells.entries()) widths[column] = Math.max(widths[column] ?? 0, oneLine(cell).length);
+  }
+  return widths;
+}
+
+interface Columns {
+  readonly widths: readonly number[];
+  /** Names the columns for `paint`. */
+  readonly header?: readonly string[];
+  readonly paint?: Paint;
+}
+
+/** Renders rows without a header. */
+export function renderRows(
+  rows: readonly (readonly string[])[],
+  { widths, header = [], paint = (cell) => cell }: Columns,
+): string {
+  return rows
     .map((cells) => {
-      const padded = cells.map((cell, column) => {
-        const isLast = column === header.length - 1;
-        const text = paint(cell, header[column] ?? "");
-        return isLast ? text : text + " ".repeat((widths[column] ?? 0) - cell.length);
+      const padded = cells.map(oneLine).map((cell, column) => {
+        return paint(cell, header[column] ?? "") + " ".repeat((widths[column] ?? 0) + PADDING - cell.length);
       });
       return `${padded.join("").trimEnd()}\n`;
     })

@@ -4,7 +4,7 @@ import { type Unread, unreadIn, UnreadParts } from "../monitor/evaluation/index.
 import { resources } from "../runtime/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 
-interface Remarks {
+export interface Remarks {
   readonly notes?: readonly string[];
   readonly unread: readonly Unread[];
 }

@@ -8,6 +8,13 @@ describe("stalewatch completion", () => {
     ["re", "record replay"],
     ["jobs --exit", "--exit-code"],
     ["version --exit", ""],
+    ["-n shop cron", "cronjobs"],
+    ["-n cron", ""],
+    ["--name", "--namespace"],
+    ["--context demo -A jobs --no-h", "--no-headers"],
+    ["controllers --wa", "--watch"],
+    ["jobs -o ''", "table wide name json yaml"],
+    ["version --output ''", "table json yaml"],
     ["explain image", "image-pull"],
     ["jobs -f ''", ""], // bash then offers files
   ])("completes stalewatch %s in bash", async (typed, offered) => {

@@ -229,7 +229,7 @@ describe("a deprecated name", () => {
     ["jobs --server y", "unknown flag --server: use --sidecar"],
     ["lag --server=y", "unknown flag --server: use --sidecar"],
     ["doctor --watch v1/pods", "unknown flag --watch: use --watch-resource"],
-    ["jobs --watch v1/pods", "unknown flag --watch: "],
+    ["jobs --watch v1/pods", '"v1/pods" is not the name of a Job'],
   ])("is rejected in %s", async (line, message) => {
     const { code, err } = await stalewatch(line.split(" "));
     expect(code).toBe(2);

@@ -1,10 +1,13 @@
+import { dirname } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CachesAnswer, QueuesAnswer } from "../../src/runtime/status/index.ts";
 import {
   clusterTools,
+  Daemon,
   describeReal,
   eventually,
   type Json,
+  packedProduct,
   pause,
   RealCluster,
   Sidecar,
@@ -129,6 +132,40 @@ describeReal("failed Jobs on a real cluster", clusterTools, () => {
     await expectOutput(namespace, /job-failed +The Job exceeded its deadline of 2s\n/);
     await namespace.deleteJob("Background");
     await expectOutput(namespace, /^No (stuck )?Jobs/);
+  });
+
+  test("--watch shows a failure to a user who may read only the namespace of the context", async () => {
+    const namespace = await TestNamespace.create(cluster, "watch");
+    const [name, apiGroup] = ["developer", "rbac.authorization.k8s.io"];
+    await cluster.raw.post(`/apis/${apiGroup}/v1/namespaces/${namespace.name}/rolebindings`, {
+      metadata: { name },
+      roleRef: { apiGroup, kind: "ClusterRole", name: "stalewatch" },
+      subjects: [{ apiGroup, kind: "User", name }],
+    });
+    const kubeconfig = cluster.kubeconfig({ credentials: cluster.authority.issue(name), namespace: namespace.name });
+    const note = `note: you may not read all namespaces: showing only ${namespace.name}, the namespace of your context`;
+    const args = [`--kubeconfig=${kubeconfig}`, "jobs"];
+    // RBAC applies a new binding a moment later.
+    await expect.poll(async () => (await stalewatch(...args)).stderr, { timeout: 30_000 }).toContain(note);
+    await using watching = new Daemon({
+      name: "watch",
+      command: process.execPath,
+      directory: dirname(kubeconfig),
+      args: [packedProduct().bin, ...args, "--watch"],
+    });
+    const sees = (line: RegExp): Promise<void> => expect.poll(() => watching.tail(), { timeout: 60_000 }).toMatch(line);
+    await sees(/Watching for changes/);
+    await namespace.createJob({ backoffLimit: 0 });
+    await namespace.finish(await startPod(namespace), "Failed");
+    await sees(/Job\/job +warning .* job-failed /);
+    const described = await stalewatch(...args, "job/job", "--exit-code");
+    expect(described.code).toBe(10);
+    expect(described.stdout).toMatch(/^Status: +failed\nFailure: +BackoffLimitExceeded[^]* Finished\n[^]* Next:\n/m);
+    await namespace.deleteJob("Background");
+    await sees(/Job\/job +cleared /);
+    await watching.kill("SIGINT");
+    expect(watching.exitCode).toBe(0);
+    expect(watching.tail()).toContain(note);
   });
 
   test("a Job whose retry succeeds is not reported", async () => {

@@ -6,6 +6,7 @@ import {
   type Profile,
 } from "../../monitor/controllers/index.ts";
 import { controllersInFiles, type ControllersInFiles } from "../../monitor/files/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import {
@@ -21,10 +22,19 @@ import {
 } from "../flags/common.ts";
 import { controllersFlag } from "../flags/controllers.ts";
 import { toggle } from "../flags/definition.ts";
+import {
+  checkWatch,
+  selectorFlags,
+  type SelectorSettings,
+  watchFlags,
+  type WatchSettings,
+} from "../flags/selection.ts";
 import { thresholdsFlag } from "../flags/thresholds.ts";
-import { mayHideProblems, renderControllers } from "../tables/controllers.ts";
+import { ListProgress } from "../list-progress.ts";
+import { listingFlags, type ListingSettings, printListing } from "../listing.ts";
+import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
 import { openCluster } from "../open-cluster.ts";
-import { outputFlags, type OutputSettings, print } from "../output.ts";
+import { ownNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { note, showProgress } from "../terminal.ts";
 import { printRemarks } from "../unread.ts";
@@ -34,17 +44,23 @@ type ControllersSettings = ClusterSettings &
   ScopeSettings &
   Omit<CheckSettings, "owners"> &
   SidecarSettings &
-  OutputSettings &
+  SelectorSettings &
+  ListingSettings &
+  WatchSettings &
   FileSettings & { readonly profiles: readonly Profile[]; readonly exitCode: boolean };
 
 /** The length of each list of objects, as in the API. */
 const LIMIT = 500;
+/** Whoever may read a namespace may usually read one of these. */
+const USUAL_TYPES = [resources.deployments, resources.jobs];
 
 export const command: Command<ControllersSettings> = {
   flags: {
     ...scopeFlags,
+    ...selectorFlags,
     ...fileFlags,
-    ...outputFlags,
+    ...listingFlags,
+    ...watchFlags,
     exitCode: toggle(
       "--exit-code",
       "exit with 10 if a controller is critical or has a warning, or else with 1 if what could not be read may hide that",
@@ -57,22 +73,51 @@ export const command: Command<ControllersSettings> = {
   },
   examples: [
     "stalewatch controllers",
+    "stalewatch controllers -o wide --watch",
     "stalewatch controllers -n shop --controllers profiles.yaml --exit-code",
     "stalewatch controllers --sidecar http://127.0.0.1:8083 -o json",
     "kubectl get deployments,pods,leases -A -o yaml --show-managed-fields | stalewatch controllers -f -",
   ],
   async run(settings, context) {
     const { terminal } = context;
-    const answer = await findControllers(settings, context);
+    const { selector } = settings;
+    if (selector !== undefined && settings.sidecar !== undefined) {
+      throw new UsageError("--selector cannot be used with --sidecar", "a sidecar does not keep these labels");
+    }
+    if (selector !== undefined)
+      note(terminal, "--selector leaves out the Job and CronJob controllers: use stalewatch jobs");
+    if (settings.watch) return await watchControllers(settings, context);
+    const answer = { ...(await findControllers(settings, context)), ...omitUndefined({ selector }) };
     printRemarks(terminal, answer);
-    await print(terminal, settings, answer, () => {
-      return renderControllers(answer, namespacesOf(settings), terminal) + renderTime(answer);
-    });
+    const view = { namespaces: namespacesOf(settings), isWide: settings.output === "wide" };
+    const listing = controllersListing(answer, view, terminal);
+    await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
     if (!settings.exitCode) return EXIT.success;
     if (answer.controllers.some(hasProblem)) return EXIT.found;
-    return mayHideProblems(answer) ? EXIT.failure : EXIT.success;
+    const hasNoMatch = selector !== undefined && answer.controllers.length === 0;
+    return hasNoMatch || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
   },
 };
+
+async function watchControllers(settings: ControllersSettings, context: Context): Promise<number> {
+  checkWatch(settings);
+  const { watchCluster, ControllersPart, JobsPart, TargetsPart, WatchedResources } = await import("../watch.ts");
+  const { profiles, thresholds, cronTimeZone, selector, output } = settings;
+  return await watchCluster<ControllersAnswer>(
+    {
+      types: USUAL_TYPES,
+      isPartial: true,
+      parts: [TargetsPart, JobsPart, WatchedResources, ControllersPart],
+      options: { profiles, thresholds, selector, ...omitUndefined({ cronTimeZone }) },
+      isSettled: (monitor, signal) => monitor.part(ControllersPart).settle(signal),
+      answer: (monitor) => ({ ...monitor.part(ControllersPart).answer(LIMIT), ...omitUndefined({ selector }) }),
+      listing: (answer, namespaces) =>
+        controllersListing(answer, { namespaces, isWide: output === "wide" }, context.terminal),
+    },
+    settings,
+    context,
+  );
+}
 
 async function findControllers(settings: ControllersSettings, context: Context): Promise<ControllersInFiles> {
   if (settings.sidecar !== undefined) return await fromSidecar(settings, context);
@@ -82,20 +127,29 @@ async function findControllers(settings: ControllersSettings, context: Context):
 }
 
 async function fromCluster(settings: ControllersSettings, { terminal, signal }: Context): Promise<ControllersAnswer> {
-  const { profiles, thresholds, cronTimeZone } = settings;
+  const { profiles, thresholds, cronTimeZone, selector } = settings;
   await using cluster = await openCluster(settings, terminal);
-  return await controllersInCluster({
+  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
+  const own = await ownNamespace({ cluster, settings, types: USUAL_TYPES, timeoutMs, terminal, signal });
+  using progress = new ListProgress(terminal);
+  const answer = await controllersInCluster({
     cluster,
-    namespaces: namespacesOf(settings),
+    namespaces: own.namespaces ?? namespacesOf(settings),
+    selector,
     profiles,
     thresholds,
     cronTimeZone,
     limit: LIMIT,
-    timeoutMs: settings.requestTimeoutMs ?? 30_000,
+    timeoutMs,
     userAgent: `stalewatch/${version}`,
-    onWait: (why) => note(terminal, why),
+    onPage: progress.onPage,
+    onWait(why) {
+      progress.end();
+      note(terminal, why);
+    },
     ...omitUndefined({ signal }),
   });
+  return { ...answer, ...own };
 }
 
 async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ControllersAnswer> {
@@ -119,6 +173,7 @@ async function fromFiles(settings: ControllersSettings, { terminal, signal }: Co
       paths,
       stdin: terminal.stdin,
       namespaces: namespacesOf(settings),
+      selector: settings.selector,
       profiles,
       thresholds,
       cronTimeZone,

@@ -1,12 +1,12 @@
 import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
-import { cronJobsIn } from "../../monitor/cronjobs/index.ts";
+import { cronJobsIn, selectCronJobs } from "../../monitor/cronjobs/index.ts";
 import { listCluster, UnreadParts } from "../../monitor/evaluation/index.ts";
 import { cronJobsInDump } from "../../monitor/files/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { renderCronJobs } from "../tables/cronjobs.ts";
-import { UsageError } from "../errors.ts";
+import { cronJobsListing } from "../tables/cronjobs.ts";
+import { EXIT, UsageError } from "../errors.ts";
 import {
   clusterFlags,
   type ClusterSettings,
@@ -18,9 +18,18 @@ import {
   sidecarFlags,
   type SidecarSettings,
 } from "../flags/common.ts";
+import {
+  checkWatch,
+  selectorFlags,
+  type SelectorSettings,
+  watchFlags,
+  type WatchSettings,
+} from "../flags/selection.ts";
+import { ListProgress } from "../list-progress.ts";
+import { listingFlags, type ListingSettings, printListing } from "../listing.ts";
 import { openCluster } from "../open-cluster.ts";
-import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { querySidecar } from "../clients/sidecar.ts";
+import { inAllowedNamespaces } from "../own-namespace.ts";
+import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 import { fileFlags, type FileSettings, readFiles, renderTime, timesOf } from "./jobs.ts";
 
@@ -32,45 +41,77 @@ type CronJobsSettings = ClusterSettings &
   FileSettings &
   CronSettings &
   SidecarSettings &
-  OutputSettings;
+  SelectorSettings &
+  ListingSettings &
+  WatchSettings;
 
 export const command: Command<CronJobsSettings> = {
   flags: {
     ...scopeFlags,
+    ...selectorFlags,
     ...fileFlags,
-    ...outputFlags,
+    ...listingFlags,
+    ...watchFlags,
     ...cronFlags,
     ...clusterFlags,
     ...sidecarFlags(["filename", "at", "cron-time-zone", "kubeconfig", "context"]),
   },
-  examples: ["stalewatch cronjobs -n shop", "stalewatch cronjobs --sidecar http://127.0.0.1:8083 -o json"],
+  examples: [
+    "stalewatch cronjobs -n shop",
+    "stalewatch cronjobs -l team=billing -o wide --watch",
+    "stalewatch cronjobs --sidecar http://127.0.0.1:8083 -o json",
+  ],
   async run(settings, context) {
-    const namespaces = namespacesOf(settings);
+    if (settings.watch) return await watchCronJobs(settings, context);
+    const { terminal } = context;
     const answer = await findCronJobs(settings, context);
+    const chosen = namespacesOf(settings);
+    const namespaces = chosen.length > 0 ? chosen : (answer.namespaces ?? []);
     const selected = answer.cronJobs.filter(
       ({ namespace }) => namespaces.length === 0 || namespaces.includes(namespace),
     );
     const result = { ...answer, cronJobs: selected };
-    printRemarks(context.terminal, result);
-    await print(
-      context.terminal,
-      settings,
-      result,
-      () => renderCronJobs(result, namespaces, context.terminal) + renderTime(result),
-    );
-    return 0;
+    printRemarks(terminal, result);
+    const listing = cronJobsListing(result, { namespaces, isWide: settings.output === "wide" }, terminal);
+    await printListing(terminal, settings, { answer: result, listing, footer: renderTime(result) });
+    return EXIT.success;
   },
 };
 
+async function watchCronJobs(settings: CronJobsSettings, context: Context): Promise<number> {
+  checkWatch(settings);
+  const { watchCluster, CronJobsPart, JobsPart } = await import("../watch.ts");
+  const { cronTimeZone, selector, output } = settings;
+  return await watchCluster<CronJobsAnswer>(
+    {
+      types,
+      parts: [JobsPart, CronJobsPart],
+      options: omitUndefined({ cronTimeZone }),
+      isSettled: (monitor) => monitor.part(CronJobsPart).settle(),
+      answer: (monitor) => monitor.part(CronJobsPart).answer(selector),
+      listing: (answer, namespaces) =>
+        cronJobsListing(answer, { namespaces, isWide: output === "wide" }, context.terminal),
+    },
+    settings,
+    context,
+  );
+}
+
 async function findCronJobs(settings: CronJobsSettings, context: Context): Promise<CronJobsAnswer> {
-  const { sidecar, files, at } = settings;
+  const { sidecar, files, at, selector } = settings;
   if (sidecar !== undefined) {
-    const sent = await querySidecar<SidecarAnswer<CronJobsAnswer>>("cronjobs", "cronJobs", settings, context.signal);
+    const path = selector === undefined ? "cronjobs" : `cronjobs?selector=${encodeURIComponent(selector)}`;
+    const sent = await querySidecar<SidecarAnswer<CronJobsAnswer>>(path, "cronJobs", settings, context.signal);
+    if (selector !== undefined) requireApplied(sent.selector, "by labels");
     return { ...sent, unread: unreadBySidecar(sent, namespacesOf(settings)) };
   }
   if (files.length > 0) {
     const { dump, notes } = await readFiles(settings, context);
-    const list = cronJobsInDump(dump, { cronTimeZone: settings.cronTimeZone, namespaces: namespacesOf(settings) });
+    const list = cronJobsInDump(dump, {
+      cronTimeZone: settings.cronTimeZone,
+      selector,
+      namespaces: namespacesOf(settings),
+    });
     return { ...timesOf(dump), ...list, notes };
   }
   if (at !== undefined) throw new UsageError("--at requires --filename");
@@ -79,23 +120,19 @@ async function findCronJobs(settings: CronJobsSettings, context: Context): Promi
 
 async function fromCluster(settings: CronJobsSettings, { terminal, signal }: Context): Promise<CronJobsAnswer> {
   await using cluster = await openCluster(settings, terminal);
-  const unread = new UnreadParts();
-  const listed = await listCluster(
-    types,
-    {
-      cluster,
-      namespaces: namespacesOf(settings),
-      timeoutMs: settings.requestTimeoutMs ?? 30_000,
-      userAgent: `stalewatch/${version}`,
-      ...omitUndefined({ signal }),
-    },
-    unread,
-  );
-  const now = systemClock.now();
-  return {
-    at: new Date(now).toISOString(),
-    ...cronJobsIn(listed, now, settings.cronTimeZone),
-    notes: [],
-    unread: unread.list(),
-  };
+  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
+  const options = { cluster, timeoutMs, userAgent: `stalewatch/${version}`, ...omitUndefined({ signal }) };
+  return await inAllowedNamespaces({ cluster, settings, types, timeoutMs, terminal, signal }, async (namespaces) => {
+    using progress = new ListProgress(terminal);
+    const unread = new UnreadParts();
+    const listed = await listCluster(types, { ...options, namespaces, onPage: progress.onPage }, unread);
+    const now = systemClock.now();
+    const list = cronJobsIn(listed, now, settings.cronTimeZone);
+    return {
+      at: new Date(now).toISOString(),
+      ...selectCronJobs(list, listed.listDecodable(resources.cronJobs), settings.selector),
+      notes: [],
+      unread: unread.list(),
+    };
+  });
 }

@@ -9,7 +9,7 @@ import {
   evaluateDump,
   readDump,
 } from "../../monitor/files/index.ts";
-import { evaluateCluster } from "../../monitor/evaluation/index.ts";
+import { evaluateCluster, isNarrow, type Selection } from "../../monitor/evaluation/index.ts";
 import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import type { OwnerOptions } from "../../monitor/objects/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
@@ -30,10 +30,21 @@ import {
 } from "../flags/common.ts";
 import { flag, type Flags, list, text, time, toggle } from "../flags/definition.ts";
 import { splitPaths } from "../flags/lists.ts";
-import { renderJobs } from "../tables/jobs.ts";
+import {
+  checkWatch,
+  selectorFlags,
+  type SelectorSettings,
+  watchFlags,
+  type WatchSettings,
+} from "../flags/selection.ts";
+import { ListProgress } from "../list-progress.ts";
+import { type Listing, listingFlags, type ListingSettings, printListing } from "../listing.ts";
+import { jobNameOf, requireJob } from "../named-job.ts";
+import { inAllowedNamespaces } from "../own-namespace.ts";
+import { jobListing } from "../tables/job.ts";
+import { jobsListing } from "../tables/jobs.ts";
 import { openCluster } from "../open-cluster.ts";
-import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { querySidecar } from "../clients/sidecar.ts";
+import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { showProgress, warn } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 
@@ -57,7 +68,9 @@ type JobsSettings = ClusterSettings &
   ScopeSettings &
   CheckSettings &
   SidecarSettings &
-  OutputSettings &
+  ListingSettings &
+  SelectorSettings &
+  WatchSettings &
   FileSettings & {
     readonly all: boolean;
     readonly logs: boolean;
@@ -65,13 +78,18 @@ type JobsSettings = ClusterSettings &
     readonly exitCode: boolean;
   };
 
+/** The settings, and the name of the Job if the user has given one. */
+type Request = JobsSettings & Pick<Selection, "name">;
+
 const flags: Flags<JobsSettings> = {
   ...scopeFlags,
+  ...selectorFlags,
   ...fileFlags,
   all: toggle("--all", "also list findings that are younger than their warning threshold"),
   logs: toggle("--logs", "also print the last log lines of failed containers", { only: "flag" }),
   terminationMessages: terminationMessagesFlag,
-  ...outputFlags,
+  ...listingFlags,
+  ...watchFlags,
   exitCode: toggle(
     "--exit-code",
     "exit with 10 if something is stuck or has failed, or else with 1 if what could not be read may hide it",
@@ -83,27 +101,81 @@ const flags: Flags<JobsSettings> = {
 
 export const command: Command<JobsSettings> = {
   flags,
+  argument: ["[NAME]", "show this Job with its timeline, evidence and next steps; also as job/NAME"],
   examples: [
     "stalewatch jobs -n shop",
+    "stalewatch jobs -n shop nightly-export-29957760",
+    "stalewatch jobs -l team=billing --watch",
     "kubectl get jobs,pods,cronjobs,events,leases -A -o yaml | stalewatch jobs -f -",
     "stalewatch jobs -f must-gather.tar.gz --at 2026-01-02T03:04:05Z -o json",
   ],
   async run(settings, context) {
-    const found = await findJobs(settings, context);
+    const { terminal, argument } = context;
+    const request = argument === undefined ? settings : withName(settings, jobNameOf(argument));
+    if (settings.watch) return await watchJobs(request, context);
+    const found = await findJobs(request, context);
     const answer = settings.terminationMessages
       ? found
       : { ...found, findings: found.findings.map(withoutTerminationMessage) };
-    printRemarks(context.terminal, answer);
-    await print(context.terminal, settings, answer, () => {
-      return renderJobs(answer, namespacesOf(settings), context.terminal) + renderTime(answer);
-    });
-    if (!settings.exitCode) return EXIT.success;
-    if (answer.findings.some(needsAttention)) return EXIT.found;
-    return mayHideFindings(answer.unread) ? EXIT.failure : EXIT.success;
+    const selected = namespacesOf(settings);
+    const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
+    printRemarks(terminal, answer);
+    checkFound(answer, request, namespaces);
+    const listing = listingOf(answer, request, namespaces, context);
+    await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
+    return settings.exitCode ? exitCodeOf(answer) : EXIT.success;
   },
 };
 
-async function findJobs(settings: JobsSettings, context: Context): Promise<JobsAnswer> {
+/** Someone who asks about one Job also wants to know about a young problem. */
+function withName(settings: JobsSettings, name: string): Request {
+  if (settings.selector !== undefined) throw new UsageError("--selector cannot be used with a name", "remove one");
+  return { ...settings, name, all: true };
+}
+
+function checkFound(answer: JobsAnswer, { name }: Request, namespaces: readonly string[]): void {
+  if (name !== undefined) requireJob(answer, name, namespaces);
+}
+
+function listingOf(
+  answer: JobsAnswer,
+  { name, output }: Request,
+  namespaces: readonly string[],
+  { terminal }: Context,
+): Listing {
+  const view = { namespaces, isWide: output === "wide" };
+  return name === undefined ? jobsListing(answer, view, terminal) : jobListing(answer, name, view, terminal);
+}
+
+function exitCodeOf({ findings, unread, selector, objects, jobs = [] }: JobsAnswer): number {
+  const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
+  // An earlier run has no finding.
+  const hasFailed = jobs.some(({ state }) => state === "failed") && !isSilenced;
+  if (hasFailed || findings.some(needsAttention)) return EXIT.found;
+  const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
+  return isUnknown || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
+}
+
+async function watchJobs(request: Request, context: Context): Promise<number> {
+  checkWatch(request);
+  const { watchCluster, JobsPart } = await import("../watch.ts");
+  const { owners, thresholds, cronTimeZone, terminationMessages, all, selector, name } = request;
+  return await watchCluster<JobsAnswer>(
+    {
+      types: [resources.jobs],
+      parts: [JobsPart],
+      options: { ...owners, thresholds, terminationMessages, ...omitUndefined({ cronTimeZone }) },
+      isSettled: (monitor) => monitor.part(JobsPart).isSettled,
+      answer: (monitor) => monitor.part(JobsPart).answer({ all, selector, name }),
+      checkFirst: (answer, namespaces) => checkFound(answer, request, namespaces),
+      listing: (answer, namespaces) => listingOf(answer, request, namespaces, context),
+    },
+    request,
+    context,
+  );
+}
+
+async function findJobs(settings: Request, context: Context): Promise<JobsAnswer> {
   if (settings.logs && (settings.sidecar !== undefined || settings.files.length > 0)) {
     throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
   }
@@ -113,27 +185,35 @@ async function findJobs(settings: JobsSettings, context: Context): Promise<JobsA
   return await fromCluster(settings, context);
 }
 
-async function fromCluster(settings: JobsSettings, { terminal, signal }: Context): Promise<JobsAnswer> {
+async function fromCluster(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
   await using cluster = await openCluster(settings, terminal);
   const timeoutMs = settings.requestTimeoutMs ?? 30_000;
-  const evaluation = await evaluateCluster({
-    ...settings.owners,
-    cluster,
-    namespaces: namespacesOf(settings),
-    thresholds: settings.thresholds,
-    cronTimeZone: settings.cronTimeZone,
-    all: settings.all,
-    timeoutMs,
-    userAgent: `stalewatch/${version}`,
-    ...omitUndefined({ signal }),
+  const scope = { cluster, settings, types: [resources.jobs], timeoutMs, terminal, signal };
+  const evaluation = await inAllowedNamespaces(scope, async (namespaces) => {
+    using progress = new ListProgress(terminal);
+    return await evaluateCluster({
+      ...settings.owners,
+      cluster,
+      namespaces,
+      selector: settings.selector,
+      name: settings.name,
+      thresholds: settings.thresholds,
+      cronTimeZone: settings.cronTimeZone,
+      all: settings.all,
+      timeoutMs,
+      userAgent: `stalewatch/${version}`,
+      onPage: progress.onPage,
+      ...omitUndefined({ signal }),
+    });
   });
   const answer = { at: new Date(systemClock.now()).toISOString(), ...evaluation };
   return settings.logs ? await withLogs(answer, { transport: cluster.transport, timeoutMs, signal }) : answer;
 }
 
-async function fromSidecar(settings: JobsSettings, { signal }: Context): Promise<JobsAnswer> {
-  const path = settings.all ? "jobs?all" : "jobs";
-  const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(path, "findings", settings, signal);
+async function fromSidecar(settings: Request, { signal }: Context): Promise<JobsAnswer> {
+  const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(pathOf(settings), "findings", settings, signal);
+  if (settings.name !== undefined) requireApplied(sent.jobs, "a Job by its name");
+  if (settings.selector !== undefined) requireApplied(sent.selector, "by labels");
   const namespaces = namespacesOf(settings);
   const unread = unreadBySidecar(sent, namespaces);
   const answer = { ...sent, ...countsBySidecar(sent, unread), unread };
@@ -142,10 +222,25 @@ async function fromSidecar(settings: JobsSettings, { signal }: Context): Promise
   return { ...answer, findings, groups: groupsOf(findings) };
 }
 
-async function fromFiles(settings: JobsSettings, context: Context): Promise<JobsAnswer> {
-  const { all, thresholds, cronTimeZone } = settings;
+function pathOf(request: Request): string {
+  const { all, selector, name } = request;
+  const selection = new URLSearchParams(omitUndefined({ selector, name }));
+  if (isNarrow(request)) for (const namespace of namespacesOf(request)) selection.append("namespace", namespace);
+  const query = [all ? "all" : "", selection.toString()].filter(Boolean).join("&");
+  return query === "" ? "jobs" : `jobs?${query}`;
+}
+
+async function fromFiles(settings: Request, context: Context): Promise<JobsAnswer> {
+  const { all, thresholds, cronTimeZone, selector, name } = settings;
   const { dump, notes } = await readFiles({ ...settings, ...settings.owners }, context);
-  const result = evaluateDump(dump, { thresholds, cronTimeZone, all, namespaces: namespacesOf(settings) });
+  const result = evaluateDump(dump, {
+    thresholds,
+    cronTimeZone,
+    all,
+    selector,
+    name,
+    namespaces: namespacesOf(settings),
+  });
   return { ...timesOf(dump), ...result, notes };
 }
 

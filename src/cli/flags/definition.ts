@@ -181,6 +181,7 @@ export function declareFlags(command: Command, flags: FlagTable): void {
     // Commander marks the value of a flag with brackets.
     const usage = / [A-Z]/.test(flag.usage) ? flag.usage.replace(/ ([A-Z].*)$/, " <$1>") : `${flag.usage} [true|false]`;
     const option = command.createOption(usage, helpOf(flag)).conflicts((flag.conflicts ?? []).map(attributeOf));
+    option.negate = false; // --no-headers is a flag of its own
     if (flag.repeatable) option.argParser((text: string, before: string[] | undefined) => [...(before ?? []), text]);
     command.addOption(option.hideHelp(flag.hidden ?? false));
   }

@@ -60,7 +60,15 @@ export function openLog({ logLevel: level, logFormat }: LogSettings, terminal: T
 /** Options of the sidecar that are flags of their own. */
 type SidecarSettings = Omit<
   SidecarOptions,
-  "cluster" | "delayHistoryMs" | "discoverOwners" | "env" | "metricsBindAddress" | "ownerRules" | "targets" | "version"
+  | "cluster"
+  | "delayHistoryMs"
+  | "discoverOwners"
+  | "env"
+  | "metricsBindAddress"
+  | "ownerRules"
+  | "selector"
+  | "targets"
+  | "version"
 > & { readonly metricsBindAddress?: string };
 
 export type RunSettings = ClusterSettings &

@@ -1,7 +1,8 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { type ControllersAnswer, type ControllerView, hasProblem } from "../../monitor/controllers/index.ts";
-import { renderTable } from "../output.ts";
-import { type Style, styled, type Terminal } from "../terminal.ts";
+import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
+import { colored, renderTable } from "../output.ts";
+import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
 type WaitingObject = ControllerView["waitingObjects"][number];
@@ -22,13 +23,39 @@ export function renderControllers(
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color">,
 ): string {
+  return controllersListing(answer, { namespaces, isWide: false }, terminal).page();
+}
+
+export function controllersListing(
+  answer: ControllersAnswer,
+  { namespaces, isWide }: ListingView,
+  terminal: Pick<Terminal, "color">,
+): Listing {
   const { controllers } = answer;
-  const table = renderTable(HEADER, controllers.map(rowOf), (cell, column) => {
-    const style = column === "STATUS" ? COLORS[cell] : undefined;
-    return style === undefined ? cell : styled(terminal, style, cell);
-  });
-  const details = controllers.filter(({ finding, loops }) => finding !== null || loops.length > 0).map(renderDetails);
-  return [...(controllers.length > 0 ? [table] : []), ...details, renderSummary(answer, namespaces)].join("\n");
+  const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
+  const rows = controllers.map((controller) => ({
+    key: controller.name,
+    name: controller.name,
+    cells: rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(answer.at)) : [])),
+  }));
+  const paint = colored(terminal, "STATUS", COLORS);
+  const summary = renderSummary(answer, namespaces);
+  const page = (): string => {
+    const table = renderTable(
+      header,
+      rows.map(({ cells }) => cells),
+      paint,
+    );
+    const details = controllers.filter(({ finding, loops }) => finding !== null || loops.length > 0).map(renderDetails);
+    return [...(controllers.length > 0 ? [table] : []), ...details, summary].join("\n");
+  };
+  const restless = ["WAITING", "OLDEST", "USUALLY", "OBJECTS", "LAST ANSWER"];
+  return { header, rows, paint, restless, gone: "gone", summary, page };
+}
+
+function wideCellsOf({ objects, lastAnswerAt, program, resources }: ControllerView, now: number): readonly string[] {
+  const seconds = lastAnswerAt === null ? undefined : Math.max(0, Math.floor((now - Date.parse(lastAnswerAt)) / 1_000));
+  return [String(objects.total), seconds === undefined ? "unknown" : duration(seconds), program, resources.join(",")];
 }
 
 function rowOf(controller: ControllerView): readonly string[] {
@@ -104,15 +131,13 @@ function duration(seconds: number): string {
 }
 
 function renderSummary(answer: ControllersAnswer, selected: readonly string[]): string {
-  const { controllers, unread } = answer;
+  const { controllers, unread, selector } = answer;
   const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
-  const where =
-    namespaces.length === 0
-      ? ""
-      : oneLine(` in ${namespaces.length === 1 ? "namespace" : "namespaces"} ${namespaces.join(", ")}`);
+  if (selector !== undefined && controllers.length === 0 && !mayHideProblems(answer))
+    return `${noMatch("objects of a known controller", selector, namespaces)}.${notRead(unread)}\n`;
   const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
   const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
-  return `${verdictOf(answer)}${where}${tally}.${notRead(unread)}\n`;
+  return `${verdictOf(answer)}${inNamespaces(namespaces)}${tally}.${notRead(unread)}\n`;
 }
 
 function verdictOf(answer: ControllersAnswer): string {

@@ -1,6 +1,7 @@
-import { formatDuration, oneLine } from "../../runtime/base/index.ts";
+import { formatDuration, pluralize } from "../../runtime/base/index.ts";
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import type { CronJobStatus } from "../../monitor/cronjobs/index.ts";
+import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
@@ -9,24 +10,48 @@ const HEADER = ["NAMESPACE", "NAME", "STATUS", "RUNS", "LAST SUCCESS", "TAKES", 
 const COLORS: Readonly<Record<string, Style>> = { invalid: "red", missed: "red", failed: "red" };
 const NONE = "<none>";
 
-/** Renders a row per CronJob. `namespaces` are those that the user selected. */
-export function renderCronJobs(
-  { at, observedSince, cronJobs, unread }: CronJobsAnswer,
-  namespaces: readonly string[],
+/** A row per CronJob. */
+export function cronJobsListing(
+  answer: CronJobsAnswer,
+  { namespaces, isWide }: ListingView,
   terminal: Pick<Terminal, "color">,
-): string {
-  if (cronJobs.length === 0) {
-    if (mayHideFindings(unread)) return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
-    const where = namespaces.length === 0 ? "" : ` in namespace${namespaces.length === 1 ? "" : "s"} `;
-    return `No CronJobs found${where}${oneLine(namespaces.join(", "))}.\n`;
-  }
-  const rows = cronJobs.map((cronJob) => rowOf(cronJob, Date.parse(cronJob.at ?? at)));
-  const table = renderTable(HEADER, rows, colored(terminal, "STATUS", COLORS));
+): Listing {
+  const { at, cronJobs } = answer;
+  const header = isWide ? [...HEADER, "LAST RUN", "TIME ZONE", "SCHEDULE"] : HEADER;
+  const rows = cronJobs.map((cronJob) => {
+    const now = Date.parse(cronJob.at ?? at);
+    const cells = [...rowOf(cronJob, now), ...(isWide ? wideCellsOf(cronJob, now) : [])];
+    return { key: `${cronJob.namespace}/${cronJob.name}`, name: `cronjob.batch/${cronJob.name}`, cells };
+  });
+  const paint = colored(terminal, "STATUS", COLORS);
+  const summary = renderSummary(answer, namespaces);
+  const table = (): string =>
+    renderTable(
+      header,
+      rows.map(({ cells }) => cells),
+      paint,
+    );
+  const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(answer)}`);
+  const restless = ["LAST SUCCESS", "TAKES", "NEXT", "LAST RUN"];
+  return { header, rows, paint, restless, gone: "gone", summary, page };
+}
+
+function renderSummary({ cronJobs, unread, selector }: CronJobsAnswer, namespaces: readonly string[]): string {
+  if (cronJobs.length > 0) return `${pluralize(cronJobs.length, "CronJob")} found.${notRead(unread)}\n`;
+  if (mayHideFindings(unread)) return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
+  if (selector !== undefined) return `${noMatch("CronJobs", selector, namespaces)}.\n`;
+  return `No CronJobs found${inNamespaces(namespaces)}.\n`;
+}
+
+function renderLegend({ observedSince, cronJobs, unread }: CronJobsAnswer): string {
   const isUrgent = cronJobs.some(({ state }) => COLORS[state] !== undefined);
-  return `${table}
-RUNS: successful and finished runs, of the last 10.
+  return `RUNS: successful and finished runs, of the last 10.
 Runs before ${observedSince} are missing if their Job was deleted.
 ${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n` : ""}${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
+}
+
+function wideCellsOf({ lastScheduleAt, timeZone, schedule }: CronJobStatus, now: number): readonly string[] {
+  return [lastScheduleAt === null ? NONE : age(now - Date.parse(lastScheduleAt)), timeZone ?? NONE, schedule];
 }
 
 function rowOf(cronJob: CronJobStatus, now: number): readonly string[] {

@@ -2,32 +2,73 @@ import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts"
 import type { JobsAnswer } from "../../monitor/status/index.ts";
 import { silenceMistakes } from "../../monitor/evaluation/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
-import { colored, renderTable } from "../output.ts";
+import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
+import { colored, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
 const HEADER = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
 const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow" };
 
+const WIDE_HEADER = HEADER.toSpliced(-1, 0, "REASON", "OWNER", "SINCE");
+
+/** A row per finding. Only the page lets findings share a row, unless it is wide. */
+export function jobsListing(
+  answer: JobsAnswer,
+  { namespaces, isWide }: ListingView,
+  terminal: Pick<Terminal, "color">,
+): Listing {
+  return {
+    header: isWide ? WIDE_HEADER : HEADER,
+    rows: answer.findings.map((finding) => ({
+      key: `${finding.object.uid} ${finding.check}`,
+      name: typedName(finding.object),
+      cells: isWide ? wideRowOf(finding) : rowOf([finding]),
+    })),
+    paint: paintFindings(terminal),
+    restless: ["AGE"],
+    gone: "cleared",
+    summary: renderSummary(answer, namespaces),
+    page: () => renderJobs(answer, namespaces, terminal, isWide),
+  };
+}
+
+export function paintFindings(terminal: Pick<Terminal, "color">): Paint {
+  return colored(terminal, "STATUS", COLORS);
+}
+
+/** `job.batch/export`, as kubectl prints and reads it. */
+function typedName({ apiVersion, kind, name }: Finding["object"]): string {
+  return `${[kind.toLowerCase(), ...apiVersion.split("/").slice(0, -1)].join(".")}/${name}`;
+}
+
 /** Renders findings, the next step for the first one, and how many objects are healthy. `namespaces` are those that the user selected. */
 export function renderJobs(
   answer: JobsAnswer,
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color">,
+  isWide = false,
 ): string {
-  const { findings, counts, objects, unread } = answer;
+  const { findings } = answer;
+  const summary = renderSummary(answer, namespaces);
+  if (findings.length === 0) return summary;
+  return `${renderFindings(findings, terminal, isWide)}${findings.map(renderLog).join("")}\n${summary}`;
+}
+
+function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): string {
+  const { findings, counts, objects, unread, selector } = answer;
   const { jobs = 0, pods = 0 } = objects;
   const summary = `${renderCounts(answer)}.${notRead(unread)}\n`;
-  if (findings.length > 0)
-    return `${renderFindings(findings, terminal)}${findings.map(renderLog).join("")}\n${summary}`;
+  if (findings.length > 0) return summary;
   if (mayHideFindings(unread) || counts.unknown > 0) {
     // The counts of a sidecar cover all its namespaces, and are not about one that it does not watch.
     const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
     return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
   }
+  if (selector !== undefined && jobs === 0) return `${noMatch("Jobs", selector, namespaces)}.${notRead(unread)}\n`;
   if (namespaces.length > 0 && jobs === 0 && pods === 0) {
     // The namespace may be misspelled.
-    return `No Jobs found in ${namespaces.length === 1 ? "namespace" : "namespaces"} ${oneLine(namespaces.join(", "))}.${notRead(unread)}\n`;
+    return `No Jobs found${inNamespaces(namespaces)}.${notRead(unread)}\n`;
   }
   return `No stuck Jobs found: ${summary}`;
 }
@@ -41,16 +82,22 @@ function renderCounts({ findings, healthy, counts: { failed, unknown }, objects,
   return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
 }
 
-function renderLog({ object, log }: Finding): string {
+export function renderLog({ object, log }: Finding): string {
   if (!log?.lines) return "";
   const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
   return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}`)}:\n${lines.join("")}`;
 }
 
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
-export function renderFindings(findings: readonly Finding[], terminal: Pick<Terminal, "color">): string {
+export function renderFindings(
+  findings: readonly Finding[],
+  terminal: Pick<Terminal, "color">,
+  isWide = false,
+): string {
   const byCause = Map.groupBy(findings, (finding) => (sharesRow(finding) ? rowKeyOf(finding) : finding));
-  const table = renderTable(HEADER, [...byCause.values()].map(rowOf), colored(terminal, "STATUS", COLORS));
+  const table = isWide
+    ? renderTable(WIDE_HEADER, findings.map(wideRowOf), paintFindings(terminal))
+    : renderTable(HEADER, [...byCause.values()].map(rowOf), paintFindings(terminal));
   const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
   if (!next) return table;
   return `${table}\nNext: ${oneLine(next.text)}\n${next.command === undefined ? "" : `  ${oneLine(next.command)}\n`}`;
@@ -84,7 +131,19 @@ function rowOf(findings: readonly Finding[]): readonly string[] {
   ];
 }
 
-function whyOf(finding: Finding): string {
+function wideRowOf(finding: Finding): readonly string[] {
+  const { reason, object, owner, since } = finding;
+  const isOwned = owner.kind !== object.kind || owner.name !== object.name;
+  return rowOf([finding]).toSpliced(
+    -1,
+    0,
+    reason,
+    isOwned ? `${owner.kind}/${owner.name}` : "<none>",
+    since ?? "unknown",
+  );
+}
+
+export function whyOf(finding: Finding): string {
   return [causeOf(finding), ...silenceMistakes(finding)].join("; ");
 }
 
@@ -93,7 +152,7 @@ function causeOf({ message, terminationMessage, causedBy }: Finding): string {
   return terminationMessage === undefined ? message : `${message}: ${terminationMessage}`;
 }
 
-function statusOf({ state, severity, silencedUntil }: Finding): string {
+export function statusOf({ state, severity, silencedUntil }: Finding): string {
   if (silencedUntil !== undefined) return "silenced";
   return state === "stuck" || state === "failed" ? severity : state;
 }

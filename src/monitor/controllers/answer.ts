@@ -12,8 +12,10 @@ export interface ControllersAnswer {
   readonly notes: readonly string[];
   /** The resource types that this answer lacks. */
   readonly unread: readonly Unread[];
-  /** Only from a sidecar that does not watch all namespaces. */
+  /** Only from a sidecar that does not watch all namespaces, and from a command that may read only its own. */
   readonly namespaces?: readonly string[];
+  /** Only from a command with `--selector`. */
+  readonly selector?: string;
 }
 
 /**

@@ -24,6 +24,8 @@ import { WatchedControllers } from "./watched-controllers.ts";
 export interface ControllersInClusterOptions extends ListClusterOptions, CheckOptions {
   /** The user's profiles. */
   readonly profiles: readonly Profile[];
+  /** A label selector for the objects that count. */
+  readonly selector?: string | undefined;
   /** The maximum length of each list of objects. */
   readonly limit: number;
   /** Called with the reason when the answer starts to take longer. */
@@ -45,9 +47,9 @@ const LOOP_POLL_MS = 500;
  */
 export async function controllersInCluster(given: ControllersInClusterOptions): Promise<ControllersAnswer> {
   const options = { ...given, env: resolveEnv(given.env), signal: given.signal ?? new AbortController().signal };
-  const { cluster, userAgent, namespaces, profiles, thresholds, limit, env } = options;
+  const { cluster, userAgent, namespaces, profiles, thresholds, selector, limit, env } = options;
   const client = new KubeClient({ transport: cluster.transport, env, userAgent });
-  const watched = new WatchedControllers({ client, namespaces, profiles, thresholds, env });
+  const watched = new WatchedControllers({ client, namespaces, profiles, thresholds, selector, env });
   try {
     await inTime(options, async (signal) => {
       // Fails early with an error that would otherwise appear once per type.
@@ -108,7 +110,7 @@ interface ReadJobs {
 async function readJobs(options: Options): Promise<ReadJobs> {
   let listed = new Snapshot();
   const onListed = (snapshot: Snapshot): void => void (listed = snapshot);
-  const evaluation = { ...options, ownerRules: [], discoverOwners: false, all: true, onListed };
+  const evaluation = { ...options, ownerRules: [], discoverOwners: false, selector: undefined, all: true, onListed };
   const { findings, unread } = await evaluateCluster(evaluation).catch((error: unknown) => {
     options.signal.throwIfAborted();
     const types = [resources.jobs, resources.cronJobs];

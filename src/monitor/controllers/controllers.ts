@@ -1,4 +1,5 @@
 import { compareText, getOrCreate, pluralize } from "../../runtime/base/index.ts";
+import { parseLabelSelector } from "../../runtime/kube/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer } from "./answer.ts";
 import { assess, severityOfLoop } from "./assess.ts";
@@ -15,6 +16,8 @@ import { WriteLoops } from "./waits/write-loops.ts";
 
 export interface ControllersOptions extends ResponseTimesOptions {
   readonly thresholds?: ThresholdRules | undefined;
+  /** A label selector. Only objects that match count, and the answer lacks controllers without any, and those of Jobs and CronJobs. */
+  readonly selector?: string | undefined;
   /** When the observation began, wall time in milliseconds. */
   readonly startedAt: number;
 }
@@ -129,10 +132,11 @@ export class Controllers {
 
   answer(query: ControllersQuery): Pick<ControllersAnswer, "controllers" | "notes"> {
     const { now, limit, jobs, namespaces = [], isOnce = false, coverageOf = () => ({ knownUntil: now }) } = query;
-    const { thresholds = [], startedAt } = this.#options;
+    const { thresholds = [], startedAt, selector } = this.#options;
+    const hasLabels = parseLabelSelector(selector ?? "");
     const isIn = (namespace: string | undefined): boolean =>
       namespaces.length === 0 || namespaces.includes(namespace ?? "");
-    const isSelected = ({ metadata }: Digest): boolean => isIn(metadata.namespace);
+    const isSelected = ({ metadata }: Digest): boolean => isIn(metadata.namespace) && hasLabels(metadata.labels);
     const findings = query.around.findings.filter(({ object }) => object.kind === "Lease" || isIn(object.namespace));
     const around = { ...query.around, findings };
     const recentFrom = startedAt - UNINSTALLED_AFTER_MS;
@@ -156,8 +160,8 @@ export class Controllers {
       ...Array.from(Map.groupBy(shares, ({ controller }) => controller).values(), (own) =>
         controllerView(own as [Share], context),
       ),
-      ...(jobs ? jobControllerViews(jobs, { now, limit, around }) : []),
-    ];
+      ...(jobs && selector === undefined ? jobControllerViews(jobs, { now, limit, around }) : []),
+    ].filter(({ objects, status }) => selector === undefined || objects.total > 0 || status === "unknown");
     const rank = ({ status }: (typeof views)[number]): number => CONTROLLER_STATUSES.indexOf(status);
     const controllers = views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
     return { controllers, notes: shares.flatMap(({ waits }) => noteOn(waits, isSelected)) };

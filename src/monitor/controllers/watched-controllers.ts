@@ -1,5 +1,5 @@
 import { messageOf, pause } from "../../runtime/base/index.ts";
-import { resourceName } from "../../runtime/kube/index.ts";
+import { parseLabelSelector, resourceName } from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
@@ -30,6 +30,7 @@ export class WatchedControllers {
   #undiscovered: string | undefined = "the resource types have not been discovered yet";
   /** Types whose definition was deleted while they were watched. */
   readonly #removed: Set<string> = new Set();
+  #hasStarted = false;
 
   constructor(options: WatchedControllersOptions) {
     this.#options = options;
@@ -51,6 +52,7 @@ export class WatchedControllers {
         ) {
           [discoveredAt, wanted] = [clock.monotonic(), others];
           await this.discover(signal);
+          this.#hasStarted = true;
         }
         await this.confirm(signal);
       } while (await pause(clock, CONFIRM_INTERVAL_MS, signal));
@@ -61,7 +63,7 @@ export class WatchedControllers {
 
   /** Starts and stops caches, as the served types require. A caller without `run` calls this, `confirm` and `close` itself. */
   async discover(signal: AbortSignal): Promise<void> {
-    const { client, profiles, namespaces, others, thresholds = [] } = this.#options;
+    const { client, profiles, namespaces, others, thresholds = [], selector = "" } = this.#options;
     let served;
     try {
       served = await client.discover(signal);
@@ -78,7 +80,10 @@ export class WatchedControllers {
       this.#removed.add(pluralOf(cache.type));
       await cache.close();
     }
-    const keptLabels = thresholds.flatMap(({ labels }) => labels?.keys ?? []);
+    const keptLabels = [
+      ...thresholds.flatMap(({ labels }) => labels?.keys ?? []),
+      ...parseLabelSelector(selector).keys,
+    ];
     for (const { type, profile } of types) {
       this.#removed.delete(pluralOf(type));
       if (this.#caches.has(resourceName(type))) continue;
@@ -87,6 +92,11 @@ export class WatchedControllers {
     }
     [this.#unserved, this.#undiscovered] = [unread, undefined];
     for (const cache of this.#caches.values()) await cache.open(signal);
+  }
+
+  /** `run` has tried to discover the types, and has started their caches. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
   }
 
   /** Each cache has its first list, or has failed. */

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { type Env, noopMeter, omitUndefined, pause } from "../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../runtime/cache/index.ts";
-import { type CronJob, type DeepReadonly, keyOf, resources } from "../../runtime/kube/index.ts";
+import { type CronJob, type DeepReadonly, keyOf, parseLabelSelector, resources } from "../../runtime/kube/index.ts";
 import { affectsOthers, asCacheOf, CachedObjects, handleEvents, skipUndecodable } from "../evaluation/index.ts";
 import { rfc3339 } from "../findings/index.ts";
 import type { Snapshot } from "../objects/index.ts";
@@ -41,6 +41,18 @@ export function cronJobsIn(
   return { observedSince: rfc3339(now), cronJobs };
 }
 
+/** Keeps the CronJobs whose labels match, and names the selector. `objects` are those of the list. Throws `BAD_SELECTOR`. */
+export function selectCronJobs(
+  list: CronJobList,
+  objects: readonly DeepReadonly<CronJob>[],
+  selector: string | undefined,
+): CronJobList & { readonly selector?: string } {
+  if (selector === undefined) return list;
+  const matches = parseLabelSelector(selector);
+  const keys = new Set(objects.flatMap(({ metadata }) => (matches(metadata.labels) ? keyOf(metadata) : [])));
+  return { ...list, cronJobs: list.cronJobs.filter((cronJob) => keys.has(keyOf(cronJob))), selector };
+}
+
 export interface CronJobsOptions {
   /** No object may be in two of them. More may appear later. */
   readonly informers: () => Iterable<Informer>;
@@ -59,6 +71,7 @@ export class CronJobs {
   readonly #startedAt: number;
   /** While a cache is stale, runs must not look as if they had been missed. */
   readonly #now: () => number;
+  readonly #registrations: WeakMap<Informer, HandlerRegistration | undefined> = new WeakMap();
 
   constructor(options: CronJobsOptions) {
     const { informers, env } = options;
@@ -78,6 +91,12 @@ export class CronJobs {
     ]);
   }
 
+  /** Follows new caches now, instead of seconds later. Returns whether the history has the objects of each cache that has synced. */
+  catchUp(): boolean {
+    const synced = [...this.#options.informers()].filter((informer) => informer.hasSynced());
+    return synced.map((informer) => this.#register(informer)).every((handler) => handler?.hasSynced() ?? true);
+  }
+
   list(): CronJobList {
     this.#history.advance(this.#now());
     return { observedSince: rfc3339(this.#startedAt), cronJobs: this.#history.list(this.#now()) };
@@ -91,6 +110,11 @@ export class CronJobs {
   }
 
   #register(informer: Informer): HandlerRegistration | undefined {
+    if (!this.#registrations.has(informer)) this.#registrations.set(informer, this.#addHandler(informer));
+    return this.#registrations.get(informer);
+  }
+
+  #addHandler(informer: Informer): HandlerRegistration | undefined {
     const jobs = asCacheOf(informer, resources.jobs);
     if (jobs) {
       return jobs.addHandler(

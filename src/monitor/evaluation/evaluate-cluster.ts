@@ -15,8 +15,9 @@ import { type OwnerOptions, type OwnerRules, Snapshot } from "../objects/index.t
 import { type Unread, UnreadParts } from "./unread.ts";
 import type { Dependency } from "./dependencies.ts";
 import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
-import { type EvaluationAnswer, OfflineEvaluation } from "./offline.ts";
+import { OfflineEvaluation } from "./offline.ts";
 import { OwnerDiscovery } from "./owner-discovery.ts";
+import type { EvaluationAnswer, Selection } from "./selection.ts";
 import { cachedScope, evaluatedTypes, optionalTypes, requiredTypes } from "./types.ts";
 import type { CheckOptions } from "./evaluator.ts";
 
@@ -32,9 +33,12 @@ export interface ListClusterOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
   readonly env?: Partial<Env>;
+  /** Called for each page of a list. */
+  readonly onPage?: (resource: Resource, page: Pick<ListPage<KubeObject>, "items" | "last">) => void;
 }
 
-export interface EvaluateClusterOptions extends ListClusterOptions, OwnerOptions, CheckOptions {
+export interface EvaluateClusterOptions
+  extends ListClusterOptions, OwnerOptions, CheckOptions, Omit<Selection, "namespaces"> {
   /** Include pending findings. */
   readonly all: boolean;
   /** Receives the objects before they are evaluated. */
@@ -56,10 +60,9 @@ export async function listCluster(
   options: ListClusterOptions,
   unread: UnreadParts,
 ): Promise<Snapshot> {
-  const { namespaces } = options;
   return await withinTimeout(options, async ({ client, signal }) => {
     const listed = new Snapshot();
-    await Promise.all(types.map((resource) => listInto(listed, resource, { client, namespaces, signal, unread })));
+    await Promise.all(types.map((resource) => listInto(listed, resource, { ...options, client, signal, unread })));
     return listed;
   });
 }
@@ -93,13 +96,13 @@ export function timeoutError({ server }: Pick<Cluster, "server">): StalewatchErr
 }
 
 async function evaluate(options: EvaluateClusterOptions, { client, env, signal }: Reader): Promise<ClusterEvaluation> {
-  const { namespaces, thresholds = [], all } = options;
+  const { namespaces, thresholds = [], all, selector, name } = options;
   const lookUpUntil = env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
   const listed = new Snapshot();
   const notes: string[] = [];
   const unread = new UnreadParts(options.ownerRules);
   const tryToList = async (resource: Resource): Promise<void> => {
-    await listInto(listed, resource, { client, namespaces, signal, unread }).catch((error: unknown) => {
+    await listInto(listed, resource, { ...options, client, signal, unread }).catch((error: unknown) => {
       signal.throwIfAborted();
       const problem = `cannot list ${resourceName(resource)}: ${messageOf(error)}`;
       if (isNotFound(error)) return unread.addNotServed(resource, problem);
@@ -107,7 +110,7 @@ async function evaluate(options: EvaluateClusterOptions, { client, env, signal }
       unread.addType(resource, undefined, problem);
     });
   };
-  await listInto(listed, resources.jobs, { client, namespaces, signal, unread });
+  await listInto(listed, resources.jobs, { ...options, client, signal, unread });
   const ownerRules = [...options.ownerRules, ...(await ownersOf(listed, { options, client, env, notes, signal }))];
   for (const problem of notes) unread.addOwners(problem);
   const others = [...requiredTypes, ...optionalTypes(ownerRules)].filter((resource) => resource !== resources.jobs);
@@ -144,11 +147,11 @@ async function evaluate(options: EvaluateClusterOptions, { client, env, signal }
   lookups.giveUp("no time is left: increase --request-timeout, or select fewer objects with --namespace");
   lookups.addUnread(unread);
   const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job, () => listed.podsOf(job.metadata.uid).length);
-  const answer = evaluation.answer({ now, namespaces, all, isUnread });
+  const answer = evaluation.answer({ now, namespaces, selector, name, all, isUnread });
   return { ...answer, notes: [...notes, ...lookups.notes()], unread: unread.list(namespaces) };
 }
 
-interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces">, Pick<Reader, "client" | "signal"> {
+interface ListOptions extends Pick<ListClusterOptions, "namespaces" | "onPage">, Pick<Reader, "client" | "signal"> {
   readonly unread: UnreadParts;
 }
 
@@ -156,12 +159,15 @@ interface ListOptions extends Pick<EvaluateClusterOptions, "namespaces">, Pick<R
 async function listInto(
   snapshot: Snapshot,
   resource: Resource,
-  { client, namespaces, signal, unread }: ListOptions,
+  { client, namespaces, signal, unread, onPage }: ListOptions,
 ): Promise<void> {
   const pages: ListPage<KubeObject>[] = [];
   for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
     const options = { ...cachedScope(resource, namespace), signal };
-    for await (const page of client.list(resource, options)) pages.push(page);
+    for await (const page of client.list(resource, options)) {
+      pages.push(page);
+      onPage?.(resource, page);
+    }
   }
   snapshot.declare(resource);
   for (const { items, undecodable = [] } of pages) {

@@ -170,10 +170,10 @@ function isJobType({ group, kind }: Pick<Resource, "group" | "kind">): boolean {
   return kind === resources.jobs.kind && group === resources.jobs.group;
 }
 
-function timelineOf(
+export function timelineOf(
   resource: Pick<Resource, "group" | "kind">,
   object: DeepReadonly<KubeObject>,
-  cluster: ClusterView,
+  cluster: Pick<ClusterView, "podsOf">,
 ): Finding["timeline"] {
   const job = isJobType(resource) ? (object as DeepReadonly<Job>) : undefined;
   const pods = job?.status.startTime === undefined ? [] : cluster.podsOf(job.metadata.uid);

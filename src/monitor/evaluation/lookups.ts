@@ -138,6 +138,11 @@ export class LookupReader {
     while (this.#reading.size > 0) await Promise.all(this.#reading.values());
   }
 
+  /** No lookup waits for its answer. Until then, the finding that needs it is held back. */
+  get isIdle(): boolean {
+    return this.#pending.size === 0;
+  }
+
   /** Answers the waiting lookups, and all later ones, with a note. Call this after `run` has ended. */
   giveUp(why: string): void {
     this.#gaveUp = why;

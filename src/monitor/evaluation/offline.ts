@@ -9,17 +9,11 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import { type ObjectReader, type Snapshot, typeKey } from "../objects/index.ts";
-import {
-  countJobs,
-  type Finding,
-  type FindingGroup,
-  groupsOf,
-  type JobCounts,
-  ObjectCounts,
-} from "../findings/index.ts";
+import { countJobs, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
 import { Findings } from "./open-findings.ts";
 import type { Dependency } from "./dependencies.ts";
 import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
+import { type EvaluationAnswer, isNarrow, selectedAnswer, type Selection } from "./selection.ts";
 import { type EvaluatedType, lookupTypes } from "./types.ts";
 
 export interface OfflineEvaluationOptions extends Pick<
@@ -33,24 +27,13 @@ export interface OfflineEvaluationOptions extends Pick<
   readonly hasUnreadPods?: EvaluatorOptions["hasUnreadPods"];
 }
 
-export interface AnswerOptions {
+export interface AnswerOptions extends Selection {
   /** Wall time in milliseconds, for the ages of findings. Defaults to when each object was evaluated. */
   readonly now?: number;
-  /** Report only objects in these namespaces. Defaults to all. */
-  readonly namespaces?: readonly string[];
   /** Include pending findings. */
   readonly all?: boolean;
   /** Whether a Job without a finding is unknown. Defaults to none. */
   readonly isUnread?: (job: DeepReadonly<Job>) => boolean;
-}
-
-/** Result in the shape of `/api/v1/jobs`. */
-export interface EvaluationAnswer extends JobCounts {
-  /** Number of objects by resource. */
-  readonly objects: Readonly<Record<string, number>>;
-  /** Worst first, then oldest. */
-  readonly findings: readonly Finding[];
-  readonly groups: readonly FindingGroup[];
 }
 
 /** An object that was added, updated or deleted. For an update, there is one for the old state and one for the new. */
@@ -139,11 +122,17 @@ export class OfflineEvaluation {
     return this.#findings.filter(() => true, now);
   }
 
-  answer({ now, namespaces = [], all = false, isUnread = () => false }: AnswerOptions): EvaluationAnswer {
+  answer({ now, all = false, isUnread = () => false, ...selection }: AnswerOptions): EvaluationAnswer {
+    const types = this.#schedules.map(({ evaluator }) => evaluator.type.resource);
+    if (isNarrow(selection)) {
+      const lists = types.map((type) => [type, [...this.#snapshot.list(type)]] as const);
+      return selectedAnswer({ lists, findings: this.#findings.list(now, { all }), isUnread }, selection);
+    }
+    const { namespaces = [] } = selection;
     const isSelected = (namespace = ""): boolean => namespaces.length === 0 || namespaces.includes(namespace);
     const findings = this.#findings.list(now, { all }).filter(({ object }) => isSelected(object.namespace));
     const counts = new ObjectCounts();
-    for (const resource of [...this.#schedules.map(({ evaluator }) => evaluator.type.resource), ...lookupTypes]) {
+    for (const resource of [...types, ...lookupTypes]) {
       const selected = [...this.#snapshot.list(resource)].filter(({ metadata }) => isSelected(metadata.namespace));
       if (selected.length > 0) counts.add(resource, selected.length);
     }

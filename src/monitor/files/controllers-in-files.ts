@@ -27,7 +27,7 @@ export async function controllersInFiles(options: ControllersInFilesOptions): Pr
     );
   }
   const { final } = answer.controllers;
-  if (final.controllers.length > 0) return final;
+  if (final.controllers.length > 0 || options.selector !== undefined) return final;
   const message = `${name} has no objects of a known controller`;
   throw new StalewatchError("NO_OBJECTS", message, "create a recording with stalewatch record");
 }

@@ -53,6 +53,7 @@ export class ControllersPart implements MonitorPart {
       namespaces,
       profiles,
       thresholds,
+      selector: options.selector,
       others: () =>
         [...watchResources, ...this.#owners().map(({ resource }) => resource)].filter(({ group }) => group !== "batch"),
       headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
@@ -63,6 +64,13 @@ export class ControllersPart implements MonitorPart {
     const publish: Task["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => this.answer(1).controllers));
     this.tasks = [this.#delays, this.#watched, { run: publish }];
+  }
+
+  /** Whether each cache has its first list or has failed. If so, it confirms their findings now, instead of seconds later. */
+  async settle(signal: AbortSignal): Promise<boolean> {
+    const isSettled = this.#monitor.part(JobsPart).isSettled && this.#watched.hasStarted && this.#watched.isSettled;
+    if (isSettled) await this.#watched.confirm(signal);
+    return isSettled;
   }
 
   pageState(): ControllersState {

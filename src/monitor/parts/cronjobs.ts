@@ -1,8 +1,8 @@
 import type { MetricDefinition } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import type { Routes, Undated } from "../../runtime/status/index.ts";
-import { cronJobMetrics, CronJobs } from "../cronjobs/index.ts";
-import { unreadOfCronJobs } from "../evaluation/index.ts";
+import { cronJobMetrics, CronJobs, selectCronJobs } from "../cronjobs/index.ts";
+import { asCacheOf, unreadOfCronJobs } from "../evaluation/index.ts";
 import {
   type CronJobsAnswer,
   cronJobsSections,
@@ -23,7 +23,7 @@ export class CronJobsPart implements MonitorPart {
   static readonly metrics: readonly MetricDefinition[] = cronJobMetrics;
   static readonly sections: readonly RankedSection[] = cronJobsSections;
 
-  readonly routes: Routes = { cronjobs: () => this.#answer() };
+  readonly routes: Routes = { cronjobs: ({ selector }) => this.answer(selector) };
   readonly tasks: readonly Task[];
   readonly #monitor: Monitor;
   readonly #cronJobs: CronJobs;
@@ -36,17 +36,30 @@ export class CronJobsPart implements MonitorPart {
     this.tasks = [this.#cronJobs];
   }
 
+  /** Whether each cache has its first list or has failed, and the history has the listed objects. */
+  settle(): boolean {
+    return this.#monitor.part(JobsPart).isSettled && this.#cronJobs.catchUp();
+  }
+
   pageState(): CronJobsState {
     return cronJobsState(this.#cronJobs.list().cronJobs);
   }
 
-  #answer(): Undated<CronJobsAnswer> {
+  answer(selector?: string): Undated<CronJobsAnswer> {
     const jobs = this.#monitor.part(JobsPart);
     const notes = jobs
       .informers()
       .filter(({ resource }) => CRONJOB_TYPES.has(resource))
       .flatMap((informer) => listProblem(informer) ?? []);
     const unread = unreadOfCronJobs(jobs.unread().list());
-    return { ...this.#cronJobs.list(), notes, unread, ...scopeOf(this.#monitor.options) };
+    const objects = jobs
+      .informers()
+      .flatMap((informer) => asCacheOf(informer, resources.cronJobs)?.lister.list() ?? []);
+    return {
+      ...selectCronJobs(this.#cronJobs.list(), objects, selector),
+      notes,
+      unread,
+      ...scopeOf(this.#monitor.options),
+    };
   }
 }

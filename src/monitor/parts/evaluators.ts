@@ -8,10 +8,11 @@ import {
   type LookupReader,
   optionalTypes,
   OwnerDiscovery,
+  requiredTypes,
   type SavedStates,
 } from "../evaluation/index.ts";
 import type { OwnerRules } from "../objects/index.ts";
-import { type KubeClient, whenServed } from "../../runtime/kube/index.ts";
+import { type KubeClient, type Resource, resources, whenServed } from "../../runtime/kube/index.ts";
 import { cacheName, type MonitorOptions } from "./options.ts";
 
 export interface EvaluatorParts {
@@ -86,4 +87,28 @@ function controllerName(plural: string, namespace: string, index: number): strin
 /** Caches of the group, without those of types that are not installed. */
 export function informersOf(group: ControllerGroup): readonly Informer[] {
   return [...group.informers()].filter((informer) => informer.status().state !== "starting");
+}
+
+/** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
+export function hasEvaluatedFirstLists(group: ControllerGroup): boolean {
+  const informers = [...group.informers()];
+  if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
+  const cacheOf = (type: Resource): Informer | undefined => informers.find(({ resource }) => resource === type);
+  // Without these caches, the controllers never start.
+  if (![resources.jobs, resources.pods].every((type) => cacheOf(type)?.hasSynced())) return true;
+  return group.status().controllers.every(({ resource, queue, reconciles, load }) => {
+    const cache = cacheOf(resource);
+    if (!cache?.hasSynced()) return true;
+    const done = Object.values(reconciles).reduce((sum, count) => sum + count);
+    // A queue is also empty before the first list has reached it. Only some pods and leases are evaluated.
+    const isWhole = resource !== resources.pods && resource !== resources.leases;
+    const expected = isWhole ? cache.status().objects - (cache.lister.listUndecodable?.().length ?? 0) : 0;
+    return load.runningMs > 0 && done >= expected && queue.depth + queue.running === 0;
+  });
+}
+
+/** The cache of an optional type starts when the API server serves it. */
+function awaitsFirstList(informer: Informer): boolean {
+  const { synced, lastError, state } = informer.status();
+  return !synced && lastError === undefined && (requiredTypes.includes(informer.resource) || state !== "starting");
 }

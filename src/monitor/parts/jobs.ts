@@ -1,23 +1,32 @@
 import { type MetricDefinition, Supervisor } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
 import type { ControllerStatus } from "../../runtime/controller/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
 import type { Routes, Undated } from "../../runtime/status/index.ts";
 import {
   asCacheOf,
   FindingLog,
   Findings,
+  isNarrow,
   jobsMetrics,
   LookupReader,
   type OwnerDiscovery,
   requiredTypes,
   SavedStates,
+  selectedAnswer,
+  type Selection,
   UnreadParts,
 } from "../evaluation/index.ts";
 import { countJobs, type Finding, groupsOf, ObjectCounts, withoutTerminationMessage } from "../findings/index.ts";
 import { type JobsAnswer, jobsSections, type JobsState, pageFindings, type RankedSection } from "../status/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
-import { informersOf, type JobsEvaluator, jobsEvaluators, readOnlyMeter } from "./evaluators.ts";
+import {
+  hasEvaluatedFirstLists,
+  informersOf,
+  type JobsEvaluator,
+  jobsEvaluators,
+  readOnlyMeter,
+} from "./evaluators.ts";
 import { scopeOf } from "./options.ts";
 import { blamesController, explainByServer, serverLagOf } from "./server-lag.ts";
 import { addUnread, listProblem } from "./unread-caches.ts";
@@ -27,7 +36,7 @@ export class JobsPart implements MonitorPart {
   static readonly metrics: readonly MetricDefinition[] = jobsMetrics;
   static readonly sections: readonly RankedSection[] = jobsSections;
 
-  readonly routes: Routes = { jobs: ({ all }) => this.#answer(all) };
+  readonly routes: Routes = { jobs: (query) => this.answer(query) };
   readonly tasks: readonly Task[];
   readonly #monitor: Monitor;
   readonly #findings: Findings;
@@ -108,24 +117,29 @@ export class JobsPart implements MonitorPart {
     return unread;
   }
 
-  /** With `all`, also findings below their thresholds. */
-  #answer(all: boolean): Undated<JobsAnswer> {
+  /** Each cache has its first list or has failed, and the listed objects are evaluated. */
+  get isSettled(): boolean {
+    const isDiscovering = this.#discoveries().some(({ isBusy }) => isBusy);
+    return (
+      this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(({ group }) => hasEvaluatedFirstLists(group))
+    );
+  }
+
+  /** With `all`, also findings below their thresholds. The namespaces count only together with a selector or a name. */
+  answer({ all, ...selection }: Selection & { readonly all: boolean }): Undated<JobsAnswer> {
     const jobs = this.informers().map((informer) => asCacheOf(informer, resources.jobs)?.lister.list() ?? []);
     const findings = this.#linked(this.#shown(this.#findings.list(this.#monitor.env.clock.now(), { all })));
     const { objects, notes } = this.#coverage();
     const unread = this.unread();
     if (this.#isStarting() && unread.list().every(({ required }) => !required))
       unread.addType(resources.jobs, undefined, "the sidecar has not evaluated all objects yet");
-    const counts = countJobs(jobs, findings, (job) => unread.hides(job));
-    return {
-      objects,
-      ...counts,
-      findings,
-      groups: groupsOf(findings),
-      notes,
-      unread: unread.list(),
-      ...scopeOf(this.#monitor.options),
-    };
+    const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job);
+    const coverage = { notes, unread: unread.list(), ...scopeOf(this.#monitor.options) };
+    if (isNarrow(selection)) {
+      const lists = this.informers().map(({ resource, lister }) => [resource, lister.list()] as const);
+      return { ...selectedAnswer({ lists, findings, isUnread }, selection), ...coverage };
+    }
+    return { objects, ...countJobs(jobs, findings, isUnread), findings, groups: groupsOf(findings), ...coverage };
   }
 
   #isStarting(): boolean {

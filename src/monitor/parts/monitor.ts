@@ -30,7 +30,7 @@ export const sections: readonly RankedSection[] = PARTS.flatMap((type) => type.s
 const WATCH_INTERVAL_MS = 250;
 
 /**
- * Watches a cluster: finds stuck Jobs, and measures the lag of caches. The sidecar runs it permanently, `stalewatch lag` for a while.
+ * Watches a cluster: finds stuck Jobs, and measures the lag of caches. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while.
  *
  * Never writes to the cluster.
  */
@@ -43,8 +43,8 @@ export class ClusterMonitor implements Monitor {
   readonly #instances: Map<PartType, MonitorPart> = new Map();
   readonly #localCaches: LocalCaches;
 
-  /** Throws `BAD_FEATURE_GATE`. */
-  constructor(given: MonitorOptions, env: Env) {
+  /** Only the parts in `types` run, so it must have those that they use. Throws `BAD_FEATURE_GATE`. */
+  constructor(given: MonitorOptions, env: Env, types: readonly PartType[] = PARTS) {
     const options = { ...defaults, ...given };
     const { cluster, version, qps, burst, probeIntervalMs, lagBudgetMs } = options;
     this.options = options;
@@ -58,7 +58,7 @@ export class ClusterMonitor implements Monitor {
     });
     this.heads = new HeadSet({ client: this.client, probeIntervalMs, lagBudgetMs, env });
     this.#localCaches = new LocalCaches({ ...options, heads: this.heads, informers: () => this.informers(), env });
-    this.parts = PARTS.map((type) => this.part(type));
+    this.parts = types.map((type) => this.part(type));
   }
 
   part<P extends MonitorPart>(type: PartType<P>): P {

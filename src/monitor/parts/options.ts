@@ -40,6 +40,8 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
   readonly thresholds?: ThresholdRules;
   /** Profiles of more resource types. They replace built-in ones for the same type. */
   readonly profiles?: readonly Profile[];
+  /** A label selector for the objects that count for controllers. */
+  readonly selector?: string | undefined;
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
   readonly cronTimeZone?: string;
   /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */

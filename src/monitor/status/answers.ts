@@ -1,5 +1,5 @@
 import type { CronJobList } from "../cronjobs/index.ts";
-import type { Unread } from "../evaluation/index.ts";
+import type { JobView, Unread } from "../evaluation/index.ts";
 import type { Finding, FindingGroup, JobCounts } from "../findings/index.ts";
 import type { TargetMetrics } from "../targets/index.ts";
 
@@ -57,13 +57,17 @@ export interface JobsAnswer extends JobCounts {
   readonly notes: readonly string[];
   /** The parts of the input that this answer lacks. */
   readonly unread: readonly Unread[];
-  /** Only from a sidecar that does not watch all namespaces. */
+  /** Only from a sidecar that does not watch all namespaces, and from a command that may read only its own. */
   readonly namespaces?: readonly string[];
+  /** The label selector, if the request had one. */
+  readonly selector?: string;
+  /** The Jobs with the name in the request, if it had one. */
+  readonly jobs?: readonly JobView[];
 }
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
 export interface CronJobsAnswer
-  extends CronJobList, Pick<JobsAnswer, "atSource" | "oldestAt" | "unread" | "namespaces"> {
+  extends CronJobList, Pick<JobsAnswer, "atSource" | "oldestAt" | "unread" | "namespaces" | "selector"> {
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];

@@ -1,6 +1,7 @@
 import type { RequestListener } from "node:http";
 import type { Express, Request } from "express";
-import { type Clock, terminalJson } from "../base/index.ts";
+import { type Clock, messageOf, terminalJson } from "../base/index.ts";
+import { parseLabelSelector } from "../kube/index.ts";
 import { type AppEnv, createApp, Pages, queryValues, sendError } from "../server/index.ts";
 import { renderDocument } from "./page/document.ts";
 import { EventStream } from "./page/event-stream.ts";
@@ -15,9 +16,12 @@ interface Query {
   readonly limit: number;
   readonly all: boolean;
   readonly namespaces: readonly string[];
+  /** A valid label selector. */
+  readonly selector?: string | undefined;
+  readonly name?: string | undefined;
 }
 
-/** Called for every request, with the values of `?limit=`, `?all` and `?namespace=`. */
+/** Called for every request, with the values of `?limit=`, `?all`, `?namespace=`, `?selector=` and `?name=`. */
 export type Routes = Readonly<Record<string, (query: Query) => object>>;
 
 /** What a part of a process adds to the API and the page. */
@@ -74,10 +78,17 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
         }
         const all = queryValues(request, "all").some((value) => value !== "false");
         const namespaces = queryValues(request, "namespace");
-        await pages.send(request, response, JSON.stringify([path, limit, all, namespaces]), () => {
+        const [selector, name] = ["selector", "name"].map((key) => queryValues(request, key).at(-1));
+        try {
+          parseLabelSelector(selector ?? "");
+        } catch (error) {
+          return sendError(response, 400, "BAD_QUERY", messageOf(error));
+        }
+        const query = { limit, all, namespaces, selector, name };
+        await pages.send(request, response, JSON.stringify([path, query]), () => {
           const json = JSON.stringify({
             at: new Date(clock.now()).toISOString(),
-            ...answer({ limit, all, namespaces }),
+            ...answer(query),
           });
           return { contentType: "application/json; charset=utf-8", body: Buffer.from(`${terminalJson(json)}\n`) };
         });

@@ -53,7 +53,7 @@ export interface Write {
   readonly at: number | undefined;
 }
 
-/** The keys of the labels that a digest keeps. Labels take memory, and only thresholds read them. */
+/** The keys of the labels that a digest keeps. Labels take memory, and only thresholds and selectors read them. */
 export type KeptLabels = readonly string[] | "all";
 
 /** The JSON must have `metadata`. */

@@ -21,6 +21,8 @@ export interface ControllersInFilesOptions extends DumpOptions, CheckOptions {
   readonly profiles: readonly Profile[];
   /** Only objects in these namespaces count. Empty means all. */
   readonly namespaces: readonly string[];
+  /** A label selector for the objects that count. */
+  readonly selector?: string | undefined;
   /** The maximum length of each list of objects. */
   readonly limit: number;
 }
@@ -88,7 +90,7 @@ function answerAsOf(
   const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
   const times = [...readAt.values(), dump.kept > 0 ? dump.times.range(bound) : []].flat().toSorted((a, b) => a - b);
   const [oldest = options.now, now = options.now] = [times[0], times.at(-1)];
-  const controllers = new Controllers({ thresholds, startedAt: now, env: resolveEnv() });
+  const controllers = new Controllers({ thresholds, selector: options.selector, startedAt: now, env: resolveEnv() });
   for (const type of types) addType(controllers, type, timeOf);
   const { findings } = evaluateAsOf(bound, dump, options).answer({ all: true });
   const leases = dump.snapshot

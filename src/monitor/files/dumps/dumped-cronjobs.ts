@@ -1,5 +1,5 @@
 import { type CronJob, type DeepReadonly, keyOf, resources } from "../../../runtime/kube/index.ts";
-import { type CronJobList, cronJobsIn } from "../../cronjobs/index.ts";
+import { type CronJobList, cronJobsIn, selectCronJobs } from "../../cronjobs/index.ts";
 import { type CheckOptions, type Unread, unreadOfCronJobs } from "../../evaluation/index.ts";
 import type { Dump } from "./dump.ts";
 import type { Bound } from "./dump-times.ts";
@@ -7,17 +7,21 @@ import type { Bound } from "./dump-times.ts";
 interface CronJobsInDumpOptions extends Pick<CheckOptions, "cronTimeZone"> {
   /** Only problems in these namespaces are reported as unread. Empty means all. */
   readonly namespaces: readonly string[];
+  /** A label selector. */
+  readonly selector?: string | undefined;
 }
 
 /** Lists each CronJob as of the time at which `evaluateDump` evaluates it. */
 export function cronJobsInDump(
   dump: Dump,
-  { cronTimeZone, namespaces }: CronJobsInDumpOptions,
+  { cronTimeZone, namespaces, selector }: CronJobsInDumpOptions,
 ): CronJobList & { readonly unread: readonly Unread[] } {
-  const { times } = dump;
-  const list = listAsOf("earliest", dump, cronTimeZone);
+  const { snapshot, times } = dump;
+  const selected = (bound: Bound): CronJobList =>
+    selectCronJobs(listAsOf(bound, dump, cronTimeZone), snapshot.listDecodable(resources.cronJobs), selector);
+  const list = selected("earliest");
   const states = new Map(list.cronJobs.map((cronJob) => [keyOf(cronJob), cronJob.state]));
-  const doubtful = (times.isCertain ? [] : listAsOf("latest", dump, cronTimeZone).cronJobs)
+  const doubtful = (times.isCertain ? [] : selected("latest").cronJobs)
     .filter(({ namespace }) => namespaces.length === 0 || namespaces.includes(namespace))
     .filter((cronJob) => cronJob.state !== states.get(keyOf(cronJob)))
     .map((cronJob) => `CronJob ${keyOf(cronJob)}`);

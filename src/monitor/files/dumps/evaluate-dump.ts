@@ -33,14 +33,21 @@ type EvaluatedDump = Pick<Dump, "snapshot" | "ownerRules" | "times" | "unread">;
  */
 export function evaluateDump(
   dump: EvaluatedDump,
-  { all = false, namespaces = [], ...checks }: CheckOptions & Omit<AnswerOptions, "now" | "isUnread"> = {},
+  {
+    all = false,
+    namespaces = [],
+    selector,
+    name,
+    ...checks
+  }: CheckOptions & Omit<AnswerOptions, "now" | "isUnread"> = {},
 ): EvaluationAnswer & { readonly unread: readonly Unread[] } {
   const { snapshot, unread, times } = dump;
-  const latest = times.isCertain ? [] : evaluateAsOf("latest", dump, checks).answer({ namespaces }).findings;
+  const selection = { namespaces, selector, name };
+  const latest = times.isCertain ? [] : evaluateAsOf("latest", dump, checks).answer(selection).findings;
   const possible = new Map(latest.filter(needsAttention).map((finding) => [finding.object.uid, finding]));
   const isUnread = (job: DeepReadonly<Job>): boolean =>
     possible.has(job.metadata.uid) || lacksPodsOf(job, dump) || (!snapshot.knows(resources.pods) && lacksPods(job, 0));
-  const answer = evaluateAsOf("earliest", dump, checks).answer({ namespaces, all: true, isUnread });
+  const answer = evaluateAsOf("earliest", dump, checks).answer({ ...selection, all: true, isUnread });
   const findings = answer.findings
     .filter(({ state, object }) => all || state !== "pending" || possible.has(object.uid))
     .map((finding) => atEveryTime(finding, possible.get(finding.object.uid)))

@@ -25,6 +25,8 @@ import { type ChangeOfFinding, changeOfSeverity } from "./transitions.ts";
 export interface ReplayedControllersOptions extends CheckOptions {
   /** Only objects in these namespaces count for controllers. Defaults to all. */
   readonly namespaces?: readonly string[];
+  /** A label selector for the objects that count for controllers. */
+  readonly selector?: string | undefined;
   /** The maximum length of each of their lists of objects. */
   readonly limit?: number;
 }
@@ -61,7 +63,7 @@ export class ReplayedControllers {
     const env = resolveEnv();
     this.#options = options;
     this.#sources = sources;
-    this.#controllers = new Controllers({ thresholds: options.thresholds, startedAt, env });
+    this.#controllers = new Controllers({ thresholds: options.thresholds, selector: options.selector, startedAt, env });
     this.#digests = new RecordedDigests(this.#controllers);
     this.#delays = new Delays({ informers: () => [], since: startedAt, env });
   }

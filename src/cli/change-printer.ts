@@ -1,0 +1,105 @@
+import { type Listing, type ListingSettings, printNames, type Row } from "./listing.ts";
+import { print, renderRows, widthsOf } from "./output.ts";
+import { note, type Terminal } from "./terminal.ts";
+import { mayHideFindings, printRemarks, type Remarks } from "./unread.ts";
+
+/** Prints the answers of `--watch`. Like kubectl, it only appends, so the output can go to a pipe or a file. */
+export class ChangePrinter {
+  readonly #terminal: Terminal;
+  readonly #settings: ListingSettings;
+  /** The rows as they were last printed, by their key. */
+  readonly #rows: Map<string, Row> = new Map();
+  #widths: readonly number[] = [];
+  #version: string | undefined;
+  /** The types and namespaces that the last answer lacked. Undefined before the first. */
+  #unread: ReadonlySet<string> | undefined;
+  #notes: ReadonlySet<string> = new Set();
+
+  constructor(terminal: Terminal, settings: ListingSettings) {
+    this.#terminal = terminal;
+    this.#settings = settings;
+  }
+
+  /** Prints what differs from the last answer. */
+  async print(answer: Remarks, listing: Listing): Promise<void> {
+    const terminal = this.#terminal;
+    const { output } = this.#settings;
+    const isFirst = this.#unread === undefined;
+    const hasOtherGaps = this.#printRemarks(answer);
+    const rows = [...this.#changedRows(listing), ...this.#goneRows(listing, mayHideFindings(answer.unread))];
+    const hasChanged = isFirst || rows.length > 0 || listing.version !== this.#version;
+    this.#version = listing.version;
+    if (output === "json" || output === "yaml") {
+      if (!hasChanged && !hasOtherGaps) return;
+      if (output === "yaml" && !isFirst) terminal.out("---\n");
+      await print(terminal, { output }, answer, () => "");
+    } else if (hasChanged) {
+      this.#printText(rows, listing, isFirst);
+    }
+  }
+
+  #printText(rows: readonly Row[], listing: Listing, isFirst: boolean): void {
+    const terminal = this.#terminal;
+    const { output, noHeaders } = this.#settings;
+    if (output !== "name" && !noHeaders && listing.version !== undefined) {
+      terminal.out(`${isFirst ? "" : "\n"}${listing.page()}`);
+    } else if (rows.length > 0) {
+      if (output === "name") printNames(terminal, rows);
+      else this.#printRows(rows, listing);
+    } else if (isFirst) {
+      terminal.err(`${listing.summary.trimEnd()} Watching for changes.\n`);
+    }
+  }
+
+  /** Messages may contain ages, so a gap is reported when it begins and when it ends. Returns whether one did. */
+  #printRemarks({ notes = [], unread }: Remarks): boolean {
+    const before = this.#unread ?? new Set<string>();
+    const begun = unread.filter((part) => !before.has(gapOf(part)));
+    printRemarks(this.#terminal, { notes: notes.filter((line) => !this.#notes.has(line)), unread: begun });
+    this.#notes = new Set(notes);
+    const gaps = (this.#unread = new Set(unread.map(gapOf)));
+    const ended = [...before].filter((gap) => !gaps.has(gap));
+    for (const gap of ended) note(this.#terminal, `no longer missing: ${gap}`);
+    return begun.length + ended.length > 0;
+  }
+
+  #changedRows({ header, rows, restless }: Listing): readonly Row[] {
+    const steady = header.flatMap((name, column) => (restless.includes(name) ? [] : column));
+    const changed = rows.filter(({ key, cells }) => {
+      const old = this.#rows.get(key);
+      return !old || steady.some((column) => old.cells[column] !== cells[column]);
+    });
+    for (const row of rows) this.#rows.set(row.key, row);
+    return changed;
+  }
+
+  /** A row that an incomplete answer lacks may still exist, so it is unknown until an answer is complete. */
+  #goneRows({ header, rows, gone }: Listing, isIncomplete: boolean): readonly Row[] {
+    const keys = new Set(rows.map(({ key }) => key));
+    const [column, status] = [header.indexOf("STATUS"), isIncomplete ? "unknown" : gone];
+    const missing = [...this.#rows.values()]
+      .filter(({ key, cells }) => !keys.has(key) && cells[column] !== status)
+      .map(({ key, name, cells }) => ({ key, name, cells: cells.with(column, status) }));
+    for (const row of missing) {
+      if (isIncomplete) this.#rows.set(row.key, row);
+      else this.#rows.delete(row.key);
+    }
+    return missing;
+  }
+
+  /** Columns only grow, so that later rows line up with earlier ones. */
+  #printRows(rows: readonly Row[], { header, paint }: Listing): void {
+    const hasHeader = this.#widths.length === 0 && !this.#settings.noHeaders;
+    const lines = [...(hasHeader ? [header] : []), ...rows.map(({ cells }) => cells)];
+    const reserved = header.map((name) => (name === "STATUS" ? " ".repeat(LONGEST_STATUS) : ""));
+    this.#widths = widthsOf([reserved, ...lines]).map((width, column) => Math.max(width, this.#widths[column] ?? 0));
+    this.#terminal.out(renderRows(lines, { header, widths: this.#widths, paint }));
+  }
+}
+
+/** `succeeded`, `suspended`. */
+const LONGEST_STATUS = 9;
+
+function gapOf({ what, namespace }: Remarks["unread"][number]): string {
+  return namespace === null ? what : `${what} in namespace ${namespace}`;
+}

@@ -1,0 +1,58 @@
+import { type Clock, formatDuration, systemClock, type Timer } from "../runtime/base/index.ts";
+import type { ListClusterOptions } from "../monitor/evaluation/index.ts";
+import { showProgress, type Terminal } from "./terminal.ts";
+
+const INTERVAL_MS = 1_000;
+
+/** Shows how much of a cluster has been read, as soon as a list has a second page or a second has passed. */
+export class ListProgress implements Disposable {
+  readonly #terminal: Terminal;
+  readonly #clock: Clock;
+  readonly #startedAt: number;
+  /** Objects by resource. */
+  readonly #counts: Map<string, number> = new Map();
+  #timer: Timer;
+  #isShown = false;
+  #hasEnded = false;
+
+  constructor(terminal: Terminal, clock: Clock = systemClock) {
+    this.#terminal = terminal;
+    this.#clock = clock;
+    this.#startedAt = clock.monotonic();
+    this.#timer = this.#showLater();
+  }
+
+  readonly onPage: NonNullable<ListClusterOptions["onPage"]> = ({ resource }, { items, last }) => {
+    if (items.length > 0) this.#counts.set(resource, (this.#counts.get(resource) ?? 0) + items.length);
+    if (this.#isShown || !last) this.#show();
+  };
+
+  /** Removes the line for good. Call it before any other output. */
+  end(): void {
+    this.#timer.cancel();
+    if (this.#isShown && !this.#hasEnded) showProgress(this.#terminal, "");
+    this.#hasEnded = true;
+  }
+
+  [Symbol.dispose](): void {
+    this.end();
+  }
+
+  #showLater(): Timer {
+    return this.#clock.setTimer(() => {
+      this.#show();
+      this.#timer = this.#showLater();
+    }, INTERVAL_MS);
+  }
+
+  #show(): void {
+    if (this.#hasEnded) return;
+    const seconds = Math.floor((this.#clock.monotonic() - this.#startedAt) / 1_000);
+    const time = seconds > 0 ? ` for ${formatDuration(seconds * 1_000)}` : "";
+    const counts = Array.from(this.#counts, ([resource, count]) => `${count} ${resource}`).join(", ");
+    const line = `Reading the cluster${time}${counts && `: ${counts}`}`;
+    this.#isShown = true;
+    // A line that wraps cannot be replaced.
+    showProgress(this.#terminal, line.slice(0, this.#terminal.columns - 1));
+  }
+}

@@ -1,0 +1,60 @@
+import { describe, expect, it } from "vitest";
+import { ChangePrinter } from "../../src/cli/change-printer.ts";
+import type { Listing, ListingSettings } from "../../src/cli/listing.ts";
+import type { Unread } from "../../src/monitor/evaluation/index.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+/** Each step is the rows of an answer, such as `a warning 1m`, and what it lacks. */
+async function printed(steps: readonly (readonly [string[], Unread?])[], settings: Partial<ListingSettings> = {}) {
+  const terminal = memoryTerminal();
+  const printer = new ChangePrinter(terminal, { output: "table", noHeaders: false, ...settings });
+  for (const [lines, gap] of steps) {
+    const listing: Listing = {
+      header: ["NAME", "STATUS", "AGE"],
+      rows: lines
+        .map((line) => line.split(" "))
+        .map(([name = "", ...rest]) => ({ key: name, name, cells: [name, ...rest] })),
+      paint: (cell) => cell,
+      restless: ["AGE"],
+      gone: "cleared",
+      summary: "Nothing found.\n",
+      page: () => "",
+    };
+    await printer.print({ unread: gap ? [gap] : [] }, listing);
+  }
+  return { out: terminal.stdout(), err: terminal.stderr() };
+}
+
+const stale = (age: string): Unread => ({ what: "pods", namespace: null, required: true, message: `stale for ${age}` });
+
+describe("the output of --watch", () => {
+  const steps: [string[]][] = [[[]], [["a warning 1m"]], [["a warning 2m"]], [["a critical 3m"]], [[]], [[]]];
+
+  it("has one header, and a row for each change other than an age", async () => {
+    expect(await printed(steps)).toEqual({
+      out: "NAME   STATUS      AGE\na      warning     1m\na      critical    3m\na      cleared     3m\n",
+      err: "Nothing found. Watching for changes.\n",
+    });
+  });
+
+  it.each<[Partial<ListingSettings>, RegExp]>([
+    [{ noHeaders: true }, /^(a .*\n){3}$/],
+    [{ output: "name" }, /^(a\n){3}$/],
+    [{ output: "json" }, /^(\{\n {2}"unread": \[\]\n\}\n){4}$/],
+    [{ output: "yaml" }, /^unread: \[\]\n(---\nunread: \[\]\n){3}$/],
+  ])("follows %j", async (settings, out) => {
+    expect((await printed(steps, settings)).out).toMatch(out);
+  });
+
+  it("clears nothing while the answer is incomplete, and reports that once", async () => {
+    const incomplete = [[["a warning 1m"]], [[], stale("31s")], [[], stale("32s")]] satisfies [string[], Unread?][];
+    expect(await printed(incomplete, { noHeaders: true })).toEqual({
+      out: "a   warning     1m\na   unknown     1m\n",
+      err: "warning: stale for 31s\n",
+    });
+    expect(await printed([...incomplete, [[]]], { noHeaders: true })).toEqual({
+      out: "a   warning     1m\na   unknown     1m\na   cleared     1m\n",
+      err: "warning: stale for 31s\nnote: no longer missing: pods\n",
+    });
+  });
+});
