@@ -70,6 +70,11 @@ describe("stalewatch rules", () => {
     expect(out.replaceAll(/\n +/g, "; ")).toContain('page: "yes"; version: "1.10"; a: "True"; b: ""; teams: a,b=c;');
   });
 
+  it("prints no PrometheusRule that is too large for Kubernetes", async () => {
+    const label = `--label=a=${"b".repeat(100_000)}`;
+    expect(await run("rules", "--operator", label)).toEqual(usageError("larger than 1 MiB"));
+  });
+
   const RANGE = "{{ range $i, $x := $labels }}{{ $x }},{{ end }}";
   const PRINT = '{{ printf "}},b=%s" $value }}';
   const NEWER = "{{ with now }}a{{ else with toDuration 1 }}b{{ end }}";

@@ -46,7 +46,7 @@ const MAX_QUOTE_LENGTH = 300;
 /** A shorter word in a header or a query is a tenant or a switch rather than a key. */
 const MIN_KEY_LENGTH = 8;
 
-/** Reads the files anew, because they may be rotated. Rejects with `USAGE`. */
+/** Reads the files again for each connection, because they may be rotated. Rejects with `USAGE`. */
 export async function readLogin(login: Login): Promise<Proof> {
   const { url, username, prometheusPasswordFile: passwordFile, prometheusHeaders = [] } = login;
   const files = {

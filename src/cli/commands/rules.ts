@@ -1,9 +1,12 @@
 import { Document, isScalar, visit } from "yaml";
 import { operatorRules, ruleFile, type RuleSettings } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
-import { EXIT } from "../errors.ts";
+import { EXIT, UsageError } from "../errors.ts";
 import { toggle } from "../flags/definition.ts";
 import { ruleFlags } from "../flags/mixin.ts";
+
+/** The Operator copies the rules into a ConfigMap, which cannot be larger. */
+const MAX_OBJECT_BYTES = 1 << 20;
 
 export const command: Command<RuleSettings & { readonly operator: boolean }> = {
   flags: {
@@ -16,7 +19,11 @@ export const command: Command<RuleSettings & { readonly operator: boolean }> = {
     "stalewatch rules --operator --namespace-label exported_namespace",
   ],
   async run(settings, { terminal }) {
-    terminal.out(yamlOf(settings.operator ? operatorRules(settings) : ruleFile(settings)));
+    const rules = settings.operator ? operatorRules(settings) : ruleFile(settings);
+    if (settings.operator && Buffer.byteLength(JSON.stringify(rules)) > MAX_OBJECT_BYTES) {
+      throw new UsageError("the PrometheusRule would be larger than 1 MiB", "shorten --label or the selectors");
+    }
+    terminal.out(yamlOf(rules));
     return EXIT.success;
   },
 };
