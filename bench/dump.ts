@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Benchmark, compare, type Comparison } from "./benchmark.ts";
+import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
 import { Child } from "./child.ts";
 import type { DumpResult } from "./clients/jobs-of-dump.ts";
 import { DUMPED_JOBS, type DumpFormat, writeDump } from "./load/dump-file.ts";
+import { type GrowingInput, growingInputs, MOST_GROWTH } from "./load/growing-inputs.ts";
 import { checkFindings, LARGE } from "./load/runs.ts";
 
 /** Less than the size of the files. Node itself needs about 150 MiB. */
@@ -12,13 +13,15 @@ const MOST_RESIDENT_MIB = 512;
 /** Node parses most of the JSON natively, but a JavaScript library parses the YAML. */
 const MOST_SECONDS: Readonly<Record<DumpFormat, number>> = { json: 20, yaml: 40 };
 
-/** Reads a dump of 50,000 Jobs, 200 of them stuck, with `stalewatch jobs -f`. */
+/** Reads a dump of 50,000 Jobs, 200 of them stuck, with `stalewatch jobs -f`. Also measures how the cost of files grows. */
 export const dump: Benchmark = {
   name: "dump",
   async run() {
     const folder = mkdtempSync(join(tmpdir(), "stalewatch-bench-"));
     try {
-      return [...(await figuresOf("json", folder)), ...(await figuresOf("yaml", folder))];
+      const figures = [...(await figuresOf("json", folder)), ...(await figuresOf("yaml", folder))];
+      for (const input of growingInputs) figures.push(await growthOf(input, folder));
+      return figures;
     } finally {
       rmSync(folder, { recursive: true });
     }
@@ -35,15 +38,29 @@ async function figuresOf(format: DumpFormat, folder: string): Promise<readonly C
   checkFindings(findings, LARGE);
   const megabytes = Math.round(statSync(path).size / 1e6);
   const what = `jobs -f of ${DUMPED_JOBS / 1_000},000 Jobs, ${megabytes} MB of ${format.toUpperCase()}`;
-  const limit = { peer: "limit", goal: 1 };
+  const fixed = { peer: "limit", goal: 1 };
   return [
-    compare({ ...limit, name: what, unit: "s", ours: seconds, peerValue: MOST_SECONDS[format] }),
+    compare({ ...fixed, name: what, unit: "s", ours: seconds, peerValue: MOST_SECONDS[format] }),
     compare({
-      ...limit,
+      ...fixed,
       name: `${what}: resident memory`,
       unit: "MiB",
       ours: peakBytes / 2 ** 20,
       peerValue: MOST_RESIDENT_MIB,
     }),
   ];
+}
+
+const SMALL_SIZE = 2_000;
+
+async function growthOf(input: GrowingInput, folder: string): Promise<Comparison> {
+  const path = join(folder, "input");
+  const cpuSecondsOf = async (size: number): Promise<number> => {
+    writeFileSync(path, input.textOf(size));
+    await using command = Child.script("clients/cpu-of-command.ts", ...input.command, path);
+    return await command.next<number>();
+  };
+  const small = await cpuSecondsOf(SMALL_SIZE);
+  const large = await cpuSecondsOf(10 * SMALL_SIZE);
+  return limit(`${input.name}: CPU for ten times the input`, "times", large / small, MOST_GROWTH);
 }

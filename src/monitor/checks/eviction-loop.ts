@@ -30,8 +30,8 @@ export const evictionLoop: Check<Job> = {
   reasons: { EvictedRepeatedly: "its pods are evicted again and again" },
   evaluate(job, cluster, now) {
     if (now >= replacedMs(job, cluster) + WINDOW_MS) return undefined;
-    const recent = cluster.eventsOfRun(job)?.filter((event) => now < lastMs(event) + WINDOW_MS) ?? [];
-    const [[index, evictions] = ["", []]] = [...evictionsOf(job, recent)].toSorted((a, b) => b[1].length - a[1].length);
+    const recent = evictionsOf(job, cluster.eventsOfRun(job) ?? [], now - WINDOW_MS);
+    const [[index, evictions] = ["", []]] = [...recent].toSorted((a, b) => b[1].length - a[1].length);
     const [latest, oldest] = [evictions[0], evictions.at(-1)];
     const needed = MIN_EVICTIONS * (index ? 1 : (job.spec.parallelism ?? 1));
     if (!latest || !oldest || evictions.length < needed) return undefined;

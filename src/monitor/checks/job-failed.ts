@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
 import { controllerOf, type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import {
@@ -80,10 +81,20 @@ function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterV
   if ((cluster.newestRunOf(series) ?? 0) > created) return true;
   const owner = controllerOf(job);
   if (!owner) return false;
-  if (cluster.jobsOf(owner.uid).findLast((run) => isFinishedJob(run) && createdMs(run) > created)) return true;
+  const runs = cluster.jobsOf(owner.uid);
+  if (getOrCreate(newestFinished, runs, () => newestFinishedIn(runs)) > created) return true;
   // A CronJob may keep its failed Jobs longer than its successful ones.
   const cronJob = isRunOfCronJob(job) ? (cluster.ownerOf(job) as DeepReadonly<CronJob> | undefined) : undefined;
   const succeededAt = cronJob?.status.lastSuccessfulTime ?? "";
-  const isEarlierRun = cluster.jobsOf(owner.uid).some(({ status }) => status.completionTime === succeededAt);
-  return Date.parse(succeededAt) > failedMs && !isEarlierRun;
+  if (!(Date.parse(succeededAt) > failedMs)) return false;
+  const isEarlierRun = runs.some(({ status }) => status.completionTime === succeededAt);
+  return !isEarlierRun;
+}
+
+/** All failed runs of an owner ask about the same list. An entry lives only as long as its list. */
+const newestFinished: WeakMap<readonly DeepReadonly<Job>[], number> = new WeakMap();
+
+/** Returns when the newest finished run was created, or 0. */
+function newestFinishedIn(runs: readonly DeepReadonly<Job>[]): number {
+  return runs.reduce((ms, run) => (isFinishedJob(run) && createdMs(run) > ms ? createdMs(run) : ms), 0);
 }

@@ -105,6 +105,18 @@ function finishedSeriesOf(job: DeepReadonly<Job>): string | undefined {
   return !isUndecodable(job) && isFinishedJob(job) ? seriesOf(job) : undefined;
 }
 
+function* dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>): Generator<Dependency> {
+  const { namespace = "", labels = {} } = object.metadata;
+  yield byName(resource, object.metadata);
+  const owner = typeKey(resource) === JOB ? finishedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
+  if (owner !== undefined) yield byOwner(resource, owner);
+  for (const [label, value] of Object.entries(labels)) yield byLabel(resource, { namespace, label, value });
+  const about = (object as DeepReadonly<Event>).involvedObject?.uid;
+  if (about !== undefined) yield eventsAbout(about);
+  const stem = stemOfEvent(object);
+  if (stem !== undefined) yield eventsByStem(namespace, stem);
+}
+
 /** Index from dependencies to the evaluated objects whose findings have them. */
 export class Dependencies {
   readonly #dependents: Map<Dependency, Set<string>> = new Map();
@@ -126,20 +138,10 @@ export class Dependencies {
     for (const key of this.#dependents.get(dependency) ?? []) yield refOf(key);
   }
 
-  /** Evaluated objects whose findings depend on this object. */
-  *dependentsOn(resource: Resource, object: DeepReadonly<KubeObject>): Generator<ObjectRef> {
-    if (!this.#types.has(typeKey(resource))) return;
-    const { namespace = "", labels = {} } = object.metadata;
-    yield* this.dependentsOf(byName(resource, object.metadata));
-    const owner = typeKey(resource) === JOB ? finishedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
-    if (owner !== undefined) yield* this.dependentsOf(byOwner(resource, owner));
-    for (const [label, value] of Object.entries(labels)) {
-      yield* this.dependentsOf(byLabel(resource, { namespace, label, value }));
-    }
-    const about = (object as DeepReadonly<Event>).involvedObject?.uid;
-    if (about !== undefined) yield* this.dependentsOf(eventsAbout(about));
-    const stem = stemOfEvent(object);
-    if (stem !== undefined) yield* this.dependentsOf(eventsByStem(namespace, stem));
+  /** What changes with this object, if an evaluated object depends on it. */
+  changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
+    if (!this.#types.has(typeKey(resource))) return [];
+    return [...dependenciesOn(resource, object)].filter((dependency) => this.#dependents.has(dependency));
   }
 
   #add(dependency: Dependency, key: string): void {

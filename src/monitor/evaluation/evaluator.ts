@@ -190,13 +190,22 @@ export class Evaluator {
 
   /** Objects to evaluate because this other object was added, updated or deleted: its owner, and those whose findings depend on it. */
   *affectedBy(resource: Resource, object: DeepReadonly<KubeObject>): Generator<ObjectRef> {
+    const owner = this.ownerOf(object);
+    if (owner) yield owner;
+    for (const dependency of this.changedBy(resource, object)) yield* this.dependentsOf(dependency);
+  }
+
+  /** Returns undefined unless the owner has the evaluated type. */
+  ownerOf(object: DeepReadonly<KubeObject>): ObjectRef | undefined {
     const { group, kind, namespaced } = this.type.resource;
     const owner = controllerOf(object);
-    if (owner?.kind === kind && typeOfOwner(owner).group === group) {
-      const { namespace } = object.metadata;
-      yield namespaced && namespace ? { namespace, name: owner.name } : { name: owner.name };
-    }
-    yield* this.#dependencies.dependentsOn(resource, object);
+    if (owner?.kind !== kind || typeOfOwner(owner).group !== group) return undefined;
+    const { namespace } = object.metadata;
+    return namespaced && namespace ? { namespace, name: owner.name } : { name: owner.name };
+  }
+
+  changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
+    return this.#dependencies.changedBy(resource, object);
   }
 
   dependentsOf(dependency: Dependency): Iterable<ObjectRef> {

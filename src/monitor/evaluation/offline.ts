@@ -4,6 +4,7 @@ import {
   type Job,
   keyOf,
   type KubeObject,
+  type ObjectRef,
   refOf,
   type Resource,
   resources,
@@ -43,6 +44,25 @@ export type Change = readonly [Resource, DeepReadonly<KubeObject>];
 interface Schedule {
   readonly evaluator: Evaluator;
   readonly due: KeyedHeap<string>;
+  /** The objects whose time in `due` is later than it should be, and that time. */
+  readonly postponed: Map<string, number>;
+  /** Changes of long lists, and when their dependents are due. */
+  readonly changed: KeyedHeap<Dependency>;
+}
+
+const MIN_LONG_LIST = 256;
+const PAUSE_PER_ITEM_MS = 20;
+/** An evaluation takes about as long as checks need for this many items of a list. */
+const ITEMS_PER_EVALUATION = 16;
+
+/**
+ * Checks read whole lists, such as all pods of a Job. To evaluate at each change of a long list would take quadratic time, so evaluations
+ * wait for a multiple of an interval that grows with the list. Returns undefined for a short list.
+ */
+function postpone(ms: number, length: number): number | undefined {
+  if (length < MIN_LONG_LIST) return undefined;
+  const intervalMs = 2 ** Math.floor(Math.log2(length)) * PAUSE_PER_ITEM_MS;
+  return Math.ceil(ms / intervalMs) * intervalMs;
 }
 
 /**
@@ -60,12 +80,19 @@ export class OfflineEvaluation {
     const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>
       snapshot.hasUndecodablePods(job.metadata.uid) || others.hasUnreadPods?.(job) === true;
     const options = { ...others, objects, findings: this.#findings, hasUnreadPods };
-    this.#schedules = types.map((type) => ({ evaluator: new Evaluator(type, options), due: new KeyedHeap() }));
+    this.#schedules = types.map((type) => ({
+      evaluator: new Evaluator(type, options),
+      due: new KeyedHeap(),
+      postponed: new Map(),
+      changed: new KeyedHeap(),
+    }));
   }
 
   /** When time alone may change a finding. */
   get dueAt(): number | undefined {
-    const times = this.#schedules.flatMap(({ due }) => due.peek()?.order ?? []);
+    const times = this.#schedules.flatMap(({ due, changed }) =>
+      [due, changed].flatMap((heap) => heap.peek()?.order ?? []),
+    );
     return times.length > 0 ? Math.min(...times) : undefined;
   }
 
@@ -83,19 +110,26 @@ export class OfflineEvaluation {
     }
   }
 
-  /** Evaluates everything that these changes of the snapshot affect, each object once. */
+  /** Evaluates everything that these changes of the snapshot affect, each object once. Evaluations that read long lists only become due. */
   apply(changes: readonly Change[], now: number): void {
+    const lengths = changes.map((change) => this.#snapshot.longestListAround(...change));
     for (const schedule of this.#schedules) {
-      const { evaluator } = schedule;
       const keys = new Set<string>();
-      for (const [resource, object] of changes) {
-        const other = evaluator.observe(resource, object);
-        if (other) keys.add(keyOf(other));
-        if (typeKey(resource) === typeKey(evaluator.type.resource)) keys.add(keyOf(object.metadata));
-        for (const ref of evaluator.affectedBy(resource, object)) keys.add(keyOf(ref));
+      for (const [index, change] of changes.entries()) {
+        const length = lengths[index] ?? 0;
+        for (const key of affectedBy(schedule, change, length, now).map(keyOf)) {
+          const at = postpone(now, length) ?? postpone(now, this.#longestListAround(schedule, key));
+          if (at === undefined) keys.add(key);
+          else setPostponed(schedule, key, at);
+        }
       }
       for (const key of keys) this.#evaluate(schedule, key, now);
     }
+  }
+
+  #longestListAround({ evaluator: { type } }: Schedule, key: string): number {
+    const object = this.#snapshot.find(type.resource, refOf(key));
+    return object ? this.#snapshot.longestListAround(type.resource, object) : 0;
   }
 
   /** Evaluates everything that depends on the answer to a lookup. */
@@ -110,11 +144,21 @@ export class OfflineEvaluation {
   advance(now: number): void {
     for (const schedule of this.#schedules) {
       const { due } = schedule;
+      releaseChanges(schedule, now, now);
       for (let next = due.peek(); next && next.order <= now; next = due.peek()) {
         due.pop();
         this.#evaluate(schedule, next.key, now);
       }
     }
+  }
+
+  /** Like `advance`, but also evaluates what was postponed. Call it before the last answer. */
+  catchUp(now: number): void {
+    for (const schedule of this.#schedules) {
+      releaseChanges(schedule, Number.POSITIVE_INFINITY, now);
+      for (const key of schedule.postponed.keys()) setPostponed(schedule, key, now);
+    }
+    this.advance(now);
   }
 
   /** In any order, including pending ones. */
@@ -145,14 +189,56 @@ export class OfflineEvaluation {
     };
   }
 
-  #evaluate({ evaluator, due }: Schedule, key: string, now: number): void {
+  #evaluate(schedule: Schedule, key: string, now: number): void {
+    const { evaluator, due, postponed } = schedule;
     const { type } = evaluator;
     const object = this.#snapshot.find(type.resource, refOf(key));
     due.delete(key);
+    postponed.delete(key);
     // An object that cannot be decoded keeps its last finding.
     if (object === undefined) return;
     const isGone = !object || type.select?.(object) === false;
     const dueAt = isGone ? evaluator.delete(refOf(key), now) : evaluator.evaluate(object, now);
-    if (dueAt !== undefined) due.set(key, dueAt);
+    if (dueAt === undefined) return;
+    const later = postpone(dueAt, this.#longestListAround(schedule, key));
+    if (later === undefined) due.set(key, dueAt);
+    else setPostponed(schedule, key, later);
+  }
+}
+
+/** Returns the objects to evaluate after a change. The dependents of a long list are looked up later, once for many changes. */
+function* affectedBy(
+  { evaluator, changed }: Schedule,
+  [resource, object]: Change,
+  length: number,
+  now: number,
+): Generator<ObjectRef> {
+  const other = evaluator.observe(resource, object);
+  if (other) yield other;
+  if (typeKey(resource) === typeKey(evaluator.type.resource)) yield object.metadata;
+  const owner = evaluator.ownerOf(object);
+  if (owner) yield owner;
+  for (const dependency of evaluator.changedBy(resource, object)) {
+    if (changed.has(dependency)) continue;
+    const dependents = [...evaluator.dependentsOf(dependency)];
+    const work = Math.max(length, dependents.length * ITEMS_PER_EVALUATION);
+    const later = length < MIN_LONG_LIST ? undefined : postpone(now, work);
+    if (later === undefined) yield* dependents;
+    else changed.set(dependency, later);
+  }
+}
+
+function setPostponed({ due, postponed }: Schedule, key: string, at: number): void {
+  if (at >= (postponed.get(key) ?? Number.POSITIVE_INFINITY)) return;
+  postponed.set(key, at);
+  due.set(key, at);
+}
+
+/** Makes the dependents of the changes that were postponed until `until` due at `now`. */
+function releaseChanges(schedule: Schedule, until: number, now: number): void {
+  const { evaluator, changed } = schedule;
+  for (let next = changed.peek(); next && next.order <= until; next = changed.peek()) {
+    changed.pop();
+    for (const ref of evaluator.dependentsOf(next.key)) setPostponed(schedule, keyOf(ref), now);
   }
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../runtime/kube/index.ts";
 import { firstSeen, quoted } from "../findings/index.ts";
 import type { LastWords } from "./cluster-view.ts";
@@ -41,10 +42,37 @@ function indexOf({ metadata: { name }, spec }: DeepReadonly<Job>, pod: string): 
   return prefix === name.slice(0, MAX_PREFIX_LENGTH - ending.length) + ending ? index : undefined;
 }
 
+/** Thousands of Jobs may have the same stem, and so read the same list. An entry lives only as long as its list. */
+const groupedEvents: WeakMap<Events, ReadonlyMap<string, Events>> = new WeakMap();
+
+/** The longest index has ten digits, and a dash on each side. */
+const INDEX_LENGTHS: readonly number[] = Array.from({ length: 10 }, (_, digits) => digits + 3);
+
+/** Returns those of the events that may be about the Job or its pods. */
+function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: Events): Events {
+  const groups = getOrCreate(groupedEvents, events, () => {
+    const groupsOfList = new Map<string, DeepReadonly<Event>[]>();
+    for (const event of events) for (const key of groupsOf(event)) getOrCreate(groupsOfList, key, () => []).push(event);
+    return groupsOfList;
+  });
+  const prefixes =
+    spec.completionMode === "Indexed"
+      ? new Set(INDEX_LENGTHS.map((length) => `${name.slice(0, MAX_PREFIX_LENGTH - length)}-*-`))
+      : [`${name}-`.slice(0, MAX_PREFIX_LENGTH)];
+  return [uid, ...prefixes].flatMap((key) => groups.get(key) ?? []);
+}
+
+/** For a pod, the prefix of its name, also with `*` for what may be an index. For other objects, their UID. */
+function groupsOf({ involvedObject: about }: DeepReadonly<Event>): Iterable<string> {
+  if (about?.kind !== "Pod") return [about?.uid ?? ""];
+  const prefix = (about.name ?? "").slice(0, -SUFFIX_LENGTH);
+  return new Set([prefix, prefix.replace(/-\d+-$/, "-*-")]);
+}
+
 /** Returns the events about the pods of a Job, the latest first. Times tell them from those of another Job with the same name. */
 function podEventsOf(job: DeepReadonly<Job>, events: Events): Events {
   const untilMs = (finishedSince(job)?.sinceMs ?? Number.POSITIVE_INFINITY) + EVENTS_SETTLE_MS;
-  return events
+  return candidatesOf(job, events)
     .filter(({ involvedObject: about }) => about?.kind === "Pod" && indexOf(job, about.name ?? "") !== undefined)
     .filter((event) => firstMs(event) >= createdMs(job) && firstMs(event) <= untilMs)
     .toSorted(latestFirst);
@@ -65,9 +93,16 @@ function isEviction({ reason = "", message = "" }: DeepReadonly<Event>): boolean
   return EVICTED.test(reason) && !message.startsWith("Cancelling");
 }
 
-/** Returns the last eviction of each pod, the latest first, by the index of the pod. */
-export function evictionsOf(job: DeepReadonly<Job>, events: Events): ReadonlyMap<string | undefined, Events> {
-  const byPod = Map.groupBy(podEventsOf(job, events).filter(isEviction), podOf);
+/** Returns the last eviction of each pod after `fromMs`, the latest first, by the index of the pod. */
+export function evictionsOf(
+  job: DeepReadonly<Job>,
+  events: Events,
+  fromMs: number,
+): ReadonlyMap<string | undefined, Events> {
+  const byPod = Map.groupBy(
+    podEventsOf(job, events).filter((event) => isEviction(event) && lastMs(event) > fromMs),
+    podOf,
+  );
   const evictions = [...byPod.values()].flatMap((ofPod) => ofPod.slice(0, 1));
   return Map.groupBy(evictions, (event) => indexOf(job, podOf(event)));
 }
@@ -77,7 +112,7 @@ export function lastWordsIn(job: DeepReadonly<Job>, events: Events): LastWords |
   const ofPods = podEventsOf(job, events);
   const [latest] = ofPods;
   if (!latest) {
-    const rejections = events.filter(({ involvedObject, reason }) => {
+    const rejections = candidatesOf(job, events).filter(({ involvedObject, reason }) => {
       return involvedObject?.uid === job.metadata.uid && reason === "FailedCreate";
     });
     return wordsOf("notCreated", rejections.toSorted(latestFirst)[0]);

@@ -116,6 +116,16 @@ export class Snapshot implements ObjectReader {
     return this.#byUid.get(controllerOf(object)?.uid ?? "");
   }
 
+  /** The length of the longest list that the object is in, or that belongs to it, such as the pods of a Job. */
+  longestListAround(resource: Resource, object: DeepReadonly<KubeObject>): number {
+    const { uid } = object.metadata;
+    return Math.max(
+      ...this.#indexesOf(resource, object).map(([index, group]) => index.sizeOf(group)),
+      ...[resources.pods, resources.jobs].map((owned) => this.#byOwner.sizeOf(ownerGroup(owned, uid))),
+      this.#eventsAbout.sizeOf(uid),
+    );
+  }
+
   #hasUndecodable(objects: readonly DeepReadonly<KubeObject>[]): boolean {
     return this.#undecodable.size > 0 && objects.some((object) => this.#undecodable.has(object));
   }
@@ -186,6 +196,10 @@ class Index {
     known.objects.delete(key);
     known.list = undefined;
     if (known.objects.size === 0) this.#groups.delete(group);
+  }
+
+  sizeOf(group: string): number {
+    return this.#groups.get(group)?.objects.size ?? 0;
   }
 
   /** Returns the same array until the group changes, so that callers can remember what they computed from it. */

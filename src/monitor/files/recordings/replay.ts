@@ -195,7 +195,7 @@ class Replay {
     if (!atEnd) this.#lookUntil(until);
     this.#advanceTo(until);
     if (!this.#isEvaluating) this.#evaluateAll();
-    this.#evaluation.advance(this.#now);
+    this.#evaluation.catchUp(this.#now);
     return {
       transitions: this.#transitions,
       final: this.#evaluation.answer({ now: this.#now }).findings,
