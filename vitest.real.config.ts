@@ -37,7 +37,7 @@ const faults = filesOf([
 const lag = filesOf(["lag-proof"]);
 
 /** Need no cluster, and mostly compute. */
-const packaging = filesOf(["install", "kubectl", "package", "released", "shells", "status-page-memory"]);
+const packaging = filesOf(["connect", "install", "kubectl", "package", "released", "shells", "status-page-memory"]);
 
 /** Run in real time, so a low priority would make them time out. */
 const browser = filesOf(["demo", "status-page"]);

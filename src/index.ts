@@ -76,6 +76,7 @@ export {
   type CallOptions,
   type ClientOptions,
   type Cluster,
+  type ConnectionOverrides,
   type Condition,
   type ConfigMap,
   controllerOf,

@@ -1,7 +1,10 @@
-import { noopLog, oneLine } from "../runtime/base/index.ts";
+import { type Log, messageOf, noopLog, oneLine, systemClock } from "../runtime/base/index.ts";
 import { type Cluster, loadClusterWithoutSecrets } from "../runtime/kube/index.ts";
 import type { ClusterSettings, SidecarSettings } from "./flags/common.ts";
-import { type Terminal, warn } from "./terminal.ts";
+import { note, type Terminal, warn } from "./terminal.ts";
+
+/** The level of `-v` from which kubectl prints requests. */
+const REQUESTS_LEVEL = 6;
 
 /**
  * Loads the cluster of a command without a log, and its credentials, because a login must not count towards the timeout of a request. Prints
@@ -15,7 +18,8 @@ export async function openCluster(
     const values = Object.entries(fields).map(([name, value]) => `${name}: ${oneLine(String(value))}`);
     warn(terminal, `${message} (${values.join(", ")})`);
   };
-  const cluster = await loadClusterWithoutSecrets({ ...settings, env: { log: { ...noopLog, warn: print } } });
+  const info = (message: string): void => note(terminal, message);
+  const cluster = await loadCommandCluster(settings, { ...noopLog, info, warn: print });
   try {
     await cluster.transport.authenticate?.(settings.requestTimeoutMs);
     return cluster;
@@ -23,4 +27,31 @@ export async function openCluster(
     await cluster.close();
     throw thrown;
   }
+}
+
+/** Loads the cluster that the flags select. Does not get its credentials yet. */
+export async function loadCommandCluster(settings: ClusterSettings, log: Log): Promise<Cluster> {
+  const cluster = await loadClusterWithoutSecrets({ ...settings, overrides: settings, env: { log } });
+  if ((settings.verbosity ?? 0) >= REQUESTS_LEVEL) logRequests(cluster, log);
+  return cluster;
+}
+
+/** Logs no headers and no bodies at any level, because they may contain tokens. */
+function logRequests({ server, transport }: Cluster, log: Log): void {
+  const exchange = transport.exchange.bind(transport);
+  transport.exchange = async (request) => {
+    const startedAt = systemClock.monotonic();
+    const report = (result: string): void => {
+      const ms = Math.round(systemClock.monotonic() - startedAt);
+      log.info(`${request.method} ${server}${request.path} ${result} after ${ms}ms`);
+    };
+    try {
+      const response = await exchange(request);
+      report(String(response.status));
+      return response;
+    } catch (thrown) {
+      report(`failed (${messageOf(thrown)})`);
+      throw thrown;
+    }
+  };
 }

@@ -300,7 +300,9 @@ describe("secrets that the process reads", () => {
     [
       "credential plugin",
       {},
-      plugin("console.log('secret-output'); console.error('secret-reason'); process.exit(1)"),
+      plugin(
+        "console.log('secret-output'); console.error('rejected secret-output, token=secret-reason'); process.exit(1)",
+      ),
       "exit code 1",
     ],
     ["credential plugin without JSON", {}, plugin("console.log('secret-output')"), "printed no credential"],

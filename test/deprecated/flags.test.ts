@@ -226,8 +226,6 @@ describe("a deprecated name", () => {
     ["lag --watch v1/secrets", 'invalid --watch "v1/secrets"'],
     ["jobs --limits x --sidecar y", "--limits cannot be used with --sidecar"],
     ["lag --watch v1/pods --sidecar y", "--watch cannot be used with --sidecar"],
-    ["jobs --server y", "unknown flag --server: use --sidecar"],
-    ["lag --server=y", "unknown flag --server: use --sidecar"],
     ["doctor --watch v1/pods", "unknown flag --watch: use --watch-resource"],
     ["jobs --watch v1/pods", '"v1/pods" is not the name of a Job'],
   ])("is rejected in %s", async (line, message) => {

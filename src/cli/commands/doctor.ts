@@ -4,6 +4,7 @@ import type { Cluster } from "../../runtime/kube/index.ts";
 import { type Diagnosis, examine } from "../../monitor/doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
+import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
 import { pickFlags } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../flags/run.ts";
@@ -28,12 +29,13 @@ const RUN_FLAGS = [
 ] as const;
 
 type DoctorSettings = Pick<RunSettings, (typeof RUN_FLAGS)[number]> &
+  ConnectionSettings &
   TargetSettings &
   PrometheusSettings &
   OutputSettings;
 
 export const command: Command<DoctorSettings> = {
-  flags: { ...pickFlags(runFlags, RUN_FLAGS), ...targetFlags, ...prometheusFlags, ...outputFlags },
+  flags: { ...pickFlags(runFlags, RUN_FLAGS), ...targetFlags, ...prometheusFlags, ...outputFlags, ...connectionFlags },
   fileFlags: runFlags,
   examples: ["stalewatch doctor --namespace shop --watch-resource apps/v1/deployments"],
   async run(settings, { terminal, signal }) {

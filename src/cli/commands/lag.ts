@@ -14,6 +14,7 @@ import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../..
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { namespacesOf, scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
+import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
 import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
@@ -33,7 +34,10 @@ type MonitorSettings = ScopeSettings &
     "kubeconfig" | "context" | "config" | "watchResources" | "probeIntervalMs" | "lagBudgetMs" | "qps" | "burst"
   > & { readonly forMs: number };
 
-type LagSettings = MonitorSettings & SidecarSettings & OutputSettings & { readonly exitCode: boolean };
+type LagSettings = MonitorSettings &
+  ConnectionSettings &
+  SidecarSettings &
+  OutputSettings & { readonly exitCode: boolean };
 
 /** A command that runs for seconds needs shorter intervals than `run`. */
 const INTERVAL_MS = 5_000;
@@ -57,6 +61,7 @@ export const command: Command<LagSettings> = {
       "--exit-code",
       "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target could not be scraped",
     ),
+    ...connectionFlags,
     ...sidecarFlags(Object.values(monitorFlags as FlagTable).map(nameOf)),
   },
   fileFlags: runFlags,

@@ -1,20 +1,22 @@
 import { version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { loadClusterWithoutSecrets } from "../../runtime/kube/index.ts";
 import { Sidecar } from "../../monitor/sidecar/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
+import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
 import { metricsAddress, openLog, runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets } from "../flags/targets.ts";
+import { loadCommandCluster } from "../open-cluster.ts";
 
-export const command: Command<RunSettings> = {
-  flags: runFlags,
+export const command: Command<RunSettings & ConnectionSettings> = {
+  flags: { ...runFlags, ...connectionFlags },
+  fileFlags: runFlags,
   examples: ["stalewatch run --kubeconfig ~/.kube/config --namespace shop"],
   openLog,
   async run(settings, { terminal, signal }) {
     const env = { log: openLog(settings, terminal) };
     const stop = signal ?? stopOnSignals();
-    await using cluster = await loadClusterWithoutSecrets({ ...settings, env });
+    await using cluster = await loadCommandCluster(settings, env.log);
     const sidecar = new Sidecar({
       ...settings,
       ...settings.owners,

@@ -1,22 +1,27 @@
 import { isTimeZone, type OwnerOptions } from "../../monitor/objects/index.ts";
 import type { ThresholdRules } from "../../monitor/findings/index.ts";
-import { duration, flag, type Flag, type Flags, text, toggle } from "./definition.ts";
+import { connectionFlags, type ConnectionSettings } from "./connection.ts";
+import { duration, flag, type Flag, type Flags, text, toggle, type ValueType } from "./definition.ts";
 import { namespacesFlag } from "./names.ts";
 import { ownersFlag } from "./owners.ts";
 import { thresholdsFlag } from "./thresholds.ts";
 
 /** Selects a cluster. */
-export interface ClusterSettings {
+export interface KubeconfigSettings {
   readonly kubeconfig?: string;
   readonly context?: string;
 }
 
-export const clusterFlags: Flags<ClusterSettings> = {
+export const kubeconfigFlags: Flags<KubeconfigSettings> = {
   kubeconfig: flag("--kubeconfig FILE", "path to the kubeconfig file", text, {
     defaultHelp: "KUBECONFIG, the pod's service account or ~/.kube/config",
   }),
   context: flag("--context NAME", "kubeconfig context", text, { defaultHelp: "the current context" }),
 };
+
+export type ClusterSettings = KubeconfigSettings & ConnectionSettings;
+
+export const clusterFlags: Flags<ClusterSettings> = { ...kubeconfigFlags, ...connectionFlags };
 
 /** Selects the objects of a command that runs once. */
 export interface ScopeSettings {
@@ -70,14 +75,30 @@ export interface SidecarSettings {
   readonly requestTimeoutMs?: number;
 }
 
+/** The longest delay of a timer, almost 25 days. */
+const NO_LIMIT_MS = 2 ** 31 - 1;
+
+/** As in kubectl, a number is seconds, and 0 means no limit. */
+const requestTimeout: ValueType<number> = {
+  parse(value) {
+    const ms = /^(?:\d+|0[a-z]+)$/.test(value) ? Number.parseInt(value, 10) * 1_000 : duration.parse(value);
+    return Math.min(Math.ceil(ms) || NO_LIMIT_MS, NO_LIMIT_MS);
+  },
+};
+
 /** The other flags would have no effect with `--sidecar`, so `conflicts` rejects them. */
 export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSettings> {
   return {
     sidecar: flag("--sidecar URL", "query the status API of a running sidecar, such as http://127.0.0.1:8083", text, {
       conflicts,
     }),
-    requestTimeoutMs: flag("--request-timeout DURATION", "maximum time to wait for the answer", duration, {
-      defaultHelp: "30s, without a login by a credential plugin",
-    }),
+    requestTimeoutMs: flag(
+      "--request-timeout DURATION",
+      "maximum time to wait for the answer; 0 means no limit",
+      requestTimeout,
+      {
+        defaultHelp: "30s, without a login by a credential plugin",
+      },
+    ),
   };
 }

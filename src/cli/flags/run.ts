@@ -8,8 +8,8 @@ import type { Terminal } from "../terminal.ts";
 import {
   checkFlags,
   type CheckSettings,
-  clusterFlags,
-  type ClusterSettings,
+  kubeconfigFlags,
+  type KubeconfigSettings,
   terminationMessagesFlag,
 } from "./common.ts";
 import { controllersFlag } from "./controllers.ts";
@@ -71,7 +71,7 @@ type SidecarSettings = Omit<
   | "version"
 > & { readonly metricsBindAddress?: string };
 
-export type RunSettings = ClusterSettings &
+export type RunSettings = KubeconfigSettings &
   CheckSettings &
   SidecarSettings &
   TargetSettings &
@@ -80,7 +80,7 @@ export type RunSettings = ClusterSettings &
 
 /** The flags of `run`, in the order of its help. Their properties are the options of `Sidecar`. */
 export const runFlags: Flags<RunSettings> = {
-  ...clusterFlags,
+  ...kubeconfigFlags,
   namespaces: namespacesFlag("namespaces to watch"),
   watchResources: list(
     "--watch-resource GROUP/VERSION/RESOURCE",

@@ -201,5 +201,29 @@ export interface LoadClusterOptions {
   kubeconfig?: string | KubeConfigLike;
   /** Defaults to the current context. */
   context?: string;
+  overrides?: ConnectionOverrides;
   env?: Partial<Env>;
+}
+
+/** The connection flags of kubectl. Each replaces a value of the kubeconfig, unless it is empty. */
+export interface ConnectionOverrides {
+  /** `--cluster`: the name of a cluster in the kubeconfig. */
+  readonly clusterName?: string;
+  /** `--user`: the name of a user in the kubeconfig. */
+  readonly userName?: string;
+  /** URL of the API server. With it, no kubeconfig has to exist. */
+  readonly server?: string;
+  readonly token?: string;
+  /** The user to impersonate. */
+  readonly as?: string;
+  readonly asGroups?: readonly string[];
+  readonly asUid?: string;
+  /** Path of a file. */
+  readonly certificateAuthority?: string;
+  /** Path of a file. */
+  readonly clientCertificate?: string;
+  /** Path of a file. */
+  readonly clientKey?: string;
+  readonly tlsServerName?: string;
+  readonly insecureSkipTlsVerify?: boolean;
 }

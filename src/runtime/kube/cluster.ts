@@ -1,22 +1,26 @@
 import { resolveEnv, StalewatchError, withAliases, withoutCredentials } from "../base/index.ts";
 import type { Cluster, LoadClusterOptions } from "./api.ts";
-import { CredentialPlugin } from "./credential-plugin.ts";
 import { Credentials } from "./credentials.ts";
 import { selectCluster } from "./select-cluster.ts";
+import { parseProxy, proxyFromEnvironment } from "./select-proxy.ts";
 
 /**
  * Loads the configuration of a cluster, like controller-runtime. Does not connect to it yet. Throws `KUBECONFIG_NOT_FOUND`,
- * `KUBECONFIG_UNREADABLE`, `KUBECONFIG_INVALID`, `KUBECONFIG_NO_CONTEXT`, `KUBECONFIG_UNKNOWN_CONTEXT` or `BAD_ARGUMENTS`.
+ * `KUBECONFIG_UNREADABLE`, `KUBECONFIG_INVALID`, `KUBECONFIG_NO_CONTEXT`, `KUBECONFIG_UNKNOWN_CONTEXT`, `BAD_PROXY` or `BAD_ARGUMENTS`.
  */
 export async function loadCluster(options: LoadClusterOptions = {}): Promise<Cluster> {
   // The transport loads an HTTP client. Commands that need no cluster should not pay for it.
   const { UndiciTransport } = await import("./transport.ts");
-  const { config, plugin, server, proxy, ...selected } = await selectCluster(options);
+  const { cluster: entry, user, server, ...selected } = await selectCluster(options);
   const env = resolveEnv(options.env);
+  const url = serverUrl(server, options.overrides?.server ? "--server" : "server in the kubeconfig");
+  // A pod reaches its API server directly. Its variables are meant for addresses outside the cluster.
+  const variables = selected.source === "pod" ? {} : process.env;
   const transport = new UndiciTransport({
-    server: httpUrl(server, "server"),
-    proxy: proxy ? httpUrl(proxy, "proxy-url") : undefined,
-    credentials: new Credentials(config, plugin && new CredentialPlugin(plugin, env), env.clock),
+    server: url,
+    proxy: entry.proxyUrl ? proxyUrl(entry.proxyUrl) : proxyFromEnvironment(server, variables),
+    compression: !entry.disableCompression,
+    credentials: new Credentials(entry, user, env),
     clock: env.clock,
   });
   const close = (): Promise<void> => transport.close();
@@ -24,10 +28,18 @@ export async function loadCluster(options: LoadClusterOptions = {}): Promise<Clu
   return withAliases(cluster, { inCluster: selected.source === "pod" });
 }
 
-function httpUrl(text: string, field: string): URL {
+// Neither error quotes the URL, because it may contain a password.
+
+function serverUrl(text: string, where: string): URL {
   const url = URL.parse(text);
   if (url && (url.protocol === "https:" || url.protocol === "http:")) return url;
-  // Does not quote the URL, because the URL of a proxy may contain a password.
   const remedy = "write it as https://host:port or http://host:port";
-  throw new StalewatchError("KUBECONFIG_INVALID", `${field} in the kubeconfig is not an http or https URL`, remedy);
+  throw new StalewatchError("KUBECONFIG_INVALID", `${where} is not an http or https URL`, remedy);
+}
+
+function proxyUrl(text: string): URL {
+  const url = parseProxy(text);
+  if (url) return url;
+  const message = "proxy-url in the kubeconfig is not an http, https or socks5 URL";
+  throw new StalewatchError("KUBECONFIG_INVALID", message, "write it as http://host:port");
 }

@@ -1,34 +1,16 @@
-import type { Cluster } from "@kubernetes/client-node";
 import { type ChildProcess, spawn } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import type { Socket } from "node:net";
 import { isatty } from "node:tty";
-import { type Env, isRecord, omitUndefined, oneLine, parseJson, type Timer } from "../base/index.ts";
+import { type Env, isRecord, oneLine, parseJson, type Timer } from "../base/index.ts";
+import { pluginComplaint } from "./credential-plugin-errors.ts";
+import { type Credential, pemOf } from "./credential-values.ts";
+import type { ClusterEntry, ExecConfig } from "./kubeconfig-entries.ts";
 import { TransportFailure } from "./transport-failure.ts";
 
-/** The `exec` section of a user in a kubeconfig. */
-export interface ExecConfig {
-  readonly apiVersion?: string;
-  readonly command: string;
-  /** YAML may contain numbers. */
-  readonly args?: readonly (string | number | boolean)[] | null;
-  readonly env?: readonly { readonly name: string; readonly value: string | number | boolean }[] | null;
-  readonly interactiveMode?: "Never" | "IfAvailable" | "Always";
-  readonly provideClusterInfo?: boolean;
-  readonly installHint?: string;
-}
-
-export interface PluginOptions {
+interface PluginOptions {
   readonly exec: ExecConfig;
   /** For `provideClusterInfo`. */
-  readonly cluster: Cluster;
-}
-
-/** The status of an ExecCredential. */
-export interface PluginCredential {
-  readonly token?: string;
-  readonly clientCertificateData?: string;
-  readonly clientKeyData?: string;
-  readonly expirationTimestamp?: string;
+  readonly cluster: ClusterEntry;
 }
 
 const STDIN = 0;
@@ -38,20 +20,24 @@ const LIMIT_MS = { interactive: 300_000, background: 25_000 };
 const NOTICE_AFTER_MS = 5_000;
 /** A credential has a few kilobytes. */
 const MAX_OUTPUT_BYTES = 1 << 20;
+/** Only the start of its standard error is kept. */
+const MAX_ERROR_LENGTH = 1 << 16;
+/** A child of a failed plugin may keep its standard error open. */
+const LAST_ERRORS_MS = 1_000;
 /** A credential that expires sooner is not used again. */
 const MIN_VALIDITY_MS = 60_000;
 
 /**
  * Runs a credential plugin, and again when its credential expires (https://kubernetes.io/docs/reference/config-api/client-authentication.v1/).
  *
- * Errors and logs contain the name of the command, but neither its arguments nor its output, which contain tokens.
+ * Errors and logs contain the name of the command, but neither its arguments nor its standard output, which contain tokens.
  */
 export class CredentialPlugin {
   readonly #exec: ExecConfig;
-  readonly #cluster: Cluster;
+  readonly #cluster: ClusterEntry;
   readonly #name: string;
   readonly #env: Pick<Env, "clock" | "log">;
-  #credential: PluginCredential | undefined;
+  #credential: Credential | undefined;
   #stop: (() => void) | undefined;
 
   constructor({ exec, cluster }: PluginOptions, env: Pick<Env, "clock" | "log">) {
@@ -61,12 +47,8 @@ export class CredentialPlugin {
     this.#env = env;
   }
 
-  get isRunning(): boolean {
-    return this.#stop !== undefined;
-  }
-
   /** Rejects with a `TransportFailure`. Do not call it again while it is running. `limitMs` defaults to a rule, see `LIMIT_MS`. */
-  async credential(limitMs?: number): Promise<PluginCredential> {
+  async credential(limitMs?: number): Promise<Credential> {
     if (!this.#credential || this.#expires(this.#credential)) this.#credential = await this.#run(limitMs);
     return this.#credential;
   }
@@ -81,12 +63,11 @@ export class CredentialPlugin {
     this.#stop?.();
   }
 
-  #expires({ expirationTimestamp }: PluginCredential): boolean {
-    if (expirationTimestamp === undefined) return false;
-    return !(Date.parse(expirationTimestamp) > this.#env.clock.now() + MIN_VALIDITY_MS);
+  #expires({ expiresAt }: Credential): boolean {
+    return expiresAt !== undefined && !(expiresAt > this.#env.clock.now() + MIN_VALIDITY_MS);
   }
 
-  async #run(limitMs: number | undefined): Promise<PluginCredential> {
+  async #run(limitMs: number | undefined): Promise<Credential> {
     const { interactiveMode = "IfAvailable" } = this.#exec;
     const isInteractive = interactiveMode !== "Never" && isatty(STDIN);
     if (interactiveMode === "Always" && !isInteractive) {
@@ -101,24 +82,27 @@ export class CredentialPlugin {
   /** The value of KUBERNETES_EXEC_INFO. */
   async #info(interactive: boolean): Promise<string> {
     const { apiVersion = "client.authentication.k8s.io/v1", provideClusterInfo } = this.#exec;
-    const { server, caFile, caData, tlsServerName, skipTLSVerify, proxyUrl } = this.#cluster;
+    const { server, caFile, caData, tlsServerName, skipTLSVerify, proxyUrl, disableCompression, pluginConfig } =
+      this.#cluster;
     const cluster = provideClusterInfo && {
       server,
       "tls-server-name": tlsServerName,
       "insecure-skip-tls-verify": skipTLSVerify,
-      "certificate-authority-data": caFile ? (await readFile(caFile)).toString("base64") : caData,
+      "certificate-authority-data": (await pemOf(caFile, caData))?.toString("base64"),
       "proxy-url": proxyUrl,
+      "disable-compression": disableCompression || undefined,
+      config: pluginConfig,
     };
     return JSON.stringify({ kind: "ExecCredential", apiVersion, spec: { interactive, ...(cluster && { cluster }) } });
   }
 
   #start(info: string, isInteractive: boolean): ChildProcess {
     const { command, args, env } = this.#exec;
-    const variables = Object.fromEntries((env ?? []).map(({ name, value }) => [name, String(value)]));
+    const variables = Object.fromEntries((env ?? []).map(({ name, value }) => [name, String(value ?? "")]));
     return spawn(command, (args ?? []).map(String), {
       env: { ...process.env, ...variables, KUBERNETES_EXEC_INFO: info },
       // On a terminal, the plugin prints its questions to standard error.
-      stdio: isInteractive ? ["inherit", "pipe", "inherit"] : ["ignore", "pipe", "ignore"],
+      stdio: isInteractive ? ["inherit", "pipe", "inherit"] : ["ignore", "pipe", "pipe"],
       // A process group of its own, so that its children can be killed too. Such a group cannot read from the terminal.
       detached: !isInteractive,
     });
@@ -128,8 +112,12 @@ export class CredentialPlugin {
     const { clock, log } = this.#env;
     const { promise, resolve, reject } = Promise.withResolvers<string>();
     const timers: Timer[] = [];
-    const fail = (problem: string, remedy = "run it by hand to see why"): void =>
-      reject(this.#failure(problem, remedy));
+    const chunks: Buffer[] = [];
+    let errors = "";
+    const fail = (problem: string, remedy = "run it by hand to see why"): void => {
+      const complaint = errors && pluginComplaint(errors, Buffer.concat(chunks).toString(), this.#exec);
+      reject(this.#failure(complaint ? `${problem} and printed "${complaint}"` : problem, remedy));
+    };
     const killWith = (problem: string): void => {
       fail(problem);
       kill(child, isGroup);
@@ -137,7 +125,9 @@ export class CredentialPlugin {
     const notice = (): void => log.warn("Waiting for credential plugin", { command: this.#name });
     timers.push(clock.setTimer(notice, NOTICE_AFTER_MS));
     timers.push(clock.setTimer(() => killWith(`did not finish within ${limitMs / 1_000}s`), limitMs));
-    const chunks: Buffer[] = [];
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      if (errors.length < MAX_ERROR_LENGTH) errors += text;
+    });
     let size = 0;
     child.stdout?.on("data", (chunk: Buffer) => {
       chunks.push(chunk);
@@ -147,20 +137,27 @@ export class CredentialPlugin {
     child.on("error", ({ code }: NodeJS.ErrnoException) => {
       fail(`cannot start (${code})`, oneLine(this.#exec.installHint ?? "install it, or correct its path"));
     });
-    child.on("close", (code, signal) => {
-      if (code === 0) resolve(Buffer.concat(chunks).toString());
-      else fail(`failed (${signal ?? `exit code ${code}`})`);
+    const outputEnd = new Promise((ended) => child.stdout?.once("close", ended));
+    child.on("exit", (code, signal) => {
+      const failed = (): void => fail(`failed (${signal ?? `exit code ${code}`})`);
+      if (code === 0) void outputEnd.then(() => resolve(Buffer.concat(chunks).toString()));
+      else {
+        child.once("close", failed);
+        timers.push(clock.setTimer(failed, LAST_ERRORS_MS, { unref: true }));
+      }
     });
     this.#stop = () => killWith("was stopped");
     return promise.finally(() => {
       this.#stop = undefined;
+      // A plugin may leave an agent running.
+      (child.stderr as Socket | null)?.unref();
       for (const timer of timers) timer.cancel();
     });
   }
 
-  #parse(output: string): PluginCredential {
+  #parse(output: string): Credential {
     const status = statusIn(output);
-    if (status?.token || (status?.clientCertificateData && status.clientKeyData)) return status;
+    if (status?.token || (status?.cert && status.key)) return status;
     throw this.#failure("printed no credential", "it must print an ExecCredential as JSON");
   }
 
@@ -174,18 +171,19 @@ export class CredentialPlugin {
 }
 
 /** Without a usable status, returns undefined. */
-function statusIn(output: string): PluginCredential | undefined {
+function statusIn(output: string): Credential | undefined {
   const credential = parseJson(output);
   const status = isRecord(credential) ? credential["status"] : undefined;
   if (!isRecord(status)) return undefined;
   const text = (name: string): string | undefined =>
     typeof status[name] === "string" ? status[name].trim() : undefined;
-  return omitUndefined({
+  const expiry = text("expirationTimestamp");
+  return {
     token: text("token"),
-    clientCertificateData: text("clientCertificateData"),
-    clientKeyData: text("clientKeyData"),
-    expirationTimestamp: text("expirationTimestamp"),
-  });
+    cert: text("clientCertificateData"),
+    key: text("clientKeyData"),
+    expiresAt: expiry === undefined ? undefined : Date.parse(expiry),
+  };
 }
 
 function kill(child: ChildProcess, isGroup: boolean): void {

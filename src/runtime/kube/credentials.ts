@@ -1,25 +1,16 @@
 import { createHash } from "node:crypto";
-import type { RequestOptions } from "node:https";
-import { type Clock, messageOf, omitUndefined } from "../base/index.ts";
-import type { CredentialPlugin } from "./credential-plugin.ts";
-import { looksLikeContent } from "./kubeconfig-input.ts";
+import { type Env, omitUndefined, readText } from "../base/index.ts";
+import type { OidcProvider } from "./credential-oidc.ts";
+import { CredentialPlugin } from "./credential-plugin.ts";
+import { type Credential, pemOf, problemOf } from "./credential-values.ts";
+import type { ClusterEntry, UserEntry } from "./kubeconfig-entries.ts";
 import { TransportFailure } from "./transport-failure.ts";
+import type { TlsOptions } from "./transport-trust.ts";
 
-export interface TlsOptions {
-  ca?: string | Buffer;
-  cert?: string | Buffer;
-  key?: string | Buffer;
-  servername?: string;
-  rejectUnauthorized?: boolean;
-}
-
-/** A `KubeConfig` of client-node, or the service account of the pod. */
-export interface CredentialSource {
-  applyToHTTPSOptions(options: RequestOptions): Promise<void>;
-}
+type Headers = Record<string, string | string[]>;
 
 export interface CurrentCredentials {
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Readonly<Headers>;
   readonly tls: TlsOptions;
   /** Equal for equal `tls`. */
   readonly fingerprint: string;
@@ -27,45 +18,53 @@ export interface CurrentCredentials {
 
 /** client-go reads token files at this interval. Stalewatch also reads the CA and client certificates again. */
 const REFRESH_MS = 60_000;
-/** Limits how often a credential plugin runs if the API server rejects every request. */
-const REFRESH_AFTER_401_MS = 5_000;
+/** Limits how often a credential plugin runs if the API server rejects every request, or if its credential has already expired. */
+const MIN_REFRESH_MS = 5_000;
 
-const MAX_MESSAGE_LENGTH = 300;
+const MAX_TOKEN_BYTES = 1 << 20;
 
 /**
- * The credentials of a kubeconfig: tokens and token files, client certificates, exec plugins, OIDC and passwords. Reads them again
- * regularly, and soon after a 401 response.
+ * The credentials of a kubeconfig: tokens and token files, client certificates, exec plugins, OIDC, passwords and impersonation. Reads them
+ * again regularly, when they expire, and soon after a 401 response.
  */
 export class Credentials {
-  readonly #config: CredentialSource;
+  readonly #cluster: ClusterEntry;
+  readonly #user: UserEntry;
+  readonly #env: Pick<Env, "clock" | "log">;
   readonly #plugin: CredentialPlugin | undefined;
-  readonly #clock: Clock;
+  #oidc: OidcProvider | undefined;
   #current: Promise<CurrentCredentials> | undefined;
+  #isReading = false;
   #readAt = 0;
+  #expiresAt = Number.POSITIVE_INFINITY;
   #isRejected = false;
 
-  /** The config must not contain `plugin`, because client-node would run it without limits. */
-  constructor(config: CredentialSource, plugin: CredentialPlugin | undefined, clock: Clock) {
-    this.#config = config;
-    this.#plugin = plugin;
-    this.#clock = clock;
+  constructor(cluster: ClusterEntry, user: UserEntry, env: Pick<Env, "clock" | "log">) {
+    this.#cluster = { ...cluster };
+    this.#user = { ...user };
+    this.#env = env;
+    this.#plugin = user.exec && new CredentialPlugin({ exec: user.exec, cluster }, env);
   }
 
-  /** Rejects with a `TransportFailure`, for example if a file is missing or a plugin fails. `pluginLimitMs` applies if it starts a plugin. */
-  current(pluginLimitMs?: number): Promise<CurrentCredentials> {
-    const ageMs = this.#clock.monotonic() - this.#readAt;
-    const isFresh = ageMs < (this.#isRejected ? REFRESH_AFTER_401_MS : REFRESH_MS);
-    if (this.#current && (isFresh || this.#plugin?.isRunning)) return this.#current;
-    this.#readAt = this.#clock.monotonic();
+  /** Rejects with a `TransportFailure`, for example if a file is missing or a plugin fails. `limitMs` applies to a plugin and to OIDC. */
+  current(limitMs?: number): Promise<CurrentCredentials> {
+    const { clock } = this.#env;
+    const ageMs = clock.monotonic() - this.#readAt;
+    const isFresh = ageMs < (this.#isRejected ? MIN_REFRESH_MS : REFRESH_MS) && clock.now() < this.#expiresAt;
+    if (this.#current && (isFresh || this.#isReading)) return this.#current;
+    this.#readAt = clock.monotonic();
     if (this.#isRejected) this.#plugin?.forget();
     this.#isRejected = false;
-    const reading = this.#read(pluginLimitMs);
-    this.#current = reading;
-    // Tries again for the next request.
-    reading.catch(() => {
-      if (this.#current === reading) this.#current = undefined;
-    });
-    return reading;
+    this.#isReading = true;
+    this.#current = this.#read(limitMs)
+      .catch((thrown: unknown) => {
+        this.#current = undefined; // tries again for the next request
+        if (thrown instanceof TransportFailure) throw thrown;
+        const remedy = "check the user in the kubeconfig, and the files and commands that it names";
+        throw new TransportFailure("CredentialsUnavailable", `no credentials: ${problemOf(thrown)}`, remedy);
+      })
+      .finally(() => (this.#isReading = false));
+    return this.#current;
   }
 
   /** Call this after a 401 response. */
@@ -77,36 +76,71 @@ export class Credentials {
     this.#plugin?.stop();
   }
 
-  async #read(pluginLimitMs: number | undefined): Promise<CurrentCredentials> {
-    const options: RequestOptions & { headers: Record<string, string>; servername?: string } = { headers: {} };
-    try {
-      await this.#config.applyToHTTPSOptions(options);
-    } catch (thrown) {
-      const remedy = "check the user in the kubeconfig, and the files and commands that it names";
-      throw new TransportFailure("CredentialsUnavailable", `no credentials: ${problemOf(thrown)}`, remedy);
+  async #read(limitMs: number | undefined): Promise<CurrentCredentials> {
+    const [cluster, user] = [this.#cluster, this.#user];
+    const ca = await pemOf(cluster.caFile, cluster.caData);
+    const cert = await pemOf(user.certFile, user.certData);
+    const key = await pemOf(user.keyFile, user.keyData);
+    const written = await writtenAuthorization(user);
+    // As in kubectl, what the kubeconfig contains wins, and then no plugin runs.
+    const issued = written ? {} : await this.#issue(cert !== undefined, limitMs);
+    const now = this.#env.clock.now();
+    const { expiresAt = Number.POSITIVE_INFINITY } = issued;
+    this.#expiresAt = expiresAt > now ? expiresAt : now + MIN_REFRESH_MS;
+    const tls: TlsOptions = omitUndefined({
+      ca,
+      cert: cert ?? issued.cert,
+      key: cert ? key : issued.key,
+      servername: cluster.tlsServerName || undefined,
+      rejectUnauthorized: cluster.skipTLSVerify ? false : undefined,
+    });
+    const authorization = written ?? (issued.token ? `Bearer ${issued.token}` : undefined);
+    const headers = { ...omitUndefined({ authorization }), ...impersonation(user) };
+    return { headers, tls, fingerprint: fingerprintOf(tls) };
+  }
+
+  async #issue(hasCertificate: boolean, limitMs: number | undefined): Promise<Credential> {
+    if (this.#user.authProvider?.name === "oidc") {
+      this.#oidc ??= new (await import("./credential-oidc.ts")).OidcProvider(this.#user, this.#env);
+      return await this.#oidc.credential(limitMs);
     }
-    const { headers, auth, ca, servername, rejectUnauthorized } = options;
-    const { token, clientCertificateData, clientKeyData } = (await this.#plugin?.credential(pluginLimitMs)) ?? {};
-    const { cert = clientCertificateData, key = clientKeyData } = options;
-    const tls = omitUndefined({ ca, cert, key, servername, rejectUnauthorized }) as TlsOptions;
-    const basic = auth ? { authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
-    const bearer = token ? { authorization: `Bearer ${token}` } : {};
-    return { headers: { ...bearer, ...basic, ...normalize(headers) }, tls, fingerprint: fingerprintOf(tls) };
+    return this.#plugin && !hasCertificate ? await this.#plugin.credential(limitMs) : {};
   }
 }
 
-/** Hides the text of a SyntaxError, because it quotes the token. So does a file system error if a token or a key is in place of a path. */
-function problemOf(thrown: unknown): string {
-  if (thrown instanceof SyntaxError) return "a token is not valid JSON";
-  if (thrown instanceof Error && "path" in thrown && looksLikeContent(String(thrown.path))) {
-    return "cannot read a file whose path looks like a certificate, a key or a token";
+/** As in kubectl, a token file wins over a token, which is used while the file is unreadable. */
+async function writtenAuthorization(user: UserEntry): Promise<string | undefined> {
+  const { token, username, password, authProvider } = user;
+  const tokenFile = user.tokenFile ?? (token ? undefined : authProvider?.config?.["tokenFile"]);
+  let text = token;
+  try {
+    if (tokenFile) text = (await readText(tokenFile, MAX_TOKEN_BYTES)).trim() || token;
+  } catch (thrown) {
+    if (!token) throw thrown;
   }
-  return messageOf(thrown).slice(0, MAX_MESSAGE_LENGTH);
+  if (text) return `Bearer ${text.trim()}`;
+  return username || password
+    ? `Basic ${Buffer.from(`${username ?? ""}:${password ?? ""}`).toString("base64")}`
+    : undefined;
 }
 
-/** Removes the newline at the end of a token file, which headers must not contain. */
-function normalize(headers: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value.trim()]));
+/** https://kubernetes.io/docs/reference/access-authn-authz/user-impersonation/ */
+function impersonation({ impersonateUser, impersonateUid, impersonateGroups, impersonateExtra }: UserEntry): Headers {
+  const extra = Object.entries(impersonateExtra ?? {}).map(([key, values]) => {
+    return [`extra-${encodeURIComponent(key).replaceAll("(", "%28").replaceAll(")", "%29")}`, values] as const;
+  });
+  const fields = {
+    user: impersonateUser ? [impersonateUser] : [],
+    uid: impersonateUid ? [impersonateUid] : [],
+    group: impersonateGroups ?? [],
+    ...Object.fromEntries(extra),
+  };
+  const headers: Headers = {};
+  for (const [name, values] of Object.entries(fields)) {
+    // undici writes one byte per character, and the API server reads UTF-8.
+    if (values.length > 0) headers[`impersonate-${name}`] = values.map((text) => Buffer.from(text).toString("latin1"));
+  }
+  return headers;
 }
 
 function fingerprintOf(tls: TlsOptions): string {

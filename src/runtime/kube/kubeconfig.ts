@@ -1,157 +1,154 @@
-import { KubeConfig, type User } from "@kubernetes/client-node";
-import { readFile } from "node:fs/promises";
-import { delimiter, dirname, resolve } from "node:path";
-import { fileProblem, messageOf, oneLine, StalewatchError, yamlProblem } from "../base/index.ts";
-import type { Cluster, KubeConfigLike } from "./api.ts";
-import type { PluginOptions } from "./credential-plugin.ts";
-import type { CredentialSource } from "./credentials.ts";
+import { oneLine, StalewatchError } from "../base/index.ts";
+import type { Cluster, ConnectionOverrides, KubeConfigLike } from "./api.ts";
+import type { ClusterEntry, Kubeconfig, UserEntry } from "./kubeconfig-entries.ts";
 import { looksLikeContent } from "./kubeconfig-input.ts";
 
-/** The context that `loadFromCluster` of client-node creates. */
-const POD_CONTEXT = "inClusterContext";
-
 export interface SelectedCluster extends Pick<Cluster, "server" | "contextName" | "namespace" | "source"> {
-  /** Contains only this cluster and its user, without `plugin`. */
-  readonly config: CredentialSource;
-  readonly plugin?: PluginOptions | undefined;
-  readonly proxy?: string | undefined;
+  readonly cluster: ClusterEntry;
+  readonly user: UserEntry;
 }
 
-export async function kubeconfigCluster(
-  files: readonly string[],
-  context: string | undefined,
-): Promise<SelectedCluster> {
-  const config = merge(await Promise.all(files.map((file) => loadFile(file))));
-  return selectContext(config, `kubeconfig ${files.join(delimiter)}`, context);
+interface Selection {
+  readonly context?: string | undefined;
+  readonly overrides?: ConnectionOverrides | undefined;
 }
 
 /** Takes only the entries of the application's `KubeConfig`, so that the limits for credential plugins apply to it too. */
-export function loadedCluster(loaded: KubeConfigLike, context: string | undefined): SelectedCluster {
-  const config = merge([loaded]);
-  if (!(context ?? config.getCurrentContext())) {
-    const remedy = "call one of its load methods, or setCurrentContext";
-    throw new StalewatchError("KUBECONFIG_NO_CONTEXT", "the KubeConfig has no current context", remedy);
-  }
-  const selected = selectContext(config, "the KubeConfig", context);
-  return selected.contextName === POD_CONTEXT ? { ...selected, contextName: undefined, source: "pod" } : selected;
-}
-
-async function loadFile(file: string): Promise<KubeConfig> {
-  const config = new KubeConfig();
-  let text: string;
-  try {
-    text = await readFile(file, "utf8");
-  } catch (thrown) {
-    if (looksLikeContent(file)) {
-      const message = "cannot read the kubeconfig, whose path looks like the content of a file";
-      const remedy = "pass the path of the file. In a program, you can also pass a KubeConfig after its loadFromString";
-      throw new StalewatchError("KUBECONFIG_UNREADABLE", message, remedy);
-    }
-    const message = `cannot read kubeconfig ${file}: ${fileProblem(thrown)}`;
-    throw new StalewatchError("KUBECONFIG_UNREADABLE", message, "check its path and permissions");
-  }
-  try {
-    config.loadFromString(text);
-  } catch (thrown) {
-    throw new StalewatchError("KUBECONFIG_INVALID", `invalid kubeconfig ${file}: ${problemOf(thrown)}`);
-  }
-  config.makePathsAbsolute(dirname(file));
-  // As in kubectl, a command without a slash is searched in PATH.
-  config.users = config.users.map((user) => {
-    const command: unknown = user.exec?.command;
-    if (typeof command !== "string" || !command.includes("/")) return user;
-    return { ...user, exec: { ...user.exec, command: resolve(dirname(file), command) } };
-  });
-  if (text.includes("tokenFile")) config.users = await addTokenFiles(config.users, text, dirname(file));
-  return config;
-}
-
-/** client-node ignores `tokenFile`, but its auth provider for service accounts can read such a file. */
-async function addTokenFiles(users: readonly User[], text: string, directory: string): Promise<User[]> {
-  const { parse } = await import("yaml");
-  const parsed = parse(text) as { users?: { name?: string; user?: { tokenFile?: string } }[] };
-  return users.map((user) => {
-    const tokenFile = parsed.users?.find(({ name }) => name === user.name)?.user?.tokenFile;
-    if (!tokenFile) return user;
-    const config = { tokenFile: resolve(directory, tokenFile) };
-    return { name: user.name, authProvider: { name: "tokenFile", config } };
-  });
-}
-
-/** Returns only the reason of a YAML error, because its message quotes lines that may contain a token. */
-function problemOf(thrown: unknown): string {
-  if (thrown instanceof Error && thrown.name === "YAMLException") {
-    const { reason, mark } = thrown as Error & { reason?: string; mark?: { line?: number } };
-    return `not YAML: ${yamlProblem(reason ?? "syntax error")} in line ${(mark?.line ?? 0) + 1}`;
-  }
-  return thrown instanceof TypeError ? "it is empty or has the wrong structure" : messageOf(thrown);
-}
-
-/** Like kubectl, uses the first of several entries with the same name, and the first current context. */
-function merge(configs: readonly KubeConfigLike[]): KubeConfig {
-  const merged = new KubeConfig();
+export function entriesOfLoaded(loaded: KubeConfigLike): Kubeconfig {
   // `loadFromOptions` checks nothing, so a list may be missing.
-  merged.loadFromOptions({
-    clusters: configs.flatMap((config) => config.getClusters() ?? []),
-    users: configs.flatMap((config) => config.getUsers() ?? []),
-    contexts: configs.flatMap((config) => config.getContexts() ?? []),
-    currentContext: configs.map((config) => config.getCurrentContext()).find(Boolean),
-  });
-  return merged;
-}
-
-function selectContext(config: KubeConfig, source: string, wanted: string | undefined): SelectedCluster {
-  const contextName = wanted ?? config.getCurrentContext();
-  const names = config.getContexts().map(({ name }) => name);
-  const available = names.length > 0 ? `available: ${names.join(", ")}` : "there are none";
-  if (!contextName) {
-    const remedy = `set --context, or run kubectl config use-context (${available})`;
-    throw new StalewatchError("KUBECONFIG_NO_CONTEXT", `${source} has no current context`, remedy);
-  }
-  const context = config.getContextObject(contextName);
-  if (!context) {
-    const name = looksLikeContent(contextName)
-      ? "with this name, which looks like the content of a file"
-      : `"${contextName}"`;
-    const message = `${source} has no context ${name}`;
-    throw new StalewatchError("KUBECONFIG_UNKNOWN_CONTEXT", message, `choose another context (${available})`);
-  }
-  const cluster = config.getCluster(context.cluster);
-  if (!cluster) {
-    const message = `${source} has no cluster "${context.cluster}", but context "${contextName}" uses it`;
-    throw new StalewatchError("KUBECONFIG_INVALID", message);
-  }
-  if (typeof cluster.server !== "string") {
-    throw new StalewatchError("KUBECONFIG_INVALID", `cluster "${context.cluster}" in ${source} has no server`);
-  }
-  const { exec, ...user } = config.getUser(context.user) ?? { name: "anonymous" };
-  requireSupported(user, exec);
-  const selected = new KubeConfig();
-  // client-node rejects plain HTTP, for example of `kubectl proxy`, unless skipTLSVerify is set.
-  const isPlain = cluster.server.startsWith("http:");
-  selected.loadFromClusterAndUser({ ...cluster, skipTLSVerify: isPlain || cluster.skipTLSVerify }, user);
   return {
-    config: selected,
-    plugin: exec ? { exec, cluster } : undefined,
-    server: cluster.server,
-    proxy: cluster.proxyUrl,
-    contextName,
-    namespace: context.namespace || "default",
-    source: "kubeconfig",
+    clusters: loaded.getClusters() ?? [],
+    users: loaded.getUsers() ?? [],
+    contexts: loaded.getContexts() ?? [],
+    currentContext: loaded.getCurrentContext(),
   };
 }
 
-/** client-node still has the providers that Kubernetes 1.26 removed. Some block the process while they run a command. */
-function requireSupported({ name, authProvider }: User, exec: { command?: unknown } | undefined): void {
-  const who = `user "${oneLine(name)}" in the kubeconfig`;
-  if (exec && (typeof exec.command !== "string" || exec.command === "")) {
-    throw new StalewatchError(
-      "KUBECONFIG_INVALID",
-      `${who} has a credential plugin without a command`,
-      "set exec.command",
-    );
+/** Like kubectl, uses the first of several entries with the same name, and the first current context. */
+export function merge(configs: readonly Kubeconfig[]): Kubeconfig {
+  return {
+    clusters: configs.flatMap(({ clusters }) => clusters),
+    users: configs.flatMap(({ users }) => users),
+    contexts: configs.flatMap(({ contexts }) => contexts),
+    currentContext: configs.map(({ currentContext }) => currentContext).find(Boolean),
+  };
+}
+
+/** `source` names the kubeconfig in errors. */
+export function selectContext(config: Kubeconfig, source: string, selection: Selection): SelectedCluster {
+  const { overrides = {} } = selection;
+  const contextName = selection.context || config.currentContext || undefined;
+  if (!contextName && !overrides.server && !overrides.clusterName) {
+    const remedy = `set --context, or run kubectl config use-context (${available(config.contexts)})`;
+    throw new StalewatchError("KUBECONFIG_NO_CONTEXT", `${source} has no current context`, remedy);
   }
-  if (!authProvider || authProvider.name === "oidc" || authProvider.name === "tokenFile") return;
-  const message = `${who} has the auth provider "${oneLine(authProvider.name)}", which Kubernetes no longer supports`;
-  throw new StalewatchError("KUBECONFIG_INVALID", message, "use a credential plugin (exec)");
+  const context = contextName ? required(config.contexts, "context", contextName, source) : {};
+  const cluster = overrides.clusterName
+    ? required(config.clusters, "cluster", overrides.clusterName, source)
+    : named(config.clusters, context.cluster);
+  const user = overrides.userName
+    ? required(config.users, "user", overrides.userName, source)
+    : named(config.users, context.user);
+  if (!overrides.server) requireServer(cluster, context, source);
+  const selected = { cluster, user, server: cluster.server ?? "", contextName };
+  return withOverrides({ ...selected, namespace: context.namespace || "default", source: "kubeconfig" }, overrides);
+}
+
+function requireServer({ name, server }: ClusterEntry, context: Kubeconfig["contexts"][number], source: string): void {
+  if (typeof server === "string") return;
+  const message = name
+    ? `cluster "${name}" in ${source} has no server`
+    : `${source} has no cluster "${context.cluster ?? ""}", but context "${context.name}" uses it`;
+  throw new StalewatchError("KUBECONFIG_INVALID", oneLine(message), "correct it with kubectl config, or set --server");
+}
+
+/** A missing entry is empty. For a user, that means anonymous. */
+function named<E extends { name?: string | undefined }>(entries: readonly E[], name?: string): Partial<E> {
+  return entries.find((entry) => name && entry.name === name) ?? {};
+}
+
+function required<E extends { name?: string | undefined }>(
+  entries: readonly E[],
+  kind: "context" | "cluster" | "user",
+  name: string,
+  source: string,
+): E {
+  const entry = entries.find((each) => each.name === name);
+  if (entry) return entry;
+  const quoted = looksLikeContent(name) ? "with this name, which looks like the content of a file" : `"${name}"`;
+  const code = kind === "context" ? "KUBECONFIG_UNKNOWN_CONTEXT" : "KUBECONFIG_INVALID";
+  throw new StalewatchError(
+    code,
+    `${source} has no ${kind} ${quoted}`,
+    `choose another ${kind} (${available(entries)})`,
+  );
+}
+
+function available(entries: readonly { name?: string | undefined }[]): string {
+  const names = new Set(entries.flatMap(({ name }) => name || []));
+  return names.size > 0 ? `available: ${[...names].join(", ")}` : "there are none";
+}
+
+/** Applies the flags as kubectl does, and checks the result. */
+export function withOverrides(selected: SelectedCluster, overrides: ConnectionOverrides): SelectedCluster {
+  const { certificateAuthority, insecureSkipTlsVerify = false, tlsServerName } = overrides;
+  const address = overrides.server || selected.server;
+  // kubectl uses plain HTTP for an address without a scheme, even if the cluster has a CA.
+  const server = address.includes("://") ? address : `http://${address}`;
+  const cluster: ClusterEntry = {
+    ...selected.cluster,
+    server,
+    ...((certificateAuthority || insecureSkipTlsVerify) && {
+      caFile: certificateAuthority,
+      caData: undefined,
+      skipTLSVerify: insecureSkipTlsVerify,
+    }),
+    ...((overrides.server || tlsServerName) && { tlsServerName }),
+  };
+  const user = overriddenUser(selected.user, overrides);
+  requireSupported(user);
+  // Credentials go over plain HTTP only to a server that the kubeconfig or the pod names with http://.
+  const isExposed = /^http:/i.test(server) && server !== selected.server;
+  return { ...selected, server, cluster, user: isExposed ? withoutIdentity(user) : user };
+}
+
+function overriddenUser(user: UserEntry, overrides: ConnectionOverrides): UserEntry {
+  const { token, clientCertificate, clientKey, as, asUid, asGroups } = overrides;
+  return {
+    ...user,
+    ...(token && { token, tokenFile: undefined, username: undefined, password: undefined }),
+    ...(clientCertificate && { certFile: clientCertificate, certData: undefined }),
+    ...(clientKey && { keyFile: clientKey, keyData: undefined }),
+    ...(as && { impersonateUser: as }),
+    ...(asUid && { impersonateUid: asUid }),
+    ...(asGroups?.length && { impersonateGroups: asGroups }),
+  };
+}
+
+function withoutIdentity({
+  impersonateUser,
+  impersonateUid,
+  impersonateGroups,
+  impersonateExtra,
+}: UserEntry): UserEntry {
+  return { impersonateUser, impersonateUid, impersonateGroups, impersonateExtra };
+}
+
+function requireSupported(user: UserEntry): void {
+  const { name, exec, authProvider, impersonateUser, impersonateUid, impersonateGroups, impersonateExtra } = user;
+  const invalid = (problem: string, remedy: string): StalewatchError => {
+    const who = name ? `user "${oneLine(name)}" in the kubeconfig` : "the user";
+    return new StalewatchError("KUBECONFIG_INVALID", `${who} ${problem}`, remedy);
+  };
+  if (exec && (typeof exec.command !== "string" || exec.command === "")) {
+    throw invalid("has a credential plugin without a command", "set exec.command");
+  }
+  // `loadFromCluster` of client-node uses the provider tokenFile.
+  if (authProvider && authProvider.name !== "oidc" && authProvider.name !== "tokenFile") {
+    const problem = `has the auth provider "${oneLine(authProvider.name ?? "")}", which Kubernetes no longer supports`;
+    throw invalid(problem, "use a credential plugin (exec)");
+  }
+  if (!impersonateUser && (impersonateUid || impersonateGroups?.length || Object.keys(impersonateExtra ?? {}).length)) {
+    throw invalid("impersonates groups, a UID or extra fields, but no user", "set --as, or as in the kubeconfig");
+  }
 }

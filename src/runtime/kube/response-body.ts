@@ -1,5 +1,8 @@
+import { pipeline, Readable } from "node:stream";
+import { createGunzip } from "node:zlib";
 import type { Dispatcher } from "undici";
-import type { Clock } from "../base/index.ts";
+import { type Clock, networkErrorsOf } from "../base/index.ts";
+import { TransportFailure } from "./transport-failure.ts";
 
 /**
  * Stops reading from the socket while this many bytes are waiting for the reader. While it decodes more than that, the next buffers of the
@@ -135,5 +138,16 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   #resume(): void {
     if (this.#paused && !this.#end) this.#controller.resume();
     this.#paused = false;
+  }
+}
+
+/** Decompresses a body while it arrives. If the reader stops early, so does the body. */
+export async function* gunzipped(body: AsyncIterable<Uint8Array>, server: string): AsyncIterable<Uint8Array> {
+  try {
+    yield* pipeline(Readable.from(body, { objectMode: false }), createGunzip(), () => {});
+  } catch (thrown) {
+    if (!networkErrorsOf(thrown).some(({ kind }) => kind === "bad_gzip")) throw thrown;
+    const remedy = "check any proxy in front of it, or set disable-compression in the kubeconfig";
+    throw new TransportFailure("ConnectionLost", `${server}: incomplete or invalid gzip data`, remedy, thrown);
   }
 }

@@ -3,30 +3,46 @@ import { isIPv6 } from "node:net";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { StalewatchError } from "../base/index.ts";
-import type { LoadClusterOptions } from "./api.ts";
+import type { KubeConfigLike, LoadClusterOptions } from "./api.ts";
 import { isKubeConfig, looksLikeContent, requireClusterOptions } from "./kubeconfig-input.ts";
-import type { SelectedCluster } from "./kubeconfig.ts";
+import { entriesOfLoaded, merge, selectContext, type SelectedCluster, withOverrides } from "./kubeconfig.ts";
 
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/** Loads client-node only for a kubeconfig, because it takes more memory than the rest of a controller. */
+/** The context that `loadFromCluster` of client-node creates. */
+const POD_CONTEXT = "inClusterContext";
+
+/** Loads the YAML parser only for a file. */
 export async function selectCluster(options: LoadClusterOptions): Promise<SelectedCluster> {
   requireClusterOptions(options);
-  const { kubeconfig, context } = options;
-  if (isKubeConfig(kubeconfig)) return (await import("./kubeconfig.ts")).loadedCluster(kubeconfig, context);
-  const files = kubeconfigFiles(kubeconfig);
-  if (files === "in-cluster") return podCluster(SERVICE_ACCOUNT);
-  const { kubeconfigCluster } = await import("./kubeconfig.ts");
-  return kubeconfigCluster(files, context);
+  const { kubeconfig, overrides = {} } = options;
+  if (isKubeConfig(kubeconfig)) return loadedCluster(kubeconfig, options);
+  const files = kubeconfig ? [kubeconfig] : defaultFiles(options);
+  if (files === "in-cluster") return withOverrides(podCluster(SERVICE_ACCOUNT), overrides);
+  const { loadKubeconfig } = await import("./kubeconfig-file.ts");
+  const config = merge(await Promise.all(files.map((file) => loadKubeconfig(file))));
+  return selectContext(config, `kubeconfig ${files.join(delimiter)}`.trim(), options);
 }
 
-function kubeconfigFiles(kubeconfig: string | undefined): readonly string[] | "in-cluster" {
-  if (kubeconfig) return [kubeconfig];
+function loadedCluster(loaded: KubeConfigLike, options: LoadClusterOptions): SelectedCluster {
+  const config = entriesOfLoaded(loaded);
+  const { context, overrides } = options;
+  if (!(context || config.currentContext || overrides?.server || overrides?.clusterName)) {
+    const remedy = "call one of its load methods, or setCurrentContext";
+    throw new StalewatchError("KUBECONFIG_NO_CONTEXT", "the KubeConfig has no current context", remedy);
+  }
+  const selected = selectContext(config, "the KubeConfig", options);
+  return selected.contextName === POD_CONTEXT ? { ...selected, contextName: undefined, source: "pod" } : selected;
+}
+
+function defaultFiles({ context, overrides = {} }: LoadClusterOptions): readonly string[] | "in-cluster" {
   // Like kubectl, ignores missing files in KUBECONFIG.
   const variable = process.env["KUBECONFIG"] ?? "";
   const listed = variable.split(delimiter).filter((file) => file !== "");
-  const existing = listed.filter((file) => existsSync(file));
-  if (existing.length > 0) return existing;
+  const defaultFile = join(homedir(), ".kube", "config");
+  const existing = (listed.length > 0 ? listed : [defaultFile]).filter((file) => existsSync(file));
+  // An address needs no file, and never gets the token of the pod.
+  if (overrides.server || (listed.length > 0 && existing.length > 0)) return existing;
   if (looksLikeContent(variable)) {
     const message = "KUBECONFIG names no file, and looks like the content of one";
     throw new StalewatchError(
@@ -36,32 +52,31 @@ function kubeconfigFiles(kubeconfig: string | undefined): readonly string[] | "i
     );
   }
   if (listed.length > 0) throw notFound(`KUBECONFIG is ${listed.join(", ")}, which does not exist`);
-  if (process.env["KUBERNETES_SERVICE_HOST"] && existsSync(join(SERVICE_ACCOUNT, "token"))) return "in-cluster";
-  const defaultFile = join(homedir(), ".kube", "config");
-  if (existsSync(defaultFile)) return [defaultFile];
+  const namesEntry = overrides.clusterName || overrides.userName || (context && existing.length > 0);
+  if (isPod() && !namesEntry) return "in-cluster";
+  if (existing.length > 0) return existing;
   throw notFound(`no kubeconfig found: KUBECONFIG is not set and ${defaultFile} does not exist`);
+}
+
+function isPod(): boolean {
+  return Boolean(process.env["KUBERNETES_SERVICE_HOST"]) && existsSync(join(SERVICE_ACCOUNT, "token"));
 }
 
 function notFound(message: string): StalewatchError {
   return new StalewatchError("KUBECONFIG_NOT_FOUND", message, "set --kubeconfig");
 }
 
-/** Reads the service account in `folder`. Like client-node, uses plain HTTP for the ports of a proxy. */
+/** Uses the service account in `folder`. Like client-node, uses plain HTTP for the ports of a proxy. */
 export function podCluster(folder: string): SelectedCluster {
-  const mounted = (file: string): string => readFileSync(join(folder, file), "utf8");
   const { KUBERNETES_SERVICE_HOST: host = "", KUBERNETES_SERVICE_PORT: port } = process.env;
   const scheme = port === "80" || port === "8080" || port === "8001" ? "http" : "https";
+  const namespace = join(folder, "namespace");
   return {
-    config: {
-      async applyToHTTPSOptions(options) {
-        options.ca = mounted("ca.crt");
-        const token = mounted("token");
-        if (token) options.headers = { authorization: `Bearer ${token}` };
-      },
-    },
+    cluster: { caFile: join(folder, "ca.crt") },
+    user: { tokenFile: join(folder, "token") },
     server: `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}`,
     contextName: undefined,
-    namespace: (existsSync(join(folder, "namespace")) && mounted("namespace")) || "default",
+    namespace: (existsSync(namespace) && readFileSync(namespace, "utf8")) || "default",
     source: "pod",
   };
 }

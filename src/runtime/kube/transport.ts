@@ -1,10 +1,12 @@
-import { Agent, type Dispatcher, ProxyAgent } from "undici";
+import type { Dispatcher } from "undici";
 import { type Clock, type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../base/index.ts";
 import { ConnectionCheck } from "./connection-check.ts";
-import type { Credentials, TlsOptions } from "./credentials.ts";
+import type { Credentials } from "./credentials.ts";
 import { requestError } from "./errors.ts";
-import { ResponseBody } from "./response-body.ts";
+import { gunzipped, ResponseBody } from "./response-body.ts";
+import { createAgent } from "./transport-agent.ts";
 import { describeFailure, TransportFailure } from "./transport-failure.ts";
+import type { TlsOptions } from "./transport-trust.ts";
 
 type Pool = ExchangeRequest["pool"] | "check";
 
@@ -15,11 +17,15 @@ const MAX_CONNECTIONS: Readonly<Record<Pool, number | null>> = {
   election: 4,
   check: 1,
 };
-/** The API server closes idle connections after 90 s. */
-const KEEP_ALIVE_MS = 60_000;
-const CONNECT_TIMEOUT_MS = 10_000;
-/** Also keeps idle watches alive in the tables of NATs and load balancers. Node closes a connection after ten more seconds without an answer. */
-const TCP_KEEP_ALIVE_MS = 15_000;
+
+interface TransportOptions {
+  readonly server: URL;
+  readonly proxy: URL | undefined;
+  /** Whether to ask for responses in gzip. */
+  readonly compression: boolean;
+  readonly credentials: Credentials;
+  readonly clock: Clock;
+}
 
 /**
  * Sends requests over HTTP/1.1 with one connection pool per purpose. Replaces the pools when the CA or the client certificate changes, and
@@ -29,6 +35,7 @@ export class UndiciTransport implements Transport {
   readonly host: string;
   readonly #server: URL;
   readonly #proxy: URL | undefined;
+  readonly #compression: boolean;
   readonly #credentials: Credentials;
   readonly #clock: Clock;
   readonly #check: ConnectionCheck;
@@ -37,9 +44,10 @@ export class UndiciTransport implements Transport {
   readonly #inProgress: Set<UndiciExchange> = new Set();
   #closed = false;
 
-  constructor(options: { server: URL; proxy?: URL | undefined; credentials: Credentials; clock: Clock }) {
+  constructor(options: TransportOptions) {
     this.#server = options.server;
     this.#proxy = options.proxy;
+    this.#compression = options.compression;
     this.#credentials = options.credentials;
     this.#clock = options.clock;
     this.#check = new ConnectionCheck({
@@ -62,6 +70,8 @@ export class UndiciTransport implements Transport {
     const { headers, tls, fingerprint } = await untilAborted(this.#credentials.current(), request.signal);
     request.signal?.throwIfAborted();
     if (this.#closed) throw this.#closedError();
+    const dispatcher = this.#dispatcherFor(pool, tls, fingerprint);
+    const asksForGzip = this.#compression && pool === "requests" && mayBeLarge(request);
     const exchange = new UndiciExchange(request, {
       server: this.#server.origin,
       pool,
@@ -73,15 +83,17 @@ export class UndiciTransport implements Transport {
       origin: this.#server.origin,
       path: pathUnder(this.#server, request.path),
       method: request.method,
-      headers: { ...request.headers, ...headers },
+      headers: { ...request.headers, ...(asksForGzip && { "accept-encoding": "gzip" }), ...headers },
       body: request.body ?? null,
       headersTimeout: request.idleTimeoutMs ?? 0,
       bodyTimeout: request.idleTimeoutMs ?? 0,
     };
-    this.#dispatcherFor(pool, tls, fingerprint).dispatch(options, exchange);
+    dispatcher.dispatch(options, exchange);
     const response = await exchange.response.promise;
     if (response.status === 401) this.#credentials.reject();
-    return response;
+    if (!asksForGzip || response.headers["content-encoding"] !== "gzip") return response;
+    const { "content-encoding": _encoding, "content-length": _length, ...others } = response.headers;
+    return { status: response.status, headers: others, body: gunzipped(response.body, this.#server.origin) };
   }
 
   /** Rejects with an `ApiError`. */
@@ -135,22 +147,20 @@ export class UndiciTransport implements Transport {
   }
 
   #createDispatcher(pool: Pool, tls: TlsOptions): Dispatcher {
-    const shared = {
-      connections: MAX_CONNECTIONS[pool],
-      keepAliveTimeout: KEEP_ALIVE_MS,
-      keepAliveMaxTimeout: KEEP_ALIVE_MS,
-      allowH2: false,
-    };
-    const socket = {
-      timeout: CONNECT_TIMEOUT_MS,
-      keepAlive: true,
-      keepAliveInitialDelay: TCP_KEEP_ALIVE_MS,
-      // Otherwise Node reads 64 KiB ahead between two reads of a watch, and wakes up for each event.
-      ...(pool === "watches" && { highWaterMark: 1 }),
-    };
-    if (this.#proxy) return new ProxyAgent({ ...shared, uri: this.#proxy.href, requestTls: tls, connect: socket });
-    return new Agent({ ...shared, connect: { ...tls, ...socket } });
+    // Otherwise Node reads 64 KiB ahead between two reads of a watch, and wakes up for each event.
+    const highWaterMark = pool === "watches" ? 1 : undefined;
+    const connections = MAX_CONNECTIONS[pool];
+    try {
+      return createAgent({ server: this.#server, proxy: this.#proxy, tls, connections, highWaterMark });
+    } catch (thrown) {
+      throw describeFailure(thrown, this.#server.origin);
+    }
   }
+}
+
+/** The API server compresses only responses above 128 KiB, such as lists. A caller may choose the encoding itself. */
+function mayBeLarge({ method, headers, readIntervalMs }: Omit<ExchangeRequest, "pool">): boolean {
+  return method === "GET" && !readIntervalMs && headers["accept-encoding"] === undefined;
 }
 
 /** Settles like `work`, or rejects with the signal's reason after an abort. `work` continues. */

@@ -77,6 +77,45 @@ it.each([
   expect(readFileSync(log, "utf8")).toHaveLength(runs);
 });
 
+/** Writes a credential that is valid for two seconds, and returns its path. */
+function credential(token: string): string {
+  const expirationTimestamp = new Date(recorded.clock.now() + 2_000).toISOString();
+  return files.write("credential", JSON.stringify({ status: { token, expirationTimestamp } }));
+}
+
+it("runs again as soon as its credential expires", async () => {
+  const client = await clientFor("", { command: "cat", args: [credential("first")] });
+  for (const token of ["second", "third", "fourth"]) {
+    await client.serverVersion();
+    await recorded.clock.advance(1_000);
+    credential(token);
+  }
+  const sent = server.requests.map(({ headers }) => headers.authorization);
+  expect(sent).toEqual(["Bearer first", "Bearer first", "Bearer third"]);
+});
+
+it("may leave a process that holds its standard error", async () => {
+  const hold = files.write("hold", "");
+  const script = `(while [ -e ${hold} ]; do sleep 0.1; done) >/dev/null & echo '{"status": {"token": "t"}}'`;
+  await (await clientFor("", { command: "sh", args: ["-c", script] })).serverVersion();
+  expect(server.requests[0]?.headers.authorization).toBe("Bearer t");
+});
+
+it.each([
+  ["Error loading SSO Token: run aws sso login", "Error loading SSO Token: run aws sso login"],
+  ["rejected eyJhbGciOiJSUzI1NiJ9.e30.c2ln today", "rejected [hidden] today"],
+  ["Authorization: Bearer abc", "Authorization: Bearer [hidden]"],
+  ["sent password=abc and token: a1", "sent password=[hidden] and token: [hidden]"],
+  ["open https://ann:abc@login.test/?code=abc", "open https://login.test/"],
+  ["-----BEGIN KEY-----\nabc\n-----END KEY-----\nis invalid", "[hidden] is invalid"],
+  ["from-flag from-variable production", "[hidden] [hidden] production"],
+])("fails with its standard error %j, without credentials", async (printed, shown) => {
+  const args = ["-c", 'printf %s "$TEXT" >&2; exit 255', "--client-secret=from-flag", "--profile", "production"];
+  const env = Object.entries({ TEXT: printed, API_TOKEN: "from-variable" }).map(([name, value]) => ({ name, value }));
+  const client = await clientFor("", { command: "sh", args, env });
+  await expect(client.serverVersion()).rejects.toThrow(`failed (exit code 255) and printed "${shown}": run it`);
+});
+
 it("may print a client certificate", async () => {
   const tls = createTlsServer({ cert: certificate, key, requestCert: true, rejectUnauthorized: false });
   const subjects: unknown[] = [];

@@ -74,9 +74,9 @@ describe("loadCluster", () => {
   });
 });
 
-const socksProxied = kubeconfigText({
+const badlyProxied = kubeconfigText({
   server: "https://x",
-  cluster: { "proxy-url": "socks5://me:s3cret@proxy.test" },
+  cluster: { "proxy-url": "socks4://me:s3cret@proxy.test" },
 });
 
 describe("an invalid kubeconfig", () => {
@@ -86,15 +86,16 @@ describe("an invalid kubeconfig", () => {
   it.each([
     ["KUBECONFIG_INVALID", "users: [}\n- token: s3cret", /not YAML: .* in line 1/],
     ["KUBECONFIG_INVALID", "users:\n- token: *s3cret", /not YAML: unidentified alias in line 2$/],
-    ["KUBECONFIG_INVALID", "", /input is empty/],
-    ["KUBECONFIG_INVALID", "null", /empty or has the wrong structure/],
-    ["KUBECONFIG_INVALID", "clusters: [{name: c}]", /clusters\[0\]\.cluster is missing/],
+    ["KUBECONFIG_NO_CONTEXT", "", /has no current context: .*there are none/],
+    ["KUBECONFIG_INVALID", "s3cret", /it is not a map with clusters, users and contexts/],
+    ["KUBECONFIG_INVALID", "clusters: s3cret", /clusters is not a list/],
+    ["KUBECONFIG_INVALID", kubeconfigText({ server: "" }), /cluster "c" in kubeconfig .* has no server/],
     [
       "KUBECONFIG_INVALID",
-      kubeconfigText({ server: "main.test" }),
+      kubeconfigText({ server: "ftp://main.test" }),
       /server in the kubeconfig is not an http or https URL: write it as/,
     ],
-    ["KUBECONFIG_INVALID", socksProxied, /proxy-url in the kubeconfig is not an http or https URL/],
+    ["KUBECONFIG_INVALID", badlyProxied, /proxy-url in the kubeconfig is not an http, https or socks5 URL/],
     ["KUBECONFIG_INVALID", kubeconfigText({ server: "https://x", context: { cluster: "gone" } }), /cluster "gone"/],
     [
       "KUBECONFIG_INVALID",
@@ -113,6 +114,14 @@ describe("an invalid kubeconfig", () => {
     const thrown: unknown = await loadCluster({ kubeconfig }).catch((error: unknown) => error);
     expect(thrown).toMatchObject({ code, message: expect.stringMatching(message) });
     expect(String(thrown)).not.toMatch(/s3cret|\n/);
+  });
+
+  it.each([
+    ["16 MiB", Buffer.alloc(16 * 2 ** 20 + 1, "#"), /larger than 16 MiB/],
+    ["250,000 values", `a: [${"0,".repeat(250_000)}]`, /more than 250000 values/],
+    ["100 levels", `a: ${"[".repeat(101)}${"]".repeat(101)}`, /not YAML: nesting/],
+  ])("is refused beyond %s", async (_limit, content, message) => {
+    await expect(loadCluster({ kubeconfig: files.write("config", content) })).rejects.toThrow(message);
   });
 
   it("may lack the requested context", async () => {

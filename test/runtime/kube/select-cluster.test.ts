@@ -1,6 +1,7 @@
-import type { RequestOptions } from "node:https";
 import { afterEach, expect, test, vi } from "vitest";
+import { Credentials } from "../../../src/runtime/kube/credentials.ts";
 import { podCluster } from "../../../src/runtime/kube/select-cluster.ts";
+import { recordingEnv } from "./recording-env.ts";
 import { TemporaryFiles } from "./temporary-files.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -20,12 +21,17 @@ test("a pod uses its namespace, its CA and the token that the kubelet wrote last
   using files = new TemporaryFiles();
   files.write("namespace", "shop");
   files.write("ca.crt", "authority");
-  const { config, namespace } = podCluster(files.directory);
+  const { cluster, user, namespace } = podCluster(files.directory);
+  const { env, clock } = recordingEnv();
+  const credentials = new Credentials(cluster, user, env);
   expect(namespace).toBe("shop");
   for (const token of ["first", "second"]) {
     files.write("token", token);
-    const options: RequestOptions = {};
-    await config.applyToHTTPSOptions(options);
-    expect(options).toEqual({ ca: "authority", headers: { authorization: `Bearer ${token}` } });
+    const { tls, headers } = await credentials.current();
+    expect({ ...tls, headers }).toEqual({
+      ca: Buffer.from("authority"),
+      headers: { authorization: `Bearer ${token}` },
+    });
+    await clock.advance(60_000);
   }
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 export class TemporaryFiles implements Disposable {
   readonly directory: string = mkdtempSync(join(tmpdir(), "stalewatch-kube-"));
 
-  write(name: string, content: string): string {
+  write(name: string, content: string | Buffer): string {
     const path = join(this.directory, name);
     writeFileSync(path, content);
     return path;

@@ -1,8 +1,11 @@
+import { readFileSync } from "node:fs";
 import type { RequestListener, ServerResponse } from "node:http";
+import { gzipSync } from "node:zlib";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { type ExchangeRequest, type ExchangeResponse, VirtualClock } from "../../../src/runtime/base/index.ts";
 import { ApiError, type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
 import { TcpProxy } from "../../real/harness/proxies.ts";
+import { LoopbackNetwork, tlsFile } from "./loopback-network.ts";
 import { certificate, LoopbackServer } from "./loopback-server.ts";
 import { type KubeconfigParts, kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
 
@@ -281,6 +284,50 @@ describe("a watch without events", () => {
   });
 });
 
+describe("compression", () => {
+  const content = JSON.stringify(job).repeat(10_000);
+  const zipped = gzipSync(content);
+  const GZIP = { "content-encoding": "gzip" };
+
+  it.each<[string, Partial<ExchangeRequest>, object, string | undefined]>([
+    ["a read", {}, {}, "gzip"],
+    ["a watch", { pool: "watches" }, {}, undefined],
+    ["a caller with its own encoding", { headers: { "accept-encoding": "identity" } }, {}, "identity"],
+    ["a cluster with disable-compression", {}, { "disable-compression": true }, undefined],
+  ])("of %s is invisible to the caller", async (_what, more, cluster, encoding) => {
+    await using server = await LoopbackServer.start(({ headers }, response) => {
+      if (headers["accept-encoding"] === "gzip") response.writeHead(200, GZIP).end(zipped);
+      else response.end(content);
+    });
+    const { transport } = await clusterOf({ server: server.url, cluster });
+    const response = await transport.exchange(request(more));
+    expect(await text(response)).toBe(content);
+    expect(response.headers["content-encoding"]).toBeUndefined();
+    expect(server.requests[0]?.headers["accept-encoding"]).toBe(encoding);
+  });
+
+  it("fails if the data is incomplete", async () => {
+    await using server = await LoopbackServer.start((_request, response) => {
+      response.writeHead(200, GZIP).end(zipped.subarray(0, -20));
+    });
+    const { transport } = await clusterOf({ server: server.url });
+    await expect(text(await transport.exchange(request()))).rejects.toThrow("incomplete or invalid gzip data");
+  });
+
+  it("closes the connection when the reader stops early", async () => {
+    let isClosed = false;
+    await using server = await LoopbackServer.start(({ socket }, response) => {
+      socket.once("close", () => (isClosed = true));
+      response.writeHead(200, GZIP).write(zipped);
+    });
+    const { transport } = await clusterOf({ server: server.url });
+    const reader = (await transport.exchange(request())).body[Symbol.asyncIterator]();
+    await reader.next();
+    await reader.return?.();
+    await expect.poll(() => isClosed).toBe(true);
+  });
+});
+
 describe("a closed cluster", () => {
   it("closes connections with old credentials too, and rejects new requests", async () => {
     await using server = await LoopbackServer.start((_request, response) => void response.write("first"), {
@@ -312,6 +359,22 @@ describe("the address of the API server", () => {
     const cluster = await clusterOf({ server, cluster: { "proxy-url": proxy.url } });
     await expect(new KubeClient(cluster).get(jobs, ref)).resolves.toEqual(job);
     expect(proxy.requests[0]?.path).toBe(`${server}/apis/batch/v1/namespaces/shop/jobs/a`);
+  });
+
+  it.each([
+    ["http", true],
+    ["https", true],
+    ["socks5", true],
+    ["socks5", false],
+  ] as const)("may be behind a proxy with %s, which passes a long watch (TLS: %s)", async (kind, tls) => {
+    const events = "event\n".repeat(100_000);
+    await using network = await LoopbackNetwork.start();
+    await using server = await LoopbackServer.start((_request, response) => void response.end(events), { tls });
+    const ca = files.write("both.crt", certificate + readFileSync(tlsFile("root.crt"), "utf8"));
+    const cluster = { "proxy-url": network.url(kind), "certificate-authority": ca };
+    const { transport } = await clusterOf({ server: server.url, cluster });
+    expect(await text(await transport.exchange(request({ pool: "watches" })))).toBe(events);
+    expect(network.destinations).toContain(new URL(server.url).host);
   });
 
   it("may contain a path", async () => {

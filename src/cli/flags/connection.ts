@@ -1,0 +1,37 @@
+import type { ConnectionOverrides } from "../../runtime/kube/index.ts";
+import { flag, type Flag, type Flags, integer, list, toggle, type ValueType } from "./definition.ts";
+
+export interface ConnectionSettings extends ConnectionOverrides {
+  readonly verbosity?: number;
+}
+
+/** As in kubectl, they have no variables. STALEWATCH_SERVER is a deprecated name with another meaning. */
+const OPTIONS = { only: "flag", conflicts: ["sidecar"] } as const;
+
+/** Scripts pass empty values, which kubectl ignores. */
+const anyText: ValueType<string> = { parse: (value) => value };
+
+function textFlag(usage: string, help: string): Flag<string> {
+  return flag(usage, help, anyText, OPTIONS);
+}
+
+/** The flags with which kubectl overrides a kubeconfig. */
+export const connectionFlags: Flags<ConnectionSettings> = {
+  clusterName: textFlag("--cluster NAME", "kubeconfig cluster"),
+  userName: textFlag("--user NAME", "kubeconfig user"),
+  server: textFlag("-s, --server URL", "address of the API server"),
+  token: textFlag("--token TOKEN", "bearer token for the API server"),
+  as: textFlag("--as USER", "user to impersonate"),
+  // The name of a group may contain commas.
+  asGroups: {
+    ...list("--as-group GROUP", "group to impersonate; repeatable", anyText, OPTIONS),
+    split: (name) => [name],
+  },
+  asUid: textFlag("--as-uid UID", "UID to impersonate"),
+  certificateAuthority: textFlag("--certificate-authority FILE", "CA certificate of the API server"),
+  clientCertificate: textFlag("--client-certificate FILE", "client certificate for the API server"),
+  clientKey: textFlag("--client-key FILE", "key of the client certificate"),
+  tlsServerName: textFlag("--tls-server-name NAME", "name in the certificate of the API server"),
+  insecureSkipTlsVerify: toggle("--insecure-skip-tls-verify", "accept any certificate of the API server", OPTIONS),
+  verbosity: flag("-v, --v LEVEL", "from 6, print each request to the API server", integer(0, 99), { only: "flag" }),
+};

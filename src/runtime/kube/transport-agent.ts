@@ -1,0 +1,51 @@
+import { Agent, buildConnector, type Dispatcher } from "undici";
+import { ProxyRoute } from "./transport-proxy.ts";
+import { secureOptions, type TlsOptions } from "./transport-trust.ts";
+
+/** The API server closes idle connections after 90 s. */
+const KEEP_ALIVE_MS = 60_000;
+const CONNECT_TIMEOUT_MS = 10_000;
+/** Also keeps idle watches alive in the tables of NATs and load balancers. Node closes a connection after ten more seconds without an answer. */
+const TCP_KEEP_ALIVE_MS = 15_000;
+
+export interface AgentOptions {
+  readonly server: URL;
+  readonly proxy: URL | undefined;
+  readonly tls: TlsOptions;
+  /** Null means no limit. */
+  readonly connections: number | null;
+  readonly highWaterMark?: number | undefined;
+}
+
+/** Creates a pool of HTTP/1.1 connections to one server, directly or through a proxy. Throws if the client certificate is invalid. */
+export function createAgent({ server, proxy, tls, connections, highWaterMark }: AgentOptions): Dispatcher {
+  const pool = { connections, keepAliveTimeout: KEEP_ALIVE_MS, keepAliveMaxTimeout: KEEP_ALIVE_MS, allowH2: false };
+  const socket = {
+    allowH2: false,
+    timeout: CONNECT_TIMEOUT_MS,
+    keepAlive: true,
+    keepAliveInitialDelay: TCP_KEEP_ALIVE_MS,
+    ...(highWaterMark && { highWaterMark }),
+  };
+  const isTls = server.protocol === "https:";
+  const toServer = buildConnector({ ...(isTls && secureOptions(tls)), ...socket } as buildConnector.BuildOptions);
+  if (!proxy) return new Agent({ ...pool, connect: toServer });
+  // An HTTP proxy forwards plain requests itself.
+  const forwards = !isTls && proxy.protocol.startsWith("http");
+  const route = new ProxyRoute(proxy, tls, socket);
+  const connect = async (...[target, callback]: Parameters<buildConnector.connector>): Promise<void> => {
+    try {
+      const httpSocket = await (forwards ? route.connect() : route.tunnel(server));
+      if (isTls) toServer({ ...target, httpSocket }, callback);
+      else callback(null, httpSocket);
+    } catch (error) {
+      callback(error as Error, null);
+    }
+  };
+  const agent = new Agent({ ...pool, connect: (target, callback) => void connect(target, callback) });
+  if (!forwards) return agent;
+  return agent.compose((dispatch) => (request, handler) => {
+    const headers = { ...(request.headers as Record<string, string>), ...route.headers };
+    return dispatch({ ...request, path: `${server.origin}${request.path}`, headers }, handler);
+  });
+}
