@@ -368,8 +368,9 @@ describe("the address of the API server", () => {
     ["socks5", false],
   ] as const)("may be behind a proxy with %s, which passes a long watch (TLS: %s)", async (kind, tls) => {
     const events = "event\n".repeat(100_000);
-    await using network = await LoopbackNetwork.start();
     await using server = await LoopbackServer.start((_request, response) => void response.end(events), { tls });
+    // Closes first, with the connection of the first ping, which may still be in its handshake.
+    await using network = await LoopbackNetwork.start();
     const ca = files.write("both.crt", certificate + readFileSync(tlsFile("root.crt"), "utf8"));
     const cluster = { "proxy-url": network.url(kind), "certificate-authority": ca };
     const { transport } = await clusterOf({ server: server.url, cluster });
