@@ -1,6 +1,8 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type ConnectionOptions, createSecureContext, getCACertificates } from "node:tls";
+import { readTextSync } from "../base/index.ts";
+import { MAX_PEM_BYTES } from "./credential-values.ts";
 
 export interface TlsOptions {
   ca?: string | Buffer;
@@ -24,7 +26,7 @@ function systemAuthorities(): Set<string> {
     return unlessUnreadable(() => readdirSync(folder).map((name) => join(folder, name)));
   });
   const texts = [...(file ? [file] : []), ...files].flatMap((path) => {
-    return unlessUnreadable(() => [readFileSync(path, "utf8")]);
+    return unlessUnreadable(() => [readTextSync(path, MAX_PEM_BYTES)]);
   });
   // The stores overlap, and each certificate takes time to parse.
   const all = [...getCACertificates("default"), ...getCACertificates("system"), ...texts];

@@ -1,0 +1,35 @@
+import { truncateSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { stringify } from "yaml";
+import { MAX_PEM_BYTES, pemOf } from "../../../src/runtime/kube/credential-values.ts";
+import { parseKubeconfig, readKubeconfig } from "../../../src/runtime/kube/kubeconfig-file.ts";
+import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
+import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
+import { folderOf } from "../../monitor/files/files.ts";
+
+const { cert } = selfSignedPair(0);
+const fileOf = (content: Uint8Array | string): string => join(folderOf({ file: content }), "file");
+
+const KUBECONFIG = {
+  clusters: [{ name: "a", cluster: { server: "https://127.0.0.1:6443" } }],
+  users: [{ name: "ann", user: { token: "abc" } }],
+  "current-context": "a",
+};
+
+it.each(FILE_FORMS)("a kubeconfig means the same with %s", async (_, save) => {
+  for (const text of [stringify(KUBECONFIG, { indentSeq: false }), JSON.stringify(KUBECONFIG, undefined, 2)]) {
+    const file = fileOf(save(text));
+    expect(parseKubeconfig(await readKubeconfig(file), file)).toEqual(KUBECONFIG);
+  }
+});
+
+it.each(SAVED_FORMS)("a certificate that a kubeconfig names can be saved with %s", async (_, save) => {
+  expect((await pemOf(fileOf(save(cert)), undefined))?.toString().trim()).toBe(cert.trim());
+});
+
+it("a certificate that is too large is named", async () => {
+  const file = fileOf(cert);
+  truncateSync(file, MAX_PEM_BYTES + 1);
+  await expect(pemOf(file, undefined)).rejects.toThrow(`cannot read ${file}: it is larger than 16 MiB`);
+});
