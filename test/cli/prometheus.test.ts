@@ -1,12 +1,13 @@
 import type { RequestListener } from "node:http";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import { openTargets } from "../../src/cli/flags/targets.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { folderOf } from "../monitor/files/files.ts";
+import { LoopbackNetwork, tlsFile } from "../runtime/kube/loopback-network.ts";
 import { certificate, key, LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
@@ -96,6 +97,42 @@ describe("a request to Prometheus", () => {
   it("of these commands has a password only with TLS or on a loopback address", async () => {
     await expect(discoveryOf({ prometheus: "http://a:b@prometheus.invalid" })).rejects.toThrow("protects the password");
     await expect(discoveryOf({ prometheus: "https://a:b@prometheus.invalid" })).resolves.toBeDefined();
+  });
+});
+
+function useProxy(url: string, inPod = ""): void {
+  const variables = { HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: "", no_proxy: "", KUBERNETES_SERVICE_HOST: inPod };
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+describe("a proxy in the environment", () => {
+  it.each(["http", "socks5"] as const)("tunnels TLS with %s", async (kind) => {
+    await using network = await LoopbackNetwork.start();
+    useProxy(network.url(kind));
+    await tune(network.url("api", "a:b@api.test"), `--prometheus-ca-file=${tlsFile("root.crt")}`);
+    expect(network.arrivals).toEqual([{ proxy: kind, authorization: basic("a:b") }]);
+  });
+
+  it("is named without its password if it refuses", async () => {
+    await using network = await LoopbackNetwork.start();
+    network.refusesLogin = true;
+    useProxy(network.url("http", "ann:hunter2@127.0.0.1"));
+    const { text } = await tune(network.url("api", "api.test"));
+    expect(text).toContain("status 407: check HTTPS_PROXY");
+    expect(text).not.toContain("hunter2");
+  });
+
+  it.each([
+    ["0.0.0.0", "", { proxy: "http" }],
+    ["0.0.0.0", "127.0.0.1", {}],
+    ["127.0.0.1", "", {}],
+  ])("for %s with KUBERNETES_SERVICE_HOST=%s gives %j", async (host, inPod, arrival) => {
+    await using network = await LoopbackNetwork.start();
+    useProxy(network.url("http"), inPod);
+    // 0.0.0.0 reaches this machine, but is not a loopback address.
+    await tune(network.url("plainApi", host));
+    expect(network.arrivals).toEqual([arrival]);
   });
 });
 

@@ -7,6 +7,7 @@ import {
   parseJson,
   StalewatchError,
 } from "../../runtime/base/index.ts";
+import { proxiedAgents, TransportFailure } from "../../runtime/kube/index.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { loginOf, readLogin } from "./prometheus-login.ts";
 import { type Answer, apiUrl, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
@@ -19,14 +20,14 @@ interface ConnectionSettings extends PrometheusSettings {
 }
 
 /**
- * Follows no redirect. Rejects with `USAGE`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. A partial answer is
+ * Follows no redirect. Rejects with `USAGE` or `BAD_PROXY`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. A partial answer is
  * an error too, because the missing series may be the stale or the busy ones.
  */
 export async function connectPrometheus(settings: ConnectionSettings): Promise<PrometheusConnection> {
   const { prometheus, requestTimeoutMs = 30_000, signal } = settings;
   const login = loginOf(prometheus, settings);
   const { credentials, headers, quote } = await readLogin(login);
-  const client = new HttpClient();
+  const client = new HttpClient({ createAgent: await proxiedAgents(login.url) });
   const send = (path: string, parameters: Record<string, string>): Promise<Answer> => {
     const url = apiUrl(login.url, `${path}?${new URLSearchParams(parameters).toString()}`);
     const limited = AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(signal ? [signal] : [])]);
@@ -58,6 +59,7 @@ function problemOf(error: unknown): string {
 }
 
 function networkRemedy(error: unknown, { protocol }: URL): string {
+  if (error instanceof TransportFailure) return "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY";
   const kind = networkErrorsOf(error)[0]?.kind;
   if (kind === "untrusted") return "set --prometheus-ca-file to the CA of the server";
   if (kind === "not_tls") return "start --prometheus with http://";
@@ -115,6 +117,7 @@ function accessRemedy({ url, status, headers, text }: Answer): string | undefine
   if (status < 400) return undefined;
   if (/no org id|no tenant id/i.test(text)) return "set --prometheus-header X-Scope-OrgID=TENANT";
   if (/No required SSL certificate|SSL certificate error/.test(text)) return `check ${SET_CERTIFICATE}`;
+  if (status === 407) return "check the user and the password in HTTP_PROXY";
   if (status !== 401 && status !== 403) return undefined;
   if (/^basic\b/i.test(String(headers["www-authenticate"])))
     return "check --prometheus-username and --prometheus-password-file";

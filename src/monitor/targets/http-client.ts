@@ -40,6 +40,8 @@ interface ConnectOptions {
   readonly rejectUnauthorized?: boolean;
   /** Milliseconds for opening a connection. Defaults to 10 s. */
   readonly timeout?: number;
+  /** Replaces the direct connection and the other options, such as for a proxy. */
+  readonly createAgent?: ((certificates: Omit<Credentials, "token">) => Dispatcher) | undefined;
 }
 
 export interface HttpRequest {
@@ -64,7 +66,7 @@ const KEEP_ALIVE_MS = 90_000;
  */
 export class HttpClient implements AsyncDisposable {
   readonly #connect: ConnectOptions | "global";
-  #agent: Agent | undefined;
+  #agent: Dispatcher | undefined;
   #agentCertificates = "";
 
   /** "global" shares the connections of `fetch`, and so its proxy (NODE_USE_ENV_PROXY). It cannot use certificate files. */
@@ -101,13 +103,16 @@ export class HttpClient implements AsyncDisposable {
     if (this.#agent && this.#agentCertificates === text) return this.#agent;
     void this.#agent?.close(); // waits for its requests
     this.#agentCertificates = text;
-    this.#agent = new Agent({
-      connections: 1,
-      keepAliveTimeout: KEEP_ALIVE_MS,
-      keepAliveMaxTimeout: KEEP_ALIVE_MS,
-      allowH2: false,
-      connect: { ...this.#connect, ...certificates },
-    });
+    const { createAgent, ...connect } = this.#connect;
+    this.#agent =
+      createAgent?.(certificates) ??
+      new Agent({
+        connections: 1,
+        keepAliveTimeout: KEEP_ALIVE_MS,
+        keepAliveMaxTimeout: KEEP_ALIVE_MS,
+        allowH2: false,
+        connect: { ...connect, ...certificates },
+      });
     return this.#agent;
   }
 }

@@ -61,6 +61,7 @@ export type { ContainerStatus, Pod, PodStatus } from "./built-in/pod.ts";
 export * from "./built-in/workloads.ts";
 export { isGone } from "./requests.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
+export { proxiedAgents } from "./proxied-agents.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {
   bool,
@@ -83,3 +84,4 @@ export {
 export { subresourceOf, type Subresources } from "./subresources.ts";
 export { JsonObjects } from "./wire/codec.ts";
 export { readBody } from "./responses.ts";
+export { TransportFailure } from "./transport-failure.ts";
