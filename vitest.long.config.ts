@@ -8,6 +8,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     include: ["test/long/**/*.test.ts"],
     globalSetup: ["test/real/harness/packed-product.ts"],
     fileParallelism: false,
+    maxConcurrency: 10,
     testTimeout: 2 * 3_600_000,
     hookTimeout: 120_000,
   },
