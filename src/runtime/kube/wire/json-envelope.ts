@@ -45,8 +45,13 @@ function setMetadata<T extends KubeObject>(page: PageDecoder<T>, metadata: unkno
   page.setMetadata({ json: metadata });
 }
 
+/** A shorter line contains nothing to salvage. Each failed attempt is slow, so a stream of such lines would block the event loop. */
+const MIN_EVENT_BYTES = '{"type":"ADDED"'.length;
+
 /** Opens a frame of a watch. Salvages what it can from an invalid one. */
 export function openJsonEvent(frame: Span): RawEvent {
+  if (frame.end - frame.start < MIN_EVENT_BYTES)
+    return { type: undefined, object: undefined, why: "not a watch event" };
   try {
     const event = parse(frame);
     if (!isRecord(event)) throw new DecodeError("not a watch event");
