@@ -24,7 +24,7 @@ export interface Field {
   readonly pointer: boolean;
   /** Set for a message. */
   readonly shape?: Shape<unknown>;
-  /** The message is `{}` if it is missing. */
+  /** If it is missing, a message is `{}` and a string is empty. */
   readonly required?: boolean;
   /** Keys of a map that are not kept, because they are large and unused. */
   readonly drop?: readonly string[];
@@ -53,6 +53,11 @@ export const time: (number: number) => FieldSpec = scalar("time", false, false);
 export const microTime: (number: number) => FieldSpec = scalar("microTime", false, false);
 export const strings: (number: number) => FieldSpec = scalar("string", true, false);
 
+/** A string that the API server requires, but that a dump may lack. It is empty then. */
+export function requiredString(number: number): FieldSpec {
+  return { ...optionalString(number), required: true };
+}
+
 /** A struct that every object has, such as `spec`. It is `{}` if all its fields are absent. */
 export function required<M>(number: number, nested: Shape<M>): FieldSpec {
   return { number, type: "message", repeated: false, pointer: false, required: true, shape: nested };
@@ -78,10 +83,10 @@ export function map(number: number, drop: readonly string[] = []): FieldSpec {
 }
 
 const ownerReferenceShape: Shape<OwnerReference> = shape<OwnerReference>({
-  apiVersion: string(5),
-  kind: string(1),
-  name: string(3),
-  uid: string(4),
+  apiVersion: requiredString(5),
+  kind: requiredString(1),
+  name: requiredString(3),
+  uid: requiredString(4),
   controller: optionalBool(6),
   blockOwnerDeletion: optionalBool(7),
 });
@@ -107,8 +112,8 @@ export const objectMetaShape: Shape<ObjectMeta> = shape<ObjectMeta>({
 
 /** The field numbers are the same in JobCondition and PodCondition. */
 export const conditionShape: Shape<Condition> = shape<Condition>({
-  type: string(1),
-  status: string(2),
+  type: requiredString(1),
+  status: requiredString(2),
   lastTransitionTime: time(4),
   reason: string(5),
   message: string(6),

@@ -62,8 +62,12 @@ export function projectionOf(shape: Shape<unknown>, object: Json): Json {
   );
 }
 
+function emptyOf({ shape }: Field): unknown {
+  return shape ? {} : "";
+}
+
 function projectedField(field: Field, value: unknown): unknown {
-  if (value === undefined) return field.required ? {} : undefined;
+  if (value === undefined) return field.required ? emptyOf(field) : undefined;
   if (field.repeated) {
     const items = (value as unknown[]).map((item) =>
       field.type === "message" ? projectionOf(field.shape as Shape<unknown>, item as Json) : item,

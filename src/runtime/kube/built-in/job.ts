@@ -11,6 +11,7 @@ import {
   optionalInt,
   optionalString,
   required,
+  requiredString,
   shape,
   type Shape,
   string,
@@ -80,7 +81,10 @@ interface UncountedTerminatedPods {
 
 const selectorShape: Shape<LabelSelector> = shape<LabelSelector>({
   matchLabels: map(1, ["batch.kubernetes.io/controller-uid", "controller-uid"]),
-  matchExpressions: messages(2, shape<LabelRequirement>({ key: string(1), operator: string(2), values: strings(3) })),
+  matchExpressions: messages(
+    2,
+    shape<LabelRequirement>({ key: requiredString(1), operator: requiredString(2), values: strings(3) }),
+  ),
 });
 
 /** Field numbers: k8s.io/api batch/v1 generated.proto. */

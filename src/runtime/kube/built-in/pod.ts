@@ -10,6 +10,7 @@ import {
   optionalInt,
   optionalString,
   required,
+  requiredString,
   shape,
   type Shape,
   string,
@@ -83,7 +84,7 @@ interface ContainerTerminated {
 }
 
 const containerShape: Shape<PodContainer> = shape<PodContainer>({
-  name: string(1),
+  name: requiredString(1),
   image: string(2),
   restartPolicy: optionalString(24),
 });
@@ -105,7 +106,7 @@ const containerStateShape: Shape<ContainerState> = shape<ContainerState>({
 });
 
 const containerStatusShape: Shape<ContainerStatus> = shape<ContainerStatus>({
-  name: string(1),
+  name: requiredString(1),
   state: struct(2, containerStateShape),
   lastState: struct(3, containerStateShape),
   ready: bool(4),
@@ -127,7 +128,7 @@ export const podShape: Shape<Pod> = shape<Pod>({
       serviceAccountName: string(8),
       nodeName: string(10),
       schedulerName: string(19),
-      schedulingGates: messages(38, shape<SchedulingGate>({ name: string(1) })),
+      schedulingGates: messages(38, shape<SchedulingGate>({ name: requiredString(1) })),
     }),
   ),
   status: required(

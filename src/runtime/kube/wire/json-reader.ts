@@ -32,7 +32,7 @@ export class JsonReader {
       const field = fields[slot] as PlannedField;
       const value = raw[field.name];
       if (value === undefined || value === null) {
-        if (field.required) values[base + slot] = EMPTY;
+        if (field.required) values[base + slot] = field.empty;
         continue;
       }
       this.#hash = 0;

@@ -19,6 +19,8 @@ export interface PlannedField {
   readonly kind: Field["type"] | "strings" | "messages";
   readonly pointer: boolean;
   readonly required: boolean;
+  /** The value of a required field that is missing. */
+  readonly empty: unknown;
   /** Plan of a nested message. */
   readonly plan: Plan;
   readonly drop: readonly string[];
@@ -50,7 +52,8 @@ function compile(shape: Shape<unknown>, isShared: boolean): Plan {
 function planField(field: Field, slot: number, isParentShared: boolean): PlannedField {
   const { name, pointer, required = false, drop = [] } = field;
   const plan = field.shape ? compile(field.shape, isParentShared || name !== "metadata") : EMPTY_PLAN;
-  return { name, slot, kind: kindOf(field), pointer, required, plan, drop, sharing: new Sharing() };
+  const empty = field.shape ? EMPTY : "";
+  return { name, slot, kind: kindOf(field), pointer, required, empty, plan, drop, sharing: new Sharing() };
 }
 
 function kindOf(field: Field): PlannedField["kind"] {

@@ -145,7 +145,8 @@ export class ProtobufReader {
     }
     cursor.close(end);
     for (let at = 0; at < required.length; at += 1) {
-      values[base + (required[at] as PlannedField).slot] ??= EMPTY;
+      const { slot, empty } = required[at] as PlannedField;
+      values[base + slot] ??= empty;
     }
     this.#hash = hash;
     return this.#builder.message(plan, base, hash);
