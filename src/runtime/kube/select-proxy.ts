@@ -10,7 +10,7 @@ const SCHEMES: ReadonlySet<string> = new Set(["http:", "https:", "socks5:", "soc
 export function parseProxy(text: string): URL | undefined {
   const url = URL.parse(text);
   if (!url?.hostname || !SCHEMES.has(url.protocol)) return undefined;
-  // After a password with an unescaped "/", "?" or "#", its start would be taken for the address, and appear in errors.
+  // After a password with an unescaped "/", "?" or "#", its start would be treated as the address, and appear in errors.
   return `${url.pathname}${url.search}${url.hash}`.includes("@") ? undefined : url;
 }
 

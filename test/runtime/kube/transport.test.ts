@@ -366,7 +366,7 @@ describe("the address of the API server", () => {
     ["https", true],
     ["socks5", true],
     ["socks5", false],
-  ] as const)("may be behind a proxy with %s, which passes a long watch (TLS: %s)", async (kind, tls) => {
+  ] as const)("may be behind a proxy with %s, which forwards a long watch (TLS: %s)", async (kind, tls) => {
     const events = "event\n".repeat(100_000);
     await using server = await LoopbackServer.start((_request, response) => void response.end(events), { tls });
     // Closes first, with the connection of the first ping, which may still be in its handshake.
