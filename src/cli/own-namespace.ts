@@ -43,7 +43,7 @@ export async function inAllowedNamespaces<A>(
     if (!isForbidden(error) || isChosen(options.settings)) throw error;
     const own = await ownNamespace(options);
     if (own.namespaces) return { ...(await read(own.namespaces)), ...own };
-    throw new StalewatchError("API_FORBIDDEN", `${messageOf(error)}, or select a namespace with --namespace`);
+    throw new StalewatchError("NO_READABLE_NAMESPACE", `${messageOf(error)}, or select a namespace with --namespace`);
   }
 }
 

@@ -51,7 +51,7 @@ type ControllersSettings = ClusterSettings &
 
 /** The length of each list of objects, as in the API. */
 const LIMIT = 500;
-/** Whoever may read a namespace may usually read one of these. */
+/** A user who may read a namespace may usually read one of these. */
 const USUAL_TYPES = [resources.deployments, resources.jobs];
 
 export const command: Command<ControllersSettings> = {

@@ -75,7 +75,9 @@ function renderTimeline({ job, findings }: Described, now: number): string {
   const timeline = job?.timeline ?? findings.find(({ object }) => object.kind === "Job")?.timeline ?? [];
   const steps = [
     ...timeline.map(({ step, at }) => ({ at, text: STEPS[step] })),
-    ...findings.flatMap(({ since, check }) => (since === null ? [] : { at: since, text: `Start of ${check}` })),
+    ...findings.flatMap(({ since, ageSeconds, check }) =>
+      since === null || ageSeconds === null ? [] : { at: since, text: `Start of ${check}` },
+    ),
   ].toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
   const rows = steps.map(({ at, text }) => [at, `${age(Math.floor((now - Date.parse(at)) / 1_000))} ago`, text]);
   return rows.length > 0 ? `Timeline:\n${aligned(rows, "  ")}` : "";
@@ -110,5 +112,5 @@ function aligned(rows: readonly (readonly string[])[], indent: string): string {
 
 /** Clocks may differ. */
 function age(seconds: number): string {
-  return formatDuration(Math.max(0, seconds) * 1_000);
+  return seconds > 0 ? formatDuration(seconds * 1_000) : "0s";
 }
