@@ -51,7 +51,7 @@ async function figuresOf(format: DumpFormat, folder: string): Promise<readonly C
   ];
 }
 
-const SMALL_SIZE = 2_000;
+const SMALL_SIZE = 1_000;
 
 async function growthOf(input: GrowingInput, folder: string): Promise<Comparison> {
   const path = join(folder, "input");
