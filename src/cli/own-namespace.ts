@@ -1,7 +1,7 @@
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../runtime/base/index.ts";
 import { timeoutError } from "../monitor/evaluation/index.ts";
 import { type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
-import { namespacesOf, type ScopeSettings } from "./flags/common.ts";
+import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";
 
 export interface ScopeOptions {
@@ -45,6 +45,11 @@ export async function inAllowedNamespaces<A>(
     if (own.namespaces) return { ...(await read(own.namespaces)), ...own };
     throw new StalewatchError("NO_READABLE_NAMESPACE", `${messageOf(error)}, or select a namespace with --namespace`);
   }
+}
+
+/** Whether the answer covers less than the user has asked for. A script must not take it for an all-clear. */
+export function isOnlyOwnNamespace({ namespaces }: OwnNamespace, { sidecar }: SidecarSettings): boolean {
+  return namespaces !== undefined && sidecar === undefined;
 }
 
 /** Lists at most one object. Rejects like the list, and with `EVALUATION_TIMEOUT`. */

@@ -24,7 +24,9 @@ export function mayHideFindings(unread: readonly Unread[]): boolean {
 
 /** The end of a summary line: ` Not read: pods, events.` */
 export function notRead(unread: readonly Unread[]): string {
-  return unread.length === 0 ? "" : ` Not read: ${oneLine([...new Set(unread.map(({ what }) => what))].join(", "))}.`;
+  const parts = new Set(unread.map(({ what }) => what));
+  const time = parts.delete("time") ? " The time of the dump is unknown." : "";
+  return (parts.size === 0 ? "" : ` Not read: ${oneLine([...parts].join(", "))}.`) + time;
 }
 
 /** An answer of a sidecar, which may be too old to know `unread`. */

@@ -150,7 +150,9 @@ describe("stalewatch jobs -f", () => {
     const { code, out, err } = await jobs(DUMP, "--exit-code");
     expect(code).toBe(1);
     expect(out).toMatch(/^shop +Job\/export-1 +pending +unknown +image-pull /m);
-    expect(out).toContain(`1 unknown. Not read: time.\nEvaluated as of ${CREATED} (newest time in the dump).\n`);
+    expect(out).toContain(
+      `1 unknown. The time of the dump is unknown.\nEvaluated as of ${CREATED} (newest time in the dump).\n`,
+    );
     expect(err).toMatch(/^warning: the dump does not show when .* Job shop\/export-1 may be stuck: .* --at .*\n$/);
   });
 

@@ -314,6 +314,15 @@ describe("kubectl's habits", () => {
     });
 
     it.each([
+      ["jobs", 1],
+      ["jobs -n shop", 0],
+      ["controllers", 1],
+      ["controllers -n shop", 0],
+    ])("%s --exit-code exits with %i if nothing is wrong there", async (line, code) => {
+      expect(await run(`${line} -l team=b --exit-code ${await inCluster("shop")}`)).toMatchObject({ code });
+    });
+
+    it.each([
       ["-A", "shop", /^error: list jobs.* ClusterRole: \{.*\}\n$/],
       ["--all", "bank", /^error: list jobs.*, or select a namespace with --namespace\n$/],
     ])("jobs %s fails if the user may read only %s", async (flag, namespace, err) => {

@@ -8,11 +8,13 @@ import { OLD_CHECKS, stalewatch } from "./commands.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
-const FLAGS = String.raw`limits|parents|watch|heartbeat-interval|leader-elect[\w-]*`;
+const FLAGS = String.raw`limits|parents|heartbeat-interval|leader-elect[\w-]*`;
 const CHECKS = OLD_CHECKS.flatMap(([, name, id]) => (name === id || !name.includes("-") ? [] : name));
 const OLD_NAME = new RegExp(
   [
     String.raw`(--|-l )(${FLAGS})(?![\w-])`,
+    // Other commands have kubectl's flag with this name.
+    String.raw`stalewatch (run|lag|doctor)\b.* --watch(?![\w-])`,
     String.raw`STALEWATCH_(LIMITS|PARENTS|WATCH|SERVER|OUTPUT|HEARTBEAT\w*|LEADER\w*)\b`,
     String.raw`\b(S[0-4]\d|${CHECKS.join("|")})\b`,
     "Stalewatch(Absent|CacheNotCatchingUp|CacheNotMoving|ListsFailing|SharedCause|WatchFlapping)",
@@ -32,6 +34,10 @@ describe("deprecated names are missing", () => {
   ])("from stalewatch %s", async (line) => {
     const { code, out } = await stalewatch(line.split(" "));
     expect([code, out.match(OLD_NAME)]).toEqual([0, null]);
+  });
+
+  it.each(["run", "lag", "doctor"])("from the help of %s, where --watch named a type", async (command) => {
+    expect((await stalewatch([command, "--help"])).out).not.toMatch(/--watch(?![\w-])/);
   });
 
   it("from the help of the demo", async () => {

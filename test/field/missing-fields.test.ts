@@ -1,11 +1,12 @@
 // The API server requires some fields, and so do our types. People who edit a dump before they share it remove them anyway.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { cronJobsInDump, evaluateDump } from "../../src/monitor/files/index.ts";
+import { cronJobsInDump, evaluateDump, readDump } from "../../src/monitor/files/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
-import { dumpOf, type WireObject } from "../monitor/files/files.ts";
+import type { WireObject } from "../monitor/files/files.ts";
 
 const folder = join(import.meta.dirname, "reports");
 const at = Date.parse("2026-09-15T12:00:00Z");
@@ -21,8 +22,9 @@ function without(missing: string, object: WireObject): string {
 it.each(readdirSync(folder))("%s can be evaluated without required fields", async (name) => {
   const { items } = parse(readFileSync(join(folder, name, "dump.yaml"), "utf8")) as { items: WireObject[] };
   for (const missing of REQUIRED) {
-    const dump = await dumpOf(items.map((item) => without(missing, item)).join("\n"));
+    const text = items.map((item) => without(missing, item)).join("\n");
+    const dump = await readDump({ paths: ["-"], stdin: Readable.from([Buffer.from(text)]), now: at, at });
     expect([...dump.snapshot.list(resources.jobs)]).toHaveLength(items.filter(({ kind }) => kind === "Job").length);
-    expect(() => [evaluateDump(dump, { all: true, at }), cronJobsInDump(dump, {})]).not.toThrow();
+    expect(() => [evaluateDump(dump, { all: true }), cronJobsInDump(dump, { namespaces: [] })]).not.toThrow();
   }
 });

@@ -34,7 +34,7 @@ import { ListProgress } from "../list-progress.ts";
 import { listingFlags, type ListingSettings, printListing } from "../listing.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
 import { openCluster } from "../open-cluster.ts";
-import { ownNamespace } from "../own-namespace.ts";
+import { ownNamespace, isOnlyOwnNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { note, showProgress } from "../terminal.ts";
 import { printRemarks } from "../unread.ts";
@@ -95,7 +95,7 @@ export const command: Command<ControllersSettings> = {
     if (!settings.exitCode) return EXIT.success;
     if (answer.controllers.some(hasProblem)) return EXIT.found;
     const hasNoMatch = selector !== undefined && answer.controllers.length === 0;
-    return hasNoMatch || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
+    return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
   },
 };
 

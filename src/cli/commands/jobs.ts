@@ -40,7 +40,7 @@ import {
 import { ListProgress } from "../list-progress.ts";
 import { type Listing, listingFlags, type ListingSettings, printListing } from "../listing.ts";
 import { jobNameOf, requireJob } from "../named-job.ts";
-import { inAllowedNamespaces } from "../own-namespace.ts";
+import { inAllowedNamespaces, isOnlyOwnNamespace } from "../own-namespace.ts";
 import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
 import { openCluster } from "../open-cluster.ts";
@@ -123,7 +123,7 @@ export const command: Command<JobsSettings> = {
     checkFound(answer, request, namespaces);
     const listing = listingOf(answer, request, namespaces, context);
     await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
-    return settings.exitCode ? exitCodeOf(answer) : EXIT.success;
+    return settings.exitCode ? exitCodeOf(answer, request) : EXIT.success;
   },
 };
 
@@ -147,13 +147,15 @@ function listingOf(
   return name === undefined ? jobsListing(answer, view, terminal) : jobListing(answer, name, view, terminal);
 }
 
-function exitCodeOf({ findings, unread, selector, objects, jobs = [] }: JobsAnswer): number {
+function exitCodeOf(answer: JobsAnswer, request: Request): number {
+  const { findings, unread, selector, objects, jobs = [] } = answer;
   const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
   // An earlier run has no finding.
   const hasFailed = jobs.some(({ state }) => state === "failed") && !isSilenced;
   if (hasFailed || findings.some(needsAttention)) return EXIT.found;
   const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
-  return isUnknown || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
+  const isPartial = request.name === undefined && isOnlyOwnNamespace(answer, request);
+  return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
 }
 
 async function watchJobs(request: Request, context: Context): Promise<number> {
