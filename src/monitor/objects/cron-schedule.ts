@@ -24,6 +24,8 @@ const MAX_MISSED = 100;
 /** Clusters have many CronJobs but few different schedules, and parsing takes longer than an evaluation. */
 const parsedSchedules: Map<string, ParsedSchedule> = new Map();
 const MAX_PARSED = 1_000;
+/** The API server does not limit the length of a schedule, so this bounds the memory of the map. */
+const MAX_PARSED_LENGTH = 1_000;
 
 /**
  * Computes the start times of a CronJob as kube-controller-manager does. When clocks are set forward, start times in the gap are skipped.
@@ -56,7 +58,7 @@ export class Schedule {
     if (known) return known;
     const parsed = Schedule.#parse(text, timeZone);
     if (parsedSchedules.size >= MAX_PARSED) parsedSchedules.clear();
-    parsedSchedules.set(key, parsed);
+    if (key.length <= MAX_PARSED_LENGTH) parsedSchedules.set(key, parsed);
     return parsed;
   }
 

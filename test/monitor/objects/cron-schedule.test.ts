@@ -170,3 +170,13 @@ describe("Schedule", () => {
     );
   });
 });
+
+it.each([
+  [10, true],
+  [1_000, false],
+])("a schedule with %i list items stays in memory: %s", (count, isKept) => {
+  const text = `${"1,".repeat(count)}2 * * * *`;
+  const first = Schedule.parse(text, undefined);
+  expect(first).toHaveProperty("schedule");
+  expect(Schedule.parse(text, undefined) === first).toBe(isKept);
+});
