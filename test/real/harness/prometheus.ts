@@ -87,7 +87,7 @@ export class Prometheus implements AsyncDisposable {
   }
 }
 
-/** The configuration in docs/alerts.md. */
+/** The configuration in docs/install.md. */
 function securely(tokenFile: string): object {
   return {
     scheme: "https",
