@@ -43,7 +43,7 @@ describe("stalewatch tune with flags", () => {
       0.91,
       54,
       121,
-      { ...change(300, 272), drains: false, workersNeeded: 3, apply: "--sync-period=5m" },
+      { ...change(300, 272), drains: false, workersNeeded: 3, apply: expect.stringContaining("(5 * time.Minute)") },
     ],
     [load(12_500, "4.348ms", 1, "5m"), 0.18, 54, 121, keep],
     [
@@ -97,8 +97,9 @@ describe("stalewatch tune with flags", () => {
     ["resync-constant-load", load(600, "100ms", 10, "10m", "--call-budget=0.2"), "--sync-period=1h"],
     ["slow-reconciles-poll", load(20, "10s", 1, "1m"), "--sync-period=20m"],
   ])("has advice for a load like that of field case %s, and keeps it once it is applied", async (_, flags, apply) => {
-    expect(await answerTo(flags)).toMatchObject({ apply });
-    expect(await answerTo(`${flags} ${apply}`)).toMatchObject(keep);
+    // Cluster API has the same flags as this command.
+    expect(await answerTo(`machine ${flags}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
+    expect(await answerTo(`machine ${flags} ${apply}`)).toMatchObject(keep);
   });
 
   const overloaded = load(12_500, "4.348ms", 1, "1m");

@@ -61,6 +61,11 @@ export const inputFlags: Flags<Partial<Values>> = {
   callBudgetPerSecond: input("--call-budget RATE", "calls per second that resyncs may use", amount(0.000_001, 1e6)),
   kubeApiQps: input("--kube-api-qps RATE", "rate limit of the controller's client", amount(0.001, 1e6)),
   kubeApiBurst: input("--kube-api-burst NUMBER", "burst of that rate limit", integer(1, 1e6)),
+  workersLimitRate: toggle(
+    "--workers-limit-rate",
+    "--workers is also the most reconciles per second, as --max-reconcile-rate is in Crossplane before 2.1",
+    { only: "flag", defaultHelp: "true for Crossplane providers" },
+  ),
   recoveredTriggers: input(
     "--recovered-triggers NUMBER",
     "changes that only a resync found within --history",

@@ -1,44 +1,80 @@
-import type { Inputs } from "./inputs.ts";
+import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
+import type { Inputs, Values } from "./inputs.ts";
 
-/** How users configure a controller. The functions return a line to paste. */
+/** How users configure a controller. The functions return a line to paste, or a comment if there is no such setting. */
 export interface Settings {
   readonly period: (duration: string) => string;
   readonly workers: (count: number) => string;
-  /** It resyncs to find drift outside of Kubernetes. */
-  readonly externalDrift?: boolean;
+  /** The rate limit of its client. */
+  readonly qps: (rate: number) => string;
+  /** What holds unless a flag or a measurement says otherwise. */
+  readonly defaults?: Partial<Values>;
 }
 
+function goDuration(duration: string): string {
+  const ms = Math.round(parseDuration(duration));
+  const units = Object.entries({ Hour: 3_600_000, Minute: 60_000, Second: 1_000 });
+  const [unit, unitMs] = units.find(([, one]) => ms % one === 0) ?? ["Millisecond", 1];
+  return `${ms / unitMs} * time.${unit}`;
+}
+
+/** Kubebuilder generates no flag for any of these. */
 const CONTROLLER_RUNTIME: Settings = {
-  period: (duration) => `--sync-period=${duration}`,
-  workers: (count) => `MaxConcurrentReconciles: ${count}`,
+  period: (duration) => `SyncPeriod: ptr.To(${goDuration(duration)})  // controller-runtime's cache.Options`,
+  workers: (count) => `MaxConcurrentReconciles: ${count}  // controller-runtime's controller.Options`,
+  qps: (rate) => `QPS: ${rate}  // client-go's rest.Config`,
+};
+
+const CLIENT_GO: Settings = {
+  ...CONTROLLER_RUNTIME,
+  period: (duration) => `# Set the resync period of its informers to ${duration}. See the program's --help.`,
+  workers: (count) => `# Set its workers to ${count}. See the program's --help.`,
 };
 
 const LIBRARY: Settings = {
   period: (duration) => `syncPeriod: "${duration}"  // option of the Manager`,
   workers: (count) => `concurrency: ${count}  // option of the Controller`,
+  qps: (rate) => `// The Manager has no rate limit. Raise that of your own client to ${rate}.`,
 };
+
+/** The queues of kube-controller-manager that follow its `--min-resync-period`, with their names in its flags. */
+const BUILT_IN: ReadonlyMap<string, string> = new Map([
+  ["cronjob", "cron-job"],
+  ["daemonset", "daemonset"],
+  ["deployment", "deployment"],
+  ["job", "job"],
+  ["replicaset", "replicaset"],
+  ["statefulset", "statefulset"],
+]);
+
+function controllerManager(name: string): Settings {
+  return {
+    period: (duration) => `--min-resync-period=${duration}  # all controllers of kube-controller-manager`,
+    workers: (count) => `--concurrent-${name}-syncs=${count}  # kube-controller-manager`,
+    qps: (rate) => `--kube-api-qps=${rate}  # each controller of kube-controller-manager`,
+    defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
+  };
+}
 
 /** By the name of the queue. Names are not unique, so each line says which program it is for. docs/sync-period.md lists their defaults. */
 const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
-    /^(job|deployment|replicaset|statefulset)$/,
-    (name) => ({
-      period: (duration) => `--min-resync-period=${duration}  # all controllers of kube-controller-manager`,
-      workers: (count) => `--concurrent-${name}-syncs=${count}  # kube-controller-manager`,
-    }),
-  ],
-  [
     /^machine(set|deployment|pool|healthcheck)?$/,
     (name) => ({
-      ...CONTROLLER_RUNTIME,
+      period: (duration) => `--sync-period=${duration}  # Cluster API`,
       workers: (count) => `--${name}-concurrency=${count}  # Cluster API`,
+      qps: (rate) => `--kube-api-qps=${rate}  # Cluster API`,
+      // Recent versions allow 100 and 200.
+      defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
     }),
   ],
   [
     /^composite\//,
     () => ({
       period: (duration) => `--sync-interval=${duration}  # Crossplane`,
+      // Since 2.1, this is an alias of --max-concurrent-reconciles, and limits no rate.
       workers: (count) => `--max-reconcile-rate=${count}  # Crossplane`,
+      qps: crossplaneQps,
     }),
   ],
   [
@@ -46,7 +82,24 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     () => ({
       period: (duration) => `--sync=${duration}  # Crossplane provider`,
       workers: (count) => `--max-reconcile-rate=${count}  # Crossplane provider`,
-      externalDrift: true,
+      qps: crossplaneQps,
+      defaults: { externalDrift: true, workers: 10, workersLimitRate: true },
+    }),
+  ],
+  [
+    /^externalsecret$/,
+    () => ({
+      period: (duration) => `refreshInterval: ${duration}  # each ExternalSecret; the sync period is fixed`,
+      workers: (count) => `--concurrent=${count}  # external-secrets`,
+      qps: (rate) => `--client-qps=${rate}  # external-secrets`,
+      // Each refresh writes the status.
+      defaults: {
+        externalDrift: true,
+        syncPeriodSeconds: 36_000,
+        kubeApiQps: 50,
+        kubeApiBurst: 100,
+        callsPerReconcile: 1,
+      },
     }),
   ],
   [
@@ -54,7 +107,8 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     () => ({
       period: (duration) => `syncPeriod: ${duration}  # Helm value of AWS Load Balancer Controller`,
       workers: (count) => `--targetgroupbinding-max-concurrent-reconciles=${count}`,
-      externalDrift: true,
+      qps: () => "# AWS Load Balancer Controller has no limit on calls to the API server.",
+      defaults: { externalDrift: true },
     }),
   ],
   [
@@ -62,12 +116,38 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     () => ({
       period: (duration) => `ARGOCD_RECONCILIATION_TIMEOUT=${duration}`,
       workers: (count) => `--status-processors=${count}  # Argo CD`,
-      externalDrift: true,
+      qps: (rate) => `ARGOCD_K8S_CLIENT_QPS=${rate}`,
+      defaults: { externalDrift: true, kubeApiQps: 50, kubeApiBurst: 100 },
     }),
   ],
 ];
 
-export function settingsOf(controller: string, { resync }: Inputs): Settings {
+/** Crossplane gives its client five calls for each reconcile that it allows. */
+function crossplaneQps(rate: number): string {
+  return `# The client needs a --max-reconcile-rate of at least ${Math.ceil(rate / 5)}.`;
+}
+
+export function settingsOf(controller: string, { resync, workers }: Inputs): Settings {
   if (resync?.value === "spread") return LIBRARY;
-  return KNOWN.find(([pattern]) => pattern.test(controller))?.[1](controller) ?? CONTROLLER_RUNTIME;
+  // Operators also name their queues after built-in kinds, but kube-controller-manager does not use controller-runtime.
+  const builtIn = workers?.source.startsWith("controller_runtime_") ? undefined : BUILT_IN.get(controller);
+  if (builtIn !== undefined) return controllerManager(builtIn);
+  const other = workers?.source.startsWith("workqueue_") ? CLIENT_GO : CONTROLLER_RUNTIME;
+  return KNOWN.find(([pattern]) => pattern.test(controller))?.[1](controller) ?? other;
+}
+
+/** Explains the rate limits that come with a program, and what is missing to apply them. */
+export function limitReasons(values: Values): readonly string[] {
+  const { workersLimitRate, workers, requeueAfterSeconds, kubeApiQps, callsPerReconcile } = values;
+  const polls =
+    requeueAfterSeconds === undefined
+      ? "Polls use them too: pass their interval as --requeue-after."
+      : `That is ${pluralize(Math.floor(workers * requeueAfterSeconds), "object")} in each ${roundedDuration(requeueAfterSeconds)}, without any margin.`;
+  return [
+    workersLimitRate === true &&
+      `--max-reconcile-rate allows ${pluralize(workers, "reconcile")} per second, shared by all kinds of the process. ${polls}`,
+    kubeApiQps !== undefined &&
+      callsPerReconcile === undefined &&
+      `By default, its client makes at most ${kubeApiQps} calls per second. This advice assumes that reconciles only read the cache. If they write, set --calls.`,
+  ].filter((reason) => reason !== false);
 }

@@ -24,6 +24,8 @@ export interface Workload {
   /** The client's rate limit. Defaults to none. */
   readonly kubeApiQps?: number;
   readonly kubeApiBurst?: number;
+  /** The number of workers is also the most reconciles per second, as with Crossplane's `--max-reconcile-rate`. */
+  readonly workersLimitRate?: boolean;
 }
 
 /** What happens at one sync period. */
@@ -44,7 +46,7 @@ const MAX_DRAIN_SHARE = 0.5;
 /** Above this load, chance alone fills the queue. */
 const SATURATED = 0.95;
 
-/** Something that reconciles use up: seconds of workers, or calls of the client. Costs include retries. */
+/** Something that reconciles use up: seconds of workers, calls of the client, or permits of a rate limit. Costs include retries. */
 interface Limit {
   readonly perSecond: number;
   /** Available immediately at the start of a resync. */
@@ -81,10 +83,19 @@ function clientLimit({
   };
 }
 
+/** Crossplane saves up the permits of this many seconds. */
+const RATE_BURST_SECONDS = 10;
+
+function rateLimit({ workersLimitRate, workers, errorShare }: Workload): Limit | undefined {
+  if (!workersLimitRate) return undefined;
+  const cost = 1 / (1 - errorShare);
+  return { perSecond: workers, burst: workers * RATE_BURST_SECONDS, resyncCost: cost, changeCost: cost };
+}
+
 /** The tightest limit decides. */
 function worst(workload: Workload, value: (limit: Limit) => number): number {
-  const client = clientLimit(workload);
-  return Math.max(value(workerLimit(workload)), client ? value(client) : 0);
+  const limits = [workerLimit(workload), clientLimit(workload), rateLimit(workload)];
+  return Math.max(...limits.map((limit) => (limit ? value(limit) : 0)));
 }
 
 function requeueCycleSeconds({ requeueAfterSeconds = Infinity, reconcileSeconds }: Workload): number {
@@ -126,7 +137,7 @@ export function capacityFor(
   const client = clientLimit(workload);
   const qps = client && Math.ceil(needed(workload, client, periodSeconds));
   return {
-    workers: Math.ceil(needed(workload, workerLimit(workload), periodSeconds)),
+    workers: Math.ceil(worst({ ...workload, kubeApiQps: 0 }, (limit) => needed(workload, limit, periodSeconds))),
     qps: qps && qps > client.perSecond ? qps : undefined,
   };
 }
@@ -254,6 +265,8 @@ function requeuesPerPeriod(workload: Workload, periodSeconds: number, drainSecon
 /** Averages mislead with few keys per worker, with waves of requeues that meet resyncs, and if two limits are almost equally tight. */
 export function needsSimulation(workload: Workload, periodSeconds: number): boolean {
   const { objects, workers, requeueAfterSeconds = Infinity } = workload;
+  // The simulation has no limit on reconciles, which is the tighter one if they take less than a second.
+  if (workload.workersLimitRate && workload.reconcileSeconds < 1) return false;
   const client = clientLimit(workload);
   const tightness = client ? drainOf(workload, client) / drainOf(workload, workerLimit(workload)) : 0;
   const requeues = periodSeconds / requeueAfterSeconds;

@@ -1,6 +1,6 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
-import { type Settings, settingsOf } from "./known-controllers.ts";
+import { limitReasons, type Settings, settingsOf } from "./known-controllers.ts";
 import {
   baseLoad,
   type Behavior,
@@ -112,14 +112,11 @@ export function recommend(
       workersNeeded: capacityFor(values, today).workers,
     }),
     ...advice,
-    reasons: [drainReason(situation, measurement.drainSeconds), ...reasons],
+    reasons: [drainReason(situation, measurement.drainSeconds), ...reasons, ...limitReasons(values)],
   };
 }
 
-function assumptions(
-  { reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs,
-  { externalDrift = false }: Settings,
-): Inputs {
+function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs, { defaults }: Settings): Inputs {
   return inputsFrom("assumed", {
     workers: 1,
     changeSeconds: reconcileSeconds?.value,
@@ -128,9 +125,10 @@ function assumptions(
     resync: "batch",
     priorityQueue: true,
     callsPerReconcile: (kubeApiQps ?? callBudgetPerSecond) && 1,
-    kubeApiBurst: kubeApiQps && Math.ceil(kubeApiQps.value),
     historySeconds: WEEK_SECONDS,
-    externalDrift,
+    externalDrift: false,
+    ...defaults,
+    ...(kubeApiQps && { kubeApiBurst: Math.ceil(kubeApiQps.value) }),
   });
 }
 
@@ -257,7 +255,7 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   ];
   const lines = [
     workers && settings.workers(workers),
-    capacity.qps && `--kube-api-qps=${capacity.qps}`,
+    capacity.qps && settings.qps(capacity.qps),
     period !== today && settings.period(exactDuration(period)),
   ];
   const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";

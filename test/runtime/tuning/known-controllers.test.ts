@@ -1,0 +1,85 @@
+import { expect, test } from "vitest";
+import {
+  type Inputs,
+  inputsFrom,
+  predictOrSimulate,
+  recommend,
+  type Recommendation,
+  type Values,
+} from "../../../src/runtime/tuning/index.ts";
+
+function advice(controller: string, values: Partial<Values>, measured: Inputs = {}): Recommendation {
+  const inputs = { ...inputsFrom("flag", values), ...measured };
+  return recommend(controller, { inputs, missing: [] }, predictOrSimulate);
+}
+
+const RESYNCS = { objects: 2_000, reconcileSeconds: 0.04, syncPeriodSeconds: 30 };
+const POLLS = { objects: 300, reconcileSeconds: 0.02, syncPeriodSeconds: 3_600, requeueAfterSeconds: 60 };
+const BUCKET = "managed/bucket.s3.aws.upbound.io";
+
+test.each([
+  [{}, "10 * time.Minute"],
+  [{ syncPeriodSeconds: 0 }, "10 * time.Hour"],
+  [{ objects: 100, syncPeriodSeconds: 1 }, "20 * time.Second"],
+  [{ objects: 1, repairWithinSeconds: 0.55 }, "500 * time.Millisecond"],
+])("controller-runtime has no flag for its period, so it gets Go: %j", (values, duration) => {
+  expect(advice("orders", { ...RESYNCS, ...values }).apply).toBe(
+    `SyncPeriod: ptr.To(${duration})  // controller-runtime's cache.Options`,
+  );
+});
+
+test.each([
+  ["job", "flag", /^--min-resync-period=10m /],
+  ["job", "workqueue_work_duration_seconds", /^--min-resync-period=10m /],
+  ["job", "controller_runtime_max_concurrent_reconciles", /^SyncPeriod: /],
+  ["orders", "workqueue_work_duration_seconds", /^# Set the resync period of its informers to 10m/],
+])("%s with workers from %s gets %s", (controller, source, line) => {
+  expect(advice(controller, RESYNCS, inputsFrom(source, { workers: 1 })).apply).toMatch(line);
+});
+
+test.each([
+  ["orders", "MaxConcurrentReconciles: 8", "QPS: 73"],
+  ["cronjob", "--concurrent-cron-job-syncs=8", "--kube-api-qps=73"],
+  ["machineset", "--machineset-concurrency=8", "--kube-api-qps=73"],
+  ["externalsecret", "--concurrent=8", "--client-qps=73"],
+  ["app_reconciliation_queue", "--status-processors=8", "ARGOCD_K8S_CLIENT_QPS=73"],
+  ["composite/xbuckets", "--max-reconcile-rate=8", "# The client needs a --max-reconcile-rate of at least 15."],
+])("%s gets its own settings for workers and the client", (controller, ...lines) => {
+  const { apply } = advice(controller, { ...POLLS, objects: 3_000, reconcileSeconds: 0.1, kubeApiQps: 10 });
+  expect(apply?.replaceAll(/ {2}.*/g, "").split("\n")).toEqual(lines);
+});
+
+test("a Crossplane provider handles no more objects than its --max-reconcile-rate allows", () => {
+  // 70 % of 10 reconciles per second, for polls and resyncs.
+  const limited = advice(BUCKET, POLLS);
+  expect(limited).toMatchObject({ decision: "keep", mostObjects: 412 });
+  expect(limited.reasons.join(" ")).toContain("600 objects in each 1m");
+  expect(advice(BUCKET, { ...POLLS, workersLimitRate: false }).mostObjects).toBeGreaterThan(20_000);
+
+  const many = { ...POLLS, objects: 1_000 };
+  expect(advice(BUCKET, many)).toMatchObject({
+    drains: false,
+    apply: "--max-reconcile-rate=25  # Crossplane provider",
+  });
+  expect(advice(BUCKET, { ...many, workers: 25 })).toMatchObject({ decision: "keep", drains: true });
+});
+
+test("the limit on reconciles also holds for few objects, which are otherwise simulated", () => {
+  const few = { ...POLLS, objects: 50, requeueAfterSeconds: 2, syncPeriodSeconds: 60 };
+  expect(advice(BUCKET, few).drains).toBe(false);
+  expect(advice(BUCKET, { ...few, workersLimitRate: false }).drains).toBe(true);
+});
+
+test("the default limit of kube-controller-manager's client applies to reconciles that make calls", () => {
+  const busy = { objects: 1_000, reconcileSeconds: 0.001, syncPeriodSeconds: 43_200, changesPerSecond: 30 };
+  expect(advice("job", busy)).toMatchObject({ decision: "keep" });
+  expect(advice("job", busy).reasons.at(-1)).toMatch(/20 calls per second.*--calls/);
+  expect(advice("job", { ...busy, callsPerReconcile: 1 }).apply).toMatch(/^--kube-api-qps=43 /);
+  expect(advice("job", { ...busy, callsPerReconcile: 1, kubeApiQps: 43 })).toMatchObject({ decision: "keep" });
+});
+
+test("each refresh of external-secrets counts against its --client-qps", () => {
+  const refreshes = { objects: 3_000, reconcileSeconds: 0.005, requeueAfterSeconds: 60 };
+  expect(advice("externalsecret", refreshes).apply).toBe("--client-qps=72  # external-secrets");
+  expect(advice("externalsecret", { ...refreshes, kubeApiQps: 72 })).toMatchObject({ decision: "keep" });
+});
