@@ -1,4 +1,4 @@
-import { oneLine, terminalJson } from "../runtime/base/index.ts";
+import { formatDuration, oneLine, terminalJson } from "../runtime/base/index.ts";
 import { flag, type Flags, oneOf } from "./flags/definition.ts";
 import { type Style, styled, type Terminal } from "./terminal.ts";
 
@@ -82,4 +82,10 @@ export function renderRows(
       return `${padded.join("").trimEnd()}\n`;
     })
     .join("");
+}
+
+/** Formats an age in whole seconds, like kubectl. A negative age is `0s`, because clocks may differ. */
+export function formatAge(ms: number): string {
+  const seconds = Math.round(ms / 1_000);
+  return seconds > 0 ? formatDuration(seconds * 1_000) : "0s";
 }

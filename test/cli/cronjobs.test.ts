@@ -53,6 +53,21 @@ async function cronJobsOf(...objects: readonly WireObject[]): Promise<CronJobsAn
 }
 
 describe("stalewatch cronjobs -f", () => {
+  it.each([
+    [29, "1m"],
+    [30, "0s"],
+  ])("prints the age of a run that ended at minute %i as %s", async (minutes, age) => {
+    const dump = jsonList([wireCronJob("export"), wireRun("export", "2026-01-09T10:00:00Z", "Complete", minutes)]);
+    const { out } = await run(["cronjobs", "--no-headers"], dump);
+    expect(out.split(/ +/).slice(3, 5)).toEqual(["1/1", age]);
+  });
+
+  it("prints the age of a Job that has just failed as 0s", async () => {
+    const dump = jsonList([wireCronJob("export"), wireRun("export", "2026-01-09T10:00:00Z", "Failed", 30)]);
+    const { out } = await run(["jobs", "--no-headers"], dump);
+    expect(out).toMatch(/ 0s +job-failed /);
+  });
+
   it("prints a table, the most urgent CronJob first", async () => {
     const dump = jsonList([
       wireCronJob("backup", { suspend: true }),

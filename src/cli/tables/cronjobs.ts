@@ -1,8 +1,8 @@
-import { formatDuration, pluralize } from "../../runtime/base/index.ts";
+import { pluralize } from "../../runtime/base/index.ts";
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import type { CronJobStatus } from "../../monitor/cronjobs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import { colored, renderTable } from "../output.ts";
+import { colored, formatAge, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
@@ -51,7 +51,7 @@ ${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n
 }
 
 function wideCellsOf({ lastScheduleAt, timeZone, schedule }: CronJobStatus, now: number): readonly string[] {
-  return [lastScheduleAt === null ? NONE : age(now - Date.parse(lastScheduleAt)), timeZone ?? NONE, schedule];
+  return [lastScheduleAt === null ? NONE : formatAge(now - Date.parse(lastScheduleAt)), timeZone ?? NONE, schedule];
 }
 
 function rowOf(cronJob: CronJobStatus, now: number): readonly string[] {
@@ -63,13 +63,8 @@ function rowOf(cronJob: CronJobStatus, now: number): readonly string[] {
     name,
     state === "missed" ? `missed ${missedRuns}` : state,
     `${succeeded}/${finished}`,
-    lastSuccessAt === null ? NONE : age(now - Date.parse(lastSuccessAt)),
-    usualDurationSeconds === null ? NONE : age(usualDurationSeconds * 1_000),
-    nextRunAt === null ? NONE : age(Date.parse(nextRunAt) - now),
+    lastSuccessAt === null ? NONE : formatAge(now - Date.parse(lastSuccessAt)),
+    usualDurationSeconds === null ? NONE : formatAge(usualDurationSeconds * 1_000),
+    nextRunAt === null ? NONE : formatAge(Date.parse(nextRunAt) - now),
   ];
-}
-
-/** Clocks may differ by a second. */
-function age(ms: number): string {
-  return formatDuration(Math.max(0, Math.round(ms / 1_000) * 1_000));
 }

@@ -1,9 +1,9 @@
-import { formatDuration, oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
 import type { JobView } from "../../monitor/evaluation/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
-import { renderRows, widthsOf } from "../output.ts";
+import { formatAge, renderRows, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { jobsListing, paintFindings, renderLog, statusOf, whyOf } from "./jobs.ts";
@@ -79,7 +79,11 @@ function renderTimeline({ job, findings }: Described, now: number): string {
       since === null || ageSeconds === null ? [] : { at: since, text: `Start of ${check}` },
     ),
   ].toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
-  const rows = steps.map(({ at, text }) => [at, `${age(Math.floor((now - Date.parse(at)) / 1_000))} ago`, text]);
+  const rows = steps.map(({ at, text }) => [
+    at,
+    `${formatAge(Math.floor((now - Date.parse(at)) / 1_000) * 1_000)} ago`,
+    text,
+  ]);
   return rows.length > 0 ? `Timeline:\n${aligned(rows, "  ")}` : "";
 }
 
@@ -87,7 +91,7 @@ function renderFinding(finding: Finding, terminal: Pick<Terminal, "color">): str
   const { headline, check, reason, ageSeconds, sinceSource, silencedUntil, evidence, next } = finding;
   const fields = [
     ["Check:", `${check} (${reason})`],
-    ["Age:", ageSeconds === null ? "unknown" : `${age(ageSeconds)} (${sinceSource})`],
+    ["Age:", ageSeconds === null ? "unknown" : `${formatAge(ageSeconds * 1_000)} (${sinceSource})`],
     ["Why:", whyOf(finding)],
     ...(silencedUntil === undefined ? [] : [["Silenced until:", silencedUntil]]),
   ];
@@ -108,9 +112,4 @@ function section(title: string, lines: readonly string[]): string {
 
 function aligned(rows: readonly (readonly string[])[], indent: string): string {
   return renderRows(rows, { widths: widthsOf(rows) }).replaceAll(/^(?=.)/gm, indent);
-}
-
-/** Clocks may differ. */
-function age(seconds: number): string {
-  return seconds > 0 ? formatDuration(seconds * 1_000) : "0s";
 }

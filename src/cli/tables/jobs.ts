@@ -1,9 +1,9 @@
-import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
+import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
 import { silenceMistakes } from "../../monitor/evaluation/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import { colored, type Paint, renderTable } from "../output.ts";
+import { colored, formatAge, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
@@ -125,7 +125,7 @@ function rowOf(findings: readonly Finding[]): readonly string[] {
       ? `${kind}/${name}`
       : `${findings.length} ${kinds.size === 1 ? `${kind}s` : "objects"}${owner}`,
     statusOf(first),
-    first.ageSeconds === null ? "unknown" : formatDuration(first.ageSeconds * 1_000),
+    first.ageSeconds === null ? "unknown" : formatAge(first.ageSeconds * 1_000),
     first.check,
     whyOf(first),
   ];
