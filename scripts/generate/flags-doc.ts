@@ -1,29 +1,48 @@
-import { defaultOf, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
-import { runFlags } from "../../src/cli/flags/run.ts";
+import type { Command } from "../../src/cli/commands/definition.ts";
+import { connectionFlags } from "../../src/cli/flags/connection.ts";
+import { defaultOf, type Flag, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { variableOf } from "../../src/cli/flags/settings.ts";
+import { commands } from "../../src/cli/main.ts";
 
-/** Generates docs/flags.md. */
-export function renderFlagsPage(): string {
-  const rows = Object.values(runFlags as FlagTable).map((flag) => {
-    const usage = flag.only === "file" ? `${nameOf(flag)}:` : flag.usage.replaceAll("|", String.raw`\|`);
-    const variable = variableOf(flag);
-    const cells = [
-      `\`${usage}\``,
-      variable === undefined ? "only in the file" : `\`${variable}\``,
-      flag.defaultHelp === undefined && defaultOf(flag) !== "" ? `\`${defaultOf(flag)}\`` : defaultOf(flag),
-      flag.repeatable ? `${flag.help}; repeatable` : flag.help,
-    ];
-    return `| ${cells.join(" | ")} |`;
-  });
-  return `# Flags of \`stalewatch run\`
+/** A flag, and the commands in which it has the same meaning and default. */
+interface Row {
+  readonly name: string;
+  readonly cells: string;
+  readonly commands: string[];
+}
 
-You can set each flag on the command line, with an environment variable, or in the YAML file of \`--config\`, whose keys are the flags without
-dashes. The command line overrides variables, and variables override the file. Separate several values with commas, or use a list in the file.
+type Entry = Pick<Command<unknown>, "argument"> & {
+  readonly name: string;
+  readonly summary: string;
+  readonly flags: FlagTable;
+};
 
-| flag | variable | default | description |
-|---|---|---|---|
-${rows.join("\n")}
+const CONNECTION = new Set(["kubeconfig", "context", ...Object.values(connectionFlags as FlagTable).map(nameOf)]);
+const OTHER = "Other shared flags";
 
+/** Generates docs/flags.md. A flag that several commands share has one row. */
+export async function renderFlagsPage(): Promise<string> {
+  const entries = await Promise.all(
+    commands.map(async ({ name, summary, load }) => ({ ...((await load()).command as Entry), name, summary })),
+  );
+  const rows = rowsOf(entries);
+  const shared = rows.filter((row) => row.commands.length > 1);
+  const topics = Map.groupBy(shared.toSorted(byTopic), topicOf);
+  return `# Commands and flags
+
+| command | purpose |
+|---|---|
+${entries.map(({ name, summary }) => `| [\`${name}\`](#${name}) | ${summary} |`).join("\n")}
+
+You can also set most flags with the variable in their row. A command with \`--config\` reads those flags from that YAML file too, whose keys are the flags
+without the leading dashes. The command line overrides variables, and variables override the file. Separate several values with commas, or use a list
+in the file. As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` and \`-Aw\` work.
+
+A duration has units from \`ms\` to \`d\`, such as \`90s\` or \`2d3h\`. A time needs a zone, such as \`2026-06-01T11:00Z\`, \`2026-06-01 11:00:00 UTC\` or
+\`2026-06-01 13:00:00+0200\`. Settings files and annotations accept the same forms. A silence may also end on a date, which means the start of that day in UTC.
+
+${entries.map((entry) => commandSection(entry, rows, topics)).join("\n")}
+${[...topics].map(([topic, inTopic]) => `## ${topic}\n\n${sharedTable(inTopic)}`).join("\n")}
 ## Settings files
 
 These rules apply to the files of \`--config\`, \`--thresholds\`, \`--owners\` and \`--controllers\`.
@@ -34,4 +53,83 @@ These rules apply to the files of \`--config\`, \`--thresholds\`, \`--owners\` a
 - A path with a comma names one file if that file exists, unless each part exists too. This also applies to \`--filename\`.
 - A file may have 131,072 characters, and an anchor may be used 99 times. A file above 512 KiB is refused before it is read.
 `;
+}
+
+function rowsOf(entries: readonly Entry[]): readonly Row[] {
+  const rows = new Map<string, Row>();
+  for (const { name, flags } of entries) {
+    for (const flag of Object.values(flags).filter(({ hidden }) => !hidden)) {
+      const cells = cellsOf(flag);
+      const row = rows.get(cells) ?? { name: nameOf(flag), cells, commands: [] };
+      row.commands.push(name);
+      rows.set(cells, row);
+    }
+  }
+  return [...rows.values()];
+}
+
+function cellsOf(flag: Flag<unknown>): string {
+  const usage = flag.only === "file" ? `${nameOf(flag)}:` : flag.usage.replaceAll("|", String.raw`\|`);
+  const variable = variableOf(flag);
+  const withoutVariable = flag.only === "file" ? "only in the file" : "";
+  const isRepeatable = flag.repeatable === true && !flag.help.endsWith("repeatable");
+  return [
+    flag.withoutFlag ? "only as a variable" : `\`${usage}\``,
+    variable === undefined ? withoutVariable : `\`${variable}\``,
+    flag.defaultHelp === undefined && defaultOf(flag) !== "" ? `\`${defaultOf(flag)}\`` : defaultOf(flag),
+    isRepeatable ? `${flag.help}; repeatable` : flag.help,
+  ].join(" | ");
+}
+
+function topicOf({ name }: Row): string {
+  if (CONNECTION.has(name)) return "Connection";
+  if (name.startsWith("target")) return "Targets";
+  return name.startsWith("prometheus") ? "Prometheus" : OTHER;
+}
+
+/** Puts the flags without a topic last, in the order of their names. */
+function byTopic(a: Row, b: Row): number {
+  const key = (row: Row): string => (topicOf(row) === OTHER ? row.name : "");
+  return key(a).localeCompare(key(b), "en");
+}
+
+function commandSection(
+  { name, summary, argument }: Entry,
+  rows: readonly Row[],
+  topics: ReadonlyMap<string, readonly Row[]>,
+): string {
+  const own = rows.filter((row) => row.commands.length === 1 && row.commands[0] === name);
+  const shared = [...topics].flatMap(([topic, inTopic]) => {
+    const taken = inTopic.filter((row) => row.commands.includes(name));
+    const anchor = topic.toLowerCase().replaceAll(" ", "-");
+    if (topic === OTHER) return taken.map((row) => `[\`--${row.name}\`](#${anchor})`);
+    return taken.length > 0 ? [`[${topic}](#${anchor})`] : [];
+  });
+  const paragraphs = [
+    `## ${name}`,
+    `${summary}.`,
+    argument ? `Argument \`${argument[0]}\`: ${argument[1]}.` : "",
+    own.length > 0
+      ? table(
+          [],
+          own.map(({ cells }) => cells),
+        )
+      : "",
+    shared.length > 0 ? `Shared flags: ${shared.join(", ")}.` : "",
+  ];
+  return `${paragraphs.filter(Boolean).join("\n\n")}\n`;
+}
+
+function sharedTable(rows: readonly Row[]): string {
+  return `${table(
+    ["commands"],
+    rows.map((row) => `${row.cells} | ${row.commands.join(", ")}`),
+  )}\n`;
+}
+
+function table(moreColumns: readonly string[], rows: readonly string[]): string {
+  const header = ["flag", "variable", "default", "description", ...moreColumns];
+  return [`| ${header.join(" | ")} |`, `|${"---|".repeat(header.length)}`, ...rows.map((row) => `| ${row} |`)].join(
+    "\n",
+  );
 }

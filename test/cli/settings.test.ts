@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { declareFlags, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
+import { commands } from "../../src/cli/main.ts";
 import { renderFlagsPage } from "../../scripts/generate/flags-doc.ts";
 
 let folder: string;
@@ -152,8 +153,17 @@ describe("an invalid setting", () => {
   });
 });
 
-it("is documented in docs/flags.md", () => {
-  const page = renderFlagsPage();
+it("is documented in docs/flags.md", async () => {
+  const page = await renderFlagsPage();
   for (const flag of Object.values(runFlags as FlagTable)) expect(page).toContain(nameOf(flag));
   expect(page).toContain("| `--sync-period DURATION` | `STALEWATCH_SYNC_PERIOD` | `10h` |");
+});
+
+it("has a section in docs/flags.md for each command, and one row for a flag that commands share", async () => {
+  const page = await renderFlagsPage();
+  for (const { name } of commands) expect(page).toContain(`\n## ${name}\n`);
+  expect(page).toContain("| `--step DURATION` |");
+  expect(page.match(/^\| `--kubeconfig FILE` .*\| (.*) \|$/gm)).toEqual([
+    expect.stringContaining("| run, controllers, jobs,"),
+  ]);
 });

@@ -65,7 +65,7 @@ describe("deprecated names are missing", () => {
     expect(err).not.toMatch(/limits|parents|leader|heartbeat/);
   });
 
-  it("from the docs, except for the upgrade steps", () => {
+  it("from the docs, except for the upgrade steps", async () => {
     const pages = globSync(["README.md", "{docs,examples,charts}/**/*.md"], {
       cwd: ROOT,
       exclude: ["docs/releases.md", "**/node_modules"],
@@ -75,6 +75,6 @@ describe("deprecated names are missing", () => {
       (readFileSync(join(ROOT, page), "utf8").match(OLD_NAME) ?? []).map((name) => `${page}: ${name}`),
     );
     expect(found).toEqual([]);
-    expect(renderFlagsPage().match(OLD_NAME)).toBeNull();
+    expect((await renderFlagsPage()).match(OLD_NAME)).toBeNull();
   });
 });

@@ -63,7 +63,7 @@ export const command: Command<ControllersSettings> = {
     ...watchFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a controller is critical or has a warning, or else with 1 if what could not be read may hide that",
+      "exit with 10 if a controller is critical or has a warning, and with 1 if that cannot be determined",
     ),
     profiles: controllersFlag,
     thresholds: thresholdsFlag,

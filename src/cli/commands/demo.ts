@@ -14,7 +14,7 @@ type DemoSettings = LogSettings & { readonly forMs?: number };
 
 export const command: Command<DemoSettings> = {
   flags: {
-    forMs: flag("--for DURATION", "stop after this time, instead of when interrupted", duration),
+    forMs: flag("--for DURATION", "stop after this time; otherwise run until interrupted", duration),
     ...logFlags,
     logLevel: { ...logFlags.logLevel, default: "error" },
   },

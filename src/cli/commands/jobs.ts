@@ -61,7 +61,7 @@ export const fileFlags: Flags<FileSettings> = {
     text,
     { split: splitPaths },
   ),
-  at: flag("--at TIME", "evaluate files as of this time", time, { defaultHelp: "when they were made" }),
+  at: flag("--at TIME", "evaluate files as of this time", time, { defaultHelp: "the time of the dump" }),
 };
 
 type JobsSettings = ClusterSettings &
@@ -86,13 +86,13 @@ const flags: Flags<JobsSettings> = {
   ...selectorFlags,
   ...fileFlags,
   all: toggle("--all", "also list findings that are younger than their warning threshold"),
-  logs: toggle("--logs", "also print the last log lines of failed containers", { only: "flag" }),
+  logs: toggle("--logs", "also print the last 20 log lines of failed containers, for up to 10 Jobs", { only: "flag" }),
   terminationMessages: terminationMessagesFlag,
   ...listingFlags,
   ...watchFlags,
   exitCode: toggle(
     "--exit-code",
-    "exit with 10 if something is stuck or has failed, or else with 1 if what could not be read may hide it",
+    "exit with 10 if something is stuck or has failed, and with 1 if that cannot be determined",
   ),
   ...checkFlags,
   ...clusterFlags,
@@ -101,7 +101,7 @@ const flags: Flags<JobsSettings> = {
 
 export const command: Command<JobsSettings> = {
   flags,
-  argument: ["[NAME]", "show this Job with its timeline, evidence and next steps; also as job/NAME"],
+  argument: ["[NAME]", "show this Job with its timeline, evidence and next steps; job/NAME works too"],
   examples: [
     "stalewatch jobs -n shop",
     "stalewatch jobs -n shop nightly-export-29957760",

@@ -45,9 +45,9 @@ export interface CronSettings {
 export const cronFlags: Flags<CronSettings> = {
   cronTimeZone: flag(
     "--cron-time-zone ZONE",
-    "time zone of CronJobs without timeZone, which is that of kube-controller-manager",
+    "time zone of kube-controller-manager, which applies to CronJobs without spec.timeZone",
     { parse: parseTimeZone },
-    { defaultHelp: "inferred from the runs of each CronJob" },
+    { defaultHelp: "a zone that fits the runs of each CronJob" },
   ),
 };
 
@@ -97,7 +97,7 @@ export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSetting
       "maximum time to wait for the answer; 0 means no limit",
       requestTimeout,
       {
-        defaultHelp: "30s, without a login by a credential plugin",
+        defaultHelp: "30s, not counting a login by a credential plugin",
       },
     ),
   };

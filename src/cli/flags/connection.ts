@@ -33,5 +33,7 @@ export const connectionFlags: Flags<ConnectionSettings> = {
   clientKey: textFlag("--client-key FILE", "key of the client certificate"),
   tlsServerName: textFlag("--tls-server-name NAME", "name in the certificate of the API server"),
   insecureSkipTlsVerify: toggle("--insecure-skip-tls-verify", "accept any certificate of the API server", OPTIONS),
-  verbosity: flag("-v, --v LEVEL", "from 6, print each request to the API server", integer(0, 99), { only: "flag" }),
+  verbosity: flag("-v, --v LEVEL", "verbosity; 6 or higher prints each request to the API server", integer(0, 99), {
+    only: "flag",
+  }),
 };

@@ -8,9 +8,9 @@ import { type Entry, readEntries } from "./yaml.ts";
 
 export const controllersFlag: Flag<readonly Profile[]> = {
   usage: "--controllers FILE",
-  help: "YAML file with profiles of more resource types, whose controllers are then checked too",
+  help: "YAML file with profiles of more controllers to check",
   default: [],
-  defaultHelp: "only the built-in profiles",
+  defaultHelp: "the built-in profiles",
   repeatable: true,
   split: splitPaths,
   parse(paths, { flag, warn }) {

@@ -96,7 +96,7 @@ interface ConfigSettings {
 
 export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
   // STALEWATCH_CONFIG names the file of the sidecar.
-  config: flag("--config FILE", "YAML file that sets these flags; keys are the names without dashes", text, {
+  config: flag("--config FILE", "YAML file with settings; its keys are the flags without the leading dashes", text, {
     only: "flag",
   }),
   selector: flag("--selector MATCHERS", "label matchers for the metrics of the sidecar", selector),
@@ -124,12 +124,12 @@ export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
   labels: list("--label NAME=VALUE", "label for every alert", { parse: parseLabel }, { split: splitPairs }),
   severities: list(
     "--severity ALERT=SEVERITY",
-    "critical, warning, info, or off to omit the alert",
+    "severity of an alert: critical, warning or info; off omits the alert",
     perAlert(oneOf("critical", "warning", "info", "off").parse),
   ),
   thresholds: list(
     "--threshold ALERT=VALUE",
-    "threshold of an alert that has one in docs/alerts.md",
+    "value at which an alert fires; docs/alerts.md lists the alerts that have one",
     perAlert(parseThreshold),
   ),
   durations: list("--for ALERT=DURATION", "how long a problem must last before the alert fires", perAlert(parseFor)),

@@ -25,7 +25,7 @@ export const prometheusFlags: Flags<PrometheusSettings> = {
   }),
   prometheusTokenFile: flag("--prometheus-token-file FILE", "bearer token for Prometheus", text),
   prometheusUsername: flag("--prometheus-username NAME", "user for basic authentication to Prometheus", text),
-  prometheusPasswordFile: flag("--prometheus-password-file FILE", "password of that user", text),
+  prometheusPasswordFile: flag("--prometheus-password-file FILE", "password for --prometheus-username", text),
   prometheusHeaders: list(
     "--prometheus-header NAME=VALUE",
     "HTTP header for Prometheus, such as the tenant in X-Scope-OrgID=shop",
@@ -34,7 +34,7 @@ export const prometheusFlags: Flags<PrometheusSettings> = {
   ),
   prometheusCaFile: flag("--prometheus-ca-file FILE", "CA certificates of Prometheus", text),
   prometheusCertFile: flag("--prometheus-cert-file FILE", "client certificate for Prometheus", text),
-  prometheusKeyFile: flag("--prometheus-key-file FILE", "key of that client certificate", text),
+  prometheusKeyFile: flag("--prometheus-key-file FILE", "key for --prometheus-cert-file", text),
 };
 
 /** The HTTP client sets these. */

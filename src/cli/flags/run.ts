@@ -84,16 +84,16 @@ export const runFlags: Flags<RunSettings> = {
   namespaces: namespacesFlag("namespaces to watch"),
   watchResources: list(
     "--watch-resource GROUP/VERSION/RESOURCE",
-    "also cache the metadata of this resource type, report the lag of the cache, and check its controller",
+    "also check the controller of this resource type, and measure the lag of a cache of its metadata",
     { parse: parseResource },
   ),
-  config: flag("--config FILE", "YAML file that sets these flags; keys are the names without dashes", text),
+  config: flag("--config FILE", "YAML file with settings; its keys are the flags without the leading dashes", text),
   syncPeriodMs: flag("--sync-period DURATION", "interval at which every Job is evaluated again", duration, {
     default: defaults.syncPeriodMs,
   }),
   probeIntervalMs: flag(
     "--probe-interval DURATION",
-    "interval between probes of the API server; 0 disables probes and the upper bound of lag",
+    "interval between probes of the API server; with 0, there are no probes and lag has no upper bound",
     durationOrZero,
     { default: defaults.probeIntervalMs },
   ),
@@ -104,15 +104,20 @@ export const runFlags: Flags<RunSettings> = {
   concurrency: flag("--concurrency N", "number of Jobs that are evaluated concurrently", integer(1, 1_000), {
     default: defaults.concurrency,
   }),
-  qps: flag("--kube-api-qps N", "requests per second to the API server, without watches", number(0.1, 10_000), {
-    default: 20,
-  }),
+  qps: flag(
+    "--kube-api-qps N",
+    "maximum requests per second to the API server; watches do not count",
+    number(0.1, 10_000),
+    {
+      default: 20,
+    },
+  ),
   burst: flag("--kube-api-burst N", "maximum burst of requests to the API server", integer(1, 10_000), {
     default: 30,
   }),
   stateDir: flag(
     "--state-dir DIR",
-    "folder that survives restarts; keeps the ages of problems that have no timestamp in the API, and failures whose Job a TTL removes",
+    "folder in which to remember, across restarts, the ages of problems without a timestamp and failed Jobs that a TTL has deleted",
     text,
   ),
   maxSeries: flag("--max-series N", "maximum number of per-object series per metric", integer(0, 1_000_000), {
@@ -133,7 +138,7 @@ export const runFlags: Flags<RunSettings> = {
   }),
   metricsSecure: toggle(
     "--metrics-secure",
-    "serve /metrics with HTTPS, only to users who may get the nonResourceURL /metrics; false allows plain HTTP for everyone",
+    "require HTTPS and the token of a user who may get the nonResourceURL /metrics; false serves plain HTTP to everyone",
     { defaultHelp: "false on loopback addresses, otherwise true" },
   ),
   metricsCertDir: flag(
@@ -150,7 +155,7 @@ export const runFlags: Flags<RunSettings> = {
   ),
   statusBindAddress: flag(
     "--status-bind-address ADDRESS",
-    "address for the status page and /api/v1; uses HTTPS and tokens like /metrics if it is not a loopback address; 0 disables it",
+    "address for the status page and /api/v1, or 0 to disable them; unless it is a loopback address, it is protected like /metrics",
     text,
     { default: "127.0.0.1:8083" },
   ),

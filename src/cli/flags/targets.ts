@@ -45,7 +45,7 @@ export interface TargetSettings {
 export const targetFlags: Flags<TargetSettings> = {
   target: list(
     "--target NAME=URL",
-    "also monitor the caches of this process; also an API server path, a Service or a pod label (docs/targets.md)",
+    "also monitor the caches of another process; instead of a URL, you can name an API server path, a Service or a pod label (docs/targets.md)",
     {
       parse: parseTarget,
       format: ({ name }) => name,
