@@ -9,6 +9,7 @@ import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
+import { controllersDoc } from "./generate/controllers-doc.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
 import { metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
@@ -24,6 +25,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/metrics.md": metricsDoc,
   "docs/flags.md": renderFlagsPage,
   "docs/checks.md": checksDoc,
+  "docs/controllers.md": () => controllersDoc(read("docs/controllers.md") ?? ""),
   ...Object.fromEntries(Object.entries(referencePages()).map(([name, page]) => [`docs/reference/${name}`, page])),
   ...Object.fromEntries(
     entryPoints.map((entry) => [`etc/${entry.replace("/", "-")}.api.md`, () => apiModel(entry).report]),

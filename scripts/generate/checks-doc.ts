@@ -16,7 +16,7 @@ export function checksDoc(): string {
   const [owner] = captfOwners;
   return `# Checks
 
-Stalewatch finds stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer, with these checks. \`stalewatch explain image-pull\` prints the same description. This page
+These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer. \`stalewatch explain image-pull\` prints the same description. This page
 is generated from the code: run \`npm run generate\`.
 
 | Check | Problem |
@@ -25,15 +25,37 @@ ${allChecks.map(({ id, description }) => `| [\`${id}\`](#${id}) | ${description}
 
 ## Severity
 
-The age of a problem determines its severity. A finding that is younger than all thresholds is \`pending\`: \`stalewatch jobs --all\` lists it, and it
+| Severity | Meaning |
+|---|---|
+| \`critical\` | The cluster or a controller is at fault. |
+| \`warning\` | The team of the namespace needs to act. |
+| \`info\` | The finding is listed, but raises no alert. |
+
+Each check has thresholds for the age of a problem. By default, a warning never becomes critical with age. A finding that is younger than all thresholds is \`pending\`: \`stalewatch jobs --all\` lists it, and it
 raises no alert.
 
 Most ages count from a timestamp in the API. Some problems have none: the API does not say when a Job or pod was deleted, for example. Their ages
 count from the first evaluation that finds the problem, and \`sinceSource\` is \`observed\`. The sidecar saves these times in the folder of
 \`--state-dir\`, so that a restart neither resolves an alert nor raises it again. In \`deploy/stalewatch.yaml\`, the folder survives a restart of the
-container, but not a new pod. Mount a PersistentVolumeClaim there if it should.
+container, but not a new pod. To keep it longer, mount a PersistentVolumeClaim there.
 
-The thresholds are our proposals unless a source says otherwise. Change them with \`--thresholds\`.
+The thresholds are our proposals unless a source says otherwise. Change them with [\`--thresholds\`](jobs.md#thresholds).
+
+## Root causes
+
+A finding that follows from another one is listed with "caused by" (\`causedBy\` in JSON, \`caused_by\` in metrics). Only its cause raises an alert.
+A cause may be pending or silenced. A finding of severity \`info\`, or of a check that is set to \`never\`, is not a cause.
+
+| Cause | What follows from it |
+|---|---|
+| a stuck run | \`run-blocked\` or \`too-many-jobs\` of its CronJob |
+| a failed run, or a stuck one that is no longer pending | \`no-success\` of its CronJob |
+| a run whose volume cannot be attached or mounted | \`SandboxNotReady\` of other runs of its CronJob, whose events have expired |
+| kube-controller-manager has no leader | skipped runs, and findings about the Job, CronJob or TTL controller |
+| kube-scheduler has no leader | pods that it does not schedule |
+| the [API server is late](lag.md#the-api-servers-own-cache) | findings about those controllers, schedulers and leases that are at most twice as old as its lag |
+
+Only a sidecar knows that the API server is late. The metrics of those findings do not change, and Alertmanager inhibits their alerts.
 
 ## Order
 

@@ -29,7 +29,7 @@ export const admissionDenied: Check<Job> = {
   detects: "The Job has no pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
   healthyCase: "A webhook restarts, and the next attempt of the Job controller succeeds.",
   explanation:
-    "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`.",
+    "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. A failure, such as a timeout, is reported for 15 minutes after its last event, and then by `no-pods`.",
   remedy: [
     "If a webhook does not answer, check that its Service has endpoints and that its certificate is valid.",
     "If the pod is rejected, read the event and correct the pod template where it comes from, such as the CronJob.",

@@ -6,10 +6,9 @@ import type { CheckInfo } from "./definition.ts";
 export const noAnswer: CheckInfo = {
   id: "no-answer",
   title: "Controller does not answer",
-  description:
-    "Objects wait for their controller: a change, a new object, a deletion or a scheduled run has no answer.",
+  description: "A controller does not answer a change, a new object, a deletion or a scheduled run.",
   detects:
-    "The fields that the profile of the resource type names, such as `status.observedGeneration`, finalizers and the time of the last run.",
+    "An object shows no answer in the fields that its profile names, such as `status.observedGeneration`, finalizers or the time of the last run. Other writes are not answers, because they may come from a timer. A sidecar reads a waiting object again before it reports it, in case its own watch has missed the answer.",
   healthyCase: "The object is failing or paused, or belongs to another controller.",
   explanation:
     "The controller does not run, has no leader, receives no events, or has more work than its workers can do. Its health checks usually stay green, and it may still renew its lease and write from timers.",
@@ -21,7 +20,7 @@ export const noAnswer: CheckInfo = {
   ],
   thresholds: criticalAfter(2 * 60_000),
   severity:
-    "after 2m, critical if several objects wait and a controller with a tested profile has answered none since, otherwise warning. Info if the controller is scaled to zero or not installed, or has never touched an object while it answered newer ones",
+    "warning after 2m. A deletion also gets the `deletionTakes` of its profile, and a scheduled run a tenth of its interval. The finding is critical if several objects wait, the controller has answered none since, and its profile is tested. It is info if the controller is scaled to zero, is not installed, or has answered newer objects without ever touching this one",
   reasons: {
     ChangeNotAcknowledged: "a change of the spec is not acknowledged",
     NeverReconciled: "a new object was never reconciled",

@@ -42,7 +42,7 @@ export const crashLoop: Check<Job> = {
   title: "Job keeps crashing",
   description: "Containers or pods keep failing without reaching `backoffLimit`.",
   detects:
-    "A container has restarted more than 5 times and still crashes, or more than 5 pods have failed and none has succeeded under a `backoffLimit` that is never reached.",
+    "A container has restarted more than 5 times and still crashes. Or more than 5 pods have failed, none has succeeded, and the Job does not reach its `backoffLimit`.",
   healthyCase: "A container succeeds after a few restarts, or has run for ten minutes since its last crash.",
   explanation:
     "The container fails each time, and is started again. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",

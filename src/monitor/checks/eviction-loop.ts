@@ -16,7 +16,7 @@ export const evictionLoop: Check<Job> = {
   title: "Pods are evicted again and again",
   description: "The pods of a Job are evicted repeatedly, and its `podFailurePolicy` lets it start over each time.",
   detects:
-    "The Job has a `podFailurePolicy`, and events show three evictions within an hour: of one index, or for each of its parallel pods.",
+    "The Job has a `podFailurePolicy`, and within an hour, events show three evictions of one index, or three per parallel pod.",
   healthyCase: "A pod was evicted once or twice, and its replacement runs.",
   explanation:
     "An ignored eviction does not count toward `backoffLimit`, so the Job neither fails nor shows it in its status. Work without checkpoints never finishes if it takes longer than the time between two evictions.",

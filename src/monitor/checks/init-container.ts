@@ -34,10 +34,10 @@ export const initContainer: Check<Job> = {
   title: "Init container does not complete",
   description: "An init container does not complete, so the main containers never start.",
   detects:
-    "An init container runs or crashes, and has not exited with 0. Or a native sidecar has not started, and no main container has.",
+    "An init container runs or crashes, and has not exited with 0. Or a native sidecar has not started, and so the main containers wait.",
   healthyCase: "The container is a native sidecar (an init container with `restartPolicy: Always`) that has started.",
   explanation:
-    "Main containers start only after all init containers have exited with 0. One that waits for a service blocks the pod without failing. With `restartPolicy: OnFailure`, restarts of one that crashes count toward `backoffLimit`, but a high limit lets the Job continue for hours. With `Never`, a crash fails the pod.",
+    "Main containers start only after all init containers have exited with 0. An init container that waits for a service blocks the pod without failing. With `restartPolicy: OnFailure`, its crashes count toward `backoffLimit`, but a high limit lets the Job continue for hours. With `Never`, a crash fails the pod.",
   remedy: [
     "Read the log of the init container.",
     "Check that what it waits for, such as a database or a migration, is available.",

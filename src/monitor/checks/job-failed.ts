@@ -23,12 +23,12 @@ const INFO_AFTER_MS = 24 * 60 * 60_000;
 export const jobFailed: Check<Job> = {
   id: "job-failed",
   title: "Job has failed",
-  description: "The newest finished run of an owner has failed, or a Job without an owner has.",
+  description: "A Job has failed, and no later run has finished.",
   detects:
-    "The Job has the condition `Failed`, and no later run has finished: a Job of the same owner or, without one, with the same generated name and labels.",
+    "The Job has the condition `Failed`, and no later run has finished. Runs are Jobs of the same owner. Jobs without an owner are runs of the same work if they have the same labels, apart from versions, and generated names with the same prefix.",
   healthyCase: "A pod has failed and its retry has succeeded, or a later run has succeeded.",
   explanation:
-    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when a user deletes the Job. If a TTL removes the Job, a sidecar keeps the finding: until a later run finishes, or for 24 hours without an owner.",
+    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when a user deletes the Job. If a TTL removes the Job, a sidecar keeps the finding until a later run finishes, or for 24 hours if it cannot read an owner. It keeps up to 2,000 such Jobs. If no pod shows the reason of a failure in the last three hours, the reason comes from events. If an owner other than a CronJob deletes its successful Jobs without a TTL, an older failed Job is reported again.",
   remedy: [
     "If a container exited with an error, read its log: `stalewatch jobs --logs`.",
     "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",

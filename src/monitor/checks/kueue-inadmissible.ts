@@ -31,7 +31,7 @@ export const kueueInadmissible: Check<Job> = {
   title: "Kueue cannot admit the Job",
   description: "The Job waits in Kueue, but its turn never comes.",
   detects:
-    "The Workload of the Job, its owner or its gated pod is deactivated, or its `QuotaReserved` condition names a missing or inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload.",
+    "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. The Workload may belong to the Job, its owner or its gated pod.",
   healthyCase: "Other Workloads use the quota of at least one flavor that fits. The Job is then listed as queued.",
   explanation:
     "Kueue keeps such a Workload pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job.",

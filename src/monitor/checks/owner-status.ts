@@ -26,7 +26,7 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
     title: "Owner status does not match its Job",
     description: "The owner's status contradicts the status of its Job.",
     detects:
-      "The owner reports success or progress although its newest Job has failed, reports progress or a failure although that Job has completed, waits for a finished Job, or has conditions that contradict each other.",
+      "The newest Job has failed, but the owner reports success or progress. Or that Job has completed, but the owner reports progress or a failure. Or the owner waits for a finished Job, or its conditions contradict each other.",
     healthyCase:
       "The owner's `observedGeneration` is out of date, a newer Job runs, or the owner's status changed after its Job had finished.",
     explanation:

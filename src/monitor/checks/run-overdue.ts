@@ -52,9 +52,9 @@ const info: CheckInfo = {
   description: "A scheduled run has not started, or the schedule is invalid.",
   detects: "The next run is due but has not started, or the schedule or time zone is invalid.",
   healthyCase:
-    "The CronJob is suspended or was just resumed, a run missed its `startingDeadlineSeconds` because of `Forbid` or the next one follows within an hour, the controller may run in a time zone in which the run is not due yet, or a condition of the owner names what it waits for.",
+    "The CronJob is suspended or was just resumed. Or a run missed its `startingDeadlineSeconds`, but `Forbid` explains that or the next run follows within an hour. Or the run may not be due yet in the controller's time zone. Or a condition of the owner names what it waits for.",
   explanation:
-    "If the schedule or the time zone is invalid, the controller reports it with a single event and never retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. It never makes up a run that has missed its `startingDeadlineSeconds`.",
+    "If the schedule or the time zone is invalid, the controller reports it with a single event and never retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. It never starts a run that has missed its `startingDeadlineSeconds`. Without `spec.timeZone` and `--cron-time-zone`, Stalewatch assumes UTC if the last runs fit it, and otherwise the fitting zone in which the next run is due last. If several zones fit, the finding is pending until the run is overdue in all of them, for at most a day.",
   remedy: [
     "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
     "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",

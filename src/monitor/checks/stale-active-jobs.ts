@@ -35,7 +35,7 @@ export const staleActiveJobs: Check<CronJob> = {
   detects:
     "`status.active` lists a Job that has finished or no longer exists, or a run has started that the status does not mention.",
   healthyCase:
-    "A Job started, finished or was deleted seconds ago. Jobs that a user created from the CronJob are in no list.",
+    "A Job started, finished or was deleted seconds ago. A Job that a user has created from the CronJob is not expected in the list.",
   explanation:
     "The CronJob's status is wrong. It lists a finished run as active, or misses a run that has started. With `concurrencyPolicy: Forbid`, the CronJob then starts no more runs. The CronJob controller corrects the list whenever it reconciles. If the list stays wrong, the controller does not run or cannot update the status.",
   remedy: [

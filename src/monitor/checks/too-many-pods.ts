@@ -13,10 +13,10 @@ export const tooManyPods: Check<Job> = {
   id: "too-many-pods",
   title: "Job creates too many pods",
   description: "The Job creates far more pods than its spec allows.",
-  detects: "More than ten times as many pods as `parallelism` and `backoffLimit` allow exist and have not succeeded.",
+  detects: "The number of pods that have not succeeded is over ten times what `parallelism` and `backoffLimit` allow.",
   healthyCase: "The Job has a high `parallelism` or allows many failures. Pods that have succeeded are not counted.",
   explanation:
-    "The Job controller loses track of the pods faster than it counts them, so it replaces each one with a new pod until the cluster's own limits stop it.",
+    "The Job controller loses track of its pods before it has counted them. It replaces each one with a new pod, until the cluster's own limits stop it.",
   remedy: [
     "Suspend the Job immediately. That stops new pods.",
     "Check whether something deletes or relabels its pods, or whether a node rejects them.",

@@ -1,26 +1,26 @@
 /**
  * Says how the objects of a resource type show that their controller has answered. An entry of `--controllers` has the same fields
- * (docs/controllers.md). Paths and tests are those of paths.ts. A list of tests is true if one of them is.
+ * and docs/controllers.md prints their comments. Paths and tests are those of paths.ts. A list of tests is true if one of them is.
  */
 export interface Profile {
   /** The name of the controller. Several types can have the same one. Defaults to the lower-case kind. */
   readonly controller?: string;
   /** The process that runs the controller. Its controllers share one alert. Defaults to the name of the controller. */
   readonly program?: string;
-  /** "" is the core group. May contain a `*`. */
+  /** The API group, or "" for the core group. May contain a `*`. */
   readonly group: string;
-  /** Defaults to the one that the API server prefers. */
+  /** The API version. Defaults to the one that the API server prefers. */
   readonly version?: string;
-  /** Dumps name only the kind. Defaults to what the API server reports. */
+  /** The kind. Defaults to what the API server reports. Set it for dumps if the plural is irregular. */
   readonly kind?: string;
-  /** The plural, or `*` for all types of the group. */
+  /** The plural name of the type, or `*` for all types of the group that have a status. */
   readonly resource: string;
-  /** Selects the objects that wait, so that an object leaves the selection by an answer. */
+  /** Selects the objects that wait. An object that leaves the selection counts as answered. */
   readonly fieldSelector?: string;
   /** Path of the name of the controller that is responsible for an object. Defaults to `controller` for all. */
   readonly controllerFrom?: string;
 
-  /** Paths of the latest generation that the controller has seen. A text may continue after the number. The highest counts. */
+  /** Paths of the latest generation that the controller has seen. Text after the number is ignored. The highest counts. */
   readonly acknowledges?: readonly string[];
   /** Path of the controller's copy of the last spec that it has handled. */
   readonly handledSpec?: string;
@@ -30,8 +30,9 @@ export interface Profile {
   readonly finalizers?: readonly string[];
   /** How long a deletion may take before it counts as waiting. Defaults to 0. */
   readonly deletionTakes?: string;
-  /** The controller removes its finalizer from an object that it no longer manages. */
+  /** True if the controller removes its finalizer from an object that it no longer manages. */
   readonly releasesByFinalizer?: boolean;
+  /** When the next run of an object is due: at `due`, or `every` after `last`. */
   readonly schedule?: ProfileSchedule;
   /** Path of the time of the next retry. An object that has one is failing. */
   readonly retryAt?: string;
@@ -53,11 +54,11 @@ export interface Profile {
   readonly workload?: string;
   /** The name of its work queue in the metrics of a target. Defaults to the lower-case kind. */
   readonly queue?: string;
-  /** The profile was tested against the real program. Only then can its finding be critical. */
+  /** True if the profile was tested against the real program. Only then can its finding be critical. */
   readonly tested?: boolean;
 }
 
-/** When the next run of an object is due: at `due`, or `every` after `last`. */
+/** The runs that a controller makes without a change of the object. */
 export interface ProfileSchedule {
   /** What a run is called, such as "refresh". */
   readonly name: string;
@@ -69,6 +70,6 @@ export interface ProfileSchedule {
   readonly due?: string;
   /** Tests that an object has no such runs now. */
   readonly unless?: readonly string[];
-  /** A run succeeds only if the controller's cache contains the previous run, so it proves that the watch has worked until then. */
+  /** True if a run succeeds only when the controller's cache contains the previous run. A run then proves that the watch works. */
   readonly provesWatch?: boolean;
 }

@@ -2,7 +2,13 @@ import { isRecord, type Json, messageOf } from "../../../runtime/base/index.ts";
 import { type Digest, type Profile, profiledType, type ProfiledType } from "../../controllers/index.ts";
 import type { Unread } from "../../evaluation/index.ts";
 
-/** A line about the profiled types (docs/jobs.md). Earlier releases skip these lines, because they do not know their types. */
+/**
+ * A line about the profiled types (docs/files.md). Earlier releases skip these lines, because they do not know their types.
+ *
+ * In the file, each of the `types` of PROFILES has its `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
+ * `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its UID, and
+ * makes its controller `unknown`. The `problem` of DIGEST_WATCH lasts until the next line about its resource.
+ */
 export type DigestLine =
   | {
       readonly type: "PROFILES";

@@ -26,22 +26,29 @@ import { LineLimitError, linesOf } from "./lines.ts";
 const FORMAT_VERSION = 2;
 
 /**
- * A line of a recording (docs/jobs.md). `at` is wall time in milliseconds. `sentAt` is the time of the request, if known.
+ * A line of a recording (docs/files.md). Times are wall time in milliseconds here, and RFC 3339 with milliseconds in the file. `sentAt` is the
+ * time of the request of a list or scrape. Without it, lag has no upper bound. digest-lines.ts has the lines about profiled types.
  */
 export type RecordedLine = { readonly at: number; readonly line: number; readonly sentAt: number | undefined } & (
   | {
       readonly type: "LISTED";
+      /** A List with `metadata.resourceVersion`. Objects that it lacks no longer exist. */
       readonly object: Json;
+      /** The list contains only this namespace. */
       readonly namespace?: string;
-      /** Metadata of objects that exist but could not be decoded. Undefined if not even that could be. */
+      /**
+       * Metadata of objects that exist but could not be decoded, and so keep their findings. Undefined if not even that could be. In the
+       * file, each entry has `why` and `object`.
+       */
       readonly undecodable: readonly (Json | undefined)[];
     }
   | {
       readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
       readonly object: Json;
-      /** The line contains only the object's metadata. */
+      /** The line contains only the object's metadata. In the file, `undecodable` says why. */
       readonly isUndecodable: boolean;
     }
+  /** The reason `NotFound` means that the type is not installed. */
   | { readonly type: "WATCH_ENDED"; readonly apiVersion: string; readonly kind: string; readonly reason: string }
   | { readonly type: "TARGET"; readonly target: string; readonly samples: readonly RecordedSample[] }
   | { readonly type: "END" }
