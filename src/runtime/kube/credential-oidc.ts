@@ -12,7 +12,7 @@ import {
 import { type Credential, pemOf, problemOf } from "./credential-values.ts";
 import type { ProviderConfig, UserEntry } from "./kubeconfig-entries.ts";
 import { loadKubeconfig } from "./kubeconfig-file.ts";
-import { saveTokens } from "./kubeconfig-tokens.ts";
+import { isSameClient, saveTokens } from "./kubeconfig-tokens.ts";
 import { readBody } from "./responses.ts";
 import { proxyFromEnvironment } from "./select-proxy.ts";
 import { createAgent } from "./transport-agent.ts";
@@ -50,14 +50,22 @@ export class OidcProvider {
   /** Rejects with a `TransportFailure`. Do not call it again while it is running. */
   async credential(limitMs: number = LIMIT_MS): Promise<Credential> {
     if (!this.#isValid()) await this.#reload();
-    if (!this.#isValid()) {
-      const timeoutError = (): Error => this.#failure(`did not answer within ${limitMs / 1_000}s`, "check the network");
-      const limit = { clock: this.#env.clock, ms: limitMs, timeoutError };
+    if (!this.#isValid()) await this.#renew(limitMs);
+    return { token: this.#config["id-token"], expiresAt: this.#expiresAt() };
+  }
+
+  async #renew(limitMs: number): Promise<void> {
+    const timeoutError = (): Error => this.#failure(`did not answer within ${limitMs / 1_000}s`, "check the network");
+    const limit = { clock: this.#env.clock, ms: limitMs, timeoutError };
+    try {
       const tokens = await withTimeout(limit, (signal) => this.#refresh(signal));
       Object.assign(this.#config, tokens);
       await this.#save(tokens);
+    } catch (thrown) {
+      // Another process may have used the same refresh token a moment earlier.
+      await this.#reload();
+      if (!this.#isValid()) throw thrown;
     }
-    return { token: this.#config["id-token"], expiresAt: this.#expiresAt() };
   }
 
   #isValid(): boolean {
@@ -74,7 +82,8 @@ export class OidcProvider {
     // If the file is gone or was a pipe, the tokens in memory are the latest.
     const users = file ? (await loadKubeconfig(file).catch(() => undefined))?.users : [this.#user];
     const stored = users?.find((user) => user.name === name)?.authProvider?.config;
-    if (!stored || (stored["refresh-token"] && stored["refresh-token"] === this.#storedToken)) return;
+    if (!stored || !isSameClient(stored, this.#config)) return;
+    if (stored["refresh-token"] && stored["refresh-token"] === this.#storedToken) return;
     this.#config = { ...stored };
     this.#storedToken = stored["refresh-token"];
   }
@@ -82,7 +91,7 @@ export class OidcProvider {
   async #save(tokens: Tokens): Promise<void> {
     const { file, name = "", authProvider } = this.#user;
     try {
-      if (file) await saveTokens(file, name, tokens, this.#env.clock);
+      if (file) await saveTokens(file, { user: name, config: this.#config, tokens }, this.#env.clock);
       else Object.assign(authProvider?.config ?? {}, tokens);
       this.#storedToken = tokens["refresh-token"];
     } catch (thrown) {
@@ -126,6 +135,9 @@ export class OidcProvider {
   }
 
   async #send(url: string, signal: AbortSignal, form?: Record<string, string>, login: object = {}): Promise<Answer> {
+    if (!usesTls(url) && usesTls(this.#config["idp-issuer-url"])) {
+      throw this.#failure("refers to an address without TLS", "correct the addresses that the provider publishes");
+    }
     let agent: Dispatcher | undefined;
     try {
       const ca = await pemOf(this.#config["idp-certificate-authority"], this.#config["idp-certificate-authority-data"]);
@@ -163,4 +175,8 @@ export class OidcProvider {
     const issuer = oneLine(withoutCredentials(this.#config["idp-issuer-url"] ?? "in the kubeconfig"));
     return new TransportFailure("CredentialsUnavailable", `no credentials: OIDC provider ${issuer} ${problem}`, remedy);
   }
+}
+
+function usesTls(url = ""): boolean {
+  return URL.parse(url)?.protocol === "https:";
 }

@@ -1,23 +1,37 @@
 // The only change that Stalewatch makes to a kubeconfig. Many providers accept a refresh token once, so kubectl needs the new one.
-import { dump } from "js-yaml";
-import { randomUUID } from "node:crypto";
-import { chmod, chown, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
+import { readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
-import { type Clock, codesOf, isRecord, type Json, parseJson, sleep } from "../base/index.ts";
+import { type Clock, codesOf, decodeText, isRecord, type Json, parseJson, sleep } from "../base/index.ts";
+import type { ProviderConfig } from "./kubeconfig-entries.ts";
 import { parseKubeconfig, readKubeconfig } from "./kubeconfig-file.ts";
+import { replaceFile } from "./replace-file.ts";
 
 type Tokens = Readonly<Record<string, string>>;
+
+/** The new tokens, and whose they are. */
+interface Refresh {
+  readonly user: string;
+  readonly config: ProviderConfig;
+  readonly tokens: Tokens;
+}
 
 /** kubectl holds its lock for milliseconds. An older one is left over from a crash. */
 const LOCK_ATTEMPTS = 20;
 const LOCK_RETRY_MS = 100;
 
+const CONFIG_PATH = ["user", "auth-provider", "config"] as const;
+
+/** Whether the tokens of one `auth-provider` are meant for the other. The file may have been replaced by that of another cluster. */
+export function isSameClient(a: Json, b: Json): boolean {
+  return ["idp-issuer-url", "client-id"].every((key) => String(a[key]) === String(b[key]));
+}
+
 /** Sets keys in the `auth-provider` of a user. */
-export async function saveTokens(file: string, user: string, tokens: Tokens, clock: Clock): Promise<void> {
+export async function saveTokens(file: string, refresh: Refresh, clock: Clock): Promise<void> {
   const lock = `${file}.lock`;
   const isLocked = await takeLock(lock, clock);
   try {
-    await replaceFile(await realpath(file), withTokens(await readKubeconfig(file), file, user, tokens));
+    await replaceFile(await realpath(file), await withTokens(file, refresh));
   } finally {
     if (isLocked) await rm(lock, { force: true });
   }
@@ -37,44 +51,51 @@ async function takeLock(lock: string, clock: Clock): Promise<boolean> {
   return false;
 }
 
-/** Keeps comments and layout if it is enough to replace the old tokens in the text. */
-function withTokens(text: string, file: string, user: string, tokens: Tokens): string {
+/** Returns the new content of the file, which means the same as the old one except for the tokens. */
+async function withTokens(file: string, { user, config: own, tokens }: Refresh): Promise<Buffer> {
+  const text = await readKubeconfig(file);
   const content = parseKubeconfig(text, file);
-  const config = providerConfigIn(content, user);
-  let edited = text;
+  const users = [content["users"]].flat();
+  const index = users.findIndex((each) => isRecord(each) && String(each["name"]) === user);
+  const config = CONFIG_PATH.reduce((at, key) => (isRecord(at) ? at[key] : undefined), users[index]);
+  if (!isRecord(config) || !isSameClient(config, own)) throw new Error("the user no longer has this auth-provider");
+  const replaced = withReplacedTokens(await readFile(file), config, tokens);
+  Object.assign(config, tokens);
+  if (hasContent(replaced, content)) return replaced;
+  const written = parseJson(text) ? `${JSON.stringify(content, undefined, 2)}\n` : await yamlWith(text, index, tokens);
+  if (hasContent(Buffer.from(written), content)) return Buffer.from(written);
+  throw new Error("the tokens cannot be set without changing other values");
+}
+
+/** Changes no other byte, in UTF-8 and in UTF-16. That is not enough if a token is missing, occurs twice or needs quotes. */
+function withReplacedTokens(bytes: Buffer, old: Json, tokens: Tokens): Buffer {
+  const encoding = bytes.includes(0) ? "utf16le" : "utf8";
+  return Object.entries(tokens).reduce((edited, [key, token]) => {
+    const before = Buffer.from(typeof old[key] === "string" ? old[key] : "", encoding);
+    const at = before.length > 0 ? edited.indexOf(before) : -1;
+    if (at < 0) return edited;
+    return Buffer.concat([edited.subarray(0, at), Buffer.from(token, encoding), edited.subarray(at + before.length)]);
+  }, bytes);
+}
+
+/** Keeps comments and the spelling of values. kubectl reads YAML 1.1, in which `yes` and `0123` would change their meaning with quotes. */
+async function yamlWith(text: string, userIndex: number, tokens: Tokens): Promise<string> {
+  const { parseAllDocuments, Scalar } = await import("yaml");
+  const documents = [...parseAllDocuments(text, { schema: "failsafe", uniqueKeys: false })];
+  const document = documents.find((each) => each.has("users"));
+  const path = ["users", userIndex, ...CONFIG_PATH];
+  if (!document?.hasIn(path) || documents.some(({ errors }) => errors.length > 0)) return text;
   for (const [key, token] of Object.entries(tokens)) {
-    const old = config[key];
-    if (typeof old === "string" && old !== "") edited = edited.replace(old, () => token);
-    config[key] = token;
+    document.setIn([...path, key], Object.assign(new Scalar(token), { type: Scalar.QUOTE_DOUBLE }));
   }
+  const indentSeq = !/^- /m.test(text);
+  return documents.map((each) => each.toString({ lineWidth: 0, indentSeq })).join("");
+}
+
+function hasContent(bytes: Buffer, content: Json): boolean {
   try {
-    if (isDeepStrictEqual(parseKubeconfig(edited, file), content)) return edited;
+    return isDeepStrictEqual(parseKubeconfig(decodeText(bytes), ""), content);
   } catch {
-    // The new token needs quotes.
-  }
-  return parseJson(text) ? `${JSON.stringify(content, undefined, 2)}\n` : dump(content, { lineWidth: -1 });
-}
-
-function providerConfigIn({ users }: Json, name: string): Json {
-  const entry = [users].flat().find((each) => isRecord(each) && String(each["name"]) === name);
-  const config = ["user", "auth-provider", "config"].reduce((at, key) => (isRecord(at) ? at[key] : undefined), entry);
-  if (!isRecord(config)) throw new Error("the user no longer has an auth-provider");
-  return config;
-}
-
-/** Other programs read either the old or the new content. */
-async function replaceFile(path: string, text: string): Promise<void> {
-  const { mode, uid, gid } = await stat(path);
-  const temporary = `${path}.${randomUUID()}`;
-  try {
-    await writeFile(temporary, text, { flag: "wx", mode: 0o600, flush: true });
-    await chown(temporary, uid, gid);
-    await chmod(temporary, mode);
-    await rename(temporary, path);
-  } catch (thrown) {
-    await rm(temporary, { force: true }).catch(() => {});
-    // A file that is mounted into a container, is in a read-only folder or has another owner can only be overwritten, as kubectl does.
-    if (!codesOf(thrown).some((code) => ["EBUSY", "EACCES", "EPERM", "EROFS"].includes(code))) throw thrown;
-    await writeFile(path, text);
+    return false;
   }
 }

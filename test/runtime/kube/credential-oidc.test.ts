@@ -1,9 +1,12 @@
 import { KubeConfig } from "@kubernetes/client-node";
-import { chmodSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { stringify } from "yaml";
+import { type Clock, systemClock } from "../../../src/runtime/base/index.ts";
 import { type Cluster, KubeClient, loadCluster, type LoadClusterOptions } from "../../../src/runtime/kube/index.ts";
+import { saveTokens } from "../../../src/runtime/kube/kubeconfig-tokens.ts";
+import { SAVED_FORMS } from "../../file-forms.ts";
 import { oidcUser } from "./connection-cases.ts";
 import { idToken, LoopbackNetwork, REFRESHED_ID_TOKEN } from "./loopback-network.ts";
 import { type Recorded, recordingEnv } from "./recording-env.ts";
@@ -86,6 +89,73 @@ it("warns if it cannot save, and continues with the tokens in memory", async () 
   await recorded.clock.advance(25_000);
   await client.serverVersion();
   expect(network.refreshToken).toBe("refresh-2");
+});
+
+it("uses the tokens of a process that has refreshed them a moment earlier", async () => {
+  const kubeconfig = files.write("config", yamlWith());
+  network.refreshToken = SAVED["refresh-token"];
+  network.onRefresh = () => void files.write("config", yamlWith(SAVED));
+  await (await clientOf({ kubeconfig })).serverVersion();
+  expect(network.arrivals).toEqual([{ authorization: `Bearer ${REFRESHED_ID_TOKEN}` }]);
+});
+
+it("neither uses nor changes the tokens of another client that has replaced the user", async () => {
+  const kubeconfig = files.write("config", yamlWith());
+  const client = await clientOf({ kubeconfig });
+  const other = yamlWith({ "client-id": "b", "id-token": idToken("b", Date.UTC(2200, 0)), "refresh-token": "b-0" });
+  files.write("config", other);
+  await client.serverVersion();
+  expect(network.arrivals).toEqual([{ authorization: `Bearer ${REFRESHED_ID_TOKEN}` }]);
+  expect(readFileSync(kubeconfig, "utf8")).toBe(other);
+  expect(recorded.warnings).toHaveLength(1);
+});
+
+it("sends no secret to a token endpoint without TLS", async () => {
+  network.tokenEndpoint = network.url("plainApi");
+  const client = await clientOf({ kubeconfig: files.write("config", yamlWith()) });
+  await expect(client.serverVersion()).rejects.toThrow("refers to an address without TLS");
+  expect(network.arrivals).toEqual([]);
+});
+
+describe("saving tokens", () => {
+  const refresh = { user: "u", config: { "client-id": "app" }, tokens: { "id-token": "i-1", "refresh-token": "r-1" } };
+  const userWith = (name: string, ...lines: string[]): string =>
+    `- name: ${name}\n  user:\n    auth-provider:\n      config:\n        ${["client-id: app", ...lines].join("\n        ")}\n`;
+  const START = "# Mine\nclusters:\n- name: 0123 # an account\n  cluster:\n    disable-compression: yes\nusers:\n";
+  const OLD = ["refresh-token: r-0", "id-token: i-0"];
+  const QUOTED = ['refresh-token: "r-1"', 'id-token: "i-1"'];
+  const [before, after] = [START + userWith("u", ...OLD), START + userWith("u", "refresh-token: r-1", "id-token: i-1")];
+
+  it.each(SAVED_FORMS)("changes no other byte of a file with %s", async (_, save) => {
+    const file = files.write("config", save(before));
+    await saveTokens(file, refresh, recorded.clock);
+    expect(readFileSync(file)).toEqual(save(after));
+  });
+
+  it.each([
+    ["the ID token is missing", "", ["refresh-token: r-0"]],
+    ["an earlier user has the same tokens", userWith("other", ...OLD), OLD],
+  ])("keeps comments and the spelling of values if %s", async (_, others, lines) => {
+    const file = files.write("config", START + others + userWith("u", ...lines));
+    await saveTokens(file, refresh, recorded.clock);
+    expect(readFileSync(file, "utf8")).toBe(START + others + userWith("u", ...QUOTED));
+  });
+
+  it.each([
+    ["keeps what its holder writes", 1],
+    ["ignores one that is left over", Number.POSITIVE_INFINITY],
+  ])("waits for the lock, and %s", async (_, heldFor) => {
+    const [file, lock] = [files.write("config", before), files.write("config.lock", "")];
+    let waits = 0;
+    const setTimer: Clock["setTimer"] = (callback) => {
+      files.write("config", `${before}# wait ${(waits += 1)}\n`);
+      if (waits === heldFor) rmSync(lock);
+      return systemClock.setTimer(callback, 0);
+    };
+    await saveTokens(file, refresh, { ...systemClock, setTimer });
+    expect(readFileSync(file, "utf8")).toBe(`${after}# wait ${Math.min(heldFor, 20)}\n`);
+    expect(existsSync(lock)).toBe(waits < heldFor);
+  });
 });
 
 it("saves to a loaded KubeConfig", async () => {

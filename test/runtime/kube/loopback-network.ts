@@ -44,6 +44,10 @@ export class LoopbackNetwork implements AsyncDisposable {
   idToken: string = REFRESHED_ID_TOKEN;
   /** How the provider wants to get the ID and the secret of the client. */
   clientLogin: "header" | "form" = "header";
+  /** Replaces the token endpoint that the provider publishes. */
+  tokenEndpoint: string | undefined;
+  /** Runs before the provider answers a request for tokens. */
+  onRefresh: () => void = () => {};
   /** The proxies reject each connection. */
   refusesLogin = false;
   readonly #servers: Readonly<Record<Name, Server>>;
@@ -104,7 +108,9 @@ export class LoopbackNetwork implements AsyncDisposable {
   async #issue(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const discovery = "/.well-known/openid-configuration";
     if (request.url === `/moved${discovery}`) return void response.writeHead(301, { location: discovery }).end();
-    if (request.url === discovery) return send(response, 200, { token_endpoint: `${this.url("issuer")}/token` });
+    const endpoint = this.tokenEndpoint ?? `${this.url("issuer")}/token`;
+    if (request.url === discovery) return send(response, 200, { token_endpoint: endpoint });
+    this.onRefresh();
     const form = new URLSearchParams(await text(request));
     const client =
       this.clientLogin === "header"
