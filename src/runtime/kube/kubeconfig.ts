@@ -1,4 +1,4 @@
-import { oneLine, StalewatchError } from "../base/index.ts";
+import { isRecord, oneLine, StalewatchError } from "../base/index.ts";
 import type { Cluster, ConnectionOverrides, KubeConfigLike } from "./api.ts";
 import type { ClusterEntry, Kubeconfig, UserEntry } from "./kubeconfig-entries.ts";
 import { looksLikeContent } from "./kubeconfig-input.ts";
@@ -17,11 +17,18 @@ interface Selection {
 export function entriesOfLoaded(loaded: KubeConfigLike): Kubeconfig {
   // `loadFromOptions` checks nothing, so a list may be missing.
   return {
-    clusters: loaded.getClusters() ?? [],
-    users: loaded.getUsers() ?? [],
-    contexts: loaded.getContexts() ?? [],
+    clusters: unnested(loaded.getClusters(), "cluster"),
+    users: unnested(loaded.getUsers(), "user"),
+    contexts: unnested(loaded.getContexts(), "context"),
     currentContext: loaded.getCurrentContext(),
   };
+}
+
+/** client-node also accepts entries that are nested as in a file, such as `{ name, user: { token } }`. */
+function unnested(entries: readonly object[] | undefined, key: string): readonly object[] {
+  return (entries ?? []).map((entry) => {
+    return isRecord(entry) && isRecord(entry[key]) ? { ...entry[key], name: entry["name"] } : entry;
+  });
 }
 
 /** Like kubectl, uses the first of several entries with the same name, and the first current context. */

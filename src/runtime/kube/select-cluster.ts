@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
-import { StalewatchError } from "../base/index.ts";
+import { resolveEnv, StalewatchError } from "../base/index.ts";
 import type { KubeConfigLike, LoadClusterOptions } from "./api.ts";
 import { isKubeConfig, looksLikeContent, requireClusterOptions } from "./kubeconfig-input.ts";
 import { entriesOfLoaded, merge, selectContext, type SelectedCluster, withOverrides } from "./kubeconfig.ts";
@@ -13,12 +13,19 @@ const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const POD_CONTEXT = "inClusterContext";
 
 /** Loads the YAML parser only for a file. */
-export async function selectCluster(options: LoadClusterOptions): Promise<SelectedCluster> {
+export async function selectCluster(
+  options: LoadClusterOptions,
+  serviceAccount: string = SERVICE_ACCOUNT,
+): Promise<SelectedCluster> {
   requireClusterOptions(options);
-  const { kubeconfig, overrides = {} } = options;
+  const { kubeconfig, context, overrides = {} } = options;
   if (isKubeConfig(kubeconfig)) return loadedCluster(kubeconfig, options);
-  const files = kubeconfig ? [kubeconfig] : defaultFiles(options);
-  if (files === "in-cluster") return withOverrides(podCluster(SERVICE_ACCOUNT), overrides);
+  const files = kubeconfig ? [kubeconfig] : defaultFiles(options, serviceAccount);
+  if (files === "in-cluster") {
+    const warning = "Ignoring the context, because there is no kubeconfig";
+    if (context) resolveEnv(options.env).log.warn(warning, { using: "the service account of the pod" });
+    return withOverrides(podCluster(serviceAccount), overrides);
+  }
   const { loadKubeconfig } = await import("./kubeconfig-file.ts");
   const config = merge(await Promise.all(files.map((file) => loadKubeconfig(file))));
   return selectContext(config, `kubeconfig ${files.join(delimiter)}`.trim(), options);
@@ -35,7 +42,10 @@ function loadedCluster(loaded: KubeConfigLike, options: LoadClusterOptions): Sel
   return selected.contextName === POD_CONTEXT ? { ...selected, contextName: undefined, source: "pod" } : selected;
 }
 
-function defaultFiles({ context, overrides = {} }: LoadClusterOptions): readonly string[] | "in-cluster" {
+function defaultFiles(
+  { context, overrides = {} }: LoadClusterOptions,
+  serviceAccount: string,
+): readonly string[] | "in-cluster" {
   // Like kubectl, ignores missing files in KUBECONFIG.
   const variable = process.env["KUBECONFIG"] ?? "";
   const listed = variable.split(delimiter).filter((file) => file !== "");
@@ -53,13 +63,13 @@ function defaultFiles({ context, overrides = {} }: LoadClusterOptions): readonly
   }
   if (listed.length > 0) throw notFound(`KUBECONFIG is ${listed.join(", ")}, which does not exist`);
   const namesEntry = overrides.clusterName || overrides.userName || (context && existing.length > 0);
-  if (isPod() && !namesEntry) return "in-cluster";
+  if (isPod(serviceAccount) && !namesEntry) return "in-cluster";
   if (existing.length > 0) return existing;
   throw notFound(`no kubeconfig found: KUBECONFIG is not set and ${defaultFile} does not exist`);
 }
 
-function isPod(): boolean {
-  return Boolean(process.env["KUBERNETES_SERVICE_HOST"]) && existsSync(join(SERVICE_ACCOUNT, "token"));
+function isPod(serviceAccount: string): boolean {
+  return Boolean(process.env["KUBERNETES_SERVICE_HOST"]) && existsSync(join(serviceAccount, "token"));
 }
 
 function notFound(message: string): StalewatchError {

@@ -1,12 +1,15 @@
-import { truncateSync } from "node:fs";
+import { readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
 import { MAX_PEM_BYTES, pemOf } from "../../../src/runtime/kube/credential-values.ts";
+import { KubeClient, loadCluster } from "../../../src/runtime/kube/index.ts";
 import { parseKubeconfig, readKubeconfig } from "../../../src/runtime/kube/kubeconfig-file.ts";
 import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
 import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
 import { folderOf } from "../../monitor/files/files.ts";
+import { LoopbackNetwork, tlsFile } from "./loopback-network.ts";
+import { kubeconfigText } from "./temporary-files.ts";
 
 const { cert } = selfSignedPair(0);
 const fileOf = (content: Uint8Array | string): string => join(folderOf({ file: content }), "file");
@@ -26,6 +29,16 @@ it.each(FILE_FORMS)("a kubeconfig means the same with %s", async (_, save) => {
 
 it.each(SAVED_FORMS)("a certificate that a kubeconfig names can be saved with %s", async (_, save) => {
   expect((await pemOf(fileOf(save(cert)), undefined))?.toString().trim()).toBe(cert.trim());
+});
+
+it.each(SAVED_FORMS)("a token file and SSL_CERT_FILE can be saved with %s", async (_, save) => {
+  await using network = await LoopbackNetwork.start();
+  vi.stubEnv("SSL_CERT_FILE", fileOf(save(readFileSync(tlsFile("root.crt"), "utf8"))));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const user = { tokenFile: fileOf(save("abc\n")) };
+  await using cluster = await loadCluster({ kubeconfig: fileOf(kubeconfigText({ server: network.url("api"), user })) });
+  await new KubeClient(cluster).serverVersion();
+  expect(network.arrivals).toEqual([{ authorization: "Bearer abc" }]);
 });
 
 it("a certificate that is too large is named", async () => {

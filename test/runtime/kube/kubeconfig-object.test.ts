@@ -58,6 +58,18 @@ describe("a KubeConfig", () => {
           }),
         ),
     ],
+    [
+      "options that are nested as in a file",
+      (server) =>
+        loaded((config) =>
+          config.loadFromOptions({
+            clusters: [{ name: "c", cluster: { server, caData: base64(certificate) } }],
+            users: [{ name: "u", user: { token } }],
+            contexts: [{ name: "main", context: { cluster: "c", user: "u" } }],
+            currentContext: "main",
+          } as never),
+        ),
+    ],
   ])("from %s provides the server, the CA and the token", async (_source, load) => {
     await using server = await startServer();
     await sendRequest({ kubeconfig: load(server.url) });
