@@ -1,5 +1,6 @@
 import { type Flag, type FlagTable, nameOf } from "./flags/definition.ts";
 import type { CommandEntry } from "./commands/definition.ts";
+import { UsageError } from "./errors.ts";
 
 // kubectl reads a command line with pflag and Cobra. These functions rewrite it so that commander reads the same.
 
@@ -43,6 +44,8 @@ export function withLongFlags(args: readonly string[], flags: FlagTable): readon
 function valueOf(flag: Flag<unknown>, attached: string, left: string[]): string {
   if (attached.startsWith("=")) return attached;
   if (takesValue(flag) || isBoolean(attached || left.at(-1))) {
+    // After an empty variable, as in `-n $NAMESPACE --token=...`, a message about the value would quote the secret.
+    if (!attached && isSecretFlag(left.at(-1) ?? "")) throw new UsageError(`--${nameOf(flag)} requires a value`);
     const value = attached || left.pop();
     return value === undefined ? "" : `=${value}`;
   }
@@ -59,6 +62,11 @@ function flagOf(word: string, flags: FlagTable): Flag<unknown> | undefined {
 
 export function takesValue({ usage }: Flag<unknown>): boolean {
   return !/--[a-z-]+$/.test(usage);
+}
+
+/** Whether the value of this flag may be a credential. */
+export function isSecretFlag(word: string): boolean {
+  return /^--(?:token|prometheus-header)(?:=|$)/.test(word);
 }
 
 function isBoolean(word: string | undefined): boolean {

@@ -1,6 +1,6 @@
 import { Command as Parser, CommanderError, type Option } from "commander";
 import { oneLine } from "../runtime/base/index.ts";
-import { withCommandFirst, withLongFlags } from "./arguments.ts";
+import { isSecretFlag, withCommandFirst, withLongFlags } from "./arguments.ts";
 import type { Command, CommandEntry } from "./commands/definition.ts";
 import { deprecatedKeysOf } from "./deprecated.ts";
 import { errorText, EXIT, exitCodeOf, unknownName, UsageError } from "./errors.ts";
@@ -110,6 +110,10 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return EXIT.success;
     if (args.length > 1 && selected?.startsWith("-")) throw new UsageError("no command", "see stalewatch --help");
+    if (error.code === "commander.excessArguments" && args.some(isSecretFlag)) {
+      // It may be the end of a value such as `Bearer TOKEN`.
+      throw new UsageError("unexpected argument, which may be a credential", "put quotes around a value with spaces");
+    }
     throw usageError(error, program, selected, aliases, terminal);
   }
   return exitCode;
