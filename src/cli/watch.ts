@@ -12,7 +12,7 @@ import type { Listing, ListingSettings } from "./listing.ts";
 import { openCluster } from "./open-cluster.ts";
 import { inAllowedNamespaces, listOne, ownNamespace, type ScopeOptions } from "./own-namespace.ts";
 import { warn } from "./terminal.ts";
-import type { Remarks } from "./unread.ts";
+import { mayHideFindings, type Remarks } from "./unread.ts";
 
 // Commands load this file only for --watch, because it needs most of the sidecar.
 export { ControllersPart, CronJobsPart, JobsPart, TargetsPart, WatchedResources } from "../monitor/parts/index.ts";
@@ -63,9 +63,13 @@ export async function watchCluster<A extends Answer>(
     progress.end();
     if (!isSettled) warn(terminal, "not all objects were evaluated within --request-timeout: more rows may follow");
     watched.checkFirst?.(answerNow(), namespaces);
+    let wasComplete = false;
     do {
       const answer = answerNow();
-      await printer.print(answer, watched.listing(answer, namespaces));
+      const isComplete = !mayHideFindings(answer.unread);
+      // A gap that ends before the next look, such as a lookup of Events, is not worth a warning.
+      if (isComplete || !wasComplete) await printer.print(answer, watched.listing(answer, namespaces));
+      wasComplete = isComplete;
     } while (await pause(systemClock, LOOK_INTERVAL_MS, stop));
   });
   return EXIT.success;

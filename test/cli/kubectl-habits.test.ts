@@ -296,6 +296,9 @@ describe("kubectl's habits", () => {
     ["controllers -w --exit-code", "--watch cannot be used with --exit-code"],
     ["controllers -l a --sidecar x", "--selector cannot be used with --sidecar"],
     ["-n shop", "no command"],
+    ["jobs -n --token=s3cret", "--namespace requires a value"],
+    ["cronjobs --token Bearer s3cret", "unexpected argument, which may be a credential"],
+    ["tune --prometheus-header Authorization: Bearer s3cret", "unexpected argument, which may be a credential"],
   ])("rejects %s", async (line, message) => {
     expect(await run(line)).toEqual({ code: 2, out: "", err: expect.stringContaining(`error: ${message}`) as string });
   });
@@ -392,6 +395,21 @@ describe("kubectl's habits", () => {
       expect(await watching.terminal.whenErr(/Watching/)).toMatch(
         /^Cannot determine whether Jobs are stuck.* Not read: pods\./,
       );
+    }, 60_000);
+
+    it("says when it may no longer watch", async () => {
+      const source = await inCluster();
+      await using ofJob = watch(`jobs -w import -n shop ${source}`);
+      await using ofCronJobs = watch(`cronjobs -w ${source}`);
+      await using ofControllers = watch(`controllers -w ${source}`);
+      const all = [ofJob, ofCronJobs, ofControllers];
+      await Promise.all(all.map(({ sees }) => sees(/\n/)));
+      cluster.forbid({ resource: "jobs" });
+      cluster.faults.breakWatches(jobs);
+      for (const { terminal } of [ofJob, ofCronJobs])
+        await expect.poll(() => terminal.stderr(), GENEROUS).toMatch(/warning: .*jobs.* is not up to date/);
+      await ofControllers.sees(/\njob +unknown /);
+      await ofJob.sees(/Cannot determine whether the Job has a problem/);
     }, 60_000);
 
     it("fails if it has nothing to watch", async () => {

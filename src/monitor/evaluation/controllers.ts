@@ -93,6 +93,11 @@ export class EvaluationControllers {
     this.controllers = [...builtIn, ...ownerRules.map((rules) => this.forOwners(rules))];
   }
 
+  /** The evaluator of Jobs. */
+  get jobs(): Pick<Evaluator, "heldBack" | "runs"> | undefined {
+    return this.#running.find(({ evaluator }) => evaluator.type.resource === resources.jobs)?.evaluator;
+  }
+
   /** Controller for a type that turned out to control Jobs. */
   forOwners(rules: OwnerRules): ManagedController {
     // Plurals are unique only within a group, and may be too long for the name of a controller.

@@ -82,6 +82,7 @@ export class Evaluator {
   readonly #dependencies: Dependencies = new Dependencies();
   readonly #observed: Map<string, ObservedStates> = new Map();
   readonly #warnings: Map<string, Warnings> = new Map();
+  readonly #heldBack: Map<string, DeepReadonly<KubeObject>> = new Map();
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
@@ -110,7 +111,9 @@ export class Evaluator {
     const warnings = events.result();
     if (warnings) this.#warnings.set(key, warnings);
     else this.#warnings.delete(key);
+    this.#heldBack.delete(key);
     if (finding && this.#isUnknown(object, view)) return undefined;
+    if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
     return this.#publish(key, { finding, dueAt }, view.gaps);
   }
 
@@ -164,6 +167,12 @@ export class Evaluator {
     return forgotten === undefined ? undefined : refOf(forgotten);
   }
 
+  /** Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. */
+  heldBack(): readonly DeepReadonly<KubeObject>[] {
+    const lacksFinding = (key: string): boolean => (this.#findings.get(key)?.state ?? "pending") === "pending";
+    return [...this.#heldBack].flatMap(([key, object]) => (lacksFinding(key) ? [object] : []));
+  }
+
   /** States without an API timestamp, of all objects that have any. */
   observed(): Iterable<ObservedStates> {
     return this.#observed.values();
@@ -177,6 +186,7 @@ export class Evaluator {
     const key = keyOf(ref);
     this.#observed.delete(key);
     this.#warnings.delete(key);
+    this.#heldBack.delete(key);
     const job = this.runs.keptJob(key);
     const { objects } = this.#options;
     const view =

@@ -63,6 +63,8 @@ interface Evaluated {
   readonly lists: readonly (readonly [Resource, readonly DeepReadonly<KubeObject>[]])[];
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
+  /** The last states of failed Jobs, whose findings may outlast them. */
+  readonly keptJobs?: readonly DeepReadonly<Job>[];
 }
 
 /** Whether it selects by more than namespaces. */
@@ -71,7 +73,8 @@ export function isNarrow({ selector, name }: Selection): boolean {
 }
 
 /** Returns the findings and counts of the selected objects. What a Job controls, such as its pods, is selected with it. Throws `BAD_SELECTOR`. */
-export function selectedAnswer({ lists, findings: all, isUnread }: Evaluated, selection: Selection): EvaluationAnswer {
+export function selectedAnswer(given: Evaluated, selection: Selection): EvaluationAnswer {
+  const { lists, findings: all, isUnread, keptJobs = [] } = given;
   const { namespaces = [], selector, name } = selection;
   const isIn = (namespace = ""): boolean => namespaces.length === 0 || namespaces.includes(namespace);
   const hasLabels = parseLabelSelector(selector ?? "");
@@ -91,7 +94,11 @@ export function selectedAnswer({ lists, findings: all, isUnread }: Evaluated, se
   const counts = new ObjectCounts();
   counts.add(resources.jobs, jobs.length);
   for (const [type, { length }] of selected) if (length > 0) counts.add(type, length);
-  const uids = uidsOf([...jobs, ...selected.flatMap(([, objects]) => objects)]);
+  const uids = uidsOf([
+    ...jobs,
+    ...(name === undefined ? keptJobs.filter(matches) : []),
+    ...selected.flatMap(([, objects]) => objects),
+  ]);
   // The finding of a failed Job may outlast it.
   const isNamed = ({ kind, namespace, name: own }: Finding["object"]): boolean =>
     selector === undefined && kind === "Job" && own === name && isIn(namespace);

@@ -65,6 +65,13 @@ export class UnreadParts {
     this.#add({ what: pluralOf(type), namespace: namespace ?? null, required: false, message });
   }
 
+  /** The evaluation of a Job waits for a lookup. */
+  addHeldBack({ metadata }: DeepReadonly<KubeObject>): void {
+    this.#jobs.add(metadata.uid);
+    const message = oneLine(`Job ${keyOf(metadata)} is still being evaluated: try again in a few seconds`);
+    this.#add({ what: JOBS, namespace: metadata.namespace ?? null, required: true, message });
+  }
+
   /** The dump does not contain a type. */
   addAbsent(type: Type, message: string): void {
     this.#add({ what: pluralOf(type), namespace: null, required: false, message });

@@ -27,6 +27,7 @@ export interface EvaluatorParts {
 /** Evaluates one namespace, or all. */
 export interface JobsEvaluator {
   readonly group: ControllerGroup;
+  readonly evaluation: EvaluationControllers;
   /** Undefined if only given types are evaluated. */
   readonly owners: OwnerDiscovery | undefined;
 }
@@ -62,7 +63,7 @@ export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): 
     const owners = discoverOwners
       ? new OwnerDiscovery({ client, namespace, known: ownerRules, onFound, env })
       : undefined;
-    return { group, owners };
+    return { group, evaluation, owners };
   });
 }
 

@@ -133,11 +133,14 @@ export class JobsPart implements MonitorPart {
     const unread = this.unread();
     if (this.#isStarting() && unread.list().every(({ required }) => !required))
       unread.addType(resources.jobs, undefined, "the sidecar has not evaluated all objects yet");
+    const evaluators = this.#evaluators.flatMap(({ evaluation }) => evaluation.jobs ?? []);
+    for (const job of evaluators.flatMap((evaluator) => evaluator.heldBack())) unread.addHeldBack(job);
     const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job);
     const coverage = { notes, unread: unread.list(), ...scopeOf(this.#monitor.options) };
     if (isNarrow(selection)) {
       const lists = this.informers().map(({ resource, lister }) => [resource, lister.list()] as const);
-      return { ...selectedAnswer({ lists, findings, isUnread }, selection), ...coverage };
+      const keptJobs = evaluators.flatMap(({ runs }) => Array.from(runs.kept(), ({ job }) => job));
+      return { ...selectedAnswer({ lists, findings, isUnread, keptJobs }, selection), ...coverage };
     }
     return { objects, ...countJobs(jobs, findings, isUnread), findings, groups: groupsOf(findings), ...coverage };
   }

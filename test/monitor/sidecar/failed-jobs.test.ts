@@ -341,3 +341,31 @@ describe("stalewatch jobs", () => {
     expect(server.requests.filter(({ path }) => path.includes("/log"))).toHaveLength(flags.length);
   });
 });
+
+it("a selector finds a failed Job that its TTL has removed", async () => {
+  const metadata = { ownerReferences, labels: { team: "a" } };
+  addJob(cluster, "a", { metadata, spec: { ttlSecondsAfterFinished: 0 }, status: { startTime: time() } });
+  await finish("a");
+  cluster.objects.delete(resources.jobs, "a");
+  await cluster.settle({ advance: 1_000 });
+  const selected = (team: string): Promise<JobsAnswer> => sidecar.json(`/api/v1/jobs?selector=team%3D${team}`);
+  expect((await selected("a")).findings).toMatchObject([{ check: "job-failed" }]);
+  expect((await selected("b")).findings).toEqual([]);
+});
+
+it("a Job is unknown while its finding waits for Events", async () => {
+  cluster.faults.slowRequests({ match: { resource: "events" }, ms: 5_000 });
+  addJob(cluster, "a", { status: { startTime: time(3_600_000) } });
+  await cluster.settle({ advance: 1_000 });
+  expect(await answer()).toMatchObject({ findings: [], healthy: 0, counts: { unknown: 1 } });
+  expect(await jobs("--exit-code", `--sidecar=${sidecar.urls.status}`)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("Job default/a is still being evaluated") as string,
+  });
+  await cluster.settle({ advance: 6_000 });
+  expect(await sidecar.json("/api/v1/jobs?all")).toMatchObject({
+    findings: [{ object: { name: "a" } }],
+    counts: { unknown: 0 },
+    unread: [],
+  });
+});
