@@ -342,13 +342,14 @@ describe("stalewatch jobs", () => {
   });
 });
 
+const selected = (team: string): Promise<JobsAnswer> => sidecar.json(`/api/v1/jobs?selector=team%3D${team}`);
+
 it("a selector finds a failed Job that its TTL has removed", async () => {
   const metadata = { ownerReferences, labels: { team: "a" } };
   addJob(cluster, "a", { metadata, spec: { ttlSecondsAfterFinished: 0 }, status: { startTime: time() } });
   await finish("a");
   cluster.objects.delete(resources.jobs, "a");
   await cluster.settle({ advance: 1_000 });
-  const selected = (team: string): Promise<JobsAnswer> => sidecar.json(`/api/v1/jobs?selector=team%3D${team}`);
   expect((await selected("a")).findings).toMatchObject([{ check: "job-failed" }]);
   expect((await selected("b")).findings).toEqual([]);
 });

@@ -117,10 +117,11 @@ it("sends no secret to a token endpoint without TLS", async () => {
   expect(network.arrivals).toEqual([]);
 });
 
+const userWith = (name: string, ...lines: string[]): string =>
+  `- name: ${name}\n  user:\n    auth-provider:\n      config:\n        ${["client-id: app", ...lines].join("\n        ")}\n`;
+
 describe("saving tokens", () => {
   const refresh = { user: "u", config: { "client-id": "app" }, tokens: { "id-token": "i-1", "refresh-token": "r-1" } };
-  const userWith = (name: string, ...lines: string[]): string =>
-    `- name: ${name}\n  user:\n    auth-provider:\n      config:\n        ${["client-id: app", ...lines].join("\n        ")}\n`;
   const START = "# Mine\nclusters:\n- name: 0123 # an account\n  cluster:\n    disable-compression: yes\nusers:\n";
   const OLD = ["refresh-token: r-0", "id-token: i-0"];
   const QUOTED = ['refresh-token: "r-1"', 'id-token: "i-1"'];

@@ -67,7 +67,7 @@ describe("a KubeConfig", () => {
             users: [{ name: "u", user: { token } }],
             contexts: [{ name: "main", context: { cluster: "c", user: "u" } }],
             currentContext: "main",
-          } as never),
+          }),
         ),
     ],
   ])("from %s provides the server, the CA and the token", async (_source, load) => {
