@@ -1,6 +1,6 @@
 # Generated: npm run generate. Changes made here are lost.
 ---
-# Source: stalewatch/templates/servicemonitor.yaml
+# Source: stalewatch/templates/monitor.yaml
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

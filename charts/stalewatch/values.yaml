@@ -5,7 +5,7 @@ mode: cluster
 
 image:
   repository: stalewatch
-  # Defaults to the appVersion of the chart. To pin a digest, use TAG@sha256:DIGEST.
+  # Defaults to the appVersion of the chart. To pin a digest, use TAG@sha256:DIGEST. Quote a tag such as "1.0" or "007", which YAML shortens.
   tag: ""
 imagePullSecrets: []
 
@@ -24,18 +24,25 @@ ports:
 monitoring:
   # Creates the ServiceMonitor, the alert rules and the dashboards. Requires the CRDs of Prometheus Operator.
   enabled: false
-  # Labels that the serviceMonitorSelector and the ruleSelector of your Prometheus require.
+  # Labels that the serviceMonitorSelector and the ruleSelector of your Prometheus require. If you set any, the chart adds none that it has looked up.
   labels: {}
+  # Creates a PodMonitor instead of the ServiceMonitor. It needs tokenSecret, unless the metrics need no token.
+  podMonitor: false
+  # Name of a Secret in this namespace, whose key `token` the collector sends instead of its own token file. Stalewatch never reads it.
+  tokenSecret: ""
   # Disable these in all but one release per cluster.
   rules: true
   dashboards: true
-  # Of the ServiceMonitor. If empty, Prometheus accepts any certificate, because the default one is self-signed.
+  # Of the monitor. If empty, Prometheus accepts any certificate, because the default one is self-signed.
   tlsConfig: {}
 
 prometheus:
-  # If set, the NetworkPolicy allows scrapes only from this namespace.
+  # Looks up the Prometheus and PrometheusAgent objects, adds the labels that they require, and lets those that then select the monitor
+  # read /metrics. Not in mode namespace. Disable it if you may not list them, as in a dry run with fewer permissions.
+  lookup: true
+  # If set, the NetworkPolicy allows scrapes only from this namespace, and the chart looks only there.
   namespace: ""
-  # If set, this service account in that namespace gets the permission to read /metrics.
+  # If set, this service account in that namespace gets the permission to read /metrics, and no other does.
   serviceAccount: ""
 
 serviceAccount:

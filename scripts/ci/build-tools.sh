@@ -69,11 +69,13 @@ build() {
   provide "$1" "$version" from_tools "$1" "$2" "$3" "${4:-}"
 }
 
-# operator_crds MODULE@VERSION: copies the CRDs of Prometheus Operator, for the tests of the chart.
+# operator_crds MODULE@VERSION PLURAL...: copies these CRDs of Prometheus Operator, for the tests of the chart.
 operator_crds() {
   (cd "$work" && go mod download "$1")
-  install -D -m 644 -t "$bin/operator-crds" \
-    "$(go env GOMODCACHE)/$1"/example/prometheus-operator-crd/*_{prometheuses,prometheusagents,prometheusrules,servicemonitors}.yaml
+  local plural
+  for plural in "${@:2}"; do
+    install -D -m 644 -t "$bin/operator-crds" "$(go env GOMODCACHE)/$1"/example/prometheus-operator-crd/*_"$plural".yaml
+  done
 }
 
 for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1; do
@@ -81,7 +83,8 @@ for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale
 done
 provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
 operator=github.com/prometheus-operator/prometheus-operator@v0.94.0
-provide operator-crds "$operator" operator_crds "$operator"
+crds=(prometheuses prometheusagents prometheusrules servicemonitors podmonitors thanosrulers)
+provide operator-crds "$operator ${crds[*]}" operator_crds "$operator" "${crds[@]}"
 
 kubernetes="$(sed -n 's|^\tk8s.io/kubernetes \(v[0-9.]*\)$|\1|p' "$tools/real-components/go.mod")"
 component=k8s.io/component-base/version

@@ -32,7 +32,7 @@ export const chartFiles: Readonly<Record<string, () => string>> = {
   [`${CHART}/values.schema.json`]: () => `${JSON.stringify(valuesSchema(), undefined, 2)}\n`,
   "deploy/stalewatch.yaml": () => HEADER + stringify(namespace) + render(),
   "deploy/servicemonitor.yaml": () =>
-    HEADER + render("--set=monitoring.enabled=true", "--show-only=templates/servicemonitor.yaml"),
+    HEADER + render("--set=monitoring.enabled=true,prometheus.lookup=false", "--show-only=templates/monitor.yaml"),
 };
 
 function render(...args: readonly string[]): string {
@@ -51,6 +51,23 @@ function render(...args: readonly string[]): string {
 /** The container's arguments would override these keys of `config`. */
 const SET_BY_CHART = new Set(["config", "state-dir", "metrics-bind-address", "health-probe-bind-address"]);
 
+/**
+ * Helm reads `20261225` and `true` as a number and a Boolean, which the templates convert back. They could not do that for `1.10`, or
+ * for a number that has lost digits.
+ */
+const TEXT = { type: ["string", "integer", "boolean"], maximum: Number.MAX_SAFE_INTEGER };
+/** `null` removes an entry that another file of values has set. */
+const TEXTS = { type: "object", additionalProperties: { ...TEXT, type: [...TEXT.type, "null"] } };
+const ENTRIES = { type: "array", items: { type: "object", properties: { value: TEXTS.additionalProperties } } };
+const SCHEMAS: Readonly<Record<string, object>> = {
+  labels: TEXTS,
+  podLabels: TEXTS,
+  podAnnotations: TEXTS,
+  nodeSelector: TEXTS,
+  env: ENTRIES,
+  tolerations: ENTRIES,
+};
+
 /** Allows the keys of values.yaml with the types of their defaults. */
 function valuesSchema(): object {
   const flags = Object.values(runFlags as FlagTable).map(nameOf);
@@ -62,7 +79,7 @@ function valuesSchema(): object {
       ...propertiesOf(parse(readFileSync(`${CHART}/values.yaml`, "utf8")) as object),
       mode: { enum: ["cluster", "namespace", "sidecar"] },
       config: closed({ ...config, "metrics-secure": { type: "boolean" } }),
-      files: { ...open, additionalProperties: { type: "string" }, properties: { "config.yaml": false, patch: false } },
+      files: { ...open, additionalProperties: TEXT, properties: { "config.yaml": false, patch: false } },
       resources: closed({ requests: open, limits: open }),
       securityContext: open,
       // An umbrella chart passes these to its dependencies.
@@ -77,11 +94,12 @@ function closed(properties: object): object {
 }
 
 function propertiesOf(defaults: object): object {
-  return Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, schemaOf(value)]));
+  return Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, SCHEMAS[key] ?? schemaOf(value)]));
 }
 
 function schemaOf(value: unknown): object {
   if (Array.isArray(value)) return { type: "array", items: { type: "object" } };
   if (value instanceof Object && Object.keys(value).length > 0) return closed(propertiesOf(value));
+  if (typeof value === "string") return TEXT;
   return { type: typeof value === "number" ? "integer" : typeof value };
 }

@@ -57,7 +57,10 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     await install();
     await using pod = await start();
     await pod.whenReady(isReady);
-    expect(await doctorProblems()).toEqual([expect.stringContaining("servicemonitors")]);
+    expect(await doctorProblems()).toEqual([
+      expect.stringContaining("servicemonitors"),
+      expect.stringContaining("prometheusrules"),
+    ]);
   });
 
   test.each([

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
 import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
+import { addPrometheus, readmeArguments, scrape, stackSpec } from "./chart/stack.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
 import {
   clusterTools,
@@ -17,9 +18,28 @@ import {
 } from "./harness/index.ts";
 
 const MODES = ["cluster", "namespace", "sidecar"];
+const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 const RELEASED_CHART = "test/real/chart/released";
 const valuesOf = (mode: string): string => `${CHART}/ci/${mode}-values.yaml`;
 const template = (...args: string[]): Promise<string> => helm("template", "stalewatch", CHART, "-n", "shop", ...args);
+
+const ofKind = (objects: readonly Json[], kind: string): Json | undefined =>
+  objects.findLast((each) => each["kind"] === kind);
+
+/** Values with a number and a Boolean in each place where text is meant. */
+const textValues = (n: string, b: string): string => `
+  image: { repository: ${n}, tag: ${n} }
+  imagePullSecrets: [{ name: ${n} }]
+  files: { count: ${n} }
+  env: [{ name: A, value: ${n} }, { name: B, value: ${b} }]
+  monitoring: { enabled: true, dashboards: false, labels: { a: ${n}, b: ${b} }, tokenSecret: ${n} }
+  prometheus: { namespace: ${n}, serviceAccount: ${n} }
+  serviceAccount: { existing: ${n} }
+  podLabels: { a: ${n}, b: ${b} }
+  podAnnotations: { a: ${n}, b: ${b} }
+  nodeSelector: { a: ${n}, b: ${b} }
+  tolerations: [{ key: ${n}, value: ${b}, tolerationSeconds: 5 }]
+  priorityClassName: ${n}`;
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "stalewatch-chart-"));
@@ -76,10 +96,26 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["config: {lag-buget: 1m}", "'lag-buget' not allowed"],
     ["mode: namespaced", "one of 'cluster', 'namespace', 'sidecar'"],
     ["{controllers: [{resource: a}], files: {controllers.yaml: b}}", "give your entry of files another name"],
+    ["image: {tag: 1.10}", "/image/tag': got number"],
+    ["podLabels: {version: 1.10}", "/podLabels/version': got number"],
+    ["monitoring: {enabled: true, podMonitor: true}", "set monitoring.tokenSecret"],
     ["mode: sidecar", "set serviceAccount.existing"],
     ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],
   ])("reject %s", async (values, message) => {
     await expect(template("-f", fileWith(values))).rejects.toThrow(message);
+  });
+
+  test("render a number or a Boolean like the same text", async () => {
+    const text = await template("-f", fileWith(textValues("20261225", "false")));
+    expect(text).toBe(await template("-f", fileWith(textValues('"20261225"', '"false"'))));
+    expect(text).not.toMatch(/: (20261225|2\.0261225e.*)$/m);
+  });
+
+  test("say in an annotation what is left to do if they cannot look anything up", async () => {
+    const [monitor] = objectsOf(await template("--set=monitoring.enabled=true", "-s", "templates/monitor.yaml"));
+    expect(monitor?.metadata.annotations?.["stalewatch.dev/notes"]).toMatch(
+      /found no Prometheus.*set monitoring.labels.*prometheus.serviceAccount.*set monitoring.tokenSecret/s,
+    );
   });
 
   test("work in an umbrella chart", async () => {
@@ -111,11 +147,24 @@ describeReal(
       onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
     }
 
+    /** Returns the notes and the objects of an installation, without creating them. */
+    async function dryRun(
+      values: string,
+      kubeconfig = cluster.kubeconfig(),
+    ): Promise<{ notes: string; objects: Json[] }> {
+      const set = `--set=monitoring.enabled=true,monitoring.dashboards=false,${values}`;
+      const where = ["-n", "shop", `--kubeconfig=${kubeconfig}`];
+      const args = ["--dry-run=server", "--disable-openapi-validation", "-o", "json", set, ...where];
+      const { info, manifest } = JSON.parse(await helm("install", "stalewatch", CHART, ...args)) as Json;
+      return { notes: info.notes as string, objects: objectsOf(manifest as string) };
+    }
+
     beforeAll(async () => {
       cluster = await RealCluster.start({ controllerManager: false });
       await installOperatorCrds(cluster);
       const labels = { "pod-security.kubernetes.io/warn": "restricted" };
       await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "shop", labels } });
+      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "monitoring" } });
     }, 240_000);
     afterAll(() => cluster.stop());
 
@@ -152,22 +201,132 @@ describeReal(
       expect(parse(data["config.yaml"] as string)).toMatchObject(values["config"] as object);
     });
 
-    test("lets doctor name the label that Prometheus requires", async () => {
-      await install(CHART, "--set=monitoring.enabled=true");
-      await cluster.raw.post(`${MONITORING}/namespaces/default/prometheuses`, {
-        apiVersion: "monitoring.coreos.com/v1",
-        kind: "Prometheus",
-        metadata: { name: "main" },
-        spec: { serviceMonitorSelector: { matchLabels: { release: "stack" } }, serviceMonitorNamespaceSelector: {} },
+    test("is selected and scraped by a default kube-prometheus-stack after the command in the README", async () => {
+      await addPrometheus(cluster, "main", stackSpec("stack"));
+      const where = ["-n", "stalewatch", `--kubeconfig=${cluster.kubeconfig()}`];
+      const notes = await helm(...readmeArguments(), `--kubeconfig=${cluster.kubeconfig()}`);
+      onTestFinished(async () => void (await helm("uninstall", "stalewatch", ...where)));
+      expect(notes).toMatch(/Prometheus monitoring\/main selects the ServiceMonitor.*It selects the rules/s);
+      expect(notes).not.toContain("Left to do");
+      const selected = async (resource: string): Promise<Json[]> =>
+        (await cluster.raw.get(`${MONITORING}/${resource}?labelSelector=release%3Dstack`))["items"] as Json[];
+      expect(await selected("prometheusrules")).toHaveLength(1);
+      const [monitor] = await selected("servicemonitors");
+      const [endpoint] = (monitor as Json)["spec"].endpoints as [Json];
+      expect(endpoint["bearerTokenFile"]).toBe("/var/run/secrets/kubernetes.io/serviceaccount/token");
+
+      const { data } = await cluster.raw.get("/api/v1/namespaces/stalewatch/configmaps/stalewatch");
+      const own = await cluster.serviceAccountToken("stalewatch", "stalewatch", 3_600);
+      await using sidecar = await Sidecar.start({
+        kubeconfig: cluster.kubeconfig({ credentials: { token: own } }),
+        args: [`--config=${fileWith(data["config.yaml"] as string)}`],
       });
+      const statusAs = async (account: string): Promise<number> =>
+        scrape(endpoint, sidecar.metricsAddress, await cluster.serviceAccountToken("monitoring", account, 3_600));
+      expect(await statusAs("stack-prometheus")).toBe(200);
+      expect(await statusAs("stack-grafana")).toBe(403);
+      const role = await cluster.raw.get(`${RBAC}/clusterroles/stalewatch-metrics-reader`);
+      expect(role["rules"]).toEqual([{ nonResourceURLs: ["/metrics"], verbs: ["get"] }]);
+    });
+
+    test("grants /metrics to each Prometheus that its labels can satisfy, and says what the others need", async () => {
+      const expressions = [
+        { key: "team", operator: "In", values: ["a", "b"] },
+        { key: "scraped", operator: "Exists" },
+        { key: "tier", operator: "NotIn", values: ["test"] },
+      ];
+      const any = { serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {} };
+      await addPrometheus(cluster, "a", { ...stackSpec("a"), ruleSelector: { matchLabels: { role: "alerts" } } });
+      await addPrometheus(cluster, "b", stackSpec("b"));
+      await addPrometheus(cluster, "c", { ...any, arbitraryFSAccessThroughSMs: { deny: true } });
+      await addPrometheus(cluster, "d", { ...any, serviceMonitorNamespaceSelector: { matchLabels: { a: "b" } } });
+      await addPrometheus(cluster, "e", {});
+      const agent = { ...any, serviceAccountName: "agent", serviceMonitorSelector: { matchExpressions: expressions } };
+      await addPrometheus(cluster, "f", agent, "PrometheusAgent");
+      const { notes, objects } = await dryRun("image.tag=test");
+      const own = { "app.kubernetes.io/name": "stalewatch", "app.kubernetes.io/instance": "stalewatch" };
+      expect(ofKind(objects, "ServiceMonitor")?.metadata.labels).toEqual({
+        ...own,
+        release: "a",
+        team: "a",
+        scraped: "true",
+      });
+      expect(ofKind(objects, "PrometheusRule")?.metadata.labels).toEqual({ ...own, role: "alerts" });
+      expect(ofKind(objects, "ClusterRoleBinding")).toMatchObject({
+        metadata: { name: "stalewatch-metrics-reader-prometheus" },
+        subjects: [{ name: "a-prometheus" }, { name: "agent" }],
+      });
+      expect(notes).toMatch(/monitoring\/b does not select .* set monitoring.labels to match release=b/);
+      expect(notes).toMatch(/monitoring\/c does not select .* set monitoring.tokenSecret/);
+      expect(notes).toMatch(/monitoring\/d does not select .* label namespace shop to match a=b/);
+      expect(notes).toMatch(
+        /monitoring\/e does not select .* set its serviceMonitorNamespaceSelector and set its serviceMonitorSelector/,
+      );
+      expect(notes).toMatch(/Left to do.*\n.*monitoring\/f evaluates no rules/);
+
+      const explicit = await dryRun("monitoring.labels.release=b");
+      expect(ofKind(explicit.objects, "ServiceMonitor")?.metadata.labels).toEqual({ ...own, release: "b" });
+      expect(ofKind(explicit.objects, "ClusterRoleBinding")?.["subjects"]).toMatchObject([{ name: "b-prometheus" }]);
+    });
+
+    test("can be installed by a user who may not list Prometheus objects", async () => {
+      const apiGroup = "rbac.authorization.k8s.io";
+      await cluster.raw.post(`${RBAC}/namespaces/shop/rolebindings`, {
+        metadata: { name: "owner" },
+        roleRef: { apiGroup, kind: "ClusterRole", name: "cluster-admin" },
+        subjects: [{ apiGroup, kind: "User", name: "owner" }],
+      });
+      const roles = { apiGroups: [apiGroup], resources: ["clusterroles", "clusterrolebindings"], verbs: ["get"] };
+      const kubeconfig = cluster.kubeconfig({ credentials: await cluster.user("owner", [roles]) });
+      await expect(dryRun("prometheus.lookup=true", kubeconfig)).rejects.toThrow(/lookup=false skips.*forbidden/s);
+      expect((await dryRun("prometheus.lookup=false", kubeconfig)).notes).toContain("did not look");
+      const args = ["-f", valuesOf("namespace"), "-n", "shop", `--kubeconfig=${kubeconfig}`];
+      const notes = await helm("install", "stalewatch", CHART, ...args);
+      onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
+      expect(notes).toMatch(/did not look.*set monitoring.labels/s);
+    });
+
+    test("lets doctor name the labels of a later Prometheus, which an upgrade to a PodMonitor adds", async () => {
+      await install(CHART, "--set=monitoring.enabled=true");
+      await addPrometheus(cluster, "main", { ...stackSpec("stack"), arbitraryFSAccessThroughSMs: { deny: true } });
       const args = ["doctor", "--metrics-secure", `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
       const before = await stalewatch(...args);
       expect(before.code).toBe(1);
-      expect(before.stdout).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels/);
-      await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", "--set=monitoring.labels.release=stack");
+      expect(before.stdout).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels.*tokenSecret/);
+      expect(before.stdout).toMatch(/FAIL +rules .* to match release=stack \(monitoring.labels/);
+      const values = "--set=monitoring.podMonitor=true,monitoring.tokenSecret=scraper";
+      await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", values);
       const after = await stalewatch(...args);
       expect(after.code).toBe(0);
-      expect(after.stdout).toContain("Prometheus default/main selects ServiceMonitor shop/stalewatch");
+      expect(after.stdout).toContain("Prometheus monitoring/main selects PodMonitor shop/stalewatch");
+      expect(after.stdout).toContain("Prometheus monitoring/main selects PrometheusRule shop/stalewatch");
+
+      const { spec } = await cluster.raw.get(`${MONITORING}/namespaces/shop/podmonitors/stalewatch`);
+      const { template: pod } = (await cluster.raw.get("/apis/apps/v1/namespaces/shop/deployments/stalewatch"))["spec"];
+      expect(pod.metadata.labels).toMatchObject(spec.selector.matchLabels as object);
+      expect(spec.podMetricsEndpoints).toMatchObject([
+        {
+          port: pod.spec.containers[0].ports[0].name as string,
+          authorization: { credentials: { name: "scraper", key: "token" } },
+        },
+      ]);
+      expect(JSON.stringify(pod)).not.toContain("scraper");
+      expect(JSON.stringify((await cluster.raw.get(`${RBAC}/clusterroles/stalewatch`))["rules"])).not.toMatch(
+        /"secrets"|\*/,
+      );
+    });
+
+    test("stores the labels of `stalewatch rules --operator` as they were typed", async () => {
+      const labels = { page: "yes", version: "1.10", team: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' };
+      const flags = Object.entries(labels).map(([name, value]) => `--label=${name}=${value}`);
+      const file = fileWith((await stalewatch("rules", "--operator", ...flags)).stdout);
+      const stored = await kubectl(cluster, "apply", "--server-side", "--dry-run=server", "-f", file, "-o", "json");
+      const rules = ((JSON.parse(stored) as Json)["spec"].groups as Json[]).flatMap(
+        (group) => group["rules"] as Json[],
+      );
+      const alerts = rules.filter(({ alert }) => alert);
+      expect(alerts).not.toEqual([]);
+      for (const alert of alerts) expect(alert["labels"]).toMatchObject(labels);
     });
 
     test("without the role, the sidecar stays alive and names the missing rule", async () => {

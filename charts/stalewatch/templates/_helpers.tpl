@@ -14,8 +14,23 @@ labels:
   {{- include "stalewatch.labels" . | nindent 2 }}
 {{- end }}
 
-{{- define "stalewatch.monitoringMetadata" -}}
-{{ merge (include "stalewatch.metadata" . | fromYaml) (dict "labels" .Values.monitoring.labels) | toYaml }}
+{{/* Helm reads 20261225 and true as a number and a Boolean, also where text is meant. Unlike toString, toJson prints no exponent. */}}
+{{- define "stalewatch.text" -}}
+{{ if kindIs "string" . }}{{ . }}{{ else if not (kindIs "invalid" .) }}{{ toJson . }}{{ end }}
+{{- end }}
+
+{{/* Takes a map. Returns it as JSON, with its numbers and Booleans as text. */}}
+{{- define "stalewatch.texts" -}}
+{{- $texts := dict }}
+{{- range $key, $value := . }}{{ if not (kindIs "invalid" $value) }}{{ $_ := set $texts $key (include "stalewatch.text" $value) }}{{ end }}{{ end }}
+{{- toJson $texts }}
+{{- end }}
+
+{{/* Takes a list of variables, tolerations or references. Returns it as JSON, with their names, keys and values as text. */}}
+{{- define "stalewatch.entries" -}}
+{{- $entries := list }}
+{{- range . }}{{ $entries = append $entries (merge (include "stalewatch.texts" (pick . "name" "key" "value") | fromJson) (omit . "name" "key" "value")) }}{{ end }}
+{{- toJson $entries }}
 {{- end }}
 
 {{/* The pod of a controller has its own values for the usual labels. */}}
@@ -28,10 +43,11 @@ stalewatch: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "stalewatch.serviceAccount" -}}
+{{- $existing := include "stalewatch.text" .Values.serviceAccount.existing }}
 {{- if eq .Values.mode "sidecar" -}}
-{{ required "mode sidecar needs the service account of your controller: set serviceAccount.existing" .Values.serviceAccount.existing }}
+{{ required "mode sidecar needs the service account of your controller: set serviceAccount.existing" $existing | toYaml }}
 {{- else -}}
-{{ .Values.serviceAccount.existing | default (include "stalewatch.name" .) }}
+{{ $existing | default (include "stalewatch.name" .) | toYaml }}
 {{- end }}
 {{- end }}
 
@@ -49,7 +65,7 @@ stalewatch: {{ .Release.Name | quote }}
 
 {{/* The other files in /etc/stalewatch. */}}
 {{- define "stalewatch.files" -}}
-{{- $files := deepCopy (.Values.files | default dict) }}
+{{- $files := include "stalewatch.texts" .Values.files | fromJson }}
 {{- with .Values.controllers }}
 {{- if hasKey $files "controllers.yaml" }}{{ fail "the value controllers creates controllers.yaml: give your entry of files another name" }}{{ end }}
 {{- $_ := set $files "controllers.yaml" (toYaml .) }}

@@ -2,21 +2,27 @@
 {{- define "stalewatch.pod" -}}
 metadata:
   labels:
-    {{- merge (include "stalewatch.podSelector" . | fromYaml) .Values.podLabels | toYaml | nindent 4 }}
+    {{- merge (include "stalewatch.podSelector" . | fromYaml) (include "stalewatch.texts" .Values.podLabels | fromJson) | toYaml | nindent 4 }}
   annotations:
     {{- /* The sidecar reads its files once, so a change must restart it. */}}
     checksum/stalewatch: {{ list (include "stalewatch.config" .) (include "stalewatch.files" . | fromJson) | toJson | sha256sum }}
-    {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- with include "stalewatch.texts" .Values.podAnnotations | fromJson }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- if ne .Values.mode "sidecar" }}
   serviceAccountName: {{ include "stalewatch.serviceAccount" . }}
   {{- end }}
-  {{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
+  {{- range $key, $value := dict
+    "affinity" .Values.affinity
+    "imagePullSecrets" (include "stalewatch.entries" .Values.imagePullSecrets | fromJsonArray)
+    "nodeSelector" (include "stalewatch.texts" .Values.nodeSelector | fromJson)
+    "priorityClassName" (include "stalewatch.text" .Values.priorityClassName)
+    "tolerations" (include "stalewatch.entries" .Values.tolerations | fromJsonArray)
+  }}
   {{- if $value }}{{ dict $key $value | toYaml | nindent 2 }}{{ end }}
   {{- end }}
   containers:
     - name: stalewatch
-      image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+      image: "{{ include "stalewatch.text" .Values.image.repository }}:{{ include "stalewatch.text" .Values.image.tag | default .Chart.AppVersion }}"
       args:
         - run
         - --state-dir=/var/lib/stalewatch
@@ -26,7 +32,7 @@ spec:
         {{- /* A variable, so that `doctor` in this container reads the same file. */}}
         - name: STALEWATCH_CONFIG
           value: /etc/stalewatch/config.yaml
-        {{- with .Values.env }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- with include "stalewatch.entries" .Values.env | fromJsonArray }}{{ toYaml . | nindent 8 }}{{ end }}
       ports:
         - name: stalewatch
           containerPort: {{ .Values.ports.metrics }}

@@ -13,11 +13,11 @@ spec:
   ingress:
     - ports:
         - port: {{ .Values.ports.metrics }}
-      {{- if .Values.prometheus.namespace }}
+      {{- if include "stalewatch.text" .Values.prometheus.namespace }}
       from:
         - namespaceSelector:
             matchLabels:
-              kubernetes.io/metadata.name: {{ .Values.prometheus.namespace | quote }}
+              kubernetes.io/metadata.name: {{ include "stalewatch.text" .Values.prometheus.namespace | quote }}
       {{- else if not (include "stalewatch.secure" .) }}
       {{- if .Values.monitoring.enabled }}
       {{- fail "metrics need no token with these values, so the NetworkPolicy allows only one namespace: set prometheus.namespace" }}

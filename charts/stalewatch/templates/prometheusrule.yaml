@@ -2,7 +2,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "stalewatch.monitoringMetadata" . | nindent 2 }}
+  {{- set (include "stalewatch.metadata" . | fromYaml) "labels" (include "stalewatch.monitoring" . | fromJson).ruleLabels | toYaml | nindent 2 }}
 spec:
   {{- .Files.Get "generated/rules.yaml" | nindent 2 }}
 {{- end }}

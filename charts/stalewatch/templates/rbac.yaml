@@ -61,9 +61,9 @@ rules:
     resources: [apiservices]
     verbs: [list]
   {{- if .Values.monitoring.enabled }}
-  # Shows whether a Prometheus selects the ServiceMonitor.
+  # Shows whether a Prometheus selects the monitor and the rules.
   - apiGroups: [monitoring.coreos.com]
-    resources: [servicemonitors, prometheuses, prometheusagents]
+    resources: [servicemonitors, podmonitors, prometheusrules, prometheuses, prometheusagents, thanosrulers]
     verbs: [list]
   {{- end }}
   {{- end }}
@@ -100,19 +100,29 @@ metadata:
 rules:
   - nonResourceURLs: [/metrics]
     verbs: [get]
-{{- if .Values.prometheus.serviceAccount }}
+{{- $binding := $reader }}
+{{- $subjects := list }}
+{{- with include "stalewatch.text" .Values.prometheus.serviceAccount }}
+{{- $namespace := include "stalewatch.text" $.Values.prometheus.namespace | required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" }}
+{{- $subjects = list (dict "kind" "ServiceAccount" "name" . "namespace" $namespace) }}
+{{- else }}
+{{- if .Values.monitoring.enabled }}
+{{- /* The user may have created a binding with the name of the role, which Helm would refuse to take over. */}}
+{{- $binding = merge (dict "name" (printf "%s-prometheus" $reader.name)) $metadata }}
+{{- $subjects = (include "stalewatch.monitoring" . | fromJson).readers }}
+{{- end }}
+{{- end }}
+{{- with $subjects }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  {{- toYaml $reader | nindent 2 }}
+  {{- toYaml $binding | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: {{ $reader.name }}
 subjects:
-  - kind: ServiceAccount
-    name: {{ .Values.prometheus.serviceAccount }}
-    namespace: {{ required "prometheus.serviceAccount needs a namespace: set prometheus.namespace" .Values.prometheus.namespace | quote }}
+  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if not .Values.serviceAccount.existing }}
+{{- if not (include "stalewatch.text" .Values.serviceAccount.existing) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

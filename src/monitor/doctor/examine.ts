@@ -26,7 +26,7 @@ import {
 } from "../targets/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { examineVersion } from "./kubernetes-version.ts";
-import { examineServiceMonitors } from "../sidecar/index.ts";
+import { examineSelectors } from "../sidecar/index.ts";
 import type { MonitorOptions } from "../parts/index.ts";
 
 /** Result of one check of `stalewatch doctor`. */
@@ -43,6 +43,7 @@ export interface Diagnosis {
     | "profiles"
     | "api"
     | "scrape"
+    | "rules"
     | "target";
   readonly ok: boolean;
   readonly message: string;
@@ -239,8 +240,10 @@ async function examineAccess(client: KubeClient, needed: NeededPermission, signa
 }
 
 async function* examineScrapes(client: KubeClient, signal: AbortSignal): AsyncGenerator<Diagnosis> {
-  for (const selection of await examineServiceMonitors(client, signal)) {
-    yield { check: "scrape", ok: selection.remedy === undefined, ...selection };
+  for (const check of ["scrape", "rules"] as const) {
+    for (const selection of await examineSelectors(client, check, signal)) {
+      yield { ok: selection.remedy === undefined, ...selection };
+    }
   }
 }
 

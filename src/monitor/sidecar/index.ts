@@ -1,3 +1,3 @@
 // sidecar/: the process behind `stalewatch run`.
-export { examineServiceMonitors } from "./service-monitors.ts";
+export { examineSelectors } from "./service-monitors.ts";
 export { Sidecar, type SidecarOptions } from "./sidecar.ts";

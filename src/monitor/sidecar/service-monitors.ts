@@ -2,7 +2,7 @@ import { type Clock, messageOf } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   defineResource,
-  isNotFound,
+  findServed,
   type KubeClient,
   type KubeObject,
   type ListOptions,
@@ -21,40 +21,57 @@ interface LabelSelector {
   }[];
 }
 
-interface Prometheus extends KubeObject {
-  readonly spec?: {
-    readonly serviceMonitorSelector?: LabelSelector;
-    readonly serviceMonitorNamespaceSelector?: LabelSelector;
+/** The start of the names of two selectors. */
+type Field = "serviceMonitor" | "podMonitor" | "rule";
+
+/** A Prometheus, a PrometheusAgent or a ThanosRuler. */
+interface Reader extends KubeObject {
+  readonly spec?: Readonly<Partial<Record<`${Field}Selector` | `${Field}NamespaceSelector`, LabelSelector>>> & {
     readonly arbitraryFSAccessThroughSMs?: { readonly deny?: boolean };
   };
 }
 
-interface ServiceMonitor extends KubeObject {
+/** A ServiceMonitor, a PodMonitor or a PrometheusRule. */
+interface Selected extends KubeObject {
   readonly spec?: { readonly endpoints?: readonly { readonly bearerTokenFile?: string }[] };
 }
 
+interface SelectedType {
+  readonly check: Selection["check"];
+  readonly type: Resource<Selected>;
+  readonly field: Field;
+  readonly readers: readonly Resource<Reader>[];
+}
+
 const group = "monitoring.coreos.com";
-const serviceMonitors = defineResource<ServiceMonitor>({
-  group,
-  version: "v1",
-  kind: "ServiceMonitor",
-  resource: "servicemonitors",
-  keep: ["spec.endpoints"],
-});
-const keep = [
-  "spec.serviceMonitorSelector",
-  "spec.serviceMonitorNamespaceSelector",
-  "spec.arbitraryFSAccessThroughSMs",
-];
-const scraperTypes = [
-  defineResource<Prometheus>({ group, version: "v1", kind: "Prometheus", resource: "prometheuses", keep }),
-  defineResource<Prometheus>({
-    group,
-    version: "v1alpha1",
-    kind: "PrometheusAgent",
-    resource: "prometheusagents",
-    keep,
-  }),
+const FIELDS: readonly Field[] = ["serviceMonitor", "podMonitor", "rule"];
+
+function readerType(kind: string, resource: string, version = "v1"): Resource<Reader> {
+  const selectors = FIELDS.flatMap((field) => [`spec.${field}Selector`, `spec.${field}NamespaceSelector`]);
+  const keep = [...selectors, "spec.arbitraryFSAccessThroughSMs"];
+  return defineResource<Reader>({ group, version, kind, resource, keep });
+}
+
+function selectedType(kind: string, resource: string): Resource<Selected> {
+  return defineResource<Selected>({ group, version: "v1", kind, resource, keep: ["spec.endpoints"] });
+}
+
+const prometheuses = readerType("Prometheus", "prometheuses");
+const scrapers = [prometheuses, readerType("PrometheusAgent", "prometheusagents", "v1alpha1")];
+const selectedTypes: readonly SelectedType[] = [
+  {
+    check: "scrape",
+    type: selectedType("ServiceMonitor", "servicemonitors"),
+    field: "serviceMonitor",
+    readers: scrapers,
+  },
+  { check: "scrape", type: selectedType("PodMonitor", "podmonitors"), field: "podMonitor", readers: scrapers },
+  {
+    check: "rules",
+    type: selectedType("PrometheusRule", "prometheusrules"),
+    field: "rule",
+    readers: [prometheuses, readerType("ThanosRuler", "thanosrulers")],
+  },
 ];
 const namespaces = metadataOf(resources.namespaces);
 
@@ -63,74 +80,104 @@ const OWN_LABEL = "app.kubernetes.io/name=stalewatch";
 type Lister = Pick<KubeClient, "list" | "discover">;
 
 interface Selection {
+  readonly check: "scrape" | "rules";
   readonly message: string;
-  /** Present if it is certain that no Prometheus selects the ServiceMonitor. */
+  /** Present if it is certain that no Prometheus selects the object. */
   readonly remedy?: string;
 }
 
-/** Reports whether a Prometheus selects each ServiceMonitor of Stalewatch. Empty without Prometheus Operator. Never rejects. */
-export async function examineServiceMonitors(client: Lister, signal: AbortSignal): Promise<readonly Selection[]> {
+const SUBJECTS = { scrape: "ServiceMonitor or PodMonitor", rules: "PrometheusRule" } as const;
+
+/** Reports whether a Prometheus selects each monitor of Stalewatch, or its rules. Empty without Prometheus Operator. Never rejects. */
+export async function examineSelectors(
+  client: Lister,
+  check: Selection["check"],
+  signal: AbortSignal,
+): Promise<readonly Selection[]> {
+  const selections: Selection[] = [];
+  let subject: string = SUBJECTS[check];
   try {
-    // Without discovery, a cluster without the type would report a missing permission.
-    if (!(await client.discover(signal)).some((type) => type.group === group)) return [];
-    const monitors = await listAll(client, serviceMonitors, { labelSelector: OWN_LABEL, signal });
-    if (monitors.length === 0) {
-      return [{ message: `no ServiceMonitor has the label ${OWN_LABEL}; monitoring.enabled in the chart creates one` }];
+    // Without discovery, a cluster without a type would report a missing permission.
+    const served = (await client.discover(signal)).filter((type) => type.group === group);
+    if (served.length === 0) return [];
+    const list: List = (type, options) =>
+      type.group === group && !findServed(served, type)
+        ? Promise.resolve([])
+        : listAll(client, type, { ...options, signal });
+    for (const selected of selectedTypes.filter((each) => each.check === check)) {
+      if (selections.length > 0) subject = selected.type.kind;
+      selections.push(...(await examineType(list, selected)));
     }
-    const scrapers: Scraper[] = [];
-    for (const type of scraperTypes) {
-      for (const each of await listAll(client, type, { signal }))
-        scrapers.push({ ...each, title: titleOf(type, each) });
-    }
-    return await Promise.all(
-      monitors.map(async (monitor) => {
-        const fieldSelector = `metadata.name=${monitor.metadata.namespace}`;
-        const [namespace] = await listAll(client, namespaces, { fieldSelector, signal });
-        return selectionOf(monitor, namespace, scrapers);
-      }),
-    );
   } catch (error) {
-    return [{ message: `cannot check whether a Prometheus selects the ServiceMonitor: ${messageOf(error)}` }];
+    return [
+      ...selections,
+      { check, message: `cannot check whether a Prometheus selects a ${subject}: ${messageOf(error)}` },
+    ];
   }
+  if (selections.length > 0) return selections;
+  return [{ check, message: `no ${subject} has the label ${OWN_LABEL}; monitoring.enabled in the chart creates one` }];
 }
 
-type Scraper = DeepReadonly<Prometheus> & { readonly title: string };
+type List = <T extends KubeObject>(type: Resource<T>, options?: ListOptions) => Promise<readonly DeepReadonly<T>[]>;
+type TitledReader = DeepReadonly<Reader> & { readonly title: string };
 type Namespace = DeepReadonly<KubeObject> | undefined;
 
-function selectionOf(
-  monitor: DeepReadonly<ServiceMonitor>,
-  namespace: Namespace,
-  scrapers: readonly Scraper[],
-): Selection {
-  const title = titleOf(serviceMonitors, monitor);
-  if (scrapers.length === 0) return { message: `no Prometheus object exists, so another collector must read ${title}` };
-  const remedies: string[] = [];
-  for (const scraper of scrapers) {
-    const changes = [...neededChanges(scraper, monitor, namespace)];
-    if (changes.length === 0) return { message: `${scraper.title} selects ${title}` };
-    remedies.push(`for ${scraper.title}, ${changes.join(" and ")}`);
+async function examineType(list: List, selected: SelectedType): Promise<readonly Selection[]> {
+  const objects = await list(selected.type, { labelSelector: OWN_LABEL });
+  if (objects.length === 0) return [];
+  const readers: TitledReader[] = [];
+  for (const type of selected.readers) {
+    for (const each of await list(type)) readers.push({ ...each, title: titleOf(type, each) });
   }
-  return { message: `no Prometheus selects ${title}`, remedy: remedies.join("; or ") };
+  return Promise.all(
+    objects.map(async (object) => {
+      const [namespace] = await list(namespaces, { fieldSelector: `metadata.name=${object.metadata.namespace}` });
+      return selectionOf(selected, object, namespace, readers);
+    }),
+  );
 }
 
-/** An empty selector matches everything. An unset one matches no ServiceMonitor, and only the namespace of the Prometheus. */
+function selectionOf(
+  selected: SelectedType,
+  object: DeepReadonly<Selected>,
+  namespace: Namespace,
+  readers: readonly TitledReader[],
+): Selection {
+  const { check, type } = selected;
+  const title = titleOf(type, object);
+  if (readers.length === 0) {
+    const other = check === "rules" ? "program must evaluate" : "collector must read";
+    return { check, message: `no Prometheus object exists, so another ${other} ${title}` };
+  }
+  const remedies: string[] = [];
+  for (const reader of readers) {
+    const changes = [...neededChanges(selected, reader, object, namespace)];
+    if (changes.length === 0) return { check, message: `${reader.title} selects ${title}` };
+    remedies.push(`for ${reader.title}, ${changes.join(" and ")}`);
+  }
+  return { check, message: `no Prometheus selects ${title}`, remedy: remedies.join("; or ") };
+}
+
+/** An empty selector matches everything. An unset one matches no object, and only the namespace of the Prometheus. */
 function* neededChanges(
-  { metadata, spec }: Scraper,
-  monitor: DeepReadonly<ServiceMonitor>,
+  { type, field }: SelectedType,
+  { metadata, spec }: TitledReader,
+  object: DeepReadonly<Selected>,
   namespace: Namespace,
 ): Generator<string> {
-  const { serviceMonitorSelector: selector, serviceMonitorNamespaceSelector: namespaceSelector } = spec ?? {};
-  if (!selector) yield "set its serviceMonitorSelector";
-  else if (!matches(selector, monitor)) {
-    yield `label the ServiceMonitor to match ${textOf(selector)} (monitoring.labels in the chart)`;
+  const selector = spec?.[`${field}Selector`];
+  const namespaceSelector = spec?.[`${field}NamespaceSelector`];
+  if (!selector) yield `set its ${field}Selector`;
+  else if (!matches(selector, object)) {
+    yield `label the ${type.kind} to match ${textOf(selector)} (monitoring.labels in the chart)`;
   }
   if (!namespaceSelector) {
-    if (metadata.namespace !== monitor.metadata.namespace) yield "set its serviceMonitorNamespaceSelector";
+    if (metadata.namespace !== object.metadata.namespace) yield `set its ${field}NamespaceSelector`;
   } else if (!matches(namespaceSelector, namespace)) {
-    yield `label namespace ${monitor.metadata.namespace} to match ${textOf(namespaceSelector)}`;
+    yield `label namespace ${object.metadata.namespace} to match ${textOf(namespaceSelector)}`;
   }
-  if (spec?.arbitraryFSAccessThroughSMs?.deny && monitor.spec?.endpoints?.some((each) => each.bearerTokenFile)) {
-    yield "remove the bearerTokenFile that its arbitraryFSAccessThroughSMs denies (docs/install.md)";
+  if (spec?.arbitraryFSAccessThroughSMs?.deny && object.spec?.endpoints?.some((each) => each.bearerTokenFile)) {
+    yield "remove the bearerTokenFile that its arbitraryFSAccessThroughSMs denies (monitoring.tokenSecret in the chart)";
   }
 }
 
@@ -150,20 +197,14 @@ function titleOf({ kind }: Pick<Resource, "kind">, { metadata }: DeepReadonly<Ku
   return `${kind} ${metadata.namespace}/${metadata.name}`;
 }
 
-/** A cluster may have only some of the CRDs. A missing type has no objects. */
 async function listAll<T extends KubeObject>(
   client: Lister,
   type: Resource<T>,
   options: ListOptions,
 ): Promise<readonly DeepReadonly<T>[]> {
-  try {
-    const objects: DeepReadonly<T>[] = [];
-    for await (const { items } of client.list(type, options)) objects.push(...items);
-    return objects;
-  } catch (error) {
-    if (isNotFound(error)) return [];
-    throw error;
-  }
+  const objects: DeepReadonly<T>[] = [];
+  for await (const { items } of client.list(type, options)) objects.push(...items);
+  return objects;
 }
 
 const REFRESH_MS = 60_000;
@@ -175,7 +216,7 @@ export function serviceMonitorNotes(client: Lister, clock: Clock, signal: AbortS
   let refreshAt = -Infinity;
   async function refresh(): Promise<void> {
     refreshAt = Infinity;
-    notes = (await examineServiceMonitors(client, signal)).slice(0, MAX_NOTES).map(({ message, remedy }) => {
+    notes = (await examineSelectors(client, "scrape", signal)).slice(0, MAX_NOTES).map(({ message, remedy }) => {
       return `${message.charAt(0).toUpperCase()}${message.slice(1)}${remedy ? `: ${remedy}` : ""}.`;
     });
     refreshAt = clock.monotonic() + REFRESH_MS;

@@ -8,6 +8,10 @@ type WithSpec = KubeObject & { spec: object };
 const api = { group: "monitoring.coreos.com", version: "v1" };
 const monitors = defineResource<WithSpec>({ ...api, kind: "ServiceMonitor", resource: "servicemonitors" });
 const prometheuses = defineResource<WithSpec>({ ...api, kind: "Prometheus", resource: "prometheuses" });
+const podMonitors = defineResource<WithSpec>({ ...api, kind: "PodMonitor", resource: "podmonitors" });
+const rules = defineResource<WithSpec>({ ...api, kind: "PrometheusRule", resource: "prometheusrules" });
+const rulers = defineResource<WithSpec>({ ...api, kind: "ThanosRuler", resource: "thanosrulers" });
+const OWN = { name: "stalewatch", namespace: "shop", labels: { "app.kubernetes.io/name": "stalewatch", team: "a" } };
 const ALL = { serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {} };
 const requiring = (key: string, operator: string, ...values: string[]): object => ({
   ...ALL,
@@ -17,10 +21,9 @@ const requiring = (key: string, operator: string, ...values: string[]): object =
 let cluster: EmbeddedCluster;
 beforeEach(async () => {
   cluster = await EmbeddedCluster.start({ clock: new VirtualClock() });
-  for (const type of [monitors, prometheuses]) cluster.register(type);
-  const labels = { "app.kubernetes.io/name": "stalewatch", team: "a" };
+  for (const type of [monitors, podMonitors, rules, prometheuses, rulers]) cluster.register(type);
   cluster.objects.create(monitors, {
-    metadata: { name: "stalewatch", namespace: "shop", labels },
+    metadata: OWN,
     spec: { endpoints: [{ bearerTokenFile: "token" }] },
   });
 });
@@ -30,15 +33,20 @@ function addPrometheus(spec: object, namespace = "monitoring"): void {
   cluster.objects.create(prometheuses, { metadata: { name: "main", namespace }, spec });
 }
 
-async function diagnosis(): Promise<Diagnosis | undefined> {
+async function diagnosis(check = "scrape"): Promise<Diagnosis | undefined> {
+  return (await diagnoses(check))[0];
+}
+
+async function diagnoses(check: string): Promise<Diagnosis[]> {
   const options = {
     cluster: cluster.connect(),
     variables: {},
     clock: cluster.clock,
     signal: new AbortController().signal,
   };
-  for await (const found of examine(options)) if (found.check === "scrape") return found;
-  return undefined;
+  const all: Diagnosis[] = [];
+  for await (const found of examine(options)) if (found.check === check) all.push(found);
+  return all;
 }
 
 it.each([
@@ -72,6 +80,43 @@ it("doctor does not fail if it cannot know", async () => {
   });
   cluster.forbid({ resource: "prometheuses" });
   expect(await diagnosis()).toMatchObject({ ok: true, message: expect.stringContaining("cannot check") as string });
+});
+
+it.each([
+  [{ ruleSelector: { matchLabels: { team: "a" } }, ruleNamespaceSelector: {} }, undefined],
+  [
+    { ruleSelector: { matchLabels: { team: "b" } }, ruleNamespaceSelector: {} },
+    "label the PrometheusRule to match team=b (monitoring.labels in the chart)",
+  ],
+  [{ ruleNamespaceSelector: {} }, "set its ruleSelector"],
+  [{ ruleSelector: {} }, "set its ruleNamespaceSelector"],
+])("doctor compares the rules with %j", async (spec, change) => {
+  cluster.objects.create(rules, { metadata: OWN, spec: {} });
+  addPrometheus({ ...ALL, ...spec });
+  const found = await diagnosis("rules");
+  expect([found?.ok, found?.remedy]).toEqual([!change, change && `for Prometheus monitoring/main, ${change}`]);
+});
+
+it("doctor says that there are no rules, and accepts those that a ThanosRuler selects", async () => {
+  addPrometheus(ALL);
+  expect((await diagnosis("rules"))?.message).toContain("no PrometheusRule has the label");
+  cluster.objects.create(rules, { metadata: OWN, spec: {} });
+  cluster.objects.create(rulers, { metadata: { name: "main", namespace: "shop" }, spec: { ruleSelector: {} } });
+  expect((await diagnosis("rules"))?.message).toBe("ThanosRuler shop/main selects PrometheusRule shop/stalewatch");
+});
+
+it("doctor compares a PodMonitor with its own selectors, and keeps the other result if it may not list it", async () => {
+  cluster.objects.create(podMonitors, { metadata: OWN, spec: {} });
+  addPrometheus({ ...ALL, podMonitorNamespaceSelector: {} });
+  expect(await diagnoses("scrape")).toMatchObject([
+    { ok: true },
+    { ok: false, remedy: "for Prometheus monitoring/main, set its podMonitorSelector" },
+  ]);
+  cluster.forbid({ resource: "podmonitors" });
+  expect((await diagnoses("scrape")).map(({ message }) => message)).toEqual([
+    expect.stringContaining("selects ServiceMonitor"),
+    expect.stringContaining("cannot check whether a Prometheus selects a PodMonitor"),
+  ]);
 });
 
 it("the page shows why nothing scrapes the sidecar, until something does", async () => {

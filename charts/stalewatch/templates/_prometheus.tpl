@@ -1,0 +1,113 @@
+{{- define "stalewatch.monitorKind" -}}
+{{ if .Values.monitoring.podMonitor }}PodMonitor{{ else }}ServiceMonitor{{ end }}
+{{- end }}
+
+{{/*
+Why the chart does not look for Prometheus objects. Empty if it does.
+A forbidden lookup would end the installation, and a template cannot catch that. But the chart looks only if its ClusterRole has the
+permission to list these types, and Kubernetes lets users create a role only with permissions that they have (or the verb `escalate`).
+*/}}
+{{- define "stalewatch.whyNoLookup" -}}
+{{- if not .Values.prometheus.lookup }}prometheus.lookup is off
+{{- else if eq .Values.mode "namespace" }}mode namespace needs no permission outside its namespace
+{{- else if and .Values.monitoring.labels .Values.prometheus.serviceAccount }}monitoring.labels and prometheus.serviceAccount are set
+{{- end }}
+{{- end }}
+
+{{/*
+The Prometheus and PrometheusAgent objects that fit the values, as a JSON list. The oldest is first, so that a new one never takes its
+labels. If a lookup is forbidden, Helm prints the name of this template.
+*/}}
+{{- define "stalewatch.lookup, which prometheus.lookup=false skips" -}}
+{{- $wanted := include "stalewatch.texts" (pick .Values.prometheus "namespace" "serviceAccount") | fromJson }}
+{{- $byAge := dict }}
+{{- range $kind, $version := dict "Prometheus" "monitoring.coreos.com/v1" "PrometheusAgent" "monitoring.coreos.com/v1alpha1" }}
+  {{- if $.Capabilities.APIVersions.Has (printf "%s/%s" $version $kind) }}
+    {{- range (lookup $version $kind ($wanted.namespace | default "") "").items }}
+      {{- $account := .spec.serviceAccountName | default "default" }}
+      {{- $title := printf "%s %s/%s" $kind .metadata.namespace .metadata.name }}
+      {{- if eq $account ($wanted.serviceAccount | default $account) }}
+        {{- $_ := set $byAge (print .metadata.creationTimestamp $title) (dict "kind" $kind "title" $title "account" $account "metadata" .metadata "spec" .spec) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $sorted := list }}
+{{- range $byAge }}{{ $sorted = append $sorted . }}{{ end }}
+{{- toJson $sorted }}
+{{- end }}
+
+{{/*
+How Prometheus reaches this release, as JSON: the `monitorLabels` and the `ruleLabels`, the service accounts of the `readers` of
+/metrics, and sentences about what was `found` and what is `left` to do.
+*/}}
+{{- define "stalewatch.monitoring" -}}
+{{- $values := .Values.monitoring }}
+{{- $kind := include "stalewatch.monitorKind" . }}
+{{- $secure := include "stalewatch.secure" . }}
+{{- $secret := include "stalewatch.text" $values.tokenSecret }}
+{{- $sendsFile := and $secure (not $secret) }}
+{{- $grants := and $secure (ne .Values.mode "namespace") (not .Values.prometheus.serviceAccount) }}
+{{- $labels := merge (include "stalewatch.labels" . | fromYaml) (include "stalewatch.texts" $values.labels | fromJson) }}
+{{- $monitor := dict "field" (untitle $kind) "labels" $labels "fixed" $values.labels "expressions" list }}
+{{- $rules := dict "field" "rule" "labels" $labels "fixed" $values.labels "expressions" list }}
+{{- $whyNoLookup := include "stalewatch.whyNoLookup" . }}
+{{- $all := list }}
+{{- if not $whyNoLookup }}{{ $all = include "stalewatch.lookup, which prometheus.lookup=false skips" . | fromJsonArray }}{{ end }}
+{{- $readers := list }}
+{{- $found := list }}
+{{- $left := list }}
+{{- $others := list }}
+
+{{- range $all }}
+  {{- $changes := "" }}
+  {{- if and $sendsFile (dig "arbitraryFSAccessThroughSMs" "deny" false .spec) }}
+    {{- $changes = "set monitoring.tokenSecret, because it refuses token files" }}
+  {{- else }}
+    {{- $changes = include "stalewatch.select" (dict "root" $ "prometheus" . "object" $monitor) }}
+  {{- end }}
+  {{- if $changes }}
+    {{- $others = append $others (printf "%s does not select the %s. If it should, %s." .title $kind $changes) }}
+    {{- continue }}
+  {{- end }}
+  {{- $found = append $found (printf "%s selects the %s." .title $kind) }}
+  {{- if $grants }}
+    {{- $readers = append $readers (dict "kind" "ServiceAccount" "namespace" .metadata.namespace "name" .account) }}
+    {{- $found = append $found (printf "Its service account %s may now read /metrics." .account) }}
+  {{- end }}
+  {{- if not $values.rules }}{{ continue }}{{ end }}
+  {{- if eq .kind "PrometheusAgent" }}
+    {{- $left = append $left (printf "%s evaluates no rules. Install those of `stalewatch rules` where it sends its samples." .title) }}
+    {{- continue }}
+  {{- end }}
+  {{- $changes = include "stalewatch.select" (dict "root" $ "prometheus" . "object" $rules) }}
+  {{- if $changes }}
+    {{- $left = append $left (printf "%s does not select the rules, so it raises no alerts: %s." .title $changes) }}
+  {{- else }}
+    {{- $found = append $found "It selects the rules." }}
+  {{- end }}
+{{- end }}
+
+{{- /* One Prometheus that scrapes is enough. */}}
+{{- if $found }}{{ $found = concat $found $others }}{{ else }}{{ $left = $others }}{{ end }}
+{{- if not $all }}
+  {{- if $whyNoLookup }}
+    {{- $found = list (printf "The chart did not look for a Prometheus, because %s." $whyNoLookup) }}
+  {{- else }}
+    {{- $found = list "The chart found no Prometheus that fits its values. It cannot look in `helm template` and Argo CD." }}
+  {{- end }}
+  {{- if not $values.labels }}
+    {{- $left = append $left "If your Prometheus selects by labels, set monitoring.labels. kube-prometheus-stack needs release=NAME, with the name of its own release." }}
+  {{- end }}
+  {{- if $grants }}
+    {{- $left = append $left "Unless your Prometheus may already read /metrics, set prometheus.namespace and prometheus.serviceAccount." }}
+  {{- end }}
+  {{- if $sendsFile }}
+    {{- $left = append $left "If your collector refuses token files, as Grafana Alloy does since 1.19, set monitoring.tokenSecret." }}
+  {{- end }}
+{{- end }}
+{{- if and $secure $secret }}
+  {{- $left = append $left (printf "Check that the Secret %s/%s has the key token, with the token of a service account that may read /metrics." .Release.Namespace $secret) }}
+{{- end }}
+{{- toJson (dict "monitorLabels" $monitor.labels "ruleLabels" $rules.labels "readers" (uniq $readers) "found" $found "left" $left) }}
+{{- end }}
