@@ -1,4 +1,4 @@
-# Posts stuck and failed Jobs to a chat every morning, without Prometheus. See docs/without-prometheus.md.
+# Posts stuck and failed Jobs to a chat every morning, without Prometheus. See docs/install.md.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

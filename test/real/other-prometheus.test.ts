@@ -21,9 +21,9 @@ import { createJob, forEach, jobNames } from "./jobs.ts";
 
 const WAIT = { timeoutMs: 120_000, everyMs: 500 };
 
-/** Starts an agent with the configuration in docs/fleet.md. */
+/** Starts an agent with the configuration in docs/install.md. */
 function startAgent(cluster: string, sidecar: Sidecar, central: Prometheus): Promise<Prometheus> {
-  const [, example = ""] = /```yaml\n(.*?)```/s.exec(readFileSync("docs/fleet.md", "utf8")) ?? [];
+  const [, example = ""] = /## Many clusters.*?```yaml\n(.*?)```/s.exec(readFileSync("docs/install.md", "utf8")) ?? [];
   const config = parse(
     shortened(example).replace("eu-1", cluster).replace("https://prometheus.example.com", central.url),
   ) as object;
