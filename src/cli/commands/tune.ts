@@ -1,7 +1,13 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
 import type { Series } from "../../monitor/targets/index.ts";
-import { controllerNames, measureWithPrometheus, type Query } from "../../monitor/workload/index.ts";
+import {
+  controllerNames,
+  measureWithPrometheus,
+  type Query,
+  type QueryOptions,
+  rankControllers,
+} from "../../monitor/workload/index.ts";
 import {
   type Inputs,
   inputsFrom,
@@ -14,12 +20,13 @@ import {
 import type { Command, Context } from "./definition.ts";
 import { EXIT, unknownName, UsageError } from "../errors.ts";
 import { sidecarFlags, type SidecarSettings } from "../flags/common.ts";
-import { type Flags, toggle } from "../flags/definition.ts";
+import { type Flags, type FlagTable, nameOf, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
 import { querySidecar } from "../clients/sidecar.ts";
+import { renderRanking } from "../tables/ranking.ts";
 import { renderRecommendation } from "../tables/tune.ts";
 
 interface TuneSettings extends Partial<Values>, PrometheusSettings, SidecarSettings, OutputSettings {
@@ -36,16 +43,23 @@ const flags: Flags<TuneSettings> = {
 
 export const command: Command<TuneSettings> = {
   flags,
-  argument: ["[CONTROLLER]", "name of the controller in its metrics; optional if flags set all inputs"],
+  argument: ["[CONTROLLER]", "name of the controller in its metrics; without it, --prometheus ranks all"],
   examples: [
+    "stalewatch tune --prometheus http://localhost:9090",
     "stalewatch tune orders --prometheus http://localhost:9090",
     "stalewatch tune --objects 2000 --reconcile-time 40ms --sync-period 30s",
   ],
   async run(settings, context) {
-    const { terminal, argument = "" } = context;
+    const { terminal, argument } = context;
     const queries: string[] = [];
     try {
-      const answer = recommend(argument, await measure(settings, context, queries), predictOrSimulate);
+      const options = queryOptions(settings, context, queries);
+      if (options && argument === undefined) {
+        const ranking = await rankControllers(sharedInputs(settings), options);
+        await print(terminal, settings, ranking, () => renderRanking(ranking));
+        return ranking.missing.length > 0 ? EXIT.failure : EXIT.success;
+      }
+      const answer = recommend(argument ?? "", await measure(settings, context, options), predictOrSimulate);
       await print(terminal, settings, answer, () => renderRecommendation(answer));
       return answer.decision === "not-enough-data" ? EXIT.failure : EXIT.success;
     } finally {
@@ -56,38 +70,68 @@ export const command: Command<TuneSettings> = {
   },
 };
 
-/** Flags replace what is measured. Adds the text of each query and its result to `queries`. */
-async function measure(settings: TuneSettings, { argument, signal }: Context, queries: string[]): Promise<Measurement> {
-  const { prometheus, sidecar, historySeconds = WEEK_SECONDS } = settings;
-  const flagged: Inputs = inputsFrom(
-    "flag",
-    Object.fromEntries(Object.entries(settings).filter(([name]) => name in inputFlags)),
-  );
-  // A measurement knows how much history it has.
-  const { historySeconds: _, ...given } = flagged;
-  if (sidecar !== undefined) {
+function flaggedInputs(settings: TuneSettings): Inputs {
+  return inputsFrom("flag", Object.fromEntries(Object.entries(settings).filter(([name]) => name in inputFlags)));
+}
+
+/** A measurement knows how much history it has. */
+function givenInputs(settings: TuneSettings): Inputs {
+  const { historySeconds: _, ...given } = flaggedInputs(settings);
+  return given;
+}
+
+/** Inputs that can be true of many controllers. */
+const SHARED: ReadonlySet<string> = new Set<keyof Values>([
+  "syncPeriodSeconds",
+  "repairWithinSeconds",
+  "externalDrift",
+]);
+
+function sharedInputs(settings: TuneSettings): Inputs {
+  const given = givenInputs(settings);
+  const own = Object.entries(inputFlags as FlagTable).find(([name]) => name in given && !SHARED.has(name));
+  if (own)
+    throw new UsageError(
+      "missing controller",
+      `name the one that --${nameOf(own[1])} describes, or omit the flag to rank all`,
+    );
+  return given;
+}
+
+/** Flags replace what is measured. */
+async function measure(
+  settings: TuneSettings,
+  { argument, signal }: Context,
+  options: QueryOptions | undefined,
+): Promise<Measurement> {
+  const given = givenInputs(settings);
+  if (settings.sidecar !== undefined) {
     const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", settings, signal);
     const found = controllers.find(({ controller }) => controller === argument);
     const names = controllers.map(({ controller }) => controller);
     if (!found) throw unknownController(argument, names);
-    return {
-      inputs: { ...found.inputs, ...given },
-      missing: given.objects && given.reconcileSeconds ? [] : found.missing,
-    };
+    const inputs = { ...found.inputs, ...given };
+    if (given.objects && given.reconcileSeconds) return { inputs, missing: [] };
+    return { inputs, missing: found.missing, waitSeconds: found.waitSeconds ?? undefined };
   }
-  if (prometheus === undefined) return { inputs: flagged, missing: [] };
+  if (!options || argument === undefined) return { inputs: flaggedInputs(settings), missing: [] };
+  const names = await controllerNames(argument, options);
+  if (names.length > 0 && !names.includes(argument)) throw unknownController(argument, names);
+  return await measureWithPrometheus(argument, given, options);
+}
 
+/** Undefined without --prometheus. Adds the text of each query and its result to `queries`. */
+function queryOptions(settings: TuneSettings, { signal }: Context, queries: string[]): QueryOptions | undefined {
+  const { prometheus, historySeconds = WEEK_SECONDS } = settings;
+  if (prometheus === undefined) return undefined;
   const query: Query = async (promql, atSeconds) => {
-    queries.push(`  ${oneLine(promql)}\n`);
+    const at = queries.push(`  ${oneLine(promql)}\n`) - 1;
     await using connection = await connectPrometheus({ ...settings, prometheus, signal });
     const series = await connection.query(promql, atSeconds);
-    queries.push(series.map(describe).join("") || "    no data\n");
+    queries[at] += series.map(describe).join("") || "    no data\n";
     return series;
   };
-  const options = { query, selector: settings.prometheusSelector ?? "", historySeconds };
-  const names = await controllerNames(options);
-  if (names.length > 0 && !names.includes(argument ?? "")) throw unknownController(argument, names);
-  return await measureWithPrometheus(argument ?? "", given, options);
+  return { query, selector: settings.prometheusSelector ?? "", historySeconds };
 }
 
 const MAX_NAMES = 20;

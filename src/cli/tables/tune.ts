@@ -3,13 +3,25 @@ import { type Inputs, type Recommendation, usualPeriod } from "../../runtime/tun
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable } from "../output.ts";
+import { describeLoad } from "./load.ts";
 
 const WIDTH = 80;
 
 /** Renders the answer first, then its reasons, the setting to paste and the inputs, for a terminal of 80 columns. */
 export function renderRecommendation(answer: Recommendation): string {
-  if (answer.decision === "not-enough-data") return `No recommendation. This is missing:\n${bullets(answer.missing)}`;
-  return `${renderAdvice(answer)}${renderCapacity(answer)}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
+  const measured = `${answer.notes.length > 0 ? `\nNote:\n${bullets(answer.notes)}` : ""}${renderLoad(answer)}`;
+  if (answer.decision === "not-enough-data") return `${renderMissing(answer.missing)}${measured}`;
+  return `${renderAdvice(answer)}${renderCapacity(answer)}${measured}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
+}
+
+export function renderMissing(missing: readonly string[]): string {
+  return `No recommendation. This is missing:\n${bullets(missing)}`;
+}
+
+function renderLoad({ load }: Recommendation): string {
+  return load
+    ? `\nLoad in ${load.endedSecondsAgo === null ? "the" : "its"} last ${roundedDuration(load.seconds)}:\n${bullets(describeLoad(load))}`
+    : "";
 }
 
 export function renderAdvice(answer: Recommendation): string {
@@ -61,7 +73,7 @@ function renderGaps({ inputs, recommendedSeconds, syncPeriodSeconds }: Recommend
       inputs.externalDrift?.source === "assumed" &&
       "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
     inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
-      "The configured period. Requeues can look like resyncs: set --sync-period.",
+      "The configured period (--sync-period). Informers deviate from it by up to 10%, and other regular bursts look like resyncs.",
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);
@@ -81,7 +93,7 @@ function bullets(texts: readonly string[]): string {
   return texts.map((text) => wrapped(text, "  - ")).join("");
 }
 
-function wrapped(text: string, start = ""): string {
+export function wrapped(text: string, start = ""): string {
   const lines = oneLine(text).match(new RegExp(`\\S.{0,${WIDTH - start.length - 1}}(?= |$)|\\S+`, "g")) ?? [];
   return `${start}${lines.join(`\n${" ".repeat(start.length)}`)}\n`;
 }

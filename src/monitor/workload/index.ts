@@ -1,4 +1,6 @@
 // workload/: measures the load of a controller from the history of its metrics, for `stalewatch tune`.
 // Start with history.ts.
-export { measureHistory, type Scrape } from "./history.ts";
-export { controllerNames, measureWithPrometheus, type Query } from "./queries.ts";
+export { measureHistory } from "./history.ts";
+export { controllerNames, measureWithPrometheus, type Query, type QueryOptions } from "./queries.ts";
+export { rankControllers, type RankedController, type Ranking } from "./ranking.ts";
+export type { Scrape } from "./steps.ts";

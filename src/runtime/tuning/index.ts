@@ -2,6 +2,7 @@
 // Start with model.ts, then recommendation.ts.
 export { type Inputs, inputsFrom, type Measurement, missingHistory, type Values, valuesOf } from "./inputs.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
+export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
 export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
 export { recommend, type Recommendation, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";

@@ -1,4 +1,5 @@
 import { roundedDuration } from "../base/index.ts";
+import type { MeasuredLoad } from "./load.ts";
 import type { Workload } from "./model.ts";
 
 /** Everything that a recommendation depends on. */
@@ -29,6 +30,11 @@ export interface Measurement {
   readonly missing: readonly string[];
   /** How long recent resyncs took. Infinity if they did not end. */
   readonly drainSeconds?: number | undefined;
+  /** Until there is enough history, if that can be foreseen. */
+  readonly waitSeconds?: number | undefined;
+  readonly load?: MeasuredLoad | undefined;
+  /** What the user must know about the inputs, such as a flag that the history contradicts. */
+  readonly notes?: readonly string[];
 }
 
 /** Leaves out values that are undefined, or the result of a division by zero. */
@@ -46,11 +52,19 @@ export function valuesOf(inputs: Inputs): Partial<Values> {
 const MIN_RECONCILES = 100;
 
 /** Returns what an observation lacks to be representative. */
-export function missingHistory(seconds: number, reconciles: number, periodSeconds = 0): readonly string[] {
+export function missingHistory(
+  seconds: number,
+  reconciles: number,
+  periodSeconds = 0,
+): Pick<Measurement, "missing" | "waitSeconds"> {
   if (seconds < 2 * periodSeconds) {
-    return [
-      `Two sync periods of history (${roundedDuration(2 * periodSeconds)}); there is ${roundedDuration(seconds)}. Try again later.`,
-    ];
+    const waitSeconds = 2 * periodSeconds - seconds;
+    const text = `Two sync periods of history (${roundedDuration(2 * periodSeconds)}); there is ${roundedDuration(seconds)}.`;
+    return { missing: [`${text} Try again in ${roundedDuration(waitSeconds)}.`], waitSeconds };
   }
-  return reconciles < MIN_RECONCILES ? [`${MIN_RECONCILES} reconciles; there are ${reconciles}. Try again later.`] : [];
+  if (reconciles >= MIN_RECONCILES) return { missing: [] };
+  const text = `${MIN_RECONCILES} reconciles; there are ${reconciles}.`;
+  if (reconciles === 0) return { missing: [`${text} Try again when the controller has had work.`] };
+  const waitSeconds = (seconds * (MIN_RECONCILES - reconciles)) / reconciles;
+  return { missing: [`${text} At this rate, try again in ${roundedDuration(waitSeconds)}.`], waitSeconds };
 }

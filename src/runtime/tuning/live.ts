@@ -34,7 +34,7 @@ export function recommendLive({
       recoveredTriggers: syncPeriodSeconds > 0 ? recoveredTriggers.resync : undefined,
     }),
   };
-  return recommend(name, { inputs, missing: missingHistory(historySeconds, count, syncPeriodSeconds) });
+  return recommend(name, { inputs, ...missingHistory(historySeconds, count, syncPeriodSeconds) });
 }
 
 const MEASURED = "controller";

@@ -1,6 +1,7 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
 import { limitReasons, type Settings, settingsOf } from "./known-controllers.ts";
+import { type Load, MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
 import {
   baseLoad,
   type Behavior,
@@ -36,6 +37,11 @@ export interface Recommendation {
   readonly apply: string | null;
   readonly inputs: Inputs;
   readonly missing: readonly string[];
+  /** Until there is enough history, if that can be foreseen. */
+  readonly waitSeconds: number | null;
+  /** Measured with Prometheus, also without a recommendation. */
+  readonly load: Load | null;
+  readonly notes: readonly string[];
 }
 
 const HOUR = 3_600;
@@ -63,6 +69,7 @@ export function recommend(
   measurement: Measurement,
   behaviorOf: typeof predict = predict,
 ): Recommendation {
+  const { load, notes = [] } = measurement;
   const settings = settingsOf(controller, measurement.inputs);
   const inputs = { ...measurement.inputs, ...assumptions(measurement.inputs, settings), ...measurement.inputs };
   const missing = measurement.missing.length > 0 ? measurement.missing : missingValues(valuesOf(inputs));
@@ -85,6 +92,9 @@ export function recommend(
     apply: null,
     inputs,
     missing,
+    waitSeconds: rounded(measurement.waitSeconds),
+    load: withHeadroom(load),
+    notes,
   };
   if (missing.length > 0) return unknown;
 
@@ -104,6 +114,7 @@ export function recommend(
   const { reasons, ...advice } = safe > longest ? moreCapacity(situation) : bestPeriod(situation);
   return {
     ...unknown,
+    load: withHeadroom(load, baseLoad(values) + resyncWorkSeconds(values) / (today ?? Infinity)),
     shortestSafeSeconds: rounded(safe),
     drainSeconds: rounded(behavior.drainSeconds),
     ...(today && {
@@ -131,8 +142,6 @@ function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inpu
     ...(kubeApiQps && { kubeApiBurst: Math.ceil(kubeApiQps.value) }),
   });
 }
-
-const MAX_ERROR_SHARE = 0.2;
 
 function missingValues(values: Partial<Values>): readonly string[] {
   const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;

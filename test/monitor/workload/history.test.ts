@@ -5,7 +5,19 @@ import { recommend } from "../../../src/runtime/tuning/index.ts";
 /** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */
 function life(from: number, seconds: number, resyncsAt = [0], keys = 3_000): Scrape[] {
   const scrapes: Scrape[] = [];
-  const now = { adds: 0, reconciles: 0, workSeconds: 0, errors: 0, changes: 0, recoveredTriggers: 0, depth: 0 };
+  const now = {
+    adds: 0,
+    reconciles: 0,
+    workSeconds: 0,
+    errors: 0,
+    requestedRequeues: 0,
+    delayedAdds: 0,
+    resyncs: 0,
+    requeues: 0,
+    changes: 0,
+    recoveredTriggers: 0,
+    depth: 0,
+  };
   for (let second = 0; second < seconds; second += 1) {
     const added = second === 0 || resyncsAt.includes(second % 600) ? keys - now.depth : 0;
     const done = Math.min(15, now.depth + added);

@@ -1,0 +1,106 @@
+// Measures the recent load of a controller, and splits it by cause.
+import type { Cause, MeasuredLoad, Values } from "../../runtime/tuning/index.ts";
+import type { Rhythm } from "./rhythm.ts";
+import { intervalOf, isAlwaysDeep, type Life, MIN_SCRAPES, type Step, total, workersOf } from "./steps.ts";
+
+/** A number of reconciles, and what can have caused them. */
+type Part = readonly [count: number, ...causes: Cause[]];
+
+const CAUSES: readonly Cause[] = ["resyncs", "requeues", "retries", "changes"];
+
+/** Undefined before the second scrape. */
+export function loadOf(
+  lives: readonly Life[],
+  rhythm: Rhythm,
+  known: Partial<Values>,
+  isFirstList: boolean,
+): MeasuredLoad | undefined {
+  const all = lives.flat();
+  if (all.length === 0) return undefined;
+  const steps = recent(all, rhythm.resyncs.syncPeriodSeconds);
+  const seconds = total(steps, "seconds");
+  const reconciles = total(steps, "reconciles");
+  const parts = known.resync === "spread" ? byTrigger(steps) : byPattern(steps, rhythm, isFirstList);
+  return {
+    seconds: new Set(steps.map(({ atSeconds }) => atSeconds)).size * intervalOf(steps),
+    endedSecondsAgo: null,
+    reconcilesPerSecond: rounded(reconciles / seconds),
+    busyWorkers: rounded(total(steps, "workSeconds") / seconds),
+    workers: known.workers ?? workersOf(all) ?? null,
+    errorShare: reconciles > 0 ? rounded(Math.min(1, total(steps, "errors") / reconciles)) : null,
+    isBacklogged: isAlwaysDeep(steps),
+    parts: reconciles > 0 ? sharesOf(parts) : [],
+  };
+}
+
+/** The last scrapes, extended to whole periods so that resyncs count with their true share. */
+function recent(steps: readonly Step[], periodSeconds: number | undefined): readonly Step[] {
+  const least = MIN_SCRAPES * intervalOf(steps);
+  const seconds = periodSeconds ? Math.ceil(least / periodSeconds) * periodSeconds : least;
+  const end = steps.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), 0);
+  return steps.filter(({ atSeconds }) => atSeconds > end - seconds);
+}
+
+function byTrigger(steps: readonly Step[]): readonly Part[] {
+  const requeues = total(steps, "requeues");
+  return [
+    [total(steps, "resyncs"), "resyncs"],
+    [requeues, "requeues"],
+    [total(steps, "errors"), "retries"],
+    [total(steps, "changes") - requeues, "changes"],
+  ];
+}
+
+/** Go controllers do not count why they reconcile. A requested requeue is only an upper limit: a change or a resync can come first. */
+function byPattern(
+  steps: readonly Step[],
+  { resyncs, requeues, isUnclear }: Rhythm,
+  isFirstList: boolean,
+): readonly Part[] {
+  let left = Math.max(total(steps, "adds"), isFirstList ? total(steps, "reconciles") : 0);
+  const take = (count: number): number => {
+    const taken = Math.min(left, count);
+    left -= taken;
+    return taken;
+  };
+  const [requested, delayed] = [total(steps, "requestedRequeues"), total(steps, "delayedAdds")];
+  const included = new Set(steps.map(({ atSeconds }) => atSeconds));
+  const retries = take(total(steps, "errors"));
+  const jumps = take(
+    resyncs.jumps.reduce((sum, { atSeconds, added }) => sum + (included.has(atSeconds) ? added : 0), 0),
+  );
+  const echoes = take(steps.reduce((sum, step) => sum + (requeues?.echoes.get(step) ?? 0), 0));
+  const orRequeues: Cause[] = requested + delayed > jumps / 2 ? ["requeues"] : [];
+  const ofJumps: Cause[] = resyncs.perPeriod === 0 ? [...orRequeues, "changes"] : isUnclear ? ["requeues"] : [];
+  // A resync adds nothing to a queue in which all keys wait already.
+  const hidden: Cause[] =
+    resyncs.perPeriod === 0 && resyncs.syncPeriodSeconds !== 0 && (isFirstList || isAlwaysDeep(steps))
+      ? ["resyncs"]
+      : [];
+  return [
+    [retries, "retries"],
+    [jumps, "resyncs", ...ofJumps],
+    [echoes, "requeues"],
+    [take(Math.max(0, requested - echoes)), ...hidden, "requeues", "changes"],
+    // The Job controller also delays changes, to handle several at once.
+    [take(delayed), ...hidden, "requeues", "retries", "changes"],
+    [left, ...hidden, "changes"],
+  ];
+}
+
+function sharesOf(parts: readonly Part[]): MeasuredLoad["parts"] {
+  const all = parts.reduce((sum, [count]) => sum + count, 0);
+  const merged = new Map<string, { causes: readonly Cause[]; count: number }>();
+  for (const [count, ...some] of parts) {
+    const causes = CAUSES.filter((cause) => some.includes(cause));
+    merged.set(causes.join(), { causes, count: count + (merged.get(causes.join())?.count ?? 0) });
+  }
+  return [...merged.values()]
+    .filter(({ count }) => count > 0)
+    .map(({ causes, count }) => ({ causes, share: rounded(count / all) }))
+    .toSorted((a, b) => b.share - a.share);
+}
+
+function rounded(value: number): number {
+  return Number(value.toPrecision(3));
+}

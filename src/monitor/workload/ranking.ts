@@ -1,0 +1,43 @@
+import { type Inputs, predictOrSimulate, recommend, type Recommendation } from "../../runtime/tuning/index.ts";
+import { findQueues, measureWithPrometheus, missingQueues, type QueryOptions, type Queue } from "./queries.ts";
+
+export interface RankedController extends Recommendation {
+  readonly labels: Queue["labels"];
+}
+
+/** `stalewatch tune --prometheus URL -o json`. */
+export interface Ranking {
+  /** The least headroom first. Those whose headroom today is not known are last. */
+  readonly controllers: readonly RankedController[];
+  /** Why there are none. */
+  readonly missing: readonly string[];
+}
+
+/** Each query reads up to a week of one controller, from a server that others need too. */
+const CONCURRENT_QUERIES = 4;
+
+/** Recommends for every controller that Prometheus knows. `given` inputs apply to all. */
+export async function rankControllers(given: Inputs, options: QueryOptions): Promise<Ranking> {
+  const queues = [...(await findQueues(options))];
+  if (queues.length === 0) return { controllers: [], missing: [missingQueues(options)] };
+  const controllers: RankedController[] = [];
+  const work = async (): Promise<void> => {
+    for (let queue = queues.pop(); queue; queue = queues.pop()) {
+      const { name, labels, selector } = queue;
+      const measurement = await measureWithPrometheus(name, given, { ...options, selector }).catch((error: unknown) => {
+        queues.length = 0;
+        throw error;
+      });
+      controllers.push({ ...recommend(name, measurement, predictOrSimulate), labels });
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_QUERIES }, work));
+  return { controllers: controllers.toSorted(byHeadroom), missing: [] };
+}
+
+function byHeadroom(a: RankedController, b: RankedController): number {
+  const headroom = ({ load }: RankedController): number => (load?.endedSecondsAgo === null ? load.headroom : 2);
+  const rate = ({ load }: RankedController): number => load?.reconcilesPerSecond ?? 0;
+  const name = ({ controller, labels }: RankedController): string => [controller, ...Object.values(labels)].join(" ");
+  return headroom(a) - headroom(b) || rate(b) - rate(a) || name(a).localeCompare(name(b));
+}

@@ -1,0 +1,100 @@
+// Finds the interval of requeues. Objects that were reconciled together come back together, so the adds echo the requests.
+import { intervalOf, type Life, MIN_BATCH, quantile, type Step, total } from "./steps.ts";
+
+export interface Requeues {
+  readonly seconds: number;
+  /** Nearly every successful reconcile requests one. */
+  readonly ofAll: boolean;
+  /** Adds in one round, without the steady ones. */
+  readonly keys: number;
+  /** Per step, the adds that came one interval after a request, without the steady ones. */
+  readonly echoes: ReadonlyMap<Step, number>;
+}
+
+/** Limits the work, which grows with the square. */
+const MAX_STEPS = 2_000;
+/** A shorter interval lies between the scrapes. */
+const MIN_LAG = 3;
+const MIN_ROUNDS = 3;
+const MIN_CORRELATION = 0.5;
+
+/** `addsOf` returns the adds of a step that can be requeues. Undefined if they are evenly spread, or have no common interval. */
+export function findRequeues(lives: readonly Life[], addsOf: (step: Step) => number): Requeues | undefined {
+  const steps = onOneGrid(lives);
+  const seen = steps.filter((step) => step !== undefined);
+  if (total(seen, "requestedRequeues") < MIN_ROUNDS * MIN_BATCH) return undefined;
+  const requests = steps.map((step) => step?.requestedRequeues ?? 0);
+  const adds = steps.map((step) => (step ? addsOf(step) : 0));
+  const lag = lagOf(requests, adds);
+  if (lag === undefined) return undefined;
+
+  const whole = Math.round(lag);
+  const steady = quantile(seen.map(addsOf), 0.25);
+  const echoes = adds.map((count, at) => {
+    const requested = at <= whole ? Infinity : sum(requests.slice(at - whole - 1, at - whole + 2));
+    return Math.min(Math.max(0, count - steady), requested);
+  });
+  // While reconciles fail, there are no rounds.
+  const rounds = echoes.slice(whole).map((_, at) => sum(echoes.slice(at, at + whole)));
+  const seconds = lag * intervalOf(seen);
+  const unit = seconds > 600 ? 60 : 1;
+  return {
+    seconds: Math.round(seconds / unit) * unit,
+    ofAll: total(seen, "requestedRequeues") >= 0.9 * (total(seen, "reconciles") - total(seen, "errors")),
+    keys: quantile(
+      rounds.filter((keys) => keys > 0),
+      0.5,
+    ),
+    echoes: new Map(steps.flatMap((step, at) => (step ? [[step, echoes[at] ?? 0] as const] : []))),
+  };
+}
+
+/** The latest steps, with undefined for each that is missing. */
+function onOneGrid(lives: readonly Life[]): readonly (Step | undefined)[] {
+  const steps = lives.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
+  const [interval, end] = [intervalOf(steps), steps.at(-1)?.atSeconds ?? 0];
+  const byAge = new Map(steps.slice(-MAX_STEPS).map((step) => [Math.round((end - step.atSeconds) / interval), step]));
+  const length = Math.min(MAX_STEPS, Math.max(-1, ...byAge.keys()) + 1);
+  return Array.from({ length }, (_, at) => byAge.get(length - 1 - at));
+}
+
+/** The first delay, in steps, at which `effects` clearly follow `causes`. Its multiples do so too. */
+function lagOf(causes: readonly number[], effects: readonly number[]): number | undefined {
+  const [before, after] = [smoothed(causes), smoothed(effects)];
+  const fits = Array.from({ length: Math.floor(causes.length / MIN_ROUNDS) + 2 }, (_, lag) =>
+    correlation(before.slice(0, before.length - lag), after.slice(lag)),
+  );
+  const least = Math.max(MIN_CORRELATION, 0.7 * Math.max(...fits.slice(MIN_LAG)));
+  let lowest = Infinity;
+  for (const [lag, fit] of fits.entries()) {
+    lowest = Math.min(lowest, fit);
+    const [left = 1, right = 1] = [fits[lag - 1], fits[lag + 1]];
+    // A load that only rises or falls fits at every delay.
+    const isPeak = fit > left && fit >= right && fit - lowest >= MIN_CORRELATION;
+    // The top of a parabola through the three lies between two scrapes.
+    if (lag >= MIN_LAG && fit >= least && isPeak) return lag + (right - left) / (2 * (2 * fit - left - right));
+  }
+  return undefined;
+}
+
+/** A scrape may fall into the middle of a wave, and one large burst must not outweigh many waves. */
+function smoothed(counts: readonly number[]): readonly number[] {
+  return counts.map((count, at) => Math.sqrt(count + (counts[at - 1] ?? count)));
+}
+
+function correlation(a: readonly number[], b: readonly number[]): number {
+  const [meanA, meanB] = [sum(a) / a.length, sum(b) / b.length];
+  let [both, squaresA, squaresB] = [0, 0, 0];
+  for (let at = 0; at < a.length; at += 1) {
+    const x = (a[at] ?? 0) - meanA;
+    const y = (b[at] ?? 0) - meanB;
+    both += x * y;
+    squaresA += x * x;
+    squaresB += y * y;
+  }
+  return both / Math.sqrt(squaresA * squaresB) || 0;
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((all, value) => all + value, 0);
+}

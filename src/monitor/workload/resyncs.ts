@@ -1,0 +1,105 @@
+// Finds the resyncs of a Go controller. Each adds all keys in one moment.
+import { firstAdds, gapsOf, intervalOf, type Life, MIN_BATCH, quantile, type Step, total } from "./steps.ts";
+
+/** A jump of the adds, and the steps until the queue is empty or the next jump comes. */
+export interface Batch {
+  readonly atSeconds: number;
+  /** Also counts the keys that were still waiting, for which the resync added nothing. */
+  readonly keys: number;
+  /** Without those. */
+  readonly added: number;
+  readonly steps: readonly Step[];
+  /** Infinity if the next one came first. Undefined if the history ends first. */
+  readonly drainSeconds: number | undefined;
+}
+
+export interface Resyncs {
+  /** Oldest first. Empty if they are too rare to be resyncs. */
+  readonly batches: readonly Batch[];
+  /** Also those that are no resyncs. */
+  readonly jumps: readonly Batch[];
+  readonly perPeriod: number;
+  readonly syncPeriodSeconds: number | undefined;
+}
+
+/** Earlier ones may be from another period. */
+const RECENT_GAPS = 10;
+/** controller-runtime skips the first resync after its start. */
+const LONGEST_SILENCE = 2.5;
+
+/** Without a `period`, finds today's. With `onlyDeep`, a jump must fill the queue, which a wave of requeues does not. */
+export function findResyncs(lives: readonly Life[], period: number | undefined, onlyDeep = false): Resyncs {
+  const steps = lives.flat();
+  const byLife = (period === 0 ? [] : batchesOf(lives, period)).map((all) => (onlyDeep ? all.filter(fillsQueue) : all));
+  const jumps = byLife.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
+  const syncPeriodSeconds = period ?? regularGap(byLife.flatMap(gapsOf).slice(-RECENT_GAPS), intervalOf(steps));
+  const none = { batches: [], jumps, perPeriod: 0, syncPeriodSeconds: period };
+  if (!syncPeriodSeconds) return none;
+  const periods = total(steps, "seconds") / syncPeriodSeconds;
+  if (period === undefined) {
+    const after = (at: number | undefined = 0): number =>
+      total(
+        steps.filter(({ atSeconds }) => atSeconds > at),
+        "seconds",
+      ) / syncPeriodSeconds;
+    // Three bursts in a long history can be evenly spaced by chance.
+    const isRegular = jumps.length > Math.min(RECENT_GAPS, 0.4 * (periods - 1));
+    const isCurrent = after(jumps.at(-1)?.atSeconds) <= LONGEST_SILENCE;
+    return isRegular && isCurrent ? { batches: jumps, jumps, perPeriod: 1, syncPeriodSeconds } : none;
+  }
+  // kube-controller-manager waits up to twice its period.
+  if (jumps.length <= Math.max(0, 0.4 * (periods - 1))) return none;
+  return {
+    batches: jumps,
+    jumps,
+    perPeriod: Math.max(1, Math.round((jumps.length - lives.length) / periods)),
+    syncPeriodSeconds,
+  };
+}
+
+export function fillsQueue({ steps: [first], added }: Batch): boolean {
+  return first !== undefined && first.depth - first.depthBefore > Math.max(MIN_BATCH, added / 4);
+}
+
+function batchesOf(lives: readonly Life[], periodSeconds: number | undefined): readonly (readonly Batch[])[] {
+  const steps = lives.flat();
+  const adds = steps.map(firstAdds).toSorted((a, b) => b - a);
+  const usual = quantile(adds, 0.25);
+  // The largest jumps may be bursts of changes.
+  const rank = periodSeconds === undefined ? 1 : Math.floor(total(steps, "seconds") / periodSeconds / 3);
+  const jump = (adds[rank] ?? 0) - usual;
+  const least = usual + Math.max(MIN_BATCH, 6 * Math.sqrt(usual), jump / 3);
+  const isJump = (step: Step | undefined): boolean => step !== undefined && firstAdds(step) >= least;
+  return lives.map((life) => {
+    const starts = life.flatMap((step, at) => (isJump(step) && !isJump(life[at - 1]) ? [at] : []));
+    return starts.map((start, nth) => {
+      const rest = life.slice(start, starts[nth + 1]);
+      const [first] = rest as [Step];
+      // A scrape may fall into the middle of a jump.
+      const added = rest
+        .slice(0, 2)
+        .filter(isJump)
+        .reduce((sum, step) => sum + firstAdds(step) - usual, 0);
+      const keys = added + Math.max(0, first.depthBefore - first.reconciles / 2);
+      const deep = rest.findIndex(({ depth }) => depth <= keys / 100);
+      const unfinished = nth + 1 < starts.length ? Infinity : undefined;
+      return {
+        atSeconds: first.atSeconds,
+        keys,
+        added,
+        steps: deep < 0 ? rest : rest.slice(0, deep + 1),
+        drainSeconds: deep < 0 ? unfinished : deep * first.seconds,
+      };
+    });
+  });
+}
+
+/** Returns undefined unless most gaps are about the same. */
+function regularGap(gaps: readonly number[], intervalSeconds: number): number | undefined {
+  const median = quantile(gaps, 0.5);
+  const regular = gaps.filter((gap) => Math.abs(gap - median) <= 0.1 * median + intervalSeconds);
+  if (regular.length < Math.max(2, 0.7 * gaps.length)) return undefined;
+  const mean = regular.reduce((sum, gap) => sum + gap, 0) / regular.length;
+  const unit = mean > 600 ? 60 : 1;
+  return Math.round(mean / unit) * unit;
+}

@@ -1,0 +1,123 @@
+// Decides what comes back regularly in a queue: resyncs, requeues, or something that can be either.
+import { roundedDuration } from "../../runtime/base/index.ts";
+import type { Values } from "../../runtime/tuning/index.ts";
+import { findRequeues, type Requeues } from "./requeues.ts";
+import { fillsQueue, findResyncs, type Resyncs } from "./resyncs.ts";
+import { allStepsOf, firstAdds, intervalOf, type Life, type Scrape, type Step, total } from "./steps.ts";
+
+export interface Rhythm {
+  /** By the configured period, if that is known. */
+  readonly resyncs: Resyncs;
+  /** What the history shows, whatever is configured. */
+  readonly seenPeriodSeconds: number | undefined;
+  readonly requeues: Requeues | undefined;
+  /** What looks like resyncs can also be waves of requeues. */
+  readonly isUnclear: boolean;
+}
+
+/** `processes` are the scrapes of the `lives`, with their first lists. */
+export function findRhythm(
+  lives: readonly Life[],
+  processes: readonly (readonly Scrape[])[],
+  known: Partial<Values>,
+): Rhythm {
+  const { syncPeriodSeconds: period, requeueAfterSeconds } = known;
+  if (known.resync === "spread") {
+    const resyncs = { batches: [], jumps: [], perPeriod: 0, syncPeriodSeconds: period };
+    return {
+      resyncs,
+      seenPeriodSeconds: undefined,
+      requeues: findRequeues(lives, (step) => step.requeues),
+      isUnclear: false,
+    };
+  }
+  const steps = lives.flat();
+  const interval = intervalOf(steps);
+  const any = findResyncs(lives, undefined);
+  // Requeues come back at the pace at which the workers finished them, so they do not fill the queue.
+  const deep = any.jumps.filter(fillsQueue);
+  const deepAt = new Set(deep.map(({ atSeconds }) => atSeconds));
+  const echo = findRequeues(lives, (step) => (deepAt.has(step.atSeconds) ? 0 : firstAdds(step)));
+  const jumpsFit = (seconds: number | undefined): boolean => isAbout(any.syncPeriodSeconds, seconds, interval);
+  const areResyncs = any.perPeriod > 0 && (jumpsFit(period) || deep.length > any.jumps.length / 2);
+  const isEcho = (): boolean =>
+    !jumpsFit(echo?.seconds) ||
+    period !== undefined ||
+    jumpsFit(requeueAfterSeconds) ||
+    comesGradually(steps, any) ||
+    followsFirstList(processes, any, interval);
+  const areRequeues = !areResyncs && echo !== undefined && isEcho();
+  const seen = areRequeues ? findResyncs(lives, undefined, true) : any;
+  const delayed = total(steps, "requestedRequeues") + total(steps, "delayedAdds");
+  return {
+    resyncs: period === undefined ? seen : findResyncs(lives, period, areRequeues),
+    seenPeriodSeconds: seen.syncPeriodSeconds,
+    requeues: areRequeues || !jumpsFit(echo?.seconds) ? echo : undefined,
+    isUnclear:
+      any.perPeriod > 0 &&
+      !areResyncs &&
+      !areRequeues &&
+      delayed > any.jumps.reduce((sum, { added }) => sum + added, 0) / 2,
+  };
+}
+
+/** A resync adds its keys within milliseconds, so a scrape hardly ever falls into it. */
+function comesGradually(steps: readonly Step[], { jumps }: Resyncs): boolean {
+  const places = new Map(steps.map((step, at) => [step, at]));
+  const divided = jumps.filter(({ steps: [first], added }) => {
+    const at = (first && places.get(first)) ?? 0;
+    const [usual = 0, ...around] = [at - 2, at - 1, at + 1].map((place) =>
+      steps[place] ? firstAdds(steps[place]) : 0,
+    );
+    return Math.max(...around) - usual > Math.max(added / 10, 4 * Math.sqrt(usual));
+  });
+  return divided.length > jumps.length / 4;
+}
+
+/** The first resync comes two periods after the first list, and the first requeue after one interval. */
+function followsFirstList(
+  processes: readonly (readonly Scrape[])[],
+  { jumps, syncPeriodSeconds }: Resyncs,
+  interval: number,
+): boolean {
+  return processes.some((life) => {
+    const list = life[0]?.adds === 0 ? allStepsOf(life).find(({ adds }) => adds > 0) : undefined;
+    const next = list && jumps.find(({ atSeconds }) => atSeconds > list.atSeconds + 2 * interval);
+    return list && next && isAbout(next.atSeconds - list.atSeconds, syncPeriodSeconds, interval);
+  });
+}
+
+/** Informers deviate by a tenth, and scrapes add their own error. */
+function isAbout(seen: number | undefined, expected: number | undefined, interval: number): boolean {
+  return seen !== undefined && expected !== undefined && Math.abs(seen - expected) <= 0.15 * expected + interval;
+}
+
+/** Says where the history disagrees with the flags, and where it needs one. */
+export function contradictions(
+  { seenPeriodSeconds: seen, requeues, isUnclear }: Rhythm,
+  known: Partial<Values>,
+  interval: number,
+): readonly string[] {
+  const { syncPeriodSeconds: period, requeueAfterSeconds: requeue } = known;
+  const notes: string[] = [];
+  if (seen !== undefined && isUnclear) {
+    notes.push(
+      `Keys come in waves every ${roundedDuration(seen)}, and the metrics cannot tell whether those are resyncs or requeues. Set --sync-period or --requeue-after.`,
+    );
+  } else if (seen !== undefined && period !== undefined && !isAbout(seen, period, interval)) {
+    const isDoubled = seen > period && seen <= 2 * period;
+    notes.push(
+      `--sync-period is ${roundedDuration(period)}, but the history shows a resync every ${roundedDuration(seen)}. The advice follows the flag.${isDoubled ? " For kube-controller-manager, up to twice its flag is normal." : ""}`,
+    );
+  }
+  if (requeues && requeue !== undefined && !isAbout(requeues.seconds, requeue, interval)) {
+    notes.push(
+      `--requeue-after is ${roundedDuration(requeue)}, but the history shows requeues after ${roundedDuration(requeues.seconds)}. The advice follows the flag.`,
+    );
+  }
+  if (requeues && !requeues.ofAll)
+    notes.push(
+      `Some reconciles requeue after ${roundedDuration(requeues.seconds)}. The advice counts them as changes.`,
+    );
+  return notes;
+}

@@ -1,0 +1,105 @@
+// What a process did between its scrapes.
+
+/**
+ * Counters of one process. Those that it does not export are 0. Only this library counts `resyncs`, `requeues` and `changes`, which
+ * include the requeues. `delayedAdds` is for queues of client-go, which count neither errors nor requested requeues.
+ */
+const counters = [
+  "adds",
+  "reconciles",
+  "workSeconds",
+  "errors",
+  "requestedRequeues",
+  "delayedAdds",
+  "resyncs",
+  "requeues",
+  "changes",
+  "recoveredTriggers",
+] as const;
+type Counters = Readonly<Record<(typeof counters)[number], number>>;
+
+export interface Scrape extends Counters {
+  readonly atSeconds: number;
+  readonly depth: number;
+}
+
+/** What happened between two scrapes. */
+export interface Step extends Scrape {
+  readonly seconds: number;
+  readonly depthBefore: number;
+}
+
+/** The steps of one process, without a gap. */
+export type Life = readonly Step[];
+
+export const MIN_SCRAPES = 120;
+/** Fewer keys look like changes. */
+export const MIN_BATCH = 10;
+
+/** Splits the scrapes at each restart, and where scrapes are missing. */
+export function livesOf(scrapes: readonly Scrape[]): readonly (readonly Scrape[])[] {
+  const interval = quantile(gapsOf(scrapes), 0);
+  const lives: Scrape[][] = [];
+  for (const [at, scrape] of scrapes.entries()) {
+    const before = scrapes[at - 1];
+    const continues =
+      before &&
+      scrape.atSeconds - before.atSeconds < 1.5 * interval &&
+      counters.every((name) => scrape[name] >= before[name]);
+    if (continues) lives.at(-1)?.push(scrape);
+    else lives.push([scrape]);
+  }
+  return lives;
+}
+
+/** Omits the first list, whose reconciles often do more than later ones, and the time as a standby. */
+export function stepsOf(life: readonly Scrape[]): Life {
+  const firstList = life.find(({ adds }) => adds > 0)?.adds ?? Infinity;
+  return allStepsOf(life.filter(({ reconciles }) => reconciles >= firstList));
+}
+
+export function allStepsOf(life: readonly Scrape[]): Life {
+  return life.flatMap((scrape, at) => {
+    const before = life[at - 1];
+    if (!before) return [];
+    const increases = Object.fromEntries(counters.map((name) => [name, scrape[name] - before[name]]));
+    return { ...scrape, ...increases, seconds: scrape.atSeconds - before.atSeconds, depthBefore: before.depth };
+  });
+}
+
+export function isAlwaysDeep(steps: readonly Step[]): boolean {
+  return (
+    quantile(
+      steps.map(({ depth }) => depth),
+      0.1,
+    ) > MIN_BATCH
+  );
+}
+
+/** While keys wait, all workers are busy. Undefined if keys never waited. */
+export function workersOf(steps: readonly Step[]): number | undefined {
+  const busy = steps.filter(({ depthBefore, depth }) => Math.min(depthBefore, depth) > MIN_BATCH);
+  return Math.round(total(busy, "workSeconds") / total(busy, "seconds")) || undefined;
+}
+
+export function intervalOf([first]: readonly Step[]): number {
+  return first?.seconds ?? 0;
+}
+
+/** Without retries. */
+export function firstAdds({ adds, errors }: Step): number {
+  return Math.max(0, adds - errors);
+}
+
+export function gapsOf(events: readonly { readonly atSeconds: number }[]): readonly number[] {
+  return events.slice(1).map(({ atSeconds }, at) => atSeconds - (events[at]?.atSeconds ?? 0));
+}
+
+export function total(steps: readonly Step[], name: keyof Step): number {
+  return steps.reduce((sum, step) => sum + step[name], 0);
+}
+
+/** NaN without values. */
+export function quantile(values: readonly number[], share: number): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length * share)] ?? Number.NaN;
+}
