@@ -1,5 +1,5 @@
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Recommendation, usualPeriod } from "../../runtime/tuning/index.ts";
+import { type Inputs, type Recommendation, ROUND_OF_REQUEUES, usualPeriod } from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable } from "../output.ts";
@@ -74,6 +74,8 @@ function renderGaps({ inputs, recommendedSeconds, syncPeriodSeconds }: Recommend
       "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
     inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
       "The configured period (--sync-period). Informers deviate from it by up to 10%, and other regular bursts look like resyncs.",
+    inputs.objects?.source === ROUND_OF_REQUEUES &&
+      "The number of objects (--objects). One counts twice here if its reconcile writes to it, and so causes another.",
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);

@@ -5,6 +5,7 @@ import {
   inputsFrom,
   type Measurement,
   missingHistory,
+  ROUND_OF_REQUEUES,
   SHORTEST_SHARE,
   type Values,
 } from "../../runtime/tuning/index.ts";
@@ -153,7 +154,8 @@ function batchResyncs(lives: readonly Life[], { resyncs, requeues }: Rhythm, kno
   const { batches, syncPeriodSeconds, perPeriod } = resyncs;
   const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
   const sizes = recent.map(({ keys }) => keys);
-  const { objects = Math.round(sizes.length === 0 && requeues?.ofAll ? requeues.keys : quantile(sizes, 0.5)) } = known;
+  const round = sizes.length === 0 && requeues?.ofAll ? Math.round(requeues.keys) : undefined;
+  const { objects = round ?? Math.round(quantile(sizes, 0.5)) } = known;
   if (Number.isNaN(objects)) return lacking(whyNoObjects(steps, known.syncPeriodSeconds, perPeriod));
 
   const during = batches.flatMap((batch) => batch.steps);
@@ -166,7 +168,11 @@ function batchResyncs(lives: readonly Life[], { resyncs, requeues }: Rhythm, kno
   const drains = recent.flatMap((batch) => batch.drainSeconds ?? []);
   const drainSeconds = quantile(drains, 0.5);
   return {
-    inputs: { ...inputsFrom(ADDS, { objects, changesPerSecond }), ...durations(during, between) },
+    inputs: {
+      ...inputsFrom(ADDS, { objects, changesPerSecond }),
+      ...inputsFrom(ROUND_OF_REQUEUES, { objects: round }),
+      ...durations(during, between),
+    },
     missing: [],
     // Scrapes cannot time a shorter resync.
     drainSeconds: drainSeconds >= 2 * intervalOf(steps) ? drainSeconds : undefined,

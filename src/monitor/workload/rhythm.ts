@@ -3,7 +3,7 @@ import { roundedDuration } from "../../runtime/base/index.ts";
 import type { Values } from "../../runtime/tuning/index.ts";
 import { findRequeues, type Requeues } from "./requeues.ts";
 import { fillsQueue, findResyncs, type Resyncs } from "./resyncs.ts";
-import { allStepsOf, firstAdds, intervalOf, type Life, type Scrape, type Step, total } from "./steps.ts";
+import { allStepsOf, firstAdds, intervalOf, type Life, quantile, type Scrape, type Step, total } from "./steps.ts";
 
 export interface Rhythm {
   /** By the configured period, if that is known. */
@@ -64,11 +64,10 @@ export function findRhythm(
 /** A resync adds its keys within milliseconds, so a scrape hardly ever falls into it. */
 function comesGradually(steps: readonly Step[], { jumps }: Resyncs): boolean {
   const places = new Map(steps.map((step, at) => [step, at]));
+  const usual = quantile(steps.map(firstAdds), 0.25);
   const divided = jumps.filter(({ steps: [first], added }) => {
     const at = (first && places.get(first)) ?? 0;
-    const [usual = 0, ...around] = [at - 2, at - 1, at + 1].map((place) =>
-      steps[place] ? firstAdds(steps[place]) : 0,
-    );
+    const around = [steps[at - 1], steps[at + 1]].map((step) => (step ? firstAdds(step) : 0));
     return Math.max(...around) - usual > Math.max(added / 10, 4 * Math.sqrt(usual));
   });
   return divided.length > jumps.length / 4;

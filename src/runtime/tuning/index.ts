@@ -1,6 +1,14 @@
 // tuning/: what the sync period of a controller should be (docs/sync-period.md).
 // Start with model.ts, then recommendation.ts.
-export { type Inputs, inputsFrom, type Measurement, missingHistory, type Values, valuesOf } from "./inputs.ts";
+export {
+  type Inputs,
+  inputsFrom,
+  type Measurement,
+  missingHistory,
+  ROUND_OF_REQUEUES,
+  type Values,
+  valuesOf,
+} from "./inputs.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";

@@ -23,6 +23,9 @@ export type Inputs = {
   readonly [K in keyof Values]?: { readonly value: NonNullable<Values[K]>; readonly source: string };
 };
 
+/** The source of objects that no resync has shown. */
+export const ROUND_OF_REQUEUES = "adds per requeue interval";
+
 /** The known facts about a controller. */
 export interface Measurement {
   readonly inputs: Inputs;
