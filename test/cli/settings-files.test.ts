@@ -1,7 +1,7 @@
 import { truncateSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { fileFlags } from "../../src/cli/commands/jobs.ts";
+import { fileFlags } from "../../src/cli/flags/files.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { FILE_FORMS } from "../file-forms.ts";

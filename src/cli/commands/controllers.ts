@@ -38,7 +38,8 @@ import { ownNamespace, isOnlyOwnNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { note, showProgress } from "../terminal.ts";
 import { printRemarks } from "../unread.ts";
-import { fileFlags, type FileSettings, progressOf, renderTime } from "./jobs.ts";
+import { fileFlags, type FileSettings } from "../flags/files.ts";
+import { progressOf, renderTime } from "../read-files.ts";
 
 type ControllersSettings = ClusterSettings &
   ScopeSettings &

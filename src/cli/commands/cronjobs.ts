@@ -31,7 +31,8 @@ import { openCluster } from "../open-cluster.ts";
 import { inAllowedNamespaces } from "../own-namespace.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
-import { fileFlags, type FileSettings, readFiles, renderTime, timesOf } from "./jobs.ts";
+import { fileFlags, type FileSettings } from "../flags/files.ts";
+import { readFiles, renderTime, timesOf } from "../read-files.ts";
 
 /** The source of the answer. */
 const types = [resources.cronJobs, resources.jobs] as const;

@@ -30,7 +30,7 @@ export {
 export * from "./errors.ts";
 export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { decodeText, FileDecoder, readText, readTextSync } from "./file-text.ts";
-export { isRecord, type Json, parseJson } from "./json.ts";
+export { isRecord, type Json, parseJson, recordsIn } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { PasteFilter, withoutPaste } from "./paste.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";

@@ -4,6 +4,11 @@ export function isRecord(value: unknown): value is Json {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** Returns nothing for a value that is not a list. */
+export function recordsIn(list: unknown): readonly Json[] {
+  return Array.isArray(list) ? list.filter(isRecord) : [];
+}
+
 /** Returns undefined if the text is not JSON. The error of `JSON.parse` would quote it, and it may contain a token. */
 export function parseJson(text: string): unknown {
   try {

@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, type Json, oneLine, parseTime } from "../../../runtime/base/index.ts";
+import { getOrCreate, isRecord, type Json, oneLine, parseTime, recordsIn } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -193,10 +193,6 @@ function writesOf({ metadata, status }: Json): readonly number[] {
   // The deletionTimestamp of a pod is the end of its grace period.
   const deletedMs = typeof grace === "number" ? msOf(deletionTimestamp) - grace * 1_000 : NEVER;
   return [...Array.from(times, msOf), deletedMs];
-}
-
-function recordsIn(list: unknown): readonly Json[] {
-  return Array.isArray(list) ? list.filter(isRecord) : [];
 }
 
 function msOf(text: unknown): number {
