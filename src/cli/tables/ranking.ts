@@ -1,6 +1,6 @@
 import type { RankedController, Ranking } from "../../monitor/workload/index.ts";
 import { exactDuration, roundedDuration } from "../../runtime/base/index.ts";
-import { type Load, MAX_ERROR_SHARE, usualPeriod } from "../../runtime/tuning/index.ts";
+import { type Inputs, type Load, MAX_ERROR_SHARE, usualPeriod } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";
 import { either, headroomOf, percent } from "./load.ts";
 import { renderMissing, wrapped } from "./tune.ts";
@@ -13,7 +13,7 @@ export function renderRanking({ controllers, missing }: Ranking): string {
     (name) => new Set(controllers.map((one) => one.labels[name])).size > 1,
   );
   const rows = controllers.map((one) => {
-    const { controller, inputs, syncPeriodSeconds } = one;
+    const { controller, inputs } = one;
     const load = one.load?.endedSecondsAgo === null ? one.load : undefined;
     return [
       controller,
@@ -21,8 +21,8 @@ export function renderRanking({ controllers, missing }: Ranking): string {
       load ? headroomOf(load) : "-",
       typeof load?.errorShare === "number" ? percent(load.errorShare) : "-",
       load ? largestOf(load) : "-",
-      syncPeriodSeconds === 0 ? "off" : durationOf(syncPeriodSeconds),
-      durationOf(inputs.requeueAfterSeconds?.value ?? null),
+      durationOf(inputs.syncPeriodSeconds),
+      durationOf(inputs.requeueAfterSeconds),
       adviceOf(one),
     ];
   });
@@ -45,8 +45,9 @@ export function renderRanking({ controllers, missing }: Ranking): string {
   return `${renderTable(header, rows)}${notes.length > 0 ? `\nNote:\n${notes.join("")}` : ""}\n${next}`;
 }
 
-function durationOf(seconds: number | null): string {
-  return seconds === null ? "-" : roundedDuration(seconds);
+function durationOf(input: Inputs["syncPeriodSeconds"]): string {
+  if (!input) return "-";
+  return input.value === 0 ? "off" : `${roundedDuration(input.value)}${input.source === "assumed" ? " (assumed)" : ""}`;
 }
 
 function largestOf({ largest, parts }: Load): string {

@@ -1,7 +1,7 @@
 // Measures the recent load of a controller, and splits it by cause.
 import type { Cause, MeasuredLoad, Values } from "../../runtime/tuning/index.ts";
 import type { Rhythm } from "./rhythm.ts";
-import { intervalOf, isAlwaysDeep, type Life, MIN_SCRAPES, type Step, total, workersOf } from "./steps.ts";
+import { intervalOf, isAlwaysDeep, type Life, MIN_BATCH, MIN_SCRAPES, type Step, total, workersOf } from "./steps.ts";
 
 /** A number of reconciles, and what can have caused them. */
 type Part = readonly [count: number, ...causes: Cause[]];
@@ -17,7 +17,7 @@ export function loadOf(
 ): MeasuredLoad | undefined {
   const all = lives.flat();
   if (all.length === 0) return undefined;
-  const steps = recent(all, rhythm.resyncs.syncPeriodSeconds);
+  const steps = sinceFailing(recent(all, rhythm.resyncs.syncPeriodSeconds));
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
   const parts = known.resync === "spread" ? byTrigger(steps) : byPattern(steps, rhythm, isFirstList);
@@ -39,6 +39,20 @@ function recent(steps: readonly Step[], periodSeconds: number | undefined): read
   const seconds = periodSeconds ? Math.ceil(least / periodSeconds) * periodSeconds : least;
   const end = steps.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), 0);
   return steps.filter(({ atSeconds }) => atSeconds > end - seconds);
+}
+
+/** Fewer say little about the workers. */
+const MIN_STEPS = 10;
+
+/** If most reconciles fail now, the time before says nothing about today's load. */
+function sinceFailing(steps: readonly Step[]): readonly Step[] {
+  let excess = 0;
+  let worst = { excess: MIN_BATCH, from: 0 };
+  for (const [at, { errors, reconciles }] of [...steps.entries()].toReversed()) {
+    excess += errors - (reconciles - errors);
+    if (excess > worst.excess) worst = { excess, from: at };
+  }
+  return steps.slice(Math.max(0, Math.min(worst.from, steps.length - MIN_STEPS)));
 }
 
 function byTrigger(steps: readonly Step[]): readonly Part[] {

@@ -1,23 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { measureHistory, type Scrape } from "../../../src/monitor/workload/index.ts";
 import { recommend } from "../../../src/runtime/tuning/index.ts";
+import { NOTHING } from "./scrapes.ts";
 
 /** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */
 function life(from: number, seconds: number, resyncsAt = [0], keys = 3_000): Scrape[] {
   const scrapes: Scrape[] = [];
-  const now = {
-    adds: 0,
-    reconciles: 0,
-    workSeconds: 0,
-    errors: 0,
-    requestedRequeues: 0,
-    delayedAdds: 0,
-    resyncs: 0,
-    requeues: 0,
-    changes: 0,
-    recoveredTriggers: 0,
-    depth: 0,
-  };
+  const now = { ...NOTHING };
   for (let second = 0; second < seconds; second += 1) {
     const added = second === 0 || resyncsAt.includes(second % 600) ? keys - now.depth : 0;
     const done = Math.min(15, now.depth + added);
@@ -54,6 +43,36 @@ describe("the history of a controller", () => {
   it("has the objects of its latest resyncs", () => {
     const { inputs } = measureHistory([life(0, 14_400), life(14_400, 3_600, [0], 6_000)], { syncPeriodSeconds: 600 });
     expect(inputs.objects).toMatchObject(near(6_000));
+  });
+
+  it("has today's period after a change", () => {
+    const { inputs } = measureHistory([life(0, 36_000), life(36_000, 4_200, [0, 300], 1_000)], {});
+    expect(inputs).toMatchObject({ syncPeriodSeconds: near(300), objects: near(1_000) });
+  });
+
+  it("has no period once resyncs have ended", () => {
+    expect(measureHistory([life(0, 14_400), life(14_400, 3_600, [])], {}).inputs.syncPeriodSeconds).toBeUndefined();
+  });
+
+  it.each([
+    [620, []],
+    [36_000, [expect.stringContaining("--sync-period is 10h, but the history shows a resync every 10m")]],
+    [0, [expect.stringContaining("--sync-period is 0, but")]],
+  ])("is compared with a period of %i s from a flag", (syncPeriodSeconds, notes) => {
+    expect(measureHistory([life(0, 14_400)], { syncPeriodSeconds }).notes).toEqual(notes);
+  });
+
+  it("gives the load and its causes", () => {
+    expect(recommend("orders", measureHistory([life(0, 14_400)], {})).load).toMatchObject({
+      seconds: 3_600,
+      utilization: 0.5,
+      headroom: 0.5,
+      largest: "resyncs",
+      parts: [
+        { causes: ["resyncs"], share: 0.833 },
+        { causes: ["changes"], share: 0.167 },
+      ],
+    });
   });
 
   it.each([

@@ -1,0 +1,93 @@
+import type { RequestListener } from "node:http";
+import { expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import type { Ranking, Scrape } from "../../src/monitor/workload/index.ts";
+import { scrapes } from "../monitor/workload/scrapes.ts";
+import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+const NOW = 199 * 30;
+const QUEUES: readonly (readonly [name: string, job: string, history: readonly Scrape[]])[] = [
+  ["gone", "shop", scrapes(150, () => ({ adds: 300 }))],
+  ["mail", "shop", scrapes(200, () => ({ adds: 60, errors: 40 }))],
+  ["orders", "new", scrapes(200, () => ({ adds: 120 })).slice(-10)],
+  // 3,000 keys of 50 ms every two minutes.
+  [
+    "orders",
+    "shop",
+    scrapes(200, (at) => ({
+      adds: at === 0 ? 3_000 : at % 4 ? 0 : 2_400,
+      reconciles: 600,
+      depth: 2_400 - 600 * (at % 4),
+    })),
+  ],
+];
+const METRICS: Readonly<Record<string, keyof Scrape>> = {
+  workqueue_adds_total: "adds",
+  workqueue_depth: "depth",
+  workqueue_work_duration_seconds_count: "reconciles",
+  workqueue_work_duration_seconds_sum: "workSeconds",
+  controller_runtime_reconcile_errors_total: "errors",
+};
+
+/** The samples of one queue in the answer to a query. */
+function samplesOf(query: string, at: number, history: readonly Scrape[]): readonly (readonly number[])[] {
+  const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
+  if (query.includes("_over_time")) return [[at, last]];
+  if (/^(timestamp|count)/.test(query)) return at - last < 300 ? [[at, last]] : [];
+  if (query.includes("max_concurrent_reconciles")) return [[at, 1]];
+  const counter = METRICS[/^sum .*\((\w+)\{/.exec(query)?.[1] ?? ""];
+  return counter ? history.map((scrape) => [scrape.atSeconds, scrape[counter]]) : [];
+}
+
+const prometheus: RequestListener = ({ url = "" }, response) => {
+  const parameters = new URL(url, "http://a").searchParams;
+  const query = parameters.get("query") ?? "";
+  const matches = (label: string, value: string): boolean =>
+    (new RegExp(`(?:${label})="(.*?)"`).exec(query)?.[1] ?? value) === value;
+  const result = QUEUES.filter(([name, job]) => matches("name|controller", name) && matches("job", job))
+    .map(([name, job, history]) => ({
+      metric: { name, job },
+      values: samplesOf(query, Number(parameters.get("time") ?? NOW), history),
+    }))
+    .filter(({ values }) => values.length > 0);
+  response.end(JSON.stringify({ data: { result } }));
+};
+
+async function tune(...args: string[]): Promise<{ code: number; text: string }> {
+  await using server = await LoopbackServer.start(prometheus);
+  const terminal = memoryTerminal();
+  const code = await main(["tune", `--prometheus=${server.url}`, ...args], { terminal });
+  return { code, text: terminal.stdout() + terminal.stderr() };
+}
+
+it("ranks all controllers by headroom, with one line each", async () => {
+  const { code, text } = await tune();
+  expect(text.split("\n", 5).map((line) => line.split(/ {2,}/))).toEqual([
+    ["CONTROLLER", "JOB", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
+    ["orders", "shop", expect.stringMatching(/^-\d\d%$/), "0%", "resyncs", "2m", "-", "period: 2m -> 15m"],
+    ["orders", "new", "80%", "0%", "changes", "-", "-", "ask again in 55m"],
+    ["mail", "shop", "90%", "67%", "retries", "-", "-", "fix the errors"],
+    ["gone", "shop", "-", "-", "-", "-", "-", "not scraped for 25m"],
+  ]);
+  expect(code).toBe(0);
+});
+
+it("has the labels and the whole recommendation in JSON", async () => {
+  const { controllers } = JSON.parse((await tune("-o", "json")).text) as Ranking;
+  expect(controllers[0]).toMatchObject({ controller: "orders", labels: { job: "shop" }, recommendedSeconds: 900 });
+});
+
+it("describes a controller that is no longer scraped from its history", async () => {
+  const { text } = await tune("gone");
+  expect(text).toMatch(/The last scrape was 25m ago[^]*busy 50% of the time/);
+  expect(text).not.toContain("Let Prometheus scrape");
+});
+
+it.each([
+  ['--prometheus-selector=job="other"', 1, /nothing matches[^]*--prometheus-selector/],
+  ["--objects=5", 2, /name the one that --objects describes/],
+  ["--sync-period=10h", 0, /orders: --sync-period is 10h, but the history shows a resync every 2m/],
+])("with %s exits with %i and prints %s", async (flag, code, text) => {
+  expect(await tune(flag)).toEqual({ code, text: expect.stringMatching(text) });
+});

@@ -1,0 +1,124 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { measureHistory, type Scrape } from "../../../src/monitor/workload/index.ts";
+import { recommend, type Recommendation, type Values } from "../../../src/runtime/tuning/index.ts";
+import { NOTHING, scrapes } from "./scrapes.ts";
+
+const answerTo = (history: readonly Scrape[], known: Partial<Values> = {}): Recommendation =>
+  recommend("orders", measureHistory([history], { workers: 1, ...known }));
+const only = (...causes: string[]): object[] => [{ causes, share: 1 }];
+
+describe("a recording of external-secrets", () => {
+  // One scrape per second, with 21 objects and a refreshInterval of 15s. From the 126th scrape on, their store fails.
+  const [names = [], ...rows] = readFileSync(new URL("external-secrets.csv", import.meta.url), "utf8")
+    .trim()
+    .split("\n")
+    .map((line) => line.split(","));
+  const recording = rows.map((row, atSeconds) => ({
+    ...NOTHING,
+    ...Object.fromEntries(names.map((name, at) => [name, Number(row[at])])),
+    atSeconds,
+  }));
+  const healthy = recording.slice(0, 124);
+
+  it("shows the refresh interval, and no period", () => {
+    const { inputs, load, missing, notes } = answerTo(healthy);
+    // The interval is exact to one scrape.
+    expect([14, 15]).toContain(inputs.requeueAfterSeconds?.value);
+    expect(inputs.syncPeriodSeconds).toBeUndefined();
+    expect({ missing, notes, largest: load?.largest }).toEqual({ missing: [], notes: [], largest: "requeues" });
+  });
+
+  it("needs no two periods of history", () => {
+    expect(answerTo(healthy, { syncPeriodSeconds: 36_000 })).toMatchObject({ missing: [], notes: [] });
+  });
+
+  it("contradicts a wrong --requeue-after", () => {
+    expect(answerTo(healthy, { requeueAfterSeconds: 16 }).notes).toEqual([]);
+    expect(answerTo(healthy, { requeueAfterSeconds: 60 }).notes).toEqual([
+      expect.stringMatching(/requeues after 1[45]s/),
+    ]);
+  });
+
+  it.each([145, 190])("has retries as its load at scrape %i", (end) => {
+    expect(answerTo(recording.slice(0, end)).load?.largest).toBe("retries");
+  });
+});
+
+describe("waves that come within one scrape", () => {
+  const waves = (requestedRequeues: number, from = 5): readonly Scrape[] =>
+    scrapes(200, (at) => (at % 10 === 1 ? { adds: 100, requestedRequeues } : {})).slice(from);
+
+  it("are resyncs if no reconcile requeues", () => {
+    expect(answerTo(waves(0))).toMatchObject({ syncPeriodSeconds: 300, notes: [], load: { parts: only("resyncs") } });
+  });
+
+  it("cannot be told from requeues if all do", () => {
+    expect(answerTo(waves(100))).toMatchObject({
+      notes: [expect.stringContaining("cannot tell whether those are resyncs or requeues")],
+      load: { largest: null, parts: only("resyncs", "requeues") },
+    });
+  });
+
+  it.each([
+    [{ syncPeriodSeconds: 300 }, "resyncs"],
+    [{ syncPeriodSeconds: 36_000 }, "requeues"],
+    [{ requeueAfterSeconds: 300 }, "requeues"],
+  ])("with %o are %s", (known, cause) => {
+    expect(answerTo(waves(100), known)).toMatchObject({ notes: [], load: { parts: only(cause) } });
+  });
+
+  it("are requeues if the first comes one interval after the first list", () => {
+    expect(answerTo(waves(100, 0))).toMatchObject({
+      syncPeriodSeconds: null,
+      inputs: { requeueAfterSeconds: { value: 300 } },
+    });
+  });
+});
+
+describe("a steady load", () => {
+  it.each<[Partial<Scrape>, object[]]>([
+    [{}, only("changes")],
+    [{ errors: 60 }, only("retries")],
+    [{ requestedRequeues: 60 }, only("requeues", "changes")],
+    [{ delayedAdds: 60 }, only("requeues", "retries", "changes")],
+    [{ depth: 500 }, only("resyncs", "changes")],
+  ])("with %o has the parts %j, and no interval", (more, parts) => {
+    const { load, inputs } = answerTo(scrapes(200, () => ({ adds: 60, ...more })));
+    expect(load?.parts).toEqual(parts);
+    expect([inputs.requeueAfterSeconds, inputs.syncPeriodSeconds]).toEqual([undefined, undefined]);
+  });
+
+  it("has no interval if it varies by chance", () => {
+    let seed = 1;
+    const history = scrapes(600, () => {
+      seed = (seed * 48_271) % 2_147_483_647;
+      return { adds: seed % 40, requestedRequeues: seed % 40 };
+    });
+    expect(answerTo(history).inputs.requeueAfterSeconds).toBeUndefined();
+  });
+
+  it("of the library is split by its triggers", () => {
+    const history = scrapes(200, () => ({ adds: 100, resyncs: 10, requeues: 40, changes: 70, errors: 20 }));
+    expect(answerTo(history, { resync: "spread" }).load?.parts).toEqual([
+      { causes: ["requeues"], share: 0.4 },
+      { causes: ["changes"], share: 0.3 },
+      { causes: ["retries"], share: 0.2 },
+      { causes: ["resyncs"], share: 0.1 },
+    ]);
+  });
+
+  it("is known after a few scrapes, with the time until the rest is", () => {
+    expect(answerTo(scrapes(10, () => ({ adds: 300, errors: 30 })))).toMatchObject({
+      missing: [expect.stringContaining("Try again in 55m")],
+      waitSeconds: 3_300,
+      load: { utilization: 0.5, headroom: 0.5, errorShare: 0.1 },
+    });
+  });
+
+  it("leaves no headroom if keys wait and no reconcile ends", () => {
+    const hanging = (depth: number): readonly Scrape[] =>
+      scrapes(10, (at) => ({ adds: at ? 0 : depth, reconciles: 0, depth }));
+    expect([0, 500].map((depth) => answerTo(hanging(depth)).load?.headroom)).toEqual([1, 0]);
+  });
+});
