@@ -5,7 +5,15 @@ import { sourceConditions } from "./vitest.config.ts";
 const filesOf = (names: readonly string[]): string[] => names.map((name) => `test/real/${name}.test.ts`);
 
 /** Wait for minutes, in clusters of their own. They all run at the same time. */
-const idle = filesOf(["no-false-alarm", "healthy-load", "stuck-jobs", "scheduler", "secure-metrics", "tune"]);
+const idle = filesOf([
+  "first-alert",
+  "no-false-alarm",
+  "healthy-load",
+  "stuck-jobs",
+  "scheduler",
+  "secure-metrics",
+  "tune",
+]);
 
 /** Wait for the default thresholds, in clusters of their own. They all run at the same time. */
 const controllers = filesOf([

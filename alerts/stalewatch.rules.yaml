@@ -4,8 +4,10 @@ groups:
     rules:
       - record: cluster:stalewatch_installed:timestamp
         expr: |-
-          (
-            min by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[7d]))
+          min by (cluster) (
+            last_over_time(cluster:stalewatch_installed:timestamp[7d])
+            or
+            stalewatch_check_start_timestamp_seconds
             or
             group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
           )
@@ -30,12 +32,16 @@ groups:
         expr: |-
           group by (cluster, namespace, owner_kind, owner_name, check) (
             owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"} < on (cluster) group_left () cluster:stalewatch_installed:timestamp
+            unless on (cluster, namespace, owner_kind, owner_name, check)
+            last_over_time(owner:stalewatch_new_finding_since:min[1h])
             or
             owner:stalewatch_finding_since:min and on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_old_finding:group[1h])
           )
       - record: owner:stalewatch_new_finding_since:min
         expr: |-
           owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
+          and on (cluster)
+          cluster:stalewatch_installed:timestamp
           unless on (cluster, namespace, owner_kind, owner_name, check)
           owner:stalewatch_old_finding:group
       - alert: StalewatchJobStuck
@@ -64,7 +70,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
-          description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not run as they should. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
+          description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
       - alert: StalewatchJobsBlocked
         expr: |-
           max without (program) (
@@ -89,7 +95,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader"
-          description: 'Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` $labels.cluster | query }} Jobs and CronJobs that wait for it: {{ . | first | value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods'
+          description: 'Its lease expired {{ $value | humanizeDuration }} ago. The controllers of this program do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` $labels.cluster | query }} Jobs and CronJobs that are waiting for a leader: {{ . | first | value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods'
       - alert: StalewatchOldFindings
         expr: count by (cluster) (group without (check) (owner:stalewatch_old_finding:group))
         for: 5m
@@ -123,11 +129,19 @@ groups:
           description: 'Its cache of {{ range $i, $s := printf `resource:apiserver_stale_cache:group{cluster=%q}` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }} {{ $s.Labels.problem }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}.{{ with printf `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="watch-cache"})` $labels.cluster | query }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale'
   - name: stalewatch.caches
     rules:
+      - record: target:stalewatch_cache_lagging:max
+        expr: max by (cluster, target) (stalewatch_cache_state{name!="watch-cache", state="lagging"})
       - alert: StalewatchCacheLagging
         expr: |-
           max without (program) (
           label_replace(max by (cluster, target) (
             stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{name!="watch-cache", state="lagging"} == 1
+            or
+            max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])
+            and on (cluster, target)
+            (max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1 and changes(target:stalewatch_cache_lagging:max[30m]) > 2)
+            unless on (cluster, target)
+            ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
           ), "program", "$1", "target", "(.+)")
           unless on (cluster, program)
           ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}) unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)"))
@@ -137,8 +151,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stale cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-          description: "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects: they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stale cache of {{ range $i, $s := printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
+          description: "Changes arrive at least {{ $value | humanizeDuration }} late. The controllers of this process act on old objects, so they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging"
       - alert: StalewatchCacheStalled
         expr: |-
           max without (program) (
@@ -146,6 +160,8 @@ groups:
             stalewatch_cache_lag_lower_bound_seconds > 300 unless on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
             or
             stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
+            or
+            stalewatch_cache_state{target!="self", state="rewind"} == 1
           ), "program", "$1", "target", "(.+)")
           unless on (cluster, program)
           (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)"))
@@ -155,8 +171,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stalled cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-          description: "{{ if gt $value 0.0 }}It has missed all changes of the last {{ $value | humanizeDuration }} or more.{{ else }}Its version has stopped moving, although objects of this type have changed.{{ end }} Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stalled cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled|rewind"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
+          description: '{{ if printf `stalewatch_cache_state{cluster=%q, target=%q, state="rewind"} == 1` $labels.cluster $labels.target | query }}The cache may still contain changes that a restore of etcd has removed.{{ else if gt $value 0.0 }}The cache has missed all changes for at least {{ $value | humanizeDuration }}.{{ else }}The version of the cache has stopped moving, although objects of this type have changed.{{ end }} The controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled'
       - alert: StalewatchCacheNeverSynced
         expr: group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
         for: 5m
@@ -193,7 +209,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events"
-          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it. Next: stalewatch explain StalewatchEventsLost'
+          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain StalewatchEventsLost'
   - name: stalewatch.answers
     rules:
       - record: controller:stalewatch_no_answer_since:min
@@ -249,7 +265,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop"
-          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and every watcher. Next: stalewatch controllers'
+          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers'
   - name: stalewatch.controllers
     rules:
       - record: controller:stale_sync_skips:total
@@ -396,21 +412,26 @@ groups:
           or
           absent_over_time(cluster:stalewatch_installed:timestamp[1d])
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 6m
         labels:
           severity: critical
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped"
-          description: "Until its metrics arrive, no alert reports stuck Jobs or stale caches. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch"
+          description: "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch"
       - alert: StalewatchTargetDown
-        expr: max by (cluster, target) (stalewatch_target_up) == 0
+        expr: |-
+          (
+            max by (cluster, target) (stalewatch_target_up)
+            or
+            max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
+          ) == 0
         for: 15m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}"
-          description: "If the caches of this target are stale, no alert reports it. Next: stalewatch explain StalewatchTargetDown"
+          description: "You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown"
       - alert: StalewatchSeriesDropped
         expr: sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
         for: 5m
@@ -419,4 +440,4 @@ groups:
           severity: warning
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects"
-          description: "It has more series than --max-series allows. Objects without a series raise no alert. Next: stalewatch jobs"
+          description: "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out. Next: stalewatch jobs"

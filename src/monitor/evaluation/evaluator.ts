@@ -114,6 +114,7 @@ export class Evaluator {
     this.#heldBack.delete(key);
     if (finding && this.#isUnknown(object, view)) return undefined;
     if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
+    if (finding) this.#options.findings.firstSights?.note(finding, object, now);
     return this.#publish(key, { finding, dueAt }, view.gaps);
   }
 

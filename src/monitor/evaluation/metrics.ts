@@ -19,7 +19,7 @@ const objectLabels = {
 export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" | "caused_by"> = {
   name: "stalewatch_stuck_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which the object became stuck. Present only while it is stuck.",
+  help: "Unix time at which the object became stuck. Present only while it is stuck. If it was stuck when Stalewatch started and the API does not show since when, this is the second before that start.",
   labels: {
     check: ids,
     reason: reasons,
@@ -75,6 +75,14 @@ export const checkThreshold: MetricDefinition<"check" | "severity"> = {
   stability: "BETA",
 };
 
+export const checkStart: MetricDefinition<never> = {
+  name: "stalewatch_check_start_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which this process began to check objects. The alert rules take the earliest value as the time of the installation.",
+  labels: {},
+  stability: "ALPHA",
+};
+
 export const lookupsTotal: MetricDefinition<"group" | "resource" | "result"> = {
   name: "stalewatch_lookups_total",
   type: "counter",
@@ -90,5 +98,6 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   stuckObjects,
   silencedObjects,
   checkThreshold,
+  checkStart,
   lookupsTotal,
 ];

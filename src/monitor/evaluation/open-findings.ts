@@ -11,7 +11,16 @@ import {
   shortened,
   type ThresholdRules,
 } from "../findings/index.ts";
-import { checkThreshold, failedSince, findingInfo, silencedObjects, stuckObjects, stuckSince } from "./metrics.ts";
+import { FirstSights } from "./first-sights.ts";
+import {
+  checkStart,
+  checkThreshold,
+  failedSince,
+  findingInfo,
+  silencedObjects,
+  stuckObjects,
+  stuckSince,
+} from "./metrics.ts";
 
 type ResourceType = Pick<Resource, "group" | "version" | "resource">;
 
@@ -19,6 +28,8 @@ const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info
 
 /** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
 export class Findings {
+  /** Only a sidecar has them. */
+  readonly firstSights: FirstSights | undefined;
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
@@ -28,7 +39,10 @@ export class Findings {
   #all: Set<Finding> = new Set();
   #areCausesLinked = true;
 
-  constructor(env: Pick<Env, "meter">, rules: ThresholdRules = []) {
+  /** `startMs` is the wall time at which the sidecar started. */
+  constructor(env: Pick<Env, "meter">, rules: ThresholdRules = [], startMs?: number) {
+    this.firstSights = startMs === undefined ? undefined : new FirstSights(startMs);
+    if (this.firstSights) env.meter.gauge(checkStart).labels({}).set(this.firstSights.startSeconds);
     this.#since = { stuck: env.meter.gauge(stuckSince), failed: env.meter.gauge(failedSince) };
     this.#info = env.meter.gauge(findingInfo);
     env.meter.onCollect(() => this.#linkCauses());
@@ -107,7 +121,11 @@ export class Findings {
     if (state === "stuck") this.#stuck.add({ check, reason, namespace }, by);
     const labels = labelsOf(resource, finding);
     if (by === -1) this.#since[state].remove(labels);
-    else if (finding.since !== null) this.#since[state].labels(labels).set(Date.parse(finding.since) / 1_000);
+    else if (finding.since !== null) {
+      this.#since[state]
+        .labels(labels)
+        .set(this.firstSights?.sinceSecondsOf(finding) ?? Date.parse(finding.since) / 1_000);
+    }
     if (finding.severity === "info" || finding.causedBy) return;
     const info = { ...labels, message: messageLabel(finding.message) };
     if (by === -1) this.#info.remove(info);

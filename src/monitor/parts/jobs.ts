@@ -51,7 +51,7 @@ export class JobsPart implements MonitorPart {
     const { options, client, env } = monitor;
     const { namespaces = [], stateDir: dir } = options;
     this.#monitor = monitor;
-    const findings = (this.#findings = new Findings(env, options.thresholds));
+    const findings = (this.#findings = new Findings(env, options.thresholds, env.clock.now()));
     const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
     const findingLog = new FindingLog(env);
     const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });

@@ -58,10 +58,12 @@ describe("rules", () => {
     });
     // The rule about the API server adds this label.
     known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open" });
-    for (const { record, alert, expr, annotations = {} } of rules) {
+    for (const { record, expr } of rules) {
       // A recorded series has at most the labels of its sources.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
       if (record) known.set(record, Object.fromEntries(labels.toReversed()));
+    }
+    for (const { record, alert, expr, annotations = {} } of rules) {
       const lookups = Object.values(annotations)
         .join("")
         .matchAll(/`(.*?)`/g);

@@ -163,7 +163,32 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     const at = { StalewatchApiServerStale: 8, StalewatchCacheStalled: 8 };
     expect(renderedAlerts(ruleFile(), stalled, at).map(({ description }) => description)).toEqual([
       expect.stringMatching(/^Its cache of jobs differs from etcd\. All controllers /),
-      expect.stringMatching(/^Its version has stopped moving, although objects of this type have changed\. Its /),
+      expect.stringMatching(
+        /^The version of the cache has stopped moving, although objects of this type have changed\. The /,
+      ),
+    ]);
+  });
+
+  it("explains a cache from before a restore, and names a flapping cache while it is fresh", () => {
+    const cache = { target: "capi", resource: "machines" };
+    const lagging = (instance: string, value: number): Series =>
+      seriesNamed("stalewatch_cache_state", { ...cache, instance, state: "lagging" }, value, 0);
+    const series = [
+      seriesNamed("stalewatch_cache_state", { target: "kueue", resource: "jobs", state: "rewind" }, 1),
+      { ...lagging("a", 1), isScraped: (minute: number) => minute % 4 === 1 },
+      lagging("b", 0),
+      { ...seriesNamed("stalewatch_cache_lag_lower_bound_seconds", { ...cache, instance: "a" }, 40, 0), until: 18 },
+    ];
+    const at = { StalewatchCacheStalled: 6, StalewatchCacheLagging: 19 };
+    expect(renderedAlerts(ruleFile(), series, at)).toMatchObject([
+      {
+        summary: "kueue has a stalled cache of jobs",
+        description: expect.stringMatching(/^The cache may still contain changes that a restore /) as string,
+      },
+      {
+        summary: "capi has a stale cache of machines",
+        description: expect.stringMatching(/^Changes arrive at least 40s late/) as string,
+      },
     ]);
   });
 

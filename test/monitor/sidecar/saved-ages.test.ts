@@ -150,6 +150,30 @@ describe.each(incidents)("the age of $check", ({ check, begin, repeat }) => {
   });
 });
 
+async function secondsAfterStart(sidecar: Rig): Promise<number> {
+  await cluster.settle({ advance: 11 * MINUTE });
+  const { body } = await sidecar.get("metrics", "/metrics");
+  const valueOf = (name: string): number =>
+    Number(new RegExp(`^stalewatch_${name}_timestamp_seconds.* (\\S+)$`, "m").exec(body)?.[1]);
+  return valueOf("stuck_since") - valueOf("check_start");
+}
+
+describe.each(incidents)("the metric of $check", ({ begin }) => {
+  it("is older than a sidecar that finds the problem when it starts", async () => {
+    begin();
+    await cluster.settle({ advance: 10_000 });
+    await using sidecar = await start();
+    expect(await secondsAfterStart(sidecar)).toBe(-1);
+  });
+
+  it("is newer than a sidecar that has started ten seconds before the problem", async () => {
+    await using sidecar = await start();
+    await cluster.settle({ advance: 10_000 });
+    begin();
+    expect(await secondsAfterStart(sidecar)).toBeGreaterThanOrEqual(10);
+  });
+});
+
 function path(): string {
   return join(dir, "observed-states.json");
 }

@@ -110,7 +110,7 @@ export const faults: readonly Fault[] = [
   {
     name: "lost leader",
     notifies: "on-call StalewatchLeaderMissing",
-    text: /^kube-system\/kube-controller-manager has no leader\n.*that wait for it: \d+/,
+    text: /^kube-system\/kube-controller-manager has no leader\n.*that are waiting for a leader: \d+/,
     shows: /Missing leaders: 1\n {2}Targets down: 1\n/,
     async inject({ cluster, controllerManager }) {
       await controllerManager.kill();

@@ -21,6 +21,14 @@ export function describeAlerts(faults: readonly Fault[], quietMs: number): void 
     beforeAll(async () => {
       await monitored.start();
       await forEach(jobNames(200), (name) => createJob(monitored.cluster, "legacy", `export-${name}`));
+      await eventually(
+        "their pods have waited since an earlier second",
+        async () => {
+          const { items = [] } = await monitored.cluster.raw.get("/api/v1/namespaces/legacy/pods");
+          return items.filter((pod) => Date.parse(pod["status"].startTime) + 1_000 < Date.now()).length === 200;
+        },
+        { ...WAIT, everyMs: 1_000 },
+      );
       await monitored.startSidecar();
       await eventually(
         "200 Jobs are stuck",

@@ -57,7 +57,7 @@ export const answerRules: RuleGroup = {
       for: "2m",
       when: "an object is rewritten several times per second",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
-      description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and every watcher.`,
+      description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.`,
       next: "stalewatch controllers",
       dashboard: "controllers",
       page: "show=controllers",

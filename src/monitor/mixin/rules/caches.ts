@@ -1,7 +1,7 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { LAGGING_API_SERVER } from "./api-server.ts";
-import { listOf, type RuleGroup } from "./definition.ts";
-import { unlessNotAnswering } from "./programs.ts";
+import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { firing, unlessNotAnswering } from "./programs.ts";
 
 const TARGET = '{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }}';
 
@@ -13,34 +13,50 @@ function cachesThatAre(states: string): string {
   );
 }
 
-const STALE = cachesThatAre("lagging|stalled");
+const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"}`;
+const HAS_LAG = "target:stalewatch_cache_lagging:max";
+/** A cache that flaps may be fresh at the moment. */
+const RECENTLY_STALE = listOf(
+  'group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)',
+  "resource",
+);
+const IS_REWOUND = lookUp('stalewatch_cache_state{cluster=%q, target=%q, state="rewind"} == 1');
 
 /** Stale caches. One alert covers all caches of a process, because they share their connection. */
 export const cacheRules: RuleGroup = {
   name: "stalewatch.caches",
+  records: { [HAS_LAG]: `max by (cluster, target) (${LAGGING})` },
   alerts: [
     {
       name: "StalewatchCacheLagging",
       severity: "warning",
+      // Once a lag has returned, pauses of up to 5 minutes do not restart `for`. When the alert fires, `keep_firing_for` bridges them.
       expr: unlessNotAnswering(
         "StalewatchCacheLagging",
         "warning",
         `max by (cluster, target) (
-  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"} == 1
+  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) ${LAGGING} == 1
+  or
+  max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])
+  and on (cluster, target)
+  (max_over_time(${HAS_LAG}[5m]) == 1 and changes(${HAS_LAG}[30m]) > 2)
+  unless on (cluster, target)
+  ${firing("StalewatchCacheLagging")}
 )`,
       ),
       // Longer than a dead watch needs to raise StalewatchCacheStalled.
       for: "10m",
-      when: "the lag of a cache exceeds `--lag-budget`",
-      summary: `${TARGET} has a stale cache of ${STALE}`,
+      when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
+      summary: `${TARGET} has a stale cache of ${RECENTLY_STALE}`,
       description:
-        "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects: they may create a Job twice or do nothing.",
+        "Changes arrive at least {{ $value | humanizeDuration }} late. The controllers of this process act on old objects, so they may create a Job twice or do nothing.",
       dashboard: "controllers",
       page: "show=caches",
     },
     {
       name: "StalewatchCacheStalled",
       severity: "critical",
+      // A cache in the state `rewind` has no lag. Stalewatch relists its own caches in that state.
       expr: unlessNotAnswering(
         "StalewatchCacheStalled",
         "critical",
@@ -48,17 +64,18 @@ export const cacheRules: RuleGroup = {
   stalewatch_cache_lag_lower_bound_seconds > $threshold unless on (cluster) ${LAGGING_API_SERVER}
   or
   stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
+  or
+  stalewatch_cache_state{target!="self", state="rewind"} == 1
 )`,
       ),
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       // After a restart, the sidecar measures the lag from 0.
       keepFiringFor: "15m",
-      when: "a cache receives no changes, or its lag exceeds the threshold",
-      summary: `${TARGET} has a stalled cache of ${STALE}`,
+      when: "a cache receives no changes, lags by more than the threshold, or is from before a restore of etcd",
+      summary: `${TARGET} has a stalled cache of ${cachesThatAre("lagging|stalled|rewind")}`,
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
-      description:
-        "{{ if gt $value 0.0 }}It has missed all changes of the last {{ $value | humanizeDuration }} or more.{{ else }}Its version has stopped moving, although objects of this type have changed.{{ end }} Its controllers act on old objects, usually until the process restarts.",
+      description: `{{ if ${IS_REWOUND} }}The cache may still contain changes that a restore of etcd has removed.{{ else if gt $value 0.0 }}The cache has missed all changes for at least {{ $value | humanizeDuration }}.{{ else }}The version of the cache has stopped moving, although objects of this type have changed.{{ end }} The controllers act on old objects, usually until the process restarts.`,
       dashboard: "controllers",
       page: "show=caches",
     },
@@ -104,7 +121,7 @@ export const cacheRules: RuleGroup = {
       when: "a watch that looked healthy has missed changes",
       summary: "Watches of {{ $labels.job }} have lost events",
       description:
-        'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it.',
+        'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
       dashboard: "controllers",
     },
   ],

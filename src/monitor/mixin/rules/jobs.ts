@@ -47,10 +47,13 @@ const WITHOUT_LEADER =
 export const jobRules: RuleGroup = {
   name: "stalewatch.jobs",
   records: {
-    // Reads its own last value, so that it survives restarts. The minute covers the sidecar's first list. Only the sidecar has
+    // The start of the first sidecar. The rule reads its own last value: with any range over the starts, the time would move forward when
+    // the first sidecar leaves that range. A sidecar that does not export its start gets a minute for its first list. Only the sidecar has
     // `stalewatch_check_threshold_seconds`.
-    "cluster:stalewatch_installed:timestamp": `(
-  min by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[7d]))
+    "cluster:stalewatch_installed:timestamp": `min by (cluster) (
+  last_over_time(cluster:stalewatch_installed:timestamp[7d])
+  or
+  stalewatch_check_start_timestamp_seconds
   or
   group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
 )
@@ -70,13 +73,19 @@ last_over_time(stalewatch_check_threshold_seconds[3m])`,
     "namespace", "$1", "object_namespace", "(.*)"
   )
 )`,
-    // A problem from before the installation stays old while it lasts, even if later runs have it too.
+    // A problem from before the installation stays old while it lasts, even if later runs have it too. A new one stays new, even if a
+    // restarted sidecar has forgotten what it observed and dates the problem earlier.
     "owner:stalewatch_old_finding:group": `group by (${OWNER}) (
   owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"} < on (cluster) group_left () cluster:stalewatch_installed:timestamp
+  unless on (${OWNER})
+  last_over_time(owner:stalewatch_new_finding_since:min[1h])
   or
   owner:stalewatch_finding_since:min and on (${OWNER}) last_over_time(owner:stalewatch_old_finding:group[1h])
 )`,
+    // Remote write may deliver a finding before the time of the installation.
     "owner:stalewatch_new_finding_since:min": `owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
+and on (cluster)
+cluster:stalewatch_installed:timestamp
 unless on (${OWNER})
 owner:stalewatch_old_finding:group`,
   },
@@ -98,7 +107,7 @@ owner:stalewatch_old_finding:group`,
       name: "StalewatchJobOwnerStuck",
       ...perOwner('resource!~"jobs|pods", cause=""', "is stuck"),
       when: "a CronJob or another owner of Jobs is overdue or blocked",
-      description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not run as they should.",
+      description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish.",
     },
     {
       name: "StalewatchJobsBlocked",
@@ -124,7 +133,7 @@ count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")
       for: "2m",
       when: "no replica of a controller renews its lease",
       summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",
-      description: `Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that wait for it: {{ . | first | value }}.{{ end }}{{ end }}`,
+      description: `Its lease expired {{ $value | humanizeDuration }} ago. The controllers of this program do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that are waiting for a leader: {{ . | first | value }}.{{ end }}{{ end }}`,
       next: "kubectl -n {{ $labels.namespace }} get pods",
       dashboard: "controllers",
       page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",

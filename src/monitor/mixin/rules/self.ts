@@ -17,22 +17,29 @@ or
 absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       // Fires before the other alerts end for lack of data, and inhibits them.
       for: "5m",
-      keepFiringFor: "2m",
+      // Longer than `group_interval` of Alertmanager, which would otherwise send an alert that has just ended as resolved.
+      keepFiringFor: "6m",
       when: "no metrics of a cluster's sidecar have arrived for 3 minutes",
       summary: "Stalewatch is not running or not scraped",
-      description: "Until its metrics arrive, no alert reports stuck Jobs or stale caches.",
+      description: "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again.",
       next: "kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
       dashboard: "controllers",
     },
     {
       name: "StalewatchTargetDown",
       severity: "warning",
-      expr: "max by (cluster, target) (stalewatch_target_up) == 0",
+      // The last value bridges the time until StalewatchDown fires. A longer `keepFiringFor` would outlast StalewatchLeaderMissing, which
+      // inhibits this alert.
+      expr: `(
+  max by (cluster, target) (stalewatch_target_up)
+  or
+  max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
+) == 0`,
       for: "15m",
       keepFiringFor: "5m",
       when: "the sidecar cannot scrape a target",
       summary: "Stalewatch cannot scrape {{ $labels.target }}",
-      description: "If the caches of this target are stale, no alert reports it.",
+      description: "You get no alerts about stale caches of this target until the scrape works again.",
       dashboard: "controllers",
       page: "show=targets",
     },
@@ -44,7 +51,8 @@ absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       for: "5m",
       when: "there are more findings or CronJobs than `--max-series`",
       summary: "Stalewatch exports only some objects",
-      description: "It has more series than --max-series allows. Objects without a series raise no alert.",
+      description:
+        "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.",
       next: "stalewatch jobs",
       dashboard: "jobs",
     },

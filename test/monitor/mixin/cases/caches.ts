@@ -1,5 +1,5 @@
 import type { Labels, Series } from "../evaluate.ts";
-import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
+import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
 
 const target = "kube-controller-manager";
@@ -10,6 +10,13 @@ const LISTS = "stalewatch_list_failures_total";
 
 export function cacheState(labels: Labels): Series {
   return series("stalewatch_cache_state", { ...CACHE, state: "lagging", ...labels }, 1, 0);
+}
+
+/** The cache lags in these minutes only. */
+function laggingIn(minutes: readonly number[], labels: Labels = {}): Changes {
+  const isScraped = (minute: number): boolean => minutes.includes(minute);
+  const second = { value: 0 };
+  return { second, state: { labels, isScraped }, between: { ...cacheState({ ...labels, instance: "b" }), value: 0 } };
 }
 
 export const cacheCases: readonly RuleCase[] = [
@@ -25,12 +32,17 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "warning", target },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
-      "Changes arrive at least 1m 30s late. Its controllers act on old objects: they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging",
+      "Changes arrive at least 1m 30s late. The controllers of this process act on old objects, so they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging",
     silent: {
       "the lag is within the budget": { state: { labels: { state: "fresh" } } },
       "the cache recovers after 10 minutes": { state: { until: 15 } },
+      "the cache lags twice, for 2 minutes each": laggingIn([5, 6, 10, 11]),
+      "the lag returns every 7 minutes": laggingIn([5, 12, 19, 26]),
+      "the cache flaps between fresh and unknown": laggingIn([5, 9, 13, 17, 21], { state: "unknown" }),
     },
     firing: {
+      "the lag returns every 4 minutes": laggingIn([5, 9, 13, 17, 21]),
+      "the cache lags twice, for 2 and 8 minutes": laggingIn([5, 6, 10, 11, 12, 13, 14, 15, 16, 17]),
       "the Job controller ignores a Job because of it": {
         finding: series(
           "stalewatch_stuck_since_timestamp_seconds",
@@ -50,9 +62,16 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "critical", target },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
-      "It has missed all changes of the last 1m 30s or more. Its controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled",
-    silent: { "the cache is fresh": { state: { labels: { state: "fresh" } } } },
+      "The cache has missed all changes for at least 1m 30s. The controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled",
+    silent: {
+      "the cache is fresh": { state: { labels: { state: "fresh" } } },
+      "a cache of the sidecar is from before a restore": {
+        state: cacheState({ state: "rewind", target: "self" }),
+        lag: { value: undefined },
+      },
+    },
     firing: {
+      "the cache is from before a restore": { state: cacheState({ state: "rewind" }), lag: { value: undefined } },
       "its scope is unknown, so that its lower bound is 0": { lag: { value: 0 } },
       "the API server is behind by less than the budget": {
         state: cacheState({ state: "unknown" }),
@@ -122,7 +141,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...OPERATOR },
     summary: "Watches of operator have lost events",
     description:
-      "A relist found 3 changes that an open watch had not delivered. The cache is correct again, but the same network problem may affect controllers that do not notice it. Next: stalewatch explain StalewatchEventsLost",
+      "A relist found 3 changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain StalewatchEventsLost",
     silent: {
       "the relist finds nothing": { missed: { value: 0 } },
       "no relist verified the cache": { relists: { value: 0 } },

@@ -1,5 +1,5 @@
 import { type Labels, type Series, START } from "../evaluate.ts";
-import { type RuleCase, series } from "../rule-case.ts";
+import { type Changes, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";
 
 const OWNER = { namespace: "shop", owner_kind: "CronJob", owner_name: "report", severity: "warning" };
@@ -20,6 +20,22 @@ export function withMessage(finding: Series, message: string): Readonly<Record<s
 /** The Job controller ignores the Job. The cache recovers before it raises its own alert. */
 function ignoredWith(cache: Labels, value = 1): Readonly<Record<string, Series>> {
   return { finding: { ...stuck(IGNORED), until: 12 }, cache: { ...cacheState(cache), value, until: 7 } };
+}
+
+/** The start of a sidecar, in seconds. Without it, a case has a sidecar that does not export its start. */
+function started(at: number, more: Partial<Series> = {}): Series {
+  return { ...series("stalewatch_check_start_timestamp_seconds", {}, at), from: 0, until: Infinity, ...more };
+}
+
+/** The first sidecar starts 100 s before the first scrape. A second one replaces it in minute 10, and dates the finding as given. */
+function restarted(since: number, later: Partial<Series>): Changes {
+  const second = { instance: "b" };
+  return {
+    start: started(-100, { until: 10 }),
+    finding: { value: since, until: 10 },
+    secondStart: started(590, { labels: second, from: 10 }),
+    secondFinding: { ...stuck(second, since), from: 10, ...later },
+  };
 }
 
 export const jobCases: readonly RuleCase[] = [
@@ -87,10 +103,25 @@ export const jobCases: readonly RuleCase[] = [
       "the effect outlasts it": {
         later: { ...stuck({ check: "run-blocked", resource: "cronjobs" }), from: 20, until: 28 },
       },
-      "it began a minute after the installation": { finding: { value: 60 } },
+      "it began in the second of the installation": { start: started(-100), finding: { value: -100 } },
+      "it began a minute after the first scrape of a sidecar without a start": { finding: { value: 60 } },
+      "the sidecar restarts before it reports the finding": {
+        ...restarted(-90, {}),
+        finding: { value: undefined },
+      },
+      "a restarted sidecar dates it before the installation": restarted(-90, { value: -101 }),
+      "a sidecar without a start is upgraded": { ...restarted(60, {}), start: started(0, { value: undefined }) },
+      "the clock of the sidecar is an hour ahead": { start: started(3_600) },
     },
     others: {
-      "it began a second earlier": [{ finding: { value: 59 } }, "StalewatchOldFindings"],
+      "it began a second before the installation": [
+        { start: started(-100), finding: { value: -101 } },
+        "StalewatchOldFindings",
+      ],
+      "it began 59 s after the first scrape of a sidecar without a start": [
+        { finding: { value: 59 } },
+        "StalewatchOldFindings",
+      ],
       "the Job has failed": [{ finding: { labels: { check: "job-failed" } } }, "StalewatchJobFailed"],
       "a CronJob is stuck": [{ finding: { labels: { resource: "cronjobs" } } }, "StalewatchJobOwnerStuck"],
       "it has a cause": [{ finding: { labels: { cause: "node a" } } }, "StalewatchJobsBlocked"],
@@ -116,7 +147,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "run-overdue" },
     summary: "CronJob shop/report is stuck: run-overdue",
-    description: "This began 2m 0s ago. Its Jobs do not run as they should. Next: stalewatch jobs -n shop",
+    description: "This began 2m 0s ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs -n shop",
     silent: { "the finding is an effect": { finding: { labels: { caused_by: "image-pull" } } } },
     others: {
       "a Job is stuck": [{ finding: { labels: { resource: "jobs" } } }, "StalewatchJobStuck"],
@@ -134,7 +165,7 @@ export const jobCases: readonly RuleCase[] = [
     labels: MANAGER,
     summary: "kube-system/kube-controller-manager has no leader",
     description:
-      "Its lease expired 2m 0s ago. Its controllers do nothing until a replica acquires the lease. Jobs and CronJobs that wait for it: 1. Next: kubectl -n kube-system get pods",
+      "Its lease expired 2m 0s ago. The controllers of this program do nothing until a replica acquires the lease. Jobs and CronJobs that are waiting for a leader: 1. Next: kubectl -n kube-system get pods",
     silent: { "a replica acquires the lease after two minutes": { finding: { until: 7 } } },
     others: { "the lease is a lock": [{ finding: { labels: { reason: "HolderFinished" } } }, "StalewatchJobsBlocked"] },
   },
@@ -147,6 +178,11 @@ export const jobCases: readonly RuleCase[] = [
     description: "By check: 1 image-pull. They raise no alerts of their own. Next: stalewatch jobs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     firing: {
+      "a restarted sidecar dates it later": restarted(-101, { value: 589 }),
+      "the finding arrives before the other series of the sidecar": {
+        finding: { from: 0 },
+        sidecar: { isScraped: (minute) => minute > 0 },
+      },
       "a later run has the same problem": {
         finding: { until: 12 },
         next: { ...stuck({ name: "report-2" }), from: 15 },

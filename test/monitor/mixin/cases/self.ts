@@ -4,11 +4,11 @@ export const selfCases: readonly RuleCase[] = [
   {
     alert: "StalewatchDown",
     series: { sidecar: { ...sidecar, value: undefined } },
-    minutes: [13, 25, 27],
+    minutes: [13, 25, 31],
     labels: { severity: "critical" },
     summary: "Stalewatch is not running or not scraped",
     description:
-      "Until its metrics arrive, no alert reports stuck Jobs or stale caches. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
+      "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
     silent: {
       "a restart takes 8 minutes": { sidecar: { until: 13 } },
       "another replica is scraped": { replica: { ...sidecar, labels: { instance: "b" } } },
@@ -21,10 +21,11 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "warning", target: "kueue" },
     summary: "Stalewatch cannot scrape kueue",
     description:
-      "If the caches of this target are stale, no alert reports it. Next: stalewatch explain StalewatchTargetDown",
+      "You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown",
     silent: {
       "the target is up": { up: { value: 1 } },
       "another replica scrapes it": { replica: series("stalewatch_target_up", { target: "kueue", instance: "b" }, 1) },
+      "the target is removed after 9 minutes": { up: { until: 14, healthy: undefined } },
     },
   },
   {
@@ -34,7 +35,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "warning" },
     summary: "Stalewatch exports only some objects",
     description:
-      "It has more series than --max-series allows. Objects without a series raise no alert. Next: stalewatch jobs",
+      "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out. Next: stalewatch jobs",
     silent: {
       "no series is dropped": { dropped: { value: 0 } },
     },
