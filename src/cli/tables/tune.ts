@@ -59,7 +59,9 @@ function headline(answer: Recommendation): string {
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {
   if (recommendedSeconds === null || mostObjects === null) return "";
-  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactDuration(recommendedSeconds)}.`;
+  const requeue = inputs.requeueAfterSeconds?.value;
+  const polled = requeue === undefined ? "" : `, if each requeues after ${roundedDuration(requeue)}`;
+  const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactDuration(recommendedSeconds)}${polled}.`;
   const workers = workersNeeded === null ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
   return `\n${wrapped(objects + workers)}`;
 }

@@ -1,5 +1,5 @@
 import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
-import type { Inputs, Values } from "./inputs.ts";
+import { type Inputs, inputsFrom, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 
 /** How users configure a controller. The functions return a line to paste, or a comment if there is no such setting. */
 export interface Settings {
@@ -9,6 +9,8 @@ export interface Settings {
   readonly qps: (rate: number) => string;
   /** What holds unless a flag or a measurement says otherwise. */
   readonly defaults?: Partial<Values>;
+  /** Each requeue ends with a write to the object, which causes a second reconcile. */
+  readonly reconcilesTwice?: boolean;
 }
 
 function goDuration(duration: string): string {
@@ -56,6 +58,12 @@ function controllerManager(name: string): Settings {
   };
 }
 
+const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
+  workers: (count) => `--concurrent=${count}  # external-secrets`,
+  qps: (rate) => `--client-qps=${rate}  # external-secrets`,
+  defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
+};
+
 /** By the name of the queue. Names are not unique, so each line says which program it is for. docs/sync-period.md lists their defaults. */
 const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
@@ -89,17 +97,25 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
     /^externalsecret$/,
     () => ({
+      ...EXTERNAL_SECRETS,
       period: (duration) => `refreshInterval: ${duration}  # each ExternalSecret; the sync period is fixed`,
-      workers: (count) => `--concurrent=${count}  # external-secrets`,
-      qps: (rate) => `--client-qps=${rate}  # external-secrets`,
       // Each refresh writes the status.
-      defaults: {
-        externalDrift: true,
-        syncPeriodSeconds: 36_000,
-        kubeApiQps: 50,
-        kubeApiBurst: 100,
-        callsPerReconcile: 1,
-      },
+      defaults: { ...EXTERNAL_SECRETS.defaults, callsPerReconcile: 1 },
+      reconcilesTwice: true,
+    }),
+  ],
+  [
+    /^pushsecret$/,
+    () => ({
+      ...EXTERNAL_SECRETS,
+      period: (duration) => `refreshInterval: ${duration}  # each PushSecret; the sync period is fixed`,
+    }),
+  ],
+  [
+    /^(cluster)?secretstore$/,
+    () => ({
+      ...EXTERNAL_SECRETS,
+      period: (duration) => `--store-requeue-interval=${duration}  # external-secrets; the sync period is fixed`,
     }),
   ],
   [
@@ -134,6 +150,21 @@ export function settingsOf(controller: string, { resync, workers }: Inputs): Set
   if (builtIn !== undefined) return controllerManager(builtIn);
   const other = workers?.source.startsWith("workqueue_") ? CLIENT_GO : CONTROLLER_RUNTIME;
   return KNOWN.find(([pattern]) => pattern.test(controller))?.[1](controller) ?? other;
+}
+
+/** Counts the two reconciles of a requeue as one. Measurements take the second for another object, or for a change. */
+export function perObject(inputs: Inputs, { reconcilesTwice }: Settings): Inputs {
+  const { objects, changeSeconds, changesPerSecond: changes, requeueAfterSeconds: interval } = inputs;
+  if (!reconcilesTwice || !objects || !changeSeconds || !changes || !interval) return inputs;
+  if ([inputs.reconcileSeconds, changeSeconds, changes].some((input) => input?.source === "flag")) return inputs;
+  return {
+    ...inputs,
+    // Most reconciles between resyncs belong to requeues. Those of a resync do much less.
+    ...inputsFrom(`2 × ${changeSeconds.source}`, { reconcileSeconds: 2 * changeSeconds.value }),
+    ...(objects.source === ROUND_OF_REQUEUES
+      ? inputsFrom(`half of the ${ROUND_OF_REQUEUES}`, { objects: Math.ceil(objects.value / 2) })
+      : inputsFrom(changes.source, { changesPerSecond: Math.max(0, changes.value - objects.value / interval.value) })),
+  };
 }
 
 /** Explains the rate limits that come with a program, and what is missing to apply them. */

@@ -25,7 +25,7 @@ export interface MeasuredLoad {
 export interface Load extends MeasuredLoad {
   /** Null without `workers`. */
   readonly utilization: number | null;
-  /** The share of the workers' time that is free; without `workers`, the least that it can be. Negative if more work comes than they can do. */
+  /** The share of the workers' time, or of their limit on reconciles, that is free; without `workers`, the least that it can be. Negative if more work comes than they can do. */
   readonly headroom: number;
   /** Null without reconciles, and if it depends on what cannot be told apart. */
   readonly largest: Cause | null;
@@ -34,12 +34,13 @@ export interface Load extends MeasuredLoad {
 const SATURATED = 0.9;
 
 /** `demand` is the share of the workers' time that the model needs. Metrics end at 100%, because a key waits only once. */
-export function withHeadroom(load: MeasuredLoad | undefined, demand = 0): Load | null {
+export function withHeadroom(load: MeasuredLoad | undefined, workersLimitRate = false, demand = 0): Load | null {
   if (!load) return null;
   const { busyWorkers, workers, isBacklogged } = load;
   const busy = Math.min(1, busyWorkers / (workers ?? Math.max(1, Math.ceil(busyWorkers))));
+  const used = Math.max(busy, workersLimitRate && workers ? Math.min(1, load.reconcilesPerSecond / workers) : 0);
   // A reconcile that hangs is in no metric of durations.
-  const needed = isBacklogged || busy > SATURATED ? Math.max(isBacklogged ? 1 : busy, demand) : busy;
+  const needed = isBacklogged || used > SATURATED ? Math.max(isBacklogged ? 1 : used, demand) : used;
   return {
     ...load,
     utilization: workers === null ? null : Number(busy.toFixed(3)),

@@ -1,6 +1,6 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
-import { limitReasons, type Settings, settingsOf } from "./known-controllers.ts";
+import { limitReasons, perObject, type Settings, settingsOf } from "./known-controllers.ts";
 import { type Load, MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
 import {
   baseLoad,
@@ -71,7 +71,8 @@ export function recommend(
 ): Recommendation {
   const { load, notes = [] } = measurement;
   const settings = settingsOf(controller, measurement.inputs);
-  const inputs = { ...measurement.inputs, ...assumptions(measurement.inputs, settings), ...measurement.inputs };
+  const known = perObject(measurement.inputs, settings);
+  const inputs = { ...known, ...assumptions(known, settings), ...known };
   const missing = measurement.missing.length > 0 ? measurement.missing : missingValues(valuesOf(inputs));
   const unknown: Recommendation = {
     controller,
@@ -93,7 +94,7 @@ export function recommend(
     inputs,
     missing,
     waitSeconds: rounded(measurement.waitSeconds),
-    load: withHeadroom(load),
+    load: withHeadroom(load, inputs.workersLimitRate?.value),
     notes,
   };
   if (missing.length > 0) return unknown;
@@ -114,7 +115,11 @@ export function recommend(
   const { reasons, ...advice } = safe > longest ? moreCapacity(situation) : bestPeriod(situation);
   return {
     ...unknown,
-    load: withHeadroom(load, baseLoad(values) + resyncWorkSeconds(values) / (today ?? Infinity)),
+    load: withHeadroom(
+      load,
+      values.workersLimitRate,
+      baseLoad(values) + resyncWorkSeconds(values) / (today ?? Infinity),
+    ),
     shortestSafeSeconds: rounded(safe),
     drainSeconds: rounded(behavior.drainSeconds),
     ...(today && {
@@ -151,7 +156,8 @@ function missingValues(values: Partial<Values>): readonly string[] {
     objects === undefined && "The number of objects. Set --objects, or measure it with --prometheus.",
     reconcileSeconds === undefined &&
       "The duration of a reconcile. Set --reconcile-time, or measure it with --prometheus.",
-    errorShare > MAX_ERROR_SHARE && `Normal reconciles: ${percent(errorShare)} of them fail. Fix the errors first.`,
+    errorShare > MAX_ERROR_SHARE &&
+      `Normal reconciles: ${percent(errorShare)} fail overall. Fix the errors first. If they are fixed, set --history to the time since then.`,
     externalDrift === true &&
       !repairWithinSeconds &&
       !syncPeriodSeconds &&
@@ -324,12 +330,12 @@ function loadReason(values: Values, period: number, today: number | undefined): 
     .join(" ");
 }
 
-function benefitReason(
-  { syncPeriodSeconds: today, recoveredTriggers, historySeconds, requeueAfterSeconds = Infinity }: Values,
-  period: number,
-): string {
-  if (requeueAfterSeconds < period)
-    return `Requeues find a change whose event was lost within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter.`;
+function benefitReason(values: Values, period: number): string {
+  const { syncPeriodSeconds: today, recoveredTriggers, historySeconds, requeueAfterSeconds = Infinity } = values;
+  if (requeueAfterSeconds < period) {
+    const shortest = Math.min(requeueAfterSeconds, Math.max(1, Math.ceil(shortestSafeRequeueSeconds(values))));
+    return `Requeues find a change whose event was lost within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter. With rare resyncs, the shortest safe requeue interval is ${roundedDuration(shortest)}.`;
+  }
   const before = today && today !== period ? ` instead of ${roundedDuration(today / 2)}` : "";
   const found =
     recoveredTriggers === undefined

@@ -5,6 +5,7 @@ import {
   predictOrSimulate,
   recommend,
   type Recommendation,
+  ROUND_OF_REQUEUES,
   type Values,
 } from "../../../src/runtime/tuning/index.ts";
 
@@ -82,4 +83,25 @@ test("each refresh of external-secrets counts against its --client-qps", () => {
   const refreshes = { objects: 3_000, reconcileSeconds: 0.005, requeueAfterSeconds: 60 };
   expect(advice("externalsecret", refreshes).apply).toBe("--client-qps=72  # external-secrets");
   expect(advice("externalsecret", { ...refreshes, kubeApiQps: 72 })).toMatchObject({ decision: "keep" });
+});
+
+test.each([
+  [ROUND_OF_REQUEUES, { objects: 120, changesPerSecond: 0, reconcileSeconds: 0.08 }],
+  ["resyncs", { objects: 60, changesPerSecond: 2, reconcileSeconds: 0.001 }],
+])("the reconcile after a status write of external-secrets belongs to its refresh: %s", (source, values) => {
+  const measured = inputsFrom(source, { ...values, changeSeconds: 0.08, requeueAfterSeconds: 30 });
+  const answer = advice("externalsecret", {}, measured);
+  expect(answer).toMatchObject({ inputs: { objects: { value: 60 } }, mostObjects: 131 });
+  expect(answer.reasons[2]).toContain("the shortest safe requeue interval is 14s");
+  expect(advice("orders", {}, measured).mostObjects).toBeGreaterThan(250);
+});
+
+test.each([
+  [BUCKET, 0.2],
+  ["orders", 0.98],
+])("with 8 reconciles per second and 10 nearly idle workers, %s has a headroom of %d", (controller, headroom) => {
+  const rest = { seconds: 120, endedSecondsAgo: null, errorShare: 0, isBacklogged: false, parts: [] };
+  const load = { ...rest, workers: 10, busyWorkers: 0.2, reconcilesPerSecond: 8 };
+  for (const inputs of [{}, inputsFrom("flag", { ...POLLS, workers: 10 })])
+    expect(recommend(controller, { inputs, missing: [], load }).load?.headroom).toBe(headroom);
 });
