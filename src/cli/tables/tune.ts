@@ -74,14 +74,21 @@ function renderGaps({ inputs, recommendedSeconds, syncPeriodSeconds }: Recommend
       !inputs.repairWithinSeconds &&
       inputs.externalDrift?.source === "assumed" &&
       "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
-    inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
-      "The configured period (--sync-period). Informers deviate from it by up to 10%, and other regular bursts look like resyncs.",
-    inputs.objects?.source === ROUND_OF_REQUEUES &&
-      "The number of objects (--objects). One counts twice here if its reconcile writes to it, and so causes another.",
+    ...estimatesOf(inputs),
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);
   return gaps.length === 0 ? "" : `\nNot known:\n${bullets(gaps)}`;
+}
+
+/** What the history shows only roughly. */
+function estimatesOf({ syncPeriodSeconds, objects }: Inputs): readonly (string | false)[] {
+  return [
+    syncPeriodSeconds?.source === "workqueue_adds_total" &&
+      "The configured period (--sync-period). Informers deviate from it by up to 10%, and other regular bursts look like resyncs.",
+    objects?.source === ROUND_OF_REQUEUES &&
+      "The number of objects (--objects). One counts twice here if its reconcile writes to it, and so causes another.",
+  ];
 }
 
 /** Names each input by the flag that replaces it. */

@@ -51,8 +51,7 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
       }),
       ...inputs,
     },
-    // A process that is still in its first list has a load too.
-    load: loadOf(lives.length > 0 ? lives : processes.map(allStepsOf), rhythm, known, lives.length === 0),
+    load: loadOf(lives, processes, rhythm, known),
     notes: contradictions(rhythm, known, intervalOf(lives.flat())),
   };
 }

@@ -1,26 +1,50 @@
 // Measures the recent load of a controller, and splits it by cause.
 import type { Cause, MeasuredLoad, Values } from "../../runtime/tuning/index.ts";
 import type { Rhythm } from "./rhythm.ts";
-import { intervalOf, isAlwaysDeep, type Life, MIN_BATCH, MIN_SCRAPES, type Step, total, workersOf } from "./steps.ts";
+import {
+  allStepsOf,
+  intervalOf,
+  isAlwaysDeep,
+  type Life,
+  MIN_BATCH,
+  MIN_SCRAPES,
+  type Scrape,
+  type Step,
+  total,
+  workersOf,
+} from "./steps.ts";
 
 /** A number of reconciles, and what can have caused them. */
 type Part = readonly [count: number, ...causes: Cause[]];
 
 const CAUSES: readonly Cause[] = ["resyncs", "requeues", "retries", "changes"];
 
-/** Undefined before the second scrape. */
+/** `processes` are the scrapes of the `lives`, with their first lists. Undefined before the second scrape. */
 export function loadOf(
   lives: readonly Life[],
+  processes: readonly (readonly Scrape[])[],
   rhythm: Rhythm,
   known: Partial<Values>,
-  isFirstList: boolean,
 ): MeasuredLoad | undefined {
-  const all = lives.flat();
+  const listed = lives.flat();
+  const end = endOf(listed);
+  // A process that is still in its first list has a load too, and may never get further. A standby has no adds.
+  const listing = processes
+    .filter((life) => endOf(life) > end && (listed.length === 0 || (life.at(-1)?.adds ?? 0) > 0))
+    .flatMap(allStepsOf);
+  const all = [...listed, ...listing];
   if (all.length === 0) return undefined;
   const steps = sinceFailing(recent(all, rhythm.resyncs.syncPeriodSeconds));
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
-  const parts = known.resync === "spread" ? byTrigger(steps) : byPattern(steps, rhythm, isFirstList);
+  const parts =
+    known.resync === "spread"
+      ? byTrigger(steps)
+      : byPattern(
+          steps,
+          rhythm,
+          steps.every(({ atSeconds }) => atSeconds > end),
+        );
   return {
     seconds: new Set(steps.map(({ atSeconds }) => atSeconds)).size * intervalOf(steps),
     endedSecondsAgo: null,
@@ -33,11 +57,15 @@ export function loadOf(
   };
 }
 
+function endOf(scrapes: readonly Scrape[]): number {
+  return scrapes.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), -Infinity);
+}
+
 /** The last scrapes, extended to whole periods so that resyncs count with their true share. */
 function recent(steps: readonly Step[], periodSeconds: number | undefined): readonly Step[] {
   const least = MIN_SCRAPES * intervalOf(steps);
   const seconds = periodSeconds ? Math.ceil(least / periodSeconds) * periodSeconds : least;
-  const end = steps.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), 0);
+  const end = endOf(steps);
   return steps.filter(({ atSeconds }) => atSeconds > end - seconds);
 }
 

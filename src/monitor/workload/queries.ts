@@ -117,6 +117,8 @@ export async function measureWithPrometheus(
     inputs: { ...Object.fromEntries(inputs), ...known },
     load: measured.load && {
       ...measured.load,
+      // --workers can be a plan.
+      ...(exported.workers && { workers: exported.workers.value }),
       endedSecondsAgo: ended ? Math.round(ended.agoSeconds) : null,
       ...(series.errors.length === 0 && { errorShare: null }),
     },

@@ -16,7 +16,7 @@ export interface Batch {
 export interface Resyncs {
   /** Oldest first. Empty if they are too rare to be resyncs. */
   readonly batches: readonly Batch[];
-  /** Also those that are no resyncs. */
+  /** Includes those that are not resyncs. */
   readonly jumps: readonly Batch[];
   readonly perPeriod: number;
   readonly syncPeriodSeconds: number | undefined;

@@ -1,4 +1,4 @@
-// What a process did between its scrapes.
+// Turns the scrapes of a process into steps, which hold the increases between two of them.
 
 /**
  * Counters of one process. Those that it does not export are 0. Only this library counts `resyncs`, `requeues` and `changes`, which

@@ -8,6 +8,12 @@ const answerTo = (history: readonly Scrape[], known: Partial<Values> = {}): Reco
   recommend("orders", measureHistory([history], { workers: 1, ...known }));
 const only = (...causes: string[]): object[] => [{ causes, share: 1 }];
 
+const waves = (requestedRequeues: number, from = 5): readonly Scrape[] =>
+  scrapes(200, (at) => (at % 10 === 1 ? { adds: 100, requestedRequeues } : {})).slice(from);
+
+const hanging = (depth: number): readonly Scrape[] =>
+  scrapes(10, (at) => ({ adds: at ? 0 : depth, reconciles: 0, depth }));
+
 describe("a recording of external-secrets", () => {
   // One scrape per second, with 21 objects and a refreshInterval of 15s. From the 126th scrape on, their store fails.
   const [names = [], ...rows] = readFileSync(new URL("external-secrets.csv", import.meta.url), "utf8")
@@ -46,9 +52,6 @@ describe("a recording of external-secrets", () => {
 });
 
 describe("waves that come within one scrape", () => {
-  const waves = (requestedRequeues: number, from = 5): readonly Scrape[] =>
-    scrapes(200, (at) => (at % 10 === 1 ? { adds: 100, requestedRequeues } : {})).slice(from);
-
   it("are resyncs if no reconcile requeues", () => {
     expect(answerTo(waves(0))).toMatchObject({ syncPeriodSeconds: 300, notes: [], load: { parts: only("resyncs") } });
   });
@@ -116,9 +119,13 @@ describe("a steady load", () => {
     });
   });
 
+  it("is that of the new process if that hangs in its first list", () => {
+    const stuck = scrapes(130, (at) => ({ adds: at ? 0 : 500, reconciles: 0, depth: 500 }));
+    const later = stuck.map((scrape) => ({ ...scrape, atSeconds: scrape.atSeconds + 6_000 }));
+    expect(answerTo([...scrapes(200, () => ({ adds: 60 })), ...later]).load?.headroom).toBe(0);
+  });
+
   it("leaves no headroom if keys wait and no reconcile ends", () => {
-    const hanging = (depth: number): readonly Scrape[] =>
-      scrapes(10, (at) => ({ adds: at ? 0 : depth, reconciles: 0, depth }));
     expect([0, 500].map((depth) => answerTo(hanging(depth)).load?.headroom)).toEqual([1, 0]);
   });
 });
