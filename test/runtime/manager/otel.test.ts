@@ -1,7 +1,12 @@
 import { trace } from "@opentelemetry/api";
 import { afterEach, expect, test, vi } from "vitest";
 import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
-import { Controller, type ReconcileContext, TerminalError } from "../../../src/runtime/controller/index.ts";
+import {
+  Controller,
+  defineInterval,
+  type ReconcileContext,
+  TerminalError,
+} from "../../../src/runtime/controller/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
@@ -100,4 +105,45 @@ test("a reconcile that is not sampled exports no span of the application, and lo
   const { spans, lines } = await traced(withOwnSpan);
   expect(spans).toEqual([]);
   expect(lines.get("Queried")).toEqual({ controller: "runner", object: "shop/export" });
+});
+
+test("the exemplars of skipped reconciles and of the lateness of requeues name exported traces", async () => {
+  await using receiver = await OtlpReceiver.start();
+  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
+  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const clock = new VirtualClock();
+  await using cluster = await EmbeddedCluster.start({ clock });
+  cluster.objects.create(resources.configMaps, { metadata: { name: "export", namespace: "shop" } });
+  cluster.faults.delay(resources.configMaps, 3_000);
+  const Poll = defineInterval({ name: "Poll", type: "wait", duration: "1s" });
+  const runner = new Controller("runner", {
+    for: resources.configMaps,
+    intervals: [Poll],
+    async reconcile({ object, write, requeue }) {
+      const body = { data: { at: String(clock.now()) } };
+      await write.patch(resources.configMaps, object.metadata, { type: "merge", body });
+      return requeue.after(Poll);
+    },
+  });
+  const manager = new Manager({
+    controllers: [runner],
+    cluster: cluster.connect(),
+    metricsBindAddress: "127.0.0.1:0",
+    env: { clock, log: noopLog },
+  });
+  const stop = new AbortController();
+  const running = manager.run(stop);
+  const { metrics } = await manager.whenListening();
+  await cluster.settle({ advance: 10_000 });
+  const page = await (
+    await fetch(`${metrics}/metrics`, { headers: { accept: "application/openmetrics-text" } })
+  ).text();
+  stop.abort();
+  await running;
+  const outcomeOf = (series: string): unknown => {
+    const [, id] = new RegExp(`^${series}.* # \\{trace_id="(\\w+)"`, "m").exec(page) ?? [];
+    const root = receiver.spans.find(({ traceId, name }) => traceId === id && name === "runner reconcile");
+    return root?.attributes.find(({ key }) => key === "stalewatch.outcome")?.value["stringValue"];
+  };
+  expect(["stale_sync_skips_total", "requeue_lateness_seconds_bucket"].map(outcomeOf)).toEqual(["skipped", "changed"]);
 });

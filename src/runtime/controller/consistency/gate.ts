@@ -123,7 +123,7 @@ export class ConsistencyGate {
     for (const { groupResource } of skip.stale) {
       const gated = this.#gated.get(groupResource);
       const since = this.#waits.since(key, groupResource);
-      gated?.skips.inc();
+      gated?.skips.inc(1, skip.span);
       if (gated && since !== undefined) this.#relistIfOverdue(gated.cached, since);
     }
   }

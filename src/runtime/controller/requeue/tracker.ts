@@ -86,7 +86,7 @@ export class RequeueTracker {
     const account = this.#ended(delayed, "fired");
     if (!account) return;
     const latenessMs = Math.max(startedAt - delayed.dueAt, 0);
-    account.series?.latenessSeconds.observe(latenessMs / 1_000);
+    account.series?.latenessSeconds.observe(latenessMs / 1_000, delayed.trigger.span);
     account.totalLatenessMs += latenessMs;
     account.maxLatenessMs = Math.max(account.maxLatenessMs, latenessMs);
   }
