@@ -28,7 +28,7 @@ const WAIT = { timeoutMs: 100_000, everyMs: 500 };
 const JOBS_LATE_MS = 5_000;
 
 /** The sidecar fills these. */
-const SIDECAR_METRIC = /stalewatch_(cache|check|controller|stuck|target)_/;
+const SIDECAR_METRIC = /stalewatch_(cache|check|controller|head|stuck|target)_/;
 
 const reportsIn = (namespace: string): string => `/apis/example.com/v1/namespaces/${namespace}/reports`;
 

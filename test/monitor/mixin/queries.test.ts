@@ -10,6 +10,7 @@ interface Target {
   readonly refId: string;
   readonly expr: string;
   readonly legendFormat?: string;
+  readonly exemplar?: boolean;
   readonly datasource: { uid: string };
 }
 
@@ -116,6 +117,23 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     });
   });
 
+  it("shows its links and annotations outside of the overflow menu", () => {
+    const withStatusPage = dashboardFiles({ statusUrl: "https://status.test" })[file] ?? "";
+    const { links = [], annotations } = JSON.parse(withStatusPage) as Dashboard;
+    const controls = [...links, ...(annotations?.list ?? [])];
+    expect(controls.map(({ placement }) => placement)).toEqual([undefined, undefined, undefined]);
+  });
+
+  it("uses only the label that every alert has in the text of annotations, and others as tags", () => {
+    const [{ titleFormat, textFormat, tagKeys } = {}] = dashboard.annotations?.list ?? [];
+    expect(new Set(`${titleFormat} ${textFormat}`.match(/\{\{.*?\}\}/g))).toEqual(new Set(["{{alertname}}"]));
+    expect(tagKeys?.split(",")).toEqual(expect.arrayContaining(["cluster", "owner_name", "cause", "target"]));
+  });
+
+  it("asks for exemplars only in the first query of a panel, because Grafana ignores those of a repeated histogram", () => {
+    expect(panels.flatMap((panel) => targetsOf(panel).slice(1)).filter(({ exemplar }) => exemplar)).toEqual([]);
+  });
+
   it("defines the variables that it uses, from exported metrics and labels", () => {
     const variables = dashboard.templating?.list ?? [];
     expect(new Set(json.match(/(?<=\$\{?)[a-z]+/g))).toEqual(new Set(variables.map(({ name }) => name)));
@@ -131,8 +149,12 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     (title, panel) => {
       expect(title).not.toBe("");
       expect(panel.description?.length ?? 0).toBeGreaterThan(20);
-      expect(panel.fieldConfig?.defaults.unit).toBeTruthy();
       const targets = targetsOf(panel);
+      const { defaults, overrides = [] } = panel.fieldConfig ?? {};
+      const units = overrides.flatMap(({ properties }) => properties).filter(({ id }) => id === "unit");
+      // The default unit of a table would also format its labels.
+      if (panel.type === "table") expect([defaults?.unit, units.length]).toEqual([undefined, targets.length]);
+      else expect(defaults?.unit).toBeTruthy();
       expect(new Set(targets.map(({ refId }) => refId)).size).toBe(targets.length);
       for (const { expr, legendFormat = "" } of targets) {
         expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\])/);

@@ -19,6 +19,9 @@ const STALE = `stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind
 const LOWER_BOUND = `stalewatch_cache_lag_lower_bound_seconds{${CLUSTER}}`;
 const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}}`;
 const BY = "job, controller";
+/** Of the replica that is furthest behind. A cache that has not synced has the version 0. */
+const CACHE_VERSION = `min by (cluster, job, group, resource) ((store_resource_version{${PROCESS}} or informer_store_resource_version{${PROCESS}}) > 0)`;
+const HEAD = `max by (cluster, group, resource) (stalewatch_head_resource_version{${CLUSTER}})`;
 
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
@@ -47,10 +50,15 @@ export const controllersDashboard: DashboardSpec = {
       {
         type: "stat",
         title: "Deepest queue",
-        description: "Objects that wait for a worker of one controller.",
+        description:
+          "Objects that wait for a worker of one controller, at the lowest point of the last few scrapes, so that a short resync does not count.",
         unit: "short",
         redFrom: 21,
-        queries: [{ expr: `max(sum by (cluster, ${BY}) (workqueue_depth{${CONTROLLER}, controller!=""}))` }],
+        queries: [
+          {
+            expr: `max(sum by (cluster, ${BY}) (min_over_time(workqueue_depth{${CONTROLLER}, controller!=""}[$__rate_interval])))`,
+          },
+        ],
       },
       {
         type: "stat",
@@ -61,6 +69,33 @@ export const controllersDashboard: DashboardSpec = {
         queries: [{ expr: `max(${quantileOf(0.99, "requeue_lateness_seconds", CONTROLLER, BY).expr})` }],
       },
       silentClusters,
+      {
+        type: "graph",
+        title: "Skipped reconciles",
+        description:
+          "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The dots link to traces of skipped reconciles.",
+        unit: "ops",
+        queries: [
+          { expr: rateOf("stale_sync_skips_total", CONTROLLER, `${BY}, resource`), exemplars: true },
+          {
+            expr: `max by (cluster, target, controller, resource) (rate(stalewatch_target_stale_sync_skips_total{${CLUSTER}}[$__rate_interval]))`,
+          },
+        ],
+      },
+      {
+        type: "graph",
+        title: "Cache versions behind the head",
+        description:
+          "The latest resourceVersion of a type that the sidecar watches, minus that of each scraped cache. Peaks are normal, because scrapes are not simultaneous. A cache that does not return to 0 is stale, or watches only some of the objects.",
+        unit: "short",
+        queries: [{ expr: `clamp_min(-${CACHE_VERSION} + on (cluster, group, resource) group_left () ${HEAD}, 0)` }],
+      },
+      {
+        title: "Lateness of requeues per interval",
+        description:
+          "Time from when a requeue was due until its reconcile started. The dots link to traces of the reconciles that requested the requeues.",
+        ...durations("requeue_lateness_seconds", CONTROLLER, `${BY}, interval`),
+      },
       ...answerPanels,
       {
         type: "table",
@@ -88,19 +123,6 @@ export const controllersDashboard: DashboardSpec = {
         ],
       },
       {
-        type: "graph",
-        title: "Skipped reconciles",
-        description:
-          "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not.",
-        unit: "ops",
-        queries: [
-          { expr: rateOf("stale_sync_skips_total", CONTROLLER, `${BY}, resource`) },
-          {
-            expr: `max by (cluster, target, controller, resource) (rate(stalewatch_target_stale_sync_skips_total{${CLUSTER}}[$__rate_interval]))`,
-          },
-        ],
-      },
-      {
         title: "Wait for a stale cache",
         description:
           "Time from the first skipped reconcile of an object until the cache contains the controller's writes.",
@@ -120,6 +142,7 @@ export const controllersDashboard: DashboardSpec = {
         title: "Failed watches and lists",
         description: "After each failure, the cache is stale until a retry succeeds.",
         unit: "ops",
+        width: 12,
         queries: [
           {
             name: "watch",
@@ -133,21 +156,18 @@ export const controllersDashboard: DashboardSpec = {
         title: "Lost watch events",
         description: "Changes that a relist found and the watch had not delivered.",
         unit: "ops",
+        width: 12,
         queries: [{ expr: rateOf("stalewatch_missed_watch_events_total", PROCESS, "job, resource") }],
       },
     ],
     "How late are requeues?": [
-      {
-        title: "Delay after the due time",
-        description: "Time from when a requeue was due until its reconcile started.",
-        ...durations("requeue_lateness_seconds", CONTROLLER, `${BY}, interval`),
-      },
       {
         type: "graph",
         title: "Requeues by result",
         description:
           "Fired on time, superseded by an earlier event, or dropped at shutdown. If most are superseded, the interval can be longer.",
         unit: "ops",
+        width: 12,
         queries: [{ expr: rateOf("requeues_total", CONTROLLER, `${BY}, interval, outcome`) }],
       },
       {
@@ -155,6 +175,7 @@ export const controllersDashboard: DashboardSpec = {
         title: "Requested delay",
         description: "The delay that reconciles request, and the configured duration of the interval.",
         unit: "s",
+        width: 12,
         queries: [
           quantileOf(0.5, "requeue_delay_seconds", CONTROLLER, `${BY}, interval`),
           { name: "configured", expr: `max by (cluster, ${BY}, interval) (requeue_interval_seconds{${CONTROLLER}})` },

@@ -13,6 +13,12 @@ import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-s
 /** The data source that the user selects. */
 const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
 
+/** A quantile is NaN if nothing was observed in the time range. */
+const NO_OBSERVATIONS: grafana.SpecialValueMap = {
+  type: grafana.MappingType.SpecialValue,
+  options: { match: grafana.SpecialValueMatch.NotANumber, result: { text: "none" } },
+};
+
 /** Returns each dashboard by the name of its file, as classic JSON: Grafana accepts no newer schema from files and ConfigMaps. */
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
@@ -52,7 +58,9 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
           ),
         )
         .titleFormat("{{alertname}}")
-        .textFormat("{{program}} {{controller}} {{target}} {{owner_name}} {{cause}}"),
+        .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
+        // A text would show the name of each label that an alert lacks.
+        .tagKeys(renameLabels("cluster,namespace,program,controller,target,resource,owner_name,cause", settings)),
     )
     .withVariable(new grafana.DatasourceVariableBuilder("datasource").label("Data source").type("prometheus"));
   if (settings.statusUrl) {
@@ -69,6 +77,8 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
     for (const panel of panels) builder.withPanel(panelOf(panel, settings));
   }
   const dashboard = builder.build();
+  // The builders would hide these in an overflow menu.
+  for (const control of [...(dashboard.links ?? []), ...(dashboard.annotations?.list ?? [])]) delete control.placement;
   // Links to a panel need its id.
   return { ...dashboard, panels: (dashboard.panels ?? []).map((panel, index) => ({ ...panel, id: index + 1 })) };
 }
@@ -100,19 +110,18 @@ function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableB
     return target
       .range()
       .legendFormat(legend.join(" ").trim())
-      .exemplar(query.name === "p99");
+      .exemplar(query.exemplars ?? false);
   });
   const builderOf = { stat, table, graph }[spec.type];
   return builderOf(spec, settings)
     .title(spec.title)
     .description(spec.description)
     .datasource(DATASOURCE)
-    .unit(spec.unit)
     .min(0)
     .targets(targets);
 }
 
-function stat({ width = 4, redFrom = 1 }: PanelSpec): StatBuilder {
+function stat({ width = 4, redFrom = 1, unit }: PanelSpec): StatBuilder {
   const steps = [
     { value: null, color: "text" },
     { value: redFrom, color: "red" },
@@ -120,12 +129,13 @@ function stat({ width = 4, redFrom = 1 }: PanelSpec): StatBuilder {
   return new StatBuilder()
     .span(width)
     .height(4)
+    .unit(unit)
     .noValue("unknown")
     .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
     .thresholds(new grafana.ThresholdsConfigBuilder().mode(grafana.ThresholdsMode.Absolute).steps(steps));
 }
 
-function table({ width = 24, queries }: PanelSpec, settings: MixinSettings): TableBuilder {
+function table({ width = 24, queries, unit }: PanelSpec, settings: MixinSettings): TableBuilder {
   const [first] = queries as readonly [Query];
   // Grafana adds the id of the query only if several queries return data.
   const values = queries.map(({ name }, index) => [`Value #${refIdOf(index)}`, name]);
@@ -138,7 +148,13 @@ function table({ width = 24, queries }: PanelSpec, settings: MixinSettings): Tab
     .withTransformation({ id: "merge", options: {} })
     .withTransformation({ id: "organize", options: { excludeByName: { Time: true }, indexByName, renameByName } })
     .sortBy([...(labels.includes("severity") ? [order("severity").desc(false)] : []), order(first.name).desc(true)]);
-  for (const { name = "", unit } of queries) if (unit) builder.overrideByName(name, [{ id: "unit", value: unit }]);
+  // A unit for the whole table would also format labels, and show the namespace 2024 as a duration.
+  for (const query of queries) {
+    builder.overrideByName(query.name ?? "", [
+      { id: "unit", value: query.unit ?? unit },
+      { id: "mappings", value: [NO_OBSERVATIONS] },
+    ]);
+  }
   if (settings.statusUrl && labels.includes("owner_name")) {
     const fields = [renameLabels("object_namespace", settings), "owner_kind", "owner_name", "check"];
     const url = `${settings.statusUrl}/?finding=${fields.map((field) => `\${__data.fields.${field}}`).join("/")}`;
@@ -149,10 +165,11 @@ function table({ width = 24, queries }: PanelSpec, settings: MixinSettings): Tab
   return builder;
 }
 
-function graph({ width = 8 }: PanelSpec): TimeseriesBuilder {
+function graph({ width = 8, unit }: PanelSpec): TimeseriesBuilder {
   return new TimeseriesBuilder()
     .span(width)
     .height(8)
+    .unit(unit)
     .lineWidth(1)
     .fillOpacity(5)
     .legend(

@@ -39,6 +39,8 @@ export interface Query {
   readonly name?: string;
   /** Overrides the unit for a column. */
   readonly unit?: string;
+  /** Shows the exemplars of the series in a graph, as dots that link to traces. */
+  readonly exemplars?: boolean;
 }
 
 export const CLUSTER = 'cluster=~"$cluster"';
@@ -67,7 +69,10 @@ export function quantileOf(quantile: number, histogram: string, selector: string
   return { expr, name: `p${quantile * 100}` };
 }
 
-/** A graph of the median and the 99th percentile of a duration. */
+/**
+ * A graph of the 99th percentile and the median of a duration. Grafana asks for exemplars only with the first query that reads a
+ * histogram.
+ */
 export function durations(
   histogram: string,
   selector: string,
@@ -76,7 +81,10 @@ export function durations(
   return {
     type: "graph",
     unit: "s",
-    queries: [0.5, 0.99].map((quantile) => quantileOf(quantile, histogram, selector, by)),
+    queries: [
+      { ...quantileOf(0.99, histogram, selector, by), exemplars: true },
+      quantileOf(0.5, histogram, selector, by),
+    ],
   };
 }
 
