@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Puts the programs that .ci/run needs into ${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin, except those that Debian has. With --all, it
-# adds the peers that only `npm run test:long` and `npm run bench` start. Needs Go, Python with venv, and micromamba.
+# adds the peers that only `npm run test:long` and `npm run bench` start. Needs Go, npm, Python with venv, and micromamba.
 # Skips what is up to date.
 set -euo pipefail
 
@@ -49,6 +49,14 @@ from_pypi() {
   ln -sf "../python/$1/bin/$1" "$bin/$1"
 }
 
+# from_npm NAME PACKAGE: installs the dependencies of a package in tools/ into the folder NAME.
+from_npm() {
+  install -D -m 644 -t "$work/$1" "$tools/$2"/package{,-lock}.json
+  (cd "$work/$1" && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error)
+  rm -rf "${bin:?}/$1"
+  mv "$work/$1" "$bin/$1"
+}
+
 # from_tools NAME MODULE PACKAGE LDFLAGS: builds a program with the dependencies of a module in tools/.
 from_tools() {
   (cd "$tools/$2" && go build -tags tools -ldflags="-s -w $4" -o "$work/$1" "$3")
@@ -82,6 +90,7 @@ for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
 provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
+provide grafana-data "$(sha256sum <"$tools/grafana/package-lock.json" | cut -c1-64)" from_npm grafana-data grafana
 operator=github.com/prometheus-operator/prometheus-operator@v0.94.0
 crds=(prometheuses prometheusagents prometheusrules servicemonitors podmonitors thanosrulers)
 provide operator-crds "$operator ${crds[*]}" operator_crds "$operator" "${crds[@]}"

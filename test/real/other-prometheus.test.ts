@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
+import { loadGrafana } from "./alerts/grafana.ts";
 import { planOf } from "./alerts/monitored-cluster.ts";
 import { headOf, scrapeJobs, shortened, startMonitoring, textOf } from "./alerts/monitoring.ts";
 import { firstRows, panelQueries, resultsOf } from "./alerts/panels.ts";
@@ -32,10 +33,11 @@ function startAgent(cluster: string, sidecar: Sidecar, central: Prometheus): Pro
 
 describeReal(
   "rules and dashboards",
-  [...clusterTools, "prometheus", "prometheus-3", "prometheus-alertmanager", "resync-peer"],
+  [...clusterTools, "prometheus", "prometheus-3", "prometheus-alertmanager", "resync-peer", "grafana-data"],
   () => {
     let cluster: RealCluster;
     beforeAll(async () => {
+      loadGrafana();
       cluster = await RealCluster.start();
       await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "orders" } });
     });

@@ -95,7 +95,7 @@ export const faults: readonly Fault[] = [
     name: "stale cache",
     notifies: "platform StalewatchCacheLagging",
     text: /^kube-controller-manager has a stale cache of pods\n/,
-    shows: /Stale caches: 1\n.*pods \| lagging \| kube-controller-manager/s,
+    shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| lagging/s,
     inject: ({ proxy }) => (proxy.delayMs = 8_000),
     fix: ({ proxy }) => (proxy.delayMs = 0),
   },
@@ -103,7 +103,7 @@ export const faults: readonly Fault[] = [
     name: "dead watch",
     notifies: "on-call StalewatchCacheStalled",
     text: /^kube-controller-manager has a stalled cache of pods\n/,
-    shows: /Stale caches: 1\n.*pods \| \w+ \| kube-controller-manager/s,
+    shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| \w+/s,
     inject: ({ proxy }) => proxy.halfOpen(),
     fix: ({ proxy }) => proxy.cut(),
   },
@@ -124,7 +124,8 @@ export const faults: readonly Fault[] = [
     name: "short sync period",
     notifies: "platform StalewatchQueueNotDraining",
     text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: stalewatch tune orders/,
-    shows: /Controllers\n {4}orders \| shop-operator \| Busy workers: (1|0.9)\S* .*Period: 1 .*Recommended: \d\d/,
+    shows:
+      /Controllers\n {4}shop-operator \| orders \| Busy workers: (10|9)\d\S* .*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min)/,
     inject: (monitored) => monitored.startOrders("1s"),
     fix: (monitored) => monitored.startOrders("20s"),
   },
@@ -132,7 +133,7 @@ export const faults: readonly Fault[] = [
     name: "failed nightly run",
     notifies: "team-shop StalewatchJobFailed",
     text: /^CronJob shop\/nightly has failed: Container main exited with code 1/,
-    shows: /Failed: 1\n.*exited with code 1.*nightly/s,
+    shows: /Failed: 1\n.*nightly.*exited with code 1/s,
     async inject(monitored) {
       await monitored.createCronJob("shop", "nightly", `0 ${(new Date().getHours() + 12) % 24} * * *`);
       await startNightlyRun(monitored, "nightly-failing");

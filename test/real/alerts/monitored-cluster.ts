@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { noopLog } from "../../../src/runtime/base/index.ts";
+import { noopLog, noopTracer, type Tracer } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval, loadCluster, Manager, resources } from "../../../src/index.ts";
 import { checks } from "../../../src/monitor/checks/index.ts";
 import {
@@ -22,6 +22,15 @@ const CONTROLLERS = ["cronjob", "garbage-collector", "job", "resourcequota", "tt
   (name) => `${name}-controller`,
 );
 const Tick = defineInterval({ name: "Tick", type: "wait", duration: "1s" });
+
+/** Gives the metrics of a controller exemplars, without exporting spans. */
+const tracer: Tracer = {
+  enabled: true,
+  startSpan: (...span) => ({
+    ...noopTracer.startSpan(...span),
+    context: { traceId: "1".repeat(32), spanId: "1".repeat(16), traceFlags: 1 },
+  }),
+};
 
 /** The name of a Job decides what its pods do. */
 export function planOf({ metadata: { name } }: Json): readonly PodStep[] {
@@ -64,10 +73,22 @@ export class MonitoredCluster implements AsyncDisposable {
   }
 
   get scrapeConfig(): object {
-    return scrapeJobs({
-      stalewatch: `127.0.0.1:${this.#ports.sidecar}`,
-      "shop-operator": `127.0.0.1:${this.#ports.orders}`,
-    });
+    const { authority, admin } = this.cluster;
+    const versionsOnly = {
+      scheme: "https",
+      tls_config: { ca_file: authority.ca.certFile, cert_file: admin.certFile, key_file: admin.keyFile },
+      metric_relabel_configs: [
+        { source_labels: ["__name__"], regex: "informer_store_resource_version", action: "keep" },
+      ],
+    };
+    const jobs = [
+      scrapeJobs({
+        stalewatch: `127.0.0.1:${this.#ports.sidecar}`,
+        "shop-operator": `127.0.0.1:${this.#ports.orders}`,
+      }),
+      scrapeJobs({ "kube-controller-manager": `127.0.0.1:${this.#ports.controllerManager}` }, versionsOnly),
+    ];
+    return { scrape_configs: jobs.flatMap((job) => job.scrape_configs) };
   }
 
   async startControllerManager(): Promise<void> {
@@ -128,7 +149,7 @@ export class MonitoredCluster implements AsyncDisposable {
       syncPeriod,
       metricsBindAddress,
       healthProbeBindAddress: "0",
-      env: { log: noopLog },
+      env: { log: noopLog, tracer },
     });
     const stop = new AbortController();
     const running = manager.run({ signal: stop.signal });

@@ -61,7 +61,10 @@ export async function startMonitoring(options: PrometheusOptions, speed: number 
 }
 
 /** One scrape job per entry. */
-export function scrapeJobs(addresses: Readonly<Record<string, string>>, more: object = {}): object {
+export function scrapeJobs(
+  addresses: Readonly<Record<string, string>>,
+  more: object = {},
+): { scrape_configs: object[] } {
   const jobs = Object.entries(addresses).map(([name, address]) => ({
     job_name: name,
     static_configs: [{ targets: [address] }],

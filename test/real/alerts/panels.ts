@@ -1,17 +1,16 @@
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
 import type { Prometheus } from "../harness/index.ts";
+import { type Ask, type Cell, computePanel, type Panel, type Series } from "./grafana.ts";
 
-interface Panel {
-  readonly type: string;
+export interface Dashboard {
   readonly title: string;
-  readonly targets?: readonly { readonly refId: string; readonly expr: string }[];
-  readonly transformations?: readonly {
-    readonly options: { readonly renameByName?: Readonly<Record<string, string>> };
-  }[];
+  readonly panels: readonly Panel[];
 }
 
-const dashboards = Object.values(dashboardFiles()).map(
-  (text) => JSON.parse(text) as { title: string; panels: Panel[] },
+export const STATUS_URL = "https://status.test";
+
+export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ statusUrl: STATUS_URL })).map(
+  (text) => JSON.parse(text) as Dashboard,
 );
 
 /** The queries of the dashboards with such a title. */
@@ -24,43 +23,72 @@ export function queriesOf(title: RegExp): readonly string[] {
 
 export const panelQueries: readonly string[] = queriesOf(/./);
 
-/** Runs a query of a panel as Grafana does, with all values of each variable, or with one cluster. */
-export async function resultsOf(prometheus: Prometheus, expr: string, cluster = ".*"): ReturnType<Prometheus["query"]> {
-  const query = expr
+/** Selects all values of each variable, or one cluster. All ranges are a minute. */
+function filledIn(expr: string, cluster = ".*"): string {
+  return expr
     .replaceAll(/\$__\w+/g, "1m")
     .replaceAll("$cluster", cluster)
     .replaceAll(/\$\w+/g, ".*");
-  return (await prometheus.query(query)).filter(({ value }) => value[1] !== "NaN");
 }
 
-/** Returns what the first row of each dashboard shows. */
-export async function firstRows(prometheus: Prometheus, cluster?: string): Promise<string> {
-  const lines: string[] = [];
-  for (const { title, panels } of dashboards) {
-    lines.push(title);
-    const end = panels.findIndex(({ type }, index) => type === "row" && index > 0);
-    for (const panel of panels.slice(1, end)) lines.push(...(await linesOf(panel, prometheus, cluster)));
+/** Runs a query of a panel. */
+export async function resultsOf(prometheus: Prometheus, expr: string): ReturnType<Prometheus["query"]> {
+  return (await prometheus.query(filledIn(expr))).filter(({ value }) => value[1] !== "NaN");
+}
+
+async function get<T>({ url }: Prometheus, path: string, parameters: Record<string, string>): Promise<T> {
+  const response = await fetch(`${url}/api/v1/${path}?${new URLSearchParams(parameters).toString()}`);
+  const { data, error } = (await response.json()) as { data?: T; error?: string };
+  if (data === undefined) throw new Error(`${error}: ${parameters["query"]}`);
+  return data;
+}
+
+/** Answers all queries for the same time, as for one refresh of a dashboard. A graph covers the 10 seconds before it. */
+export function answersOf(prometheus: Prometheus, at: number = Date.now(), cluster?: string): Ask {
+  return async (expr, isRange) => {
+    const [start, end] = [String((at - (isRange ? 10_000 : 0)) / 1_000), String(at / 1_000)];
+    const parameters = { query: filledIn(expr, cluster), start, end, step: "2" };
+    return (await get<{ result: Series[] }>(prometheus, "query_range", parameters)).result;
+  };
+}
+
+/** Returns the titles of the graphs that have dots with the ID of a trace. */
+export async function graphsWithTraces(prometheus: Prometheus): Promise<readonly string[]> {
+  type Answer = { exemplars: { labels: Record<string, string> }[] }[];
+  const titles: string[] = [];
+  for (const { title, targets = [] } of dashboards.flatMap(({ panels }) => panels)) {
+    for (const { expr } of targets.filter(({ exemplar }) => exemplar)) {
+      const answer = await get<Answer>(prometheus, "query_exemplars", { query: filledIn(expr), start: "0" });
+      if (answer.some(({ exemplars }) => exemplars.some(({ labels }) => labels["trace_id"]))) titles.push(title);
+    }
   }
-  return lines.join("\n");
+  return titles;
+}
+
+/** Such as "shop | Job | export <https://...> | Stuck for: 2 mins". Empty cells are left out. */
+export function lineOf(row: readonly Cell[]): string {
+  return row
+    .filter(({ text }) => text !== "")
+    .map(({ name, isLabel, text, links }) =>
+      [isLabel || name === "" ? text : `${name}: ${text}`, ...links.map((href) => `<${href}>`)].join(" "),
+    )
+    .join(" | ");
 }
 
 const VISIBLE_ROWS = 8;
 
-async function linesOf(panel: Panel, prometheus: Prometheus, cluster?: string): Promise<readonly string[]> {
-  const rows = new Map<string, string[]>();
-  for (const { refId, expr } of panel.targets ?? []) {
-    const results = (await resultsOf(prometheus, expr, cluster)).map(({ metric, value }) => ({
-      labels: Object.values(metric).join(" | "),
-      value: Number(Number(value[1]).toFixed(2)),
-    }));
-    if (panel.type === "stat") return [`  ${panel.title}: ${results[0]?.value ?? "unknown"}`];
-    const column = panel.transformations?.at(-1)?.options.renameByName?.[`Value #${refId}`];
-    for (const { labels, value } of results.toSorted((a, b) => b.value - a.value)) {
-      rows.set(labels, [...(rows.get(labels) ?? [labels]), `${column}: ${value}`]);
+/** Returns what the first row of each dashboard shows. */
+export async function firstRows(prometheus: Prometheus, cluster?: string): Promise<string> {
+  const ask = answersOf(prometheus, Date.now(), cluster);
+  const lines: string[] = [];
+  for (const { title, panels } of dashboards) {
+    lines.push(title);
+    const end = panels.findIndex(({ type }, index) => type === "row" && index > 0);
+    for (const panel of panels.slice(1, end)) {
+      const rows = (await computePanel(panel, ask)).slice(0, VISIBLE_ROWS).map(lineOf);
+      if (panel.type === "stat") lines.push(`  ${panel.title}: ${rows.join(", ")}`);
+      else lines.push(`  ${panel.title}`, ...rows.map((row) => `    ${row}`));
     }
   }
-  return [
-    `  ${panel.title}`,
-    ...Array.from(rows.values(), (cells) => `    ${cells.join(" | ")}`).slice(0, VISIBLE_ROWS),
-  ];
+  return lines.join("\n");
 }

@@ -2,9 +2,11 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, eventually, pause } from "../harness/index.ts";
 import { createJob, forEach, jobNames } from "../jobs.ts";
 import { type Fault, oldJobs } from "./faults.ts";
+import { loadGrafana } from "./grafana.ts";
 import { MonitoredCluster } from "./monitored-cluster.ts";
 import { headOf, type Monitoring, startMonitoring, textOf } from "./monitoring.ts";
 import { firstRows, panelQueries, resultsOf } from "./panels.ts";
+import { DashboardReader, testDashboards } from "./reader.ts";
 
 const WAIT = { timeoutMs: 300_000, everyMs: 250 };
 
@@ -13,12 +15,14 @@ const AFTER_RESTART_MS = 50_000;
 
 /** Injects the faults one after another. Prints each notification, and what the first row of each dashboard shows. */
 export function describeAlerts(faults: readonly Fault[], quietMs: number): void {
-  describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertmanager"], () => {
+  describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertmanager", "grafana-data"], () => {
     const monitored = new MonitoredCluster();
     const withoutData = new Set(panelQueries);
+    const reader = new DashboardReader(() => monitoring.prometheus);
     let monitoring: Monitoring;
 
     beforeAll(async () => {
+      loadGrafana();
       await monitored.start();
       await forEach(jobNames(200), (name) => createJob(monitored.cluster, "legacy", `export-${name}`));
       await eventually(
@@ -35,7 +39,10 @@ export function describeAlerts(faults: readonly Fault[], quietMs: number): void 
         async () => (await monitored.sidecar.api<{ findings: unknown[] }>("jobs")).findings.length === 200,
         { ...WAIT, everyMs: 2_000 },
       );
-      monitoring = await startMonitoring({ config: monitored.scrapeConfig });
+      monitoring = await startMonitoring({
+        config: monitored.scrapeConfig,
+        args: ["--enable-feature=exemplar-storage"],
+      });
     }, 400_000);
     afterAll(async () => {
       await monitoring?.[Symbol.asyncDispose]();
@@ -62,6 +69,7 @@ export function describeAlerts(faults: readonly Fault[], quietMs: number): void 
             if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
           return shown;
         });
+        await reader.expectToRead(fault.name);
         expect.soft(notifications.map(headOf)).toEqual([`firing ${fault.notifies}`]);
         await fault.fix(monitored);
         console.log(`${fault.name}, after ${seconds} s: ${headOf(first)}\n${textOf(first)}\n\n${rows}`);
@@ -86,6 +94,8 @@ export function describeAlerts(faults: readonly Fault[], quietMs: number): void 
       await pause(quietMs);
       expect(monitoring.notifications.map(textOf)).toEqual([]);
     });
+
+    testDashboards(reader);
 
     test("every query of every panel has returned data", () => {
       expect([...withoutData]).toEqual([]);

@@ -15,6 +15,7 @@ export type Tool =
   | "informer-bench"
   | "external-secrets"
   | "kopf"
+  | "grafana-data"
   | "jaeger"
   | "kube-state-metrics"
   | "prometheus"
