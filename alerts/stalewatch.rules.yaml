@@ -139,7 +139,7 @@ groups:
             or
             max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])
             and on (cluster, target)
-            (max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1 and changes(target:stalewatch_cache_lagging:max[30m]) > 2)
+            (max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1 and resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 0)
             unless on (cluster, target)
             ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
           ), "program", "$1", "target", "(.+)")

@@ -177,9 +177,9 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       seriesNamed("stalewatch_cache_state", { target: "kueue", resource: "jobs", state: "rewind" }, 1),
       { ...lagging("a", 1), isScraped: (minute: number) => minute % 4 === 1 },
       lagging("b", 0),
-      { ...seriesNamed("stalewatch_cache_lag_lower_bound_seconds", { ...cache, instance: "a" }, 40, 0), until: 18 },
+      { ...seriesNamed("stalewatch_cache_lag_lower_bound_seconds", { ...cache, instance: "a" }, 40, 0), until: 22 },
     ];
-    const at = { StalewatchCacheStalled: 6, StalewatchCacheLagging: 19 };
+    const at = { StalewatchCacheStalled: 6, StalewatchCacheLagging: 22 };
     expect(renderedAlerts(ruleFile(), series, at)).toMatchObject([
       {
         summary: "kueue has a stalled cache of jobs",

@@ -39,7 +39,7 @@ export const cacheRules: RuleGroup = {
   or
   max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])
   and on (cluster, target)
-  (max_over_time(${HAS_LAG}[5m]) == 1 and changes(${HAS_LAG}[30m]) > 2)
+  (max_over_time(${HAS_LAG}[5m]) == 1 and resets(${HAS_LAG}[30m] offset 5m) > 0)
   unless on (cluster, target)
   ${firing("StalewatchCacheLagging")}
 )`,

@@ -24,8 +24,9 @@ export const cacheCases: readonly RuleCase[] = [
     alert: "StalewatchCacheLagging",
     series: {
       lag,
-      state: cacheState({}),
-      second: cacheState({ resource: "jobs" }),
+      // The pause does not delay the end of the alert.
+      state: { ...cacheState({}), isScraped: (minute) => minute !== 20 },
+      second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute !== 20 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
     minutes: [15, 30, 40],
@@ -38,10 +39,15 @@ export const cacheCases: readonly RuleCase[] = [
       "the cache recovers after 10 minutes": { state: { until: 15 } },
       "the cache lags twice, for 2 minutes each": laggingIn([5, 6, 10, 11]),
       "the lag returns every 7 minutes": laggingIn([5, 12, 19, 26]),
+      "the cache of the API server flaps": laggingIn([5, 9, 13, 17, 21], { name: "watch-cache" }),
       "the cache flaps between fresh and unknown": laggingIn([5, 9, 13, 17, 21], { state: "unknown" }),
     },
     firing: {
       "the lag returns every 4 minutes": laggingIn([5, 9, 13, 17, 21]),
+      "it flaps while an alert of the user fires": {
+        ...laggingIn([5, 9, 13, 17, 21]),
+        foreign: series("ALERTS", { alertname: "OfTheUser", alertstate: "firing", target }, 1),
+      },
       "the cache lags twice, for 2 and 8 minutes": laggingIn([5, 6, 10, 11, 12, 13, 14, 15, 16, 17]),
       "the Job controller ignores a Job because of it": {
         finding: series(
