@@ -14,7 +14,7 @@ export function describeLoad(load: Load): readonly string[] {
   const isUnclear = parts.some(({ causes }) => causes.length > 1);
   return [
     headroom,
-    `Of ${reconcilesPerSecond} reconciles per second, ${errorShare === null ? "an unknown share" : percent(errorShare)} fail.`,
+    `There are ${reconcilesPerSecond} reconciles per second, and ${errorShare === null ? "an unknown share" : percent(errorShare)} fail.`,
     `${largest ? `The largest cause is ${largest}` : "The largest cause is not known"}: ${split}.${isUnclear ? ' The metrics cannot tell apart what "or" joins.' : ""}`,
   ];
 }

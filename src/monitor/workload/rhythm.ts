@@ -101,7 +101,7 @@ export function contradictions(
   const notes: string[] = [];
   if (seen !== undefined && isUnclear) {
     notes.push(
-      `Keys come in waves every ${roundedDuration(seen)}, and the metrics cannot tell whether those are resyncs or requeues. Set --sync-period or --requeue-after.`,
+      `Keys come in waves every ${roundedDuration(seen)}, and the metrics do not show whether those are resyncs or requeues. Set --sync-period or --requeue-after.`,
     );
   } else if (seen !== undefined && period !== undefined && !isAbout(seen, period, interval)) {
     const isDoubled = seen > period && seen <= 2 * period;

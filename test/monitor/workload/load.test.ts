@@ -56,9 +56,9 @@ describe("waves that come within one scrape", () => {
     expect(answerTo(waves(0))).toMatchObject({ syncPeriodSeconds: 300, notes: [], load: { parts: only("resyncs") } });
   });
 
-  it("cannot be told from requeues if all do", () => {
+  it("can also be requeues if all do", () => {
     expect(answerTo(waves(100))).toMatchObject({
-      notes: [expect.stringContaining("cannot tell whether those are resyncs or requeues")],
+      notes: [expect.stringContaining("do not show whether those are resyncs or requeues")],
       load: { largest: null, parts: only("resyncs", "requeues") },
     });
   });
