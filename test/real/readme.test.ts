@@ -1,0 +1,110 @@
+// Runs the commands of the README as printed, in a shell, with the packed product and its default ports.
+import { exec } from "node:child_process";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { codeBlocks, read } from "../docs/markdown.ts";
+import {
+  clusterTools,
+  Daemon,
+  describeReal,
+  eventually,
+  packedProduct,
+  Prometheus,
+  requireTool,
+  sharedCluster,
+} from "./harness/index.ts";
+
+const blocks = codeBlocks(read("README.md"));
+const printed = blocks
+  .filter(({ language }) => language === "sh")
+  .flatMap(({ text }) => text.replaceAll("\\\n", "").trimEnd().split("\n"));
+
+/** .ci/run has the first two, and chart.test.ts the third. The packed product is installed with the last one. */
+const RUN_ELSEWHERE = ["npm ci && npm run demo", "npm ci && npm test", "helm install ", "npm install ../stalewatch/"];
+
+/** Rejects unless the exit code is 0. */
+async function shellOutput(line: string, cwd: string, env: Record<string, string>): Promise<string> {
+  const { stdout } = await promisify(exec)(line, { cwd, env: { ...process.env, ...env }, maxBuffer: 2 ** 24 });
+  return stdout;
+}
+
+describeReal("the commands of the README", [...clusterTools, "kubectl", "prometheus"], () => {
+  const used = new Set<string>();
+  const running = new AsyncDisposableStack();
+  let directory: string;
+  let env: Record<string, string>;
+  let prometheus: Prometheus;
+
+  beforeAll(async () => {
+    const access = sharedCluster();
+    const namespace = await access.namespace("readme-commands");
+    directory = join(packedProduct().project, namespace);
+    mkdirSync(directory);
+    symlinkSync(requireTool("kubectl"), join(directory, "kubectl"));
+    writeFileSync(join(directory, "controller.mts"), blocks.find(({ file }) => file === "controller.mts")?.text ?? "");
+    const PATH = [directory, dirname(process.execPath), process.env["PATH"]].join(delimiter);
+    env = { PATH, KUBECONFIG: access.kubeconfig({ namespace }) };
+    prometheus = running.use(await Prometheus.start({ targets: ["localhost:8443"] }));
+  });
+  afterAll(() => running.disposeAsync());
+
+  function lineOf(start: string): string {
+    const line = printed.find((one) => `${one} `.startsWith(`${start} `) && !used.has(one));
+    if (line === undefined) throw new Error(`the README has no command "${start}"`);
+    used.add(line);
+    return line.replace("http://localhost:9090", prometheus.url);
+  }
+
+  function run(start: string, more: Record<string, string> = {}): Promise<string> {
+    return shellOutput(lineOf(start), directory, { ...env, ...more });
+  }
+
+  function serve(start: string): Daemon {
+    // npx starts more processes, so SIGTERM must reach a whole process group.
+    const args = ["-c", `trap 'trap - TERM; kill 0' TERM; ${lineOf(start)} & wait`];
+    return new Daemon({ name: start.replaceAll(" ", "-"), command: "setsid", args: ["sh", ...args], directory, env });
+  }
+
+  test("the controller creates a Job, and serves metrics", async () => {
+    const controller = serve("node controller.mts");
+    running.defer(() => controller.kill("SIGTERM"));
+    await controller.whenReady(async () => (await fetch("http://localhost:8443/metrics")).ok);
+    await run("kubectl create configmap");
+    await run("kubectl label configmap");
+    await eventually("the Job", async () => (await shellOutput("kubectl get jobs -o name", directory, env)) !== "");
+    expect(await run("curl")).toMatch(/^stale_sync_skips_total\{/m);
+  });
+
+  test.each([
+    ["npx stalewatch jobs", /of \d+ Jobs? healthy/],
+    ["npx stalewatch cronjobs", /LAST SUCCESS|No CronJobs/],
+    ["npx stalewatch controllers", /^job +\w+/m],
+    ["npx stalewatch doctor", /^ok /m],
+  ])("%s answers", async (command, answer) => {
+    expect(await run(command)).toMatch(answer);
+  });
+
+  test("a dump has the Job", async () => {
+    await run("kubectl get");
+    expect(await run("npx stalewatch jobs -f")).toMatch(/of \d+ Jobs? healthy/);
+  });
+
+  test("lag shows the caches, and run serves the page", async () => {
+    const sidecar = serve("npx stalewatch run");
+    running.defer(() => sidecar.kill("SIGTERM"));
+    expect(await run("npx stalewatch lag", { STALEWATCH_FOR: "5s" })).toContain("jobs");
+    await sidecar.whenReady(async () => (await fetch("http://localhost:8083")).ok);
+    expect(await (await fetch("http://localhost:8083")).text()).toContain("shop");
+  });
+
+  test("tune lists the controller", async () => {
+    expect(await run("npx stalewatch tune")).toContain("runner");
+  });
+
+  test("no command is left out", () => {
+    const others = printed.filter((line) => !used.has(line));
+    expect(others.map((line) => RUN_ELSEWHERE.find((start) => line.startsWith(start)) ?? line)).toEqual(RUN_ELSEWHERE);
+  });
+});
