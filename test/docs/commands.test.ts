@@ -60,6 +60,7 @@ describe("commands in the docs", () => {
   it.each(documents())("%s uses existing flags", (document) => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
     foreign.push("--ignore-scripts", "--global"); // of npm
+    foreign.push("--reset-then-reuse-values"); // of Helm
     foreign.push("--wasm-tiering-budget", "--semi-space-growth-factor"); // of V8
     const known = new Set([...flags.values(), foreign].flat());
     // This table lists the flags of other programs.
