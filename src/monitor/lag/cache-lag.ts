@@ -2,6 +2,7 @@ import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import { isComparableVersion } from "../../runtime/kube/index.ts";
 import { type BookmarkEvidence, MISSED_BOOKMARKS_MS } from "./bookmarks.ts";
 import { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
+import { SILENCE_MS } from "./cache-feed.ts";
 import type { HeadView } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
 import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
@@ -27,7 +28,7 @@ export interface CacheLagOptions {
   /** Watches the resource type of the cache. */
   readonly head: UnknownLag["head"] &
     Pick<HeadWatch, "doubt" | "probe" | "cover"> &
-    Partial<Pick<HeadWatch, "watchCache">>;
+    Partial<Pick<HeadWatch, "watchCache" | "feed">>;
   readonly scope: CacheScope;
   /** Shared by the caches of one program. Without it, a cache of unknown scope is never "stalled". */
   readonly bookmarks?: BookmarkEvidence;
@@ -110,7 +111,8 @@ export class CacheLag {
     const lacksMs = lagBounds(own, { ...observation, scope: "all" }).lowerBoundMs;
     const stillMs = Math.min(lacksMs, unchangedMs);
     if (observation.scope === "all") {
-      if (stillMs >= Math.max(STALLED_AFTER_MS - noticeDelayMs, STALLED_AFTER_MS / 2)) return { state: "stalled" };
+      const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === observation.version ? SILENCE_MS : 0);
+      if (stillMs >= Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2)) return { state: "stalled" };
       if (lacksMs > lagBudgetMs) return { state: "lagging" };
     } else if (stillMs >= MISSED_BOOKMARKS_MS && this.#followsBookmarks()) {
       return {

@@ -20,8 +20,9 @@ import {
   versionsOf,
   type WatchEvent,
 } from "../../runtime/kube/index.ts";
+import { CacheFeed, versionOf } from "./cache-feed.ts";
 import { NO_OBJECTS } from "./first-list.ts";
-import { HeadTable, type ReadSource } from "./head-table.ts";
+import { countBefore, HeadTable, type ReadSource } from "./head-table.ts";
 import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
 
 /** The API server sends a bookmark about this long before the timeout of a watch (k8s.io/apiserver, storage/cacher). */
@@ -44,7 +45,8 @@ export interface HeadWatchOptions {
 }
 
 /**
- * Fills a head table from a watch of its own, which decodes only versions and stores no objects.
+ * Fills a head table from a watch of its own, which decodes only versions and stores no objects. That watch is closed while a busy cache
+ * of this process feeds the table (`CacheFeed`).
  *
  * Each watch resumes where the last one ended, or the table contains a gap. A watch lasts slightly longer than the probe interval, so
  * that the bookmark at its end confirms the last read. This also limits how long a dead connection stays unnoticed. Only the signal ends
@@ -56,6 +58,8 @@ export class HeadWatch {
   readonly table: HeadTable;
   readonly probeIntervalMs: number;
   readonly watchCache: WatchCache;
+  /** Pass it to `observeWatches` of the caches with this type and scope. */
+  readonly feed: CacheFeed;
   readonly #options: HeadWatchOptions;
   readonly #counters: HeadCounters;
   readonly #retries: Retries;
@@ -63,7 +67,10 @@ export class HeadWatch {
   readonly #log: WatchLog;
   /** Aborted by a restart. Reads continue when the API server ends the watch. */
   #attempt = new AbortController();
-  #isSpread = false;
+  /** How long the next watch lasts: a random time, until the last confirmed read must be replaced, or a full probe interval. */
+  #nextTimeout: "random" | "rest" | "full" = "random";
+  /** When the last read was sent. */
+  #readAt = Number.NEGATIVE_INFINITY;
   #doubt: string | undefined = "the API server has not responded yet";
   #readFailure: string | undefined;
   #hasGap = false;
@@ -77,6 +84,7 @@ export class HeadWatch {
     this.table = new HeadTable({ keepsReads: probeIntervalMs > 0 });
     this.probeIntervalMs = probeIntervalMs;
     this.watchCache = new WatchCache(this.table);
+    this.feed = new CacheFeed(this.table, env.clock, (thrown) => this.#feedFailed(thrown));
     this.#options = options;
     this.#counters = headCounters(env.meter, resource);
     this.#retries = new Retries(options);
@@ -95,7 +103,7 @@ export class HeadWatch {
 
   /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    const stop = (): void => this.#attempt.abort(signal.reason);
+    const stop = (): void => this.#abort(signal.reason);
     signal.addEventListener("abort", stop, { once: true });
     while (!signal.aborted) {
       if (this.#attempt.signal.aborted) this.#attempt = new AbortController();
@@ -114,19 +122,19 @@ export class HeadWatch {
 
   /**
    * Extends the table down to the version of a cache that has just been listed or found. Otherwise, an idle cache could only be
-   * evaluated after its next bookmark, which can take a minute. `versionOf` receives the newest version of the table.
+   * evaluated after its next bookmark, which can take a minute. `cacheVersion` receives the newest version of the table.
    */
-  cover(versionOf: (newest: bigint) => bigint): void {
-    this.#uncovered.push(versionOf);
+  cover(cacheVersion: (newest: bigint) => bigint): void {
+    this.#uncovered.push(cacheVersion);
     // In doubt, the table may contain a history that a restore has removed. The next read decides.
-    if (this.#doubt === undefined && this.#extend()) this.#attempt.abort();
+    if (this.#doubt === undefined && this.#extend()) this.#abort();
   }
 
   /** Returns the delay before the next call. */
   async #readAndWatch(signal: AbortSignal): Promise<number> {
     try {
       if (this.#doubt !== undefined) await this.#begin(signal);
-      return await this.#watch(signal);
+      return await (this.feed.isFeeding ? this.#followCache() : this.#watch(signal));
     } catch (thrown) {
       return signal.aborted ? 0 : this.#failed(thrown);
     }
@@ -144,20 +152,31 @@ export class HeadWatch {
   /** Returns true if the watch has to resume from an older version. */
   #extend(): boolean {
     const { newest } = this.table;
-    const versions = this.#uncovered.map((versionOf) => versionOf(newest));
+    const versions = this.#uncovered.map((cacheVersion) => cacheVersion(newest));
     this.#uncovered = [];
     const isExtended = versions.filter((version) => this.table.extendTo(version)).length > 0;
     // A short watch confirms the cache sooner.
-    if (isExtended) this.#isSpread = false;
+    if (isExtended) this.#nextTimeout = "random";
     return isExtended;
   }
 
-  async #watch(signal: AbortSignal): Promise<number> {
+  async #followCache(): Promise<number> {
+    const { clock } = this.#options.env;
+    await this.feed.whileFeeding(() => {
+      if (clock.monotonic() >= this.#readAt + this.probeIntervalMs) this.probe();
+      return { last: this.#readAt, next: this.#readAt + this.probeIntervalMs };
+    });
+    return 0;
+  }
+
+  async #watch(attempt: AbortSignal): Promise<number> {
     const { client, env } = this.#options;
+    // Reads continue when a cache takes over.
+    const signal = AbortSignal.any([attempt, this.feed.offer()]);
     const timeoutSeconds = this.#timeoutSeconds();
     const startedAt = env.clock.monotonic();
     const resourceVersion = String(this.table.position);
-    const stopProbes = this.#probePeriodically(timeoutSeconds, signal);
+    const stopProbes = this.#probePeriodically(timeoutSeconds, attempt);
     const failed = (thrown?: unknown): void => {
       const durationMs = env.clock.monotonic() - startedAt;
       this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
@@ -169,13 +188,16 @@ export class HeadWatch {
         for (const event of events) this.#record(event);
       }
     } catch (thrown) {
-      if (!signal.aborted) failed(thrown);
+      if (signal.aborted) return 0;
+      failed(thrown);
       throw thrown;
     } finally {
       stopProbes();
+      if (signal.aborted && !attempt.aborted) this.#nextTimeout = "rest";
     }
-    if (env.clock.monotonic() - startedAt >= SHORT_WATCH_MS) return 0;
+    if (signal.aborted || env.clock.monotonic() - startedAt >= SHORT_WATCH_MS) return 0;
     failed();
+    this.feed.stop();
     // The next read ends the gap.
     if (this.#hasGap) this.#doubt = `watches from version ${resourceVersion} end immediately`;
     return this.#retries.delayAfter();
@@ -185,31 +207,35 @@ export class HeadWatch {
     const { env, probeIntervalMs } = this.#options;
     if (probeIntervalMs === 0) return 300 + Math.floor(env.random() * 300);
     const full = Math.ceil((probeIntervalMs + CLOSING_BOOKMARK_MS) / 1_000);
-    if (this.#isSpread) return full;
-    // Many watches start together. A random first timeout spreads their reads, which would otherwise wait for one another.
-    this.#isSpread = true;
     const shortest = Math.min(full, SHORTEST_TIMEOUT_SECONDS);
-    return shortest + Math.floor(env.random() * (full - shortest + 1));
+    const kind = this.#nextTimeout;
+    this.#nextTimeout = "full";
+    if (kind === "full") return full;
+    // Many watches start together. A random first timeout spreads their reads, which would otherwise wait for one another.
+    if (kind === "random") return shortest + Math.floor(env.random() * (full - shortest + 1));
+    const { reads = [], position = 0n } = this.table.view() ?? {};
+    const confirmedAt = reads[countBefore(reads, ({ version }) => version <= position) - 1]?.sentAt ?? -Infinity;
+    const restMs = confirmedAt + full * 1_000 + CLOSING_BOOKMARK_MS - env.clock.monotonic();
+    return Math.max(shortest, Math.min(full, Math.floor(restMs / 1_000)));
   }
 
   /** Sends a read shortly before the closing bookmark. Returns a function that stops further reads. */
   #probePeriodically(timeoutSeconds: number, signal: AbortSignal): () => void {
     if (this.#options.probeIntervalMs === 0) return () => {};
     const { clock } = this.#options.env;
-    const intervalMs = timeoutSeconds * 1_000 - CLOSING_BOOKMARK_MS - READ_BEFORE_BOOKMARK_MS;
     let timer: Timer;
-    const start = (): void => {
+    const start = (delayMs: number): void => {
       timer = clock.setTimer(() => {
-        start();
+        start(this.probeIntervalMs);
         this.#read("probe", signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
-      }, intervalMs);
+      }, delayMs);
     };
-    start();
+    start(timeoutSeconds * 1_000 - CLOSING_BOOKMARK_MS - READ_BEFORE_BOOKMARK_MS);
     return () => timer.cancel();
   }
 
   #record(event: WatchEvent<KubeObject>): void {
-    const version = event.type === "BOOKMARK" ? event.resourceVersion : (event.object?.metadata.resourceVersion ?? "");
+    const version = versionOf(event);
     if (!isComparableVersion(version)) throw this.#invalidVersion("event", version);
     if (event.type === "BOOKMARK") this.table.bookmark(version);
     else this.table.event(version, this.#options.env.clock.monotonic());
@@ -219,6 +245,7 @@ export class HeadWatch {
     const { env } = this.#options;
     const newestBefore = this.table.newest;
     const sentAt = env.clock.monotonic();
+    this.#readAt = sentAt;
     const { etcd: version, cached } = await this.#consistentVersion(signal);
     const answeredAt = env.clock.monotonic();
     const outcome = this.table.read({ version, sentAt, answeredAt, source, newestBefore });
@@ -268,7 +295,18 @@ export class HeadWatch {
 
   #restart(reason: HeadRestartReason): void {
     this.#counters.restarts[reason].inc();
-    this.#attempt.abort();
+    this.#abort();
+  }
+
+  #abort(reason?: unknown): void {
+    this.feed.stop();
+    this.#attempt.abort(reason);
+  }
+
+  /** The API server may have been restored, which the next read decides. The cache counts and logs its own failure. */
+  #feedFailed(thrown: unknown): void {
+    this.#doubt = messageOf(thrown);
+    this.#abort();
   }
 
   #failed(thrown: unknown): number {

@@ -80,8 +80,10 @@ export class LocalCaches {
   #cacheOf(informer: Informer): LocalCache {
     return getOrCreate(this.#caches, informer, () => {
       const { heads, lagBudgetMs, env } = this.#options;
+      const head = heads.get(informer.resource, informer.scope);
+      informer.observeWatches(head.feed);
       const lag = new CacheLag({
-        head: heads.get(informer.resource, informer.scope),
+        head,
         scope: "all",
         isRelistable: true,
         lagBudgetMs,

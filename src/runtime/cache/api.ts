@@ -1,4 +1,4 @@
-import type { DeepReadonly, KubeObject, ObjectRef, Resource } from "../kube/index.ts";
+import type { DeepReadonly, KubeObject, ObjectRef, Resource, WatchEvent } from "../kube/index.ts";
 import type { Index } from "./indexes.ts";
 
 /** What changed the cache: a watch event, the first list, a relist, or a resync that repeats cached objects. */
@@ -63,6 +63,20 @@ export interface VersionedStore {
    * regression, or if versions are not comparable. Rejects with the signal's reason, or when the informer stops.
    */
   whenAtVersion(version: string, signal?: AbortSignal): Promise<void>;
+}
+
+/** One watch request of a cache. */
+export interface ObservedWatch {
+  /** When it was sent, in monotonic milliseconds. */
+  readonly openedAt: number;
+}
+
+/** Sees the watches of a cache, without their initial events. Must return quickly and not throw. */
+export interface WatchObserver {
+  /** `events` are all events and bookmarks that directly follow the version `after`. */
+  received(watch: ObservedWatch, after: string, events: readonly WatchEvent<KubeObject>[]): void;
+  /** The watch has ended, or has failed with `thrown`. */
+  ended(watch: ObservedWatch, thrown?: unknown): void;
 }
 
 /** Why a caller requests a relist: to verify a cache that may be stale, or after a resourceVersion regression. */

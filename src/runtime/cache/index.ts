@@ -1,6 +1,14 @@
 // cache/: informers. Each keeps a local copy of one resource type.
 // Follow a watch event: reflector.ts, delta-queue.ts, store.ts, event-handlers.ts. informer.ts connects them.
-export type { HandlerRegistration, InformerEvent, InformerStatus, Lister, VersionedStore } from "./api.ts";
+export type {
+  HandlerRegistration,
+  InformerEvent,
+  InformerStatus,
+  Lister,
+  ObservedWatch,
+  VersionedStore,
+  WatchObserver,
+} from "./api.ts";
 export { defineIndex, type Index } from "./indexes.ts";
 export { InformerSet, type InformerSetOptions } from "./informer-set.ts";
 export { Informer, type InformerOptions } from "./informer.ts";

@@ -26,6 +26,7 @@ import type {
   Lister,
   RelistRequest,
   VersionedStore,
+  WatchObserver,
 } from "./api.ts";
 import { CacheConditions } from "./conditions.ts";
 import { DeltaQueue } from "./delta-queue.ts";
@@ -190,6 +191,11 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   onRewind(listener: () => void): () => void;
   onRewind(listener: (storeVersion: string) => void): () => void {
     return this.#handlers.onRewind(() => listener(this.#store.version));
+  }
+
+  /** @internal Shows `observer` the events of each watch when they arrive, before the cache changes. */
+  observeWatches(observer: WatchObserver): void {
+    this.#reflector.observers.add(observer);
   }
 
   /** @deprecated Use `when` or `whenAtVersion`. */

@@ -1,7 +1,7 @@
 import { type BackoffOptions, messageOf } from "../base/index.ts";
 import { ApiError, compareVersions, isTooManyRequests, type KubeObject, type WatchEvent } from "../kube/index.ts";
-import type { InformerState, RelistRequest } from "./api.ts";
-import type { Delta, DeltaQueue } from "./delta-queue.ts";
+import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
+import type { DeltaQueue } from "./delta-queue.ts";
 import { type CompleteList, IdleTimer, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
 import { type CacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
 import { requestedDelay, Retries } from "./retries.ts";
@@ -74,6 +74,7 @@ interface Progress {
  */
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
+  readonly observers: Set<WatchObserver> = new Set();
   readonly #options: ReflectorOptions<T>;
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
@@ -84,6 +85,8 @@ export class Reflector<T extends KubeObject> {
   #attempt = new AbortController();
   /** A call of `relist` since the start of the last list. */
   #request: RelistRequest | undefined;
+  /** The last watch request. */
+  #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
   // Facts about the API server, which hold in every state.
@@ -226,6 +229,7 @@ export class Reflector<T extends KubeObject> {
   /** Starts a watch from a resourceVersion. "" requests all objects as initial events. */
   #openWatch(resourceVersion: string, signal = this.#attempt.signal): AsyncIterable<readonly WatchEvent<T>[]> {
     const { client, resource, scope, env } = this.#options;
+    this.#opened = { openedAt: env.clock.monotonic() };
     return client.watch(resource, {
       ...scope,
       resourceVersion,
@@ -246,6 +250,7 @@ export class Reflector<T extends KubeObject> {
     const elapsedMs = (): number => env.clock.monotonic() - startedAt;
     let isSilent = true;
     let isIdle = false;
+    let failure: unknown;
     const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => {
       isIdle = this.#sendsBookmarks;
       if (isIdle) this.#attempt.abort();
@@ -266,11 +271,13 @@ export class Reflector<T extends KubeObject> {
       }
     } catch (thrown) {
       if (!signal.aborted) {
+        failure = thrown;
         this.#failed(thrown);
         return this.#restart(progress, this.#restarts.afterFailure(progress.version, elapsedMs(), thrown), false);
       }
     } finally {
       timer.stop();
+      for (const observer of this.observers) observer.ended(this.#opened, failure);
     }
     if (isIdle) return this.#restart(progress, { reason: "idle_timeout" }, true);
     if (!signal.aborted) {
@@ -293,7 +300,8 @@ export class Reflector<T extends KubeObject> {
    * it is still damaged, it is skipped so that it does not block the other events, and a relist follows the watch.
    */
   #push(events: readonly WatchEvent<T>[], progress: Progress): boolean {
-    const valid: Delta<T>[] = [];
+    const after = progress.version;
+    const valid: WatchEvent<T>[] = [];
     let isComplete = true;
     for (const received of events) {
       const event = this.#options.validator.validate(received);
@@ -309,6 +317,9 @@ export class Reflector<T extends KubeObject> {
       if (version) progress.version = version;
       if (event.type === "BOOKMARK") this.#sendsBookmarks = true;
     }
+    // After a skipped event, the watch no longer shows all changes.
+    if (valid.length > 0 && !progress.hasSkipped)
+      for (const observer of this.observers) observer.received(this.#opened, after, valid);
     this.#options.deltas.push(valid);
     return isComplete;
   }

@@ -27,6 +27,8 @@ export interface TrialOptions {
   readonly isVirtual: boolean;
   /** Each rollback takes time, because the API servers restart. */
   readonly maxRollbacks: number;
+  /** Whether the type is often busy, and a second cache with its own delays feeds the head table. */
+  readonly isFed?: boolean;
 }
 
 export interface Outcome {
@@ -40,6 +42,8 @@ export interface Outcome {
   /** Those whose lower bound and whose width could be checked. */
   readonly lowerChecked: number;
   readonly widthChecked: number;
+  /** Observations while a cache fed the head table. */
+  readonly fed: number;
 }
 
 /** Time from a probe until the closing bookmark that confirms it, with a margin (docs/lag.md). */
@@ -70,6 +74,7 @@ class ClusterTrial {
   readonly #client: KubeClient;
   readonly #head: HeadWatch;
   readonly #informer: Informer;
+  readonly #feeder: Informer | undefined;
   readonly #lag: CacheLag;
   readonly #stop = new AbortController();
   readonly #selected: Set<string> = new Set();
@@ -81,9 +86,11 @@ class ClusterTrial {
   /** Changes of Stalewatch's wall clock. */
   #clockOffsetMs = 0;
   #cacheDelayMs = 0;
+  #feederDelayMs = 0;
   #created = 0;
   #rollbacks = 0;
-  #counts = { evaluated: 0, withReads: 0, bounded: 0, lowerChecked: 0, widthChecked: 0 };
+  #observations = 0;
+  #counts = { evaluated: 0, withReads: 0, bounded: 0, lowerChecked: 0, widthChecked: 0, fed: 0 };
 
   constructor(options: TrialOptions) {
     const { cluster, transport, random, probeIntervalMs } = options;
@@ -111,16 +118,24 @@ class ClusterTrial {
       env,
     });
     this.#lag = new CacheLag({ head: this.#head, scope: this.#filtered ? "unknown" : "all", clock });
+    if (!options.isFed) return;
+    const own = delayCacheWatches(transport(this.#between(0, length)), clock, () => this.#feederDelayMs);
+    this.#feeder = new Informer({ client: new KubeClient({ transport: own, env }), resource, name: "own", env });
+    this.#feeder.observeWatches(this.#head.feed);
+    if (!this.#filtered) this.#informer.observeWatches(this.#head.feed);
   }
 
   async run(): Promise<Outcome> {
     const { observations, wait } = this.#options;
     const { signal } = this.#stop;
     const running = [this.#head.run({ signal }), this.#informer.run({ signal })];
+    if (this.#feeder) running.push(this.#feeder.run({ signal }));
     await this.#until(() => this.#informer.hasSynced() && this.#head.doubt === undefined);
     const faults = this.#faults();
     for (let i = 0; i < observations; i += 1) {
+      if (this.#feeder) await this.#burst();
       await faults[this.#between(0, faults.length + 2)]?.();
+      if (this.#feeder) await this.#burst();
       for (let writes = this.#between(0, 6); writes > 0; writes -= 1) {
         this.#write();
         await wait(this.#between(0, 10) * this.#between(0, 700));
@@ -131,7 +146,20 @@ class ClusterTrial {
     this.#stop.abort();
     await wait(1_000);
     await Promise.all(running);
-    return { ...this.#counts, observations, violations: this.#violations };
+    return { ...this.#counts, observations: this.#observations, violations: this.#violations };
+  }
+
+  /** Changes the type often enough for a cache to feed the head table, which may become slow or dead meanwhile. */
+  async #burst(): Promise<void> {
+    const { cluster, wait, scale } = this.#options;
+    for (let steps = this.#between(0, 8); steps > 0; steps -= 1) {
+      const delays = [0, 0, 0, 300, this.#between(0, 30_000)];
+      if (this.#random() < 0.15) this.#feederDelayMs = (delays[this.#between(0, delays.length)] ?? 0) * scale;
+      for (let writes = 0; writes < 4; writes += 1) cluster.objects.create(resources.jobs, this.#draft());
+      this.#write();
+      await wait(this.#between(0, 2_500));
+    }
+    this.#observe();
   }
 
   #faults(): readonly (() => void | Promise<void>)[] {
@@ -222,11 +250,19 @@ class ClusterTrial {
 
   #observe(): void {
     const { clock } = this.#options.cluster;
+    this.#observations += 1;
+    if (this.#head.feed.isFeeding) this.#counts.fed += 1;
     const sentAt = clock.monotonic();
     const version = this.#informer.lastStoreSyncResourceVersion();
     const takenAt = clock.now();
-    this.#lag.observe({ version, sentAt, receivedAt: clock.monotonic() });
+    const lists = this.#feeder && { lists: this.#informer.status().lists };
+    this.#lag.observe({ version, ...lists, sentAt, receivedAt: clock.monotonic() });
     const status = this.#lag.status();
+    // A busy type soon passes the version of a late cache, which then cannot notice a restore by itself.
+    if (this.#feeder && status.state === "rewind") {
+      this.#cacheDelayMs = 0;
+      this.#informer.relist("rewind");
+    }
     if (status.lowerBoundMs === undefined) return; // in doubt, or in state "rewind"
     this.#recordCommits();
     const missed = this.#commits.find(

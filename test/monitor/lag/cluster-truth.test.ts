@@ -5,8 +5,9 @@ import { trials } from "../../trials.ts";
 import { clusterTrial, type Outcome, sumOf } from "./cluster-trial.ts";
 
 const TRIALS = trials({ quick: 60, full: 2_000 });
+const FED_TRIALS = trials({ quick: 10, full: 500 });
 
-async function trial(seed: number): Promise<Outcome> {
+async function trial(seed: number, isFed = false): Promise<Outcome> {
   const random = seededRandom(seed);
   await using cluster = await EmbeddedCluster.start({ clock: new VirtualClock(), replicas: 2 });
   return await clusterTrial(seed, {
@@ -19,6 +20,7 @@ async function trial(seed: number): Promise<Outcome> {
     scale: 1,
     isVirtual: true,
     maxRollbacks: Infinity,
+    isFed,
   });
 }
 
@@ -31,6 +33,18 @@ describe("the lag of a cache on an embedded cluster", () => {
     expect(evaluated / sumOf(outcomes, (outcome) => outcome.observations)).toBeGreaterThan(0.9);
     expect(sumOf(outcomes, (outcome) => outcome.lowerChecked)).toBeGreaterThan(2 * TRIALS);
     expect(sumOf(outcomes, (outcome) => outcome.widthChecked)).toBeGreaterThan(TRIALS / 2);
+    const withReads = sumOf(outcomes, (outcome) => outcome.withReads);
+    expect(sumOf(outcomes, (outcome) => outcome.bounded) / withReads).toBeGreaterThanOrEqual(0.95);
+  });
+
+  it(`is between its bounds in ${FED_TRIALS} random histories in which caches feed the head table`, async () => {
+    const outcomes: Outcome[] = [];
+    for (let seed = 1; seed <= FED_TRIALS; seed += 1) outcomes.push(await trial(seed, true));
+    expect(outcomes.flatMap(({ violations }) => violations).slice(0, 5)).toEqual([]);
+    const observations = sumOf(outcomes, (outcome) => outcome.observations);
+    expect(sumOf(outcomes, (outcome) => outcome.evaluated) / observations).toBeGreaterThan(0.9);
+    expect(sumOf(outcomes, (outcome) => outcome.fed) / observations).toBeGreaterThan(0.1);
+    expect(sumOf(outcomes, (outcome) => outcome.widthChecked)).toBeGreaterThan(FED_TRIALS / 2);
     const withReads = sumOf(outcomes, (outcome) => outcome.withReads);
     expect(sumOf(outcomes, (outcome) => outcome.bounded) / withReads).toBeGreaterThanOrEqual(0.95);
   });

@@ -1,0 +1,151 @@
+import { type Clock, pause } from "../../runtime/base/index.ts";
+import type { ObservedWatch, WatchObserver } from "../../runtime/cache/index.ts";
+import { isComparableVersion, type KubeObject, type WatchEvent } from "../../runtime/kube/index.ts";
+import { countBefore, type HeadTable } from "./head-table.ts";
+
+/** A cache takes over after this many punctual events. For fewer, a second watch costs less than reopening it. */
+const BUSY_EVENTS = 8;
+/** A cache is punctual if it receives an event at most this long after the second watch. */
+const PUNCTUAL_MS = 500;
+/** A cache must reach the version of a read this long after it was sent. A bookmark of a second watch can then still confirm it in time. */
+const REACH_READ_MS = 1_000;
+/** After this time without an event, the type is idle or the watch of the cache is dead. Only a second watch can tell which. */
+export const SILENCE_MS = 3_000;
+
+/** What fills the head table. */
+type State = { readonly name: "nothing" } | SecondWatch | Feeding;
+
+interface SecondWatch {
+  readonly name: "second watch";
+  readonly stop: AbortController;
+  /** Number of punctual events in a row. */
+  readonly counts: Map<ObservedWatch, number>;
+}
+
+interface Feeding {
+  readonly name: "cache";
+  readonly watch: ObservedWatch;
+  readonly stop: AbortController;
+  advancedAt: number;
+}
+
+const NOTHING: State = { name: "nothing" };
+
+/**
+ * Fills a head table from the watch of a cache of this process, so that the API server sends the events of a busy type only once. The cache
+ * must have the type and scope of the table.
+ *
+ * A late event only widens the bounds, so any watch is valid evidence if it continues at the position of the table, in the same history.
+ * To keep the bounds narrow, a cache feeds the table only while its events are frequent and punctual.
+ */
+export class CacheFeed implements WatchObserver {
+  readonly #table: HeadTable;
+  readonly #clock: Clock;
+  readonly #onFailure: (thrown: unknown) => void;
+  #state: State = NOTHING;
+  #silentAt: bigint | undefined;
+
+  /** Calls `onFailure` if the watch that feeds the table fails. */
+  constructor(table: HeadTable, clock: Clock, onFailure: (thrown: unknown) => void) {
+    this.#table = table;
+    this.#clock = clock;
+    this.#onFailure = onFailure;
+  }
+
+  get isFeeding(): boolean {
+    return this.#state.name === "cache";
+  }
+
+  /** The version at which a cache last stopped feeding. The next event may have arrived up to `SILENCE_MS` late. */
+  get silentAt(): bigint | undefined {
+    return this.#silentAt;
+  }
+
+  /** Call it when a second watch opens. The signal aborts when a cache takes over. */
+  offer(): AbortSignal {
+    const stop = new AbortController();
+    const counts = this.#state.name === "second watch" ? this.#state.counts : new Map<ObservedWatch, number>();
+    this.#state = { name: "second watch", stop, counts };
+    return stop.signal;
+  }
+
+  /** No cache feeds the table until the next `offer`. */
+  stop(): void {
+    const state = this.#state;
+    this.#state = NOTHING;
+    if (state.name !== "cache") return;
+    this.#silentAt = this.#table.position;
+    state.stop.abort();
+  }
+
+  /** Resolves when a second watch is necessary. Calls `probeIfDue` repeatedly, which returns when the last and the next read are sent. */
+  async whileFeeding(probeIfDue: () => { readonly last: number; readonly next: number }): Promise<void> {
+    const [state, table] = [this.#state, this.#table];
+    if (state.name !== "cache") return;
+    while (this.#state === state) {
+      const now = this.#clock.monotonic();
+      const isLate = table.position < table.newest && now >= table.lastReadAt + REACH_READ_MS;
+      if (isLate || now >= state.advancedAt + SILENCE_MS) return this.stop();
+      const { last, next } = probeIfDue();
+      const times = [state.advancedAt + SILENCE_MS, last + REACH_READ_MS, next].filter((at) => at > now);
+      await pause(this.#clock, Math.ceil(Math.min(...times) - now), state.stop.signal);
+    }
+  }
+
+  received(watch: ObservedWatch, after: string, events: readonly WatchEvent<KubeObject>[]): void {
+    if (this.#state.name === "second watch") this.#consider(this.#state, watch, after, events);
+    const state = this.#state;
+    if (state.name !== "cache" || state.watch !== watch) return;
+    if (!this.#continuesTable(watch, after)) return this.stop();
+    const { position } = this.#table;
+    const now = this.#clock.monotonic();
+    for (const event of events) {
+      const version = versionOf(event);
+      if (!isComparableVersion(version)) return this.stop();
+      if (event.type === "BOOKMARK") this.#table.bookmark(version);
+      else this.#table.event(version, now);
+    }
+    if (this.#table.position > position) state.advancedAt = now;
+  }
+
+  ended(watch: ObservedWatch, thrown?: unknown): void {
+    const state = this.#state;
+    if (state.name === "second watch") state.counts.delete(watch);
+    if (state.name !== "cache" || state.watch !== watch) return;
+    this.stop();
+    if (thrown !== undefined) this.#onFailure(thrown);
+  }
+
+  #consider(state: SecondWatch, watch: ObservedWatch, after: string, events: readonly WatchEvent<KubeObject>[]): void {
+    const last = events.at(-1);
+    const version = last ? versionOf(last) : "";
+    const changes = events.filter(({ type }) => type !== "BOOKMARK").length;
+    const isPunctual = isComparableVersion(version) && this.#isPunctual(BigInt(version));
+    const count = isPunctual ? (state.counts.get(watch) ?? 0) + changes : 0;
+    state.counts.set(watch, count);
+    if (count < BUSY_EVENTS || !this.#continuesTable(watch, after)) return;
+    this.#state = { name: "cache", watch, stop: new AbortController(), advancedAt: this.#clock.monotonic() };
+    state.stop.abort();
+  }
+
+  #isPunctual(version: bigint): boolean {
+    const { points = [], reads = [] } = this.#table.view() ?? {};
+    const point = points[countBefore(points, ({ last }) => last < version)];
+    const isRecent = !point || this.#clock.monotonic() - point.firstArrival <= PUNCTUAL_MS;
+    // Without reads, nothing would reveal a cache that falls behind.
+    const read = reads.at(-1);
+    return isRecent && read !== undefined && version >= read.version;
+  }
+
+  #continuesTable({ openedAt }: ObservedWatch, after: string): boolean {
+    const view = this.#table.view();
+    // A watch from before a restore may still deliver events that the restore has removed.
+    if (!view || (this.#table.rewinds > 0 && openedAt < view.beganAt)) return false;
+    return isComparableVersion(after) && BigInt(after) <= view.position;
+  }
+}
+
+/** Returns "" if the event has no version. */
+export function versionOf(event: WatchEvent<KubeObject>): string {
+  return event.type === "BOOKMARK" ? event.resourceVersion : (event.object?.metadata.resourceVersion ?? "");
+}
