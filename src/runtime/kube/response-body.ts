@@ -1,5 +1,4 @@
-import { pipeline, Readable } from "node:stream";
-import { createGunzip } from "node:zlib";
+import { createGunzip, type Gunzip } from "node:zlib";
 import type { Dispatcher } from "undici";
 import { type Clock, networkErrorsOf } from "../base/index.ts";
 import { TransportFailure } from "./transport-failure.ts";
@@ -141,13 +140,30 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   }
 }
 
-/** Decompresses a body while it arrives. If the reader stops early, so does the body. */
+/**
+ * Decompresses a body while it arrives. It may have many gzip members: a watch has one for each flush. If the reader stops early, so does
+ * the body.
+ */
 export async function* gunzipped(body: AsyncIterable<Uint8Array>, server: string): AsyncIterable<Uint8Array> {
+  const chunks = body[Symbol.asyncIterator]();
+  const gunzip = createGunzip();
+  feed(gunzip, chunks).catch((error: unknown) => gunzip.destroy(error as Error));
   try {
-    yield* pipeline(Readable.from(body, { objectMode: false }), createGunzip(), () => {});
+    yield* gunzip;
   } catch (thrown) {
     if (!networkErrorsOf(thrown).some(({ kind }) => kind === "bad_gzip")) throw thrown;
     const remedy = "check any proxy in front of it, or set disable-compression in the kubeconfig";
     throw new TransportFailure("ConnectionLost", `${server}: incomplete or invalid gzip data`, remedy, thrown);
+  } finally {
+    await chunks.return?.();
   }
+}
+
+/** Unlike a pipeline, reads a chunk only after zlib has used the previous one, because a read may overwrite it (see `readIntervalMs`). */
+async function feed(gunzip: Gunzip, chunks: AsyncIterator<Uint8Array>): Promise<void> {
+  for (let read = await chunks.next(); !read.done && !gunzip.destroyed; read = await chunks.next()) {
+    const { value } = read;
+    await new Promise((resolve) => void gunzip.write(value, resolve));
+  }
+  gunzip.end();
 }

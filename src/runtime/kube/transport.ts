@@ -71,7 +71,7 @@ export class UndiciTransport implements Transport {
     request.signal?.throwIfAborted();
     if (this.#closed) throw this.#closedError();
     const dispatcher = this.#dispatcherFor(pool, tls, fingerprint);
-    const asksForGzip = this.#compression && pool === "requests" && mayBeLarge(request);
+    const asksForGzip = this.#compression && mayBeCompressed(request, pool);
     const exchange = new UndiciExchange(request, {
       server: this.#server.origin,
       pool,
@@ -158,9 +158,12 @@ export class UndiciTransport implements Transport {
   }
 }
 
-/** The API server compresses only responses above 128 KiB, such as lists. A caller may choose the encoding itself. */
-function mayBeLarge({ method, headers, readIntervalMs }: Omit<ExchangeRequest, "pool">): boolean {
-  return method === "GET" && !readIntervalMs && headers["accept-encoding"] === undefined;
+/**
+ * The API server compresses responses above 128 KiB, such as lists. Since Kubernetes 1.37, it also compresses a watch that starts with a
+ * list. A caller may choose the encoding itself.
+ */
+function mayBeCompressed({ method, headers }: Omit<ExchangeRequest, "pool">, pool: Pool): boolean {
+  return method === "GET" && (pool === "requests" || pool === "watches") && headers["accept-encoding"] === undefined;
 }
 
 /** Settles like `work`, or rejects with the signal's reason after an abort. `work` continues. */

@@ -291,7 +291,8 @@ describe("compression", () => {
 
   it.each<[string, Partial<ExchangeRequest>, object, string | undefined]>([
     ["a read", {}, {}, "gzip"],
-    ["a watch", { pool: "watches" }, {}, undefined],
+    ["a watch", { pool: "watches" }, {}, "gzip"],
+    ["a request of an election", { pool: "election" }, {}, undefined],
     ["a caller with its own encoding", { headers: { "accept-encoding": "identity" } }, {}, "identity"],
     ["a cluster with disable-compression", {}, { "disable-compression": true }, undefined],
   ])("of %s is invisible to the caller", async (_what, more, cluster, encoding) => {
@@ -304,6 +305,37 @@ describe("compression", () => {
     expect(await text(response)).toBe(content);
     expect(response.headers["content-encoding"]).toBeUndefined();
     expect(server.requests[0]?.headers["accept-encoding"]).toBe(encoding);
+  });
+
+  it("delivers each event of an open watch when its gzip member arrives, and reports a broken connection", async () => {
+    const { promise: opening, resolve } = Promise.withResolvers<ServerResponse>();
+    await using server = await LoopbackServer.start(({ url }, response) => {
+      if (url === "/livez") response.end();
+      else resolve(response.writeHead(200, GZIP));
+      response.flushHeaders();
+    });
+    const { transport } = await clusterOf({ server: server.url });
+    const reader = (await transport.exchange(request({ pool: "watches" }))).body[Symbol.asyncIterator]();
+    const watch = await opening;
+    for (const event of ["first", "second", "third"]) {
+      watch.write(gzipSync(event));
+      expect(String((await reader.next()).value)).toBe(event);
+    }
+    watch.destroy();
+    await expect(reader.next()).rejects.toMatchObject({ reason: "ConnectionLost" });
+  });
+
+  it("works with a read interval, where each read overwrites the previous one", async () => {
+    const events = Array.from({ length: 20_000 }, (_, index) => `event ${index}\n`.repeat(20));
+    const members = Array.from({ length: 200 }, (_, at) => gzipSync(events.slice(at * 100, at * 100 + 100).join("")));
+    await using server = await LoopbackServer.start((_request, response) => {
+      response.writeHead(200, GZIP);
+      for (const member of members) response.write(member);
+      response.end();
+    });
+    const { transport } = await clusterOf({ server: server.url });
+    const received = await text(await transport.exchange(request({ pool: "watches", readIntervalMs: 1 })));
+    expect(received === events.join("")).toBe(true);
   });
 
   it("fails if the data is incomplete", async () => {
