@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
+import { apiBytes } from "./api-bytes.ts";
 import type { Benchmark, Comparison } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
 import { dump } from "./dump.ts";
@@ -21,6 +22,7 @@ const benchmarks: readonly Benchmark[] = [
   informerReal,
   targets,
   sidecarLoad,
+  apiBytes,
   profiles,
   clusterLimits,
   dump,

@@ -11,12 +11,19 @@ const PEER_START_MS = 600_000;
 /** Like a Prometheus server, because each scrape needs memory. */
 const PEER_LOOK_MS = 15_000;
 
-/** Starts kube-state-metrics, and calls `measure` when a page has all Jobs and pods. */
-export async function measurePeer<T>(cluster: BusyCluster, measure: (peer: Exporter) => T | Promise<T>): Promise<T> {
+/** A running kube-state-metrics, and the URLs of its metrics about the cluster and about itself. */
+export interface Peer {
+  readonly process: Child;
+  readonly page: string;
+  readonly telemetryPage: string;
+}
+
+/** Starts kube-state-metrics for these resource types. The caller stops the process. */
+export async function startPeer(kubeconfig: string, resources: readonly string[]): Promise<Peer> {
   const [port, telemetryPort] = [await freePort(), await freePort()];
-  await using peer = new Child(requireTool(PEER), [
-    `--kubeconfig=${cluster.kubeconfig}`,
-    "--resources=jobs,cronjobs,pods,nodes,namespaces",
+  const process = new Child(requireTool(PEER), [
+    `--kubeconfig=${kubeconfig}`,
+    `--resources=${resources.join(",")}`,
     "--server-write-timeout=5m", // on a busy machine, a page takes more than the default minute
     "--legacy_stderr_threshold_behavior=false",
     "--stderrthreshold=ERROR",
@@ -25,7 +32,17 @@ export async function measurePeer<T>(cluster: BusyCluster, measure: (peer: Expor
     "--telemetry-host=127.0.0.1",
     `--telemetry-port=${telemetryPort}`,
   ]);
-  const page = `http://127.0.0.1:${port}/metrics`;
+  return {
+    process,
+    page: `http://127.0.0.1:${port}/metrics`,
+    telemetryPage: `http://127.0.0.1:${telemetryPort}/metrics`,
+  };
+}
+
+/** Starts kube-state-metrics, and calls `measure` when a page has all Jobs and pods. */
+export async function measurePeer<T>(cluster: BusyCluster, measure: (peer: Exporter) => T | Promise<T>): Promise<T> {
+  const { process, page } = await startPeer(cluster.kubeconfig, ["jobs", "cronjobs", "pods", "nodes", "namespaces"]);
+  await using peer = process;
   const { jobs, pods } = cluster.objects;
   const isReady = async (): Promise<boolean> => (await objectsOn(page)) === jobs + pods;
   await eventually("kube-state-metrics serves all objects", isReady, {

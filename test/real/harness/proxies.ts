@@ -130,6 +130,7 @@ export class TcpProxy implements AsyncDisposable {
   readonly #sockets = new Set<Socket>();
   readonly #silent = new WeakSet<Socket>();
   #disconnected = false;
+  #received = 0;
 
   private constructor(access: Pick<ClusterAccess, "server">) {
     const { hostname, port } = new URL(access.server);
@@ -145,6 +146,7 @@ export class TcpProxy implements AsyncDisposable {
         from.on("close", () => this.#sockets.delete(from) && !isSilent() && to.destroy());
         from.on("error", () => from.destroy());
       }
+      upstream.on("data", (bytes) => void (this.#received += bytes.length));
       client.resume();
     });
   }
@@ -159,6 +161,11 @@ export class TcpProxy implements AsyncDisposable {
   /** The `server` for a kubeconfig. */
   get server(): string {
     return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  /** Bytes that the API server has sent, including those of TLS. */
+  get received(): number {
+    return this.#received;
   }
 
   /** Silences the open connections. New ones work. */

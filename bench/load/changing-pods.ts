@@ -1,0 +1,154 @@
+import { createHash } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { eventually } from "../../test/real/harness/daemon.ts";
+import type { Json, RawClient } from "../../test/real/harness/raw-client.ts";
+import { podOf } from "./objects.ts";
+
+const JOBS = 10;
+const PODS_PER_JOB = 10;
+const PODS_PATH = "/api/v1/namespaces/bench/pods";
+const JOBS_PATH = "/apis/batch/v1/namespaces/bench/jobs";
+/** The API server adds such a volume to each pod with a ServiceAccount. */
+const TOKEN_VOLUME = {
+  name: "kube-api-access-x7k2p",
+  projected: {
+    sources: [
+      { serviceAccountToken: { expirationSeconds: 3_607, path: "token" } },
+      { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
+      { downwardAPI: { items: [{ path: "namespace", fieldRef: { fieldPath: "metadata.namespace" } }] } },
+    ],
+  },
+};
+
+/** What a client knows after it has received all changes. */
+export interface Outcome {
+  /** Number of changes of pods, and of the changes of Jobs that followed from them. */
+  readonly events: number;
+  /** The resourceVersion of the last change of a pod. */
+  readonly version: number;
+  /** When each pod last became ready, in seconds since the epoch, by its name. */
+  readonly readyAt: ReadonlyMap<string, number>;
+}
+
+/** Running pods that the real Job controller has created. Their status is that of a kubelet, and their readiness changes. */
+export class ChangingPods {
+  readonly #raw: RawClient;
+  readonly #pods: readonly Json[];
+  readonly #readyAt: Map<string, number> = new Map();
+  #version = 0;
+
+  private constructor(raw: RawClient, pods: readonly Json[]) {
+    this.#raw = raw;
+    this.#pods = pods;
+  }
+
+  static async create(raw: RawClient): Promise<ChangingPods> {
+    await raw.post("/api/v1/namespaces", { metadata: { name: "bench" } });
+    for (let index = 0; index < JOBS; index += 1) {
+      const name = `export-${index}`;
+      const base = podOf(name, 0, "", { status: {} })["spec"] as { volumes: readonly object[] };
+      const spec = { ...base, volumes: [...base.volumes, TOKEN_VOLUME] };
+      const template = { metadata: { labels: { "app.kubernetes.io/name": "export" } }, spec };
+      await raw.post(JOBS_PATH, {
+        metadata: { name },
+        spec: { parallelism: PODS_PER_JOB, completions: PODS_PER_JOB, template },
+      });
+    }
+    const pods = await eventually("the Job controller has created all pods", async () => {
+      const { items = [] } = await raw.get(PODS_PATH);
+      return items.length === JOBS * PODS_PER_JOB && items;
+    });
+    const changing = new ChangingPods(raw, pods);
+    for (const pod of pods) await changing.#report(pod, true);
+    return changing;
+  }
+
+  /**
+   * Makes one pod after the other unready, and then ready again. All pods are ready at the end. Sends one request at a time, because the
+   * API server of a busy machine ends the watches that cannot follow a burst.
+   */
+  async change(perSecond: number, seconds: number): Promise<Outcome> {
+    const stop = new AbortController();
+    const { resourceVersion } = (await this.#raw.get(`${JOBS_PATH}?limit=1`)).metadata;
+    let changes = 0;
+    let changesOfJobs = 0;
+    const counting = (async (): Promise<void> => {
+      for await (const _ of this.#raw.lines(`${JOBS_PATH}?watch=true&resourceVersion=${resourceVersion}`, stop.signal))
+        changesOfJobs += 1;
+    })().catch((thrown: unknown) => {
+      if (!stop.signal.aborted) throw thrown;
+    });
+    const start = performance.now();
+    const unready = new Set<Json>();
+    const toggle = async (pod: Json): Promise<void> => {
+      await sleep(Math.max(0, start + (changes * 1_000) / perSecond - performance.now()));
+      const isReady = unready.delete(pod);
+      if (!isReady) unready.add(pod);
+      await this.#report(pod, isReady);
+      changes += 1;
+    };
+    const toggleAll = async (): Promise<void> => {
+      while (performance.now() - start < seconds * 1_000) await toggle(this.#pods[changes % this.#pods.length] as Json);
+      for (const pod of unready) await toggle(pod);
+    };
+    await Promise.race([counting, toggleAll()]).finally(() => stop.abort());
+    await counting;
+    return { events: changes + changesOfJobs, version: this.#version, readyAt: this.#readyAt };
+  }
+
+  async #report(pod: Json, isReady: boolean): Promise<void> {
+    const { name } = pod.metadata;
+    const seconds = Math.floor(Date.now() / 1_000);
+    const status = runningStatus(pod, this.#pods.indexOf(pod), isReady, new Date(seconds * 1_000).toISOString());
+    const path = `${PODS_PATH}/${name}/status?fieldManager=kubelet`;
+    const { metadata } = await this.#raw.patch(path, { status }, "strategic-merge");
+    this.#version = Math.max(this.#version, Number(metadata.resourceVersion));
+    if (isReady) this.#readyAt.set(name, seconds);
+  }
+}
+
+function runningStatus(pod: Json, index: number, ready: boolean, now: string): object {
+  const { uid, creationTimestamp: startTime } = pod.metadata;
+  const { name, image, resources, volumeMounts } = pod["spec"].containers[0];
+  const [hostIP, podIP] = [`10.0.3.${index % JOBS}`, `10.1.2.${index}`];
+  const readiness = ready
+    ? { status: "True", reason: null, message: null }
+    : { status: "False", reason: "ContainersNotReady", message: `containers with unready status: [${name}]` };
+  const conditions = [
+    ...["PodReadyToStartContainers", "Initialized", "PodScheduled"].map((type) => ({
+      type,
+      status: "True",
+      lastTransitionTime: startTime,
+    })),
+    ...["Ready", "ContainersReady"].map((type) => ({ type, ...readiness, lastTransitionTime: now })),
+  ];
+  const container = {
+    name,
+    image,
+    imageID: `registry.example/export@sha256:${sha256(image)}`,
+    containerID: `containerd://${sha256(uid)}`,
+    ready,
+    started: true,
+    restartCount: 0,
+    state: { running: { startedAt: startTime } },
+    allocatedResources: resources.requests,
+    resources,
+    volumeMounts,
+    user: { linux: { uid: 65_532, gid: 65_532, supplementalGroups: [65_532] } },
+  };
+  return {
+    observedGeneration: 1,
+    phase: "Running",
+    startTime,
+    hostIP,
+    hostIPs: [{ ip: hostIP }],
+    podIP,
+    podIPs: [{ ip: podIP }],
+    conditions: conditions.map((condition) => ({ ...condition, observedGeneration: 1 })),
+    containerStatuses: [container],
+  };
+}
+
+function sha256(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
