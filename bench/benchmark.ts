@@ -8,10 +8,13 @@ export interface Comparison {
   /** NaN if the peer is not installed. */
   peerValue: number;
   ratio: number;
-  /** Maximum `ratio`. */
+  /** Maximum `ratio`, or `NO_GOAL`. */
   goal: number;
   met: boolean;
 }
+
+/** The goal of a figure that is only printed. JSON has `null` for it. */
+export const NO_GOAL: number = Number.NaN;
 
 export interface Benchmark {
   name: string;

@@ -10,8 +10,11 @@ import { checkFindings, LARGE } from "./load/runs.ts";
 
 /** Less than the size of the files. Node itself needs about 150 MiB. */
 const MOST_RESIDENT_MIB = 512;
-/** Node parses most of the JSON natively, but a JavaScript library parses the YAML. */
-const MOST_SECONDS: Readonly<Record<DumpFormat, number>> = { json: 20, yaml: 40 };
+/** The peers only parse the file, all at once. The command also splits it into objects and evaluates them, which weighs more beside native code. */
+const PARSERS: Readonly<Record<DumpFormat, Pick<Comparison, "peer" | "goal">>> = {
+  json: { peer: "JSON.parse", goal: 5 },
+  yaml: { peer: "js-yaml", goal: 2 },
+};
 
 /** Reads a dump of 50,000 Jobs, 200 of them stuck, with `stalewatch jobs -f`. Also measures how the cost of files grows. */
 export const dump: Benchmark = {
@@ -32,22 +35,17 @@ async function figuresOf(format: DumpFormat, folder: string): Promise<readonly C
   const path = join(folder, `jobs.${format}`);
   await writeDump(path, format, Date.now());
   await using reader = Child.script("clients/jobs-of-dump.ts", path);
-  const { objects, findings, progress, seconds, peakBytes } = await reader.next<DumpResult>();
+  const { objects, findings, progress, cpuSeconds, peakBytes } = await reader.next<DumpResult>();
   if (objects["jobs"] !== DUMPED_JOBS) throw new Error(`read ${objects["jobs"]} of ${DUMPED_JOBS} Jobs`);
   if (progress === 0) throw new Error("jobs -f showed no progress");
   checkFindings(findings, LARGE);
   const megabytes = Math.round(statSync(path).size / 1e6);
   const what = `jobs -f of ${DUMPED_JOBS / 1_000},000 Jobs, ${megabytes} MB of ${format.toUpperCase()}`;
-  const fixed = { peer: "limit", goal: 1 };
+  await using parser = Child.script("clients/parse-dump.ts", format, path);
+  const peerValue = await parser.next<number>();
   return [
-    compare({ ...fixed, name: what, unit: "s", ours: seconds, peerValue: MOST_SECONDS[format] }),
-    compare({
-      ...fixed,
-      name: `${what}: resident memory`,
-      unit: "MiB",
-      ours: peakBytes / 2 ** 20,
-      peerValue: MOST_RESIDENT_MIB,
-    }),
+    compare({ name: `${what}: CPU`, unit: "s", ours: cpuSeconds, peerValue, ...PARSERS[format] }),
+    limit(`${what}: resident memory`, "MiB", peakBytes / 2 ** 20, MOST_RESIDENT_MIB),
   ];
 }
 

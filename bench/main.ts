@@ -44,8 +44,9 @@ for (const benchmark of chosen) {
 }
 
 const rows = figures.map(({ name, unit, ours, peer, peerValue, ratio, goal, met }) => {
-  const isMet = Number.isNaN(ratio) ? "-" : met ? "yes" : "NO";
-  return [name, unit, round(ours), peer, round(peerValue), round(ratio), `<= ${round(goal)}`, isMet];
+  const most = Number.isNaN(goal) ? "-" : `<= ${round(goal)}`;
+  const isMet = Number.isNaN(ratio) || Number.isNaN(goal) ? "-" : met ? "yes" : "NO";
+  return [name, unit, round(ours), peer, round(peerValue), round(ratio), most, isMet];
 });
 console.log(renderTable(["BENCHMARK", "UNIT", "STALEWATCH", "PEER", "VALUE", "RATIO", "GOAL", "MET"], rows));
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(figures, null, 2)}\n`);

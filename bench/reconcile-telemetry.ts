@@ -10,7 +10,6 @@ const OBJECTS = 1_000;
 const LAPS = 60;
 const WARM_UP_LAPS = 10;
 const ROUNDS = 5;
-const BUDGET_US = 5;
 
 /** Measures the cost of telemetry for an empty reconcile, configured like `run` without a trace endpoint. */
 export const reconcileTelemetry: Benchmark = {
@@ -18,16 +17,16 @@ export const reconcileTelemetry: Benchmark = {
   async run() {
     const { tracer } = await startOpenTelemetry({ variables: {}, version: "0.0.0" });
     const log = createLog({ level: "info", format: "json", write: () => {} });
-    const differences: number[] = [];
+    const without: number[] = [];
+    const measured: number[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
-      const empty = await cpuPerReconcile({});
-      const measured = await cpuPerReconcile({ meter: new PrometheusMeter({ catalog }), tracer, log });
-      differences.push(measured - empty);
+      without.push(await cpuPerReconcile({}));
+      measured.push(await cpuPerReconcile({ meter: new PrometheusMeter({ catalog }), tracer, log }));
     }
-    // Noise can make a difference negative.
-    const ours = Math.max(0, median(differences));
-    const budget = { peer: "limit", peerValue: BUDGET_US, goal: 1 };
-    return [compare({ name: "telemetry per reconcile, no endpoint", unit: "us", ours, ...budget })];
+    const peer = { peer: "no telemetry", peerValue: median(without), goal: 1.5 };
+    return [
+      compare({ name: "CPU per empty reconcile, no trace endpoint", unit: "us", ours: median(measured), ...peer }),
+    ];
   },
 };
 

@@ -7,7 +7,7 @@ export interface DumpResult {
   readonly findings: readonly Pick<Finding, "check" | "state">[];
   /** Number of progress updates. */
   readonly progress: number;
-  readonly seconds: number;
+  readonly cpuSeconds: number;
   /** Maximum resident memory. */
   readonly peakBytes: number;
 }
@@ -28,10 +28,13 @@ const terminal: Terminal = {
   columns: 100,
 };
 
-const start = performance.now();
+const before = process.cpuUsage();
 const code = await main(["jobs", "-f", process.argv[2] ?? "", "-o", "json"], { terminal });
 if (code !== 0) throw new Error(`stalewatch jobs exited with code ${code}`);
-const seconds = (performance.now() - start) / 1_000;
+const { user, system } = process.cpuUsage(before);
+const cpuSeconds = (user + system) / 1e6;
 const peakBytes = process.resourceUsage().maxRSS * 1_024;
 const { objects, findings } = JSON.parse(answer) as Pick<DumpResult, "objects" | "findings">;
-process.stdout.write(`${JSON.stringify({ objects, findings, progress, seconds, peakBytes } satisfies DumpResult)}\n`);
+process.stdout.write(
+  `${JSON.stringify({ objects, findings, progress, cpuSeconds, peakBytes } satisfies DumpResult)}\n`,
+);
