@@ -21,7 +21,10 @@ interface FirstAnswer {
   readonly maximumResidentBytes: number;
 }
 
-/** Starts the sidecar and then kube-state-metrics in the largest cluster that Kubernetes supports. Throws if a finding is wrong. */
+/**
+ * Starts the sidecar and then kube-state-metrics in the largest cluster that Kubernetes supports. Throws if a finding is wrong. The peer's
+ * figures include its scrapes until one has all Jobs and pods. It also caches nodes and namespaces, which the sidecar reads only on demand.
+ */
 export const clusterLimits: Benchmark = {
   name: "cluster-limits",
   missing: () => (missingTools([PEER]).length > 0 ? missingLine([PEER]) : undefined),

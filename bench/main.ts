@@ -1,4 +1,5 @@
 // Runs the benchmarks and prints a table: npm run bench [-- --only NAME] [-- --json FILE].
+// The file has an array of `Comparison`. A missed goal is not an error, because other work on the machine changes the figures.
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { renderTable } from "../src/cli/output.ts";

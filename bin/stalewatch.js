@@ -22,7 +22,7 @@ module.enableCompileCache?.(); // halves the startup time
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));
 
-/** docs/benchmarks.md shows the gain of each flag. */
+/** Saves memory. To measure the gain of a flag, remove it and run `npm run bench -- --only start`. */
 function configureV8(command) {
   // Node's precompiled code is valid only with the default flags.
   for (const name of ["child_process", "crypto", "https", "zlib"]) builtIn(`node:${name}`);

@@ -61,7 +61,6 @@ describe("commands in the docs", () => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
     foreign.push("--ignore-scripts", "--global"); // of npm
     foreign.push("--reset-then-reuse-values"); // of Helm
-    foreign.push("--wasm-tiering-budget", "--semi-space-growth-factor"); // of V8
     const known = new Set([...flags.values(), foreign].flat());
     // This table lists the flags of other programs.
     const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
