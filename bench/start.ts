@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { usageOf } from "../test/real/harness/process-usage.ts";
 import { missingLine, missingTools, requireTool, type Tool } from "../test/real/harness/suites.ts";
-import { type Benchmark, compare, type Comparison, median, NO_GOAL } from "./benchmark.ts";
+import { type Benchmark, compare, type Comparison, limit, median, NO_GOAL } from "./benchmark.ts";
 import { Child } from "./child.ts";
 import { buildCommand } from "./load/built-sidecar.ts";
 import { BusyCluster } from "./load/busy-cluster.ts";
@@ -13,6 +13,7 @@ import { measurePeer, PEER } from "./load/kube-state-metrics.ts";
 
 const RUNS = 9;
 const EVENTS_PER_SECOND = 5;
+const MOST_RESIDENT_MIB = 100;
 /** Node compiles code that runs often. */
 const WARM_UP_MS = 10_000;
 const WINDOW_MS = 20_000;
@@ -56,26 +57,21 @@ function figuresOfCommands(command: string, { kubeconfig }: BusyCluster, folder:
       ? [[requireTool("kubectl"), ...KUBECTL_GET, access, `--cache-dir=${folder}`] as const]
       : []),
   ]);
-  const of = (
-    field: keyof Run,
-    ours: readonly Run[],
-    peer: readonly Run[],
-  ): Pick<Comparison, "ours" | "peerValue"> => ({
-    ours: median(ours.map((run) => run[field])),
-    peerValue: median(peer.map((run) => run[field])),
-  });
   return [
-    compare({ name: "stalewatch version", unit: "ms", peer: "empty Node", goal: 2, ...of("ms", version, empty) }),
-    compare({ name: "stalewatch jobs", unit: "ms", peer: "kubectl get", goal: 1, ...of("ms", jobs, kubectl) }),
-    compare({ name: "stalewatch jobs: CPU", unit: "ms", peer: "kubectl get", goal: 1, ...of("cpuMs", jobs, kubectl) }),
-    compare({
-      name: "stalewatch jobs: resident memory",
-      unit: "MiB",
-      peer: "empty Node",
-      goal: NO_GOAL,
-      ...of("mib", jobs, empty),
-    }),
+    compare({ name: "stalewatch version", unit: "ms", peer: "empty Node", goal: 2, ...medians("ms", version, empty) }),
+    limit("stalewatch version: resident memory", "MiB", medianOf("mib", version), MOST_RESIDENT_MIB),
+    compare({ name: "stalewatch jobs", unit: "ms", peer: "kubectl", goal: 1, ...medians("ms", jobs, kubectl) }),
+    compare({ name: "stalewatch jobs: CPU", unit: "ms", peer: "kubectl", goal: 1, ...medians("cpuMs", jobs, kubectl) }),
+    limit("stalewatch jobs: resident memory", "MiB", medianOf("mib", jobs), MOST_RESIDENT_MIB),
   ];
+}
+
+function medians(field: keyof Run, ours: readonly Run[], peer: readonly Run[]): Pick<Comparison, "ours" | "peerValue"> {
+  return { ours: medianOf(field, ours), peerValue: medianOf(field, peer) };
+}
+
+function medianOf(field: keyof Run, runs: readonly Run[]): number {
+  return median(runs.map((run) => run[field]));
 }
 
 function isInstalled(peer: Tool): boolean {
