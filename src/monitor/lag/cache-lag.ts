@@ -104,15 +104,14 @@ export class CacheLag {
     bounds: Omit<LagBounds, "confirmedBy">,
     unchangedMs: number,
   ): Pick<LagStatus, "state" | "message"> {
-    const { head, lagBudgetMs = LAG_BUDGET_MS, noticeDelayMs = 0 } = this.#options;
+    const { head, lagBudgetMs = LAG_BUDGET_MS } = this.#options;
     const isServerBehind = head.watchCache?.wasBehindSince(observation.sentAt) ?? false;
     // Reads show the changes in etcd. Without them, only the time since the API server has sent an event counts.
     const own = isServerBehind ? { ...view, reads: [] } : view;
     const lacksMs = lagBounds(own, { ...observation, scope: "all" }).lowerBoundMs;
     const stillMs = Math.min(lacksMs, unchangedMs);
     if (observation.scope === "all") {
-      const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === observation.version ? SILENCE_MS : 0);
-      if (stillMs >= Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2)) return { state: "stalled" };
+      if (stillMs >= this.#stalledAfterMs(observation.version)) return { state: "stalled" };
       if (lacksMs > lagBudgetMs) return { state: "lagging" };
     } else if (stillMs >= MISSED_BOOKMARKS_MS && this.#followsBookmarks()) {
       return {
@@ -127,6 +126,12 @@ export class CacheLag {
       state: "unknown",
       message: explainUnknown({ ...bounds, head, lagBudgetMs, at, isServerBehind, unselected }),
     };
+  }
+
+  #stalledAfterMs(version: bigint): number {
+    const { head, noticeDelayMs = 0 } = this.#options;
+    const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === version ? SILENCE_MS : 0);
+    return Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2);
   }
 
   #followsBookmarks(): boolean {
