@@ -71,7 +71,7 @@ describe("relative links", () => {
     '<a href="gone.md">x</a>',
   ])("that are broken are reported: %s", (link) => expect(brokenLinks("NEW.md", `# A\n\n${link}\n`)).toHaveLength(1));
 
-  it.each(["[x](README.md)", "[x](README.md#try-it)", "[x](#a)", "[x](docs)", "[x](https://example.com/gone)"])(
+  it.each(["[x](README.md)", "[x](README.md#limits)", "[x](#a)", "[x](docs)", "[x](https://example.com/gone)"])(
     "that work are not reported: %s",
     (link) => expect(brokenLinks("NEW.md", `# A\n\n${link}\n`)).toEqual([]),
   );
