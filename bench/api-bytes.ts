@@ -7,13 +7,14 @@ import { TcpProxy } from "../test/real/harness/proxies.ts";
 import { RealCluster } from "../test/real/harness/real-cluster.ts";
 import { sampleOf, samplesOf, Sidecar } from "../test/real/harness/sidecar.ts";
 import { missingLine, missingTools, type Tool } from "../test/real/harness/suites.ts";
-import { type Benchmark, compare, type Comparison } from "./benchmark.ts";
+import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
 import { buildCommand } from "./load/built-sidecar.ts";
 import { ChangingPods, type Outcome } from "./load/changing-pods.ts";
 import { PEER, startPeer } from "./load/kube-state-metrics.ts";
 
 const CHANGES_PER_SECOND = 50;
 const WINDOW_SECONDS = (2 * defaults.probeIntervalMs) / 1_000;
+const RATE_TOLERANCE = 1.1;
 const GOAL = 1.1;
 /** The types that the sidecar watches by default in a cluster without custom resources. */
 const TYPES = ["jobs", "cronjobs", "pods", "leases", "deployments", "statefulsets", "daemonsets"];
@@ -60,19 +61,24 @@ export const apiBytes: Benchmark = {
     for (const { proxy } of [renewed, peerRenewed]) proxy.cut();
     await untilSeen(clients, await pods.change(CHANGES_PER_SECOND, 1));
 
-    const perEvent = await bytesPerEvent(clients, pods);
+    const { perEvent, msPerChange } = await bytesPerEvent(clients, pods);
     const figure = (name: string, ours: Client, peer: Client): Comparison =>
       compare({ name, unit: "bytes", ours: perEvent(ours), peer: PEER, peerValue: perEvent(peer), goal: GOAL });
     return [
       figure("from the API server per event, first watch", first, peerFirst),
       figure("from the API server per event, later watches", renewed, peerRenewed),
       figure("from the API server per event, first watch, with a target", withTarget, peerFirst),
+      // At a lower rate, probes and discovery have a larger share of the bytes.
+      limit("time between two changes of pods", "ms", msPerChange, (1_000 / CHANGES_PER_SECOND) * RATE_TOLERANCE),
     ];
   },
 };
 
 /** Throws unless each client has received all changes in one watch. */
-async function bytesPerEvent(clients: readonly Client[], pods: ChangingPods): Promise<(client: Client) => number> {
+async function bytesPerEvent(
+  clients: readonly Client[],
+  pods: ChangingPods,
+): Promise<{ readonly perEvent: (client: Client) => number; readonly msPerChange: number }> {
   const interruptions = await Promise.all(clients.map((client) => client.interruptions()));
   const before = new Map(clients.map((client) => [client, client.proxy.received]));
   const outcome = await pods.change(CHANGES_PER_SECOND, WINDOW_SECONDS);
@@ -82,7 +88,9 @@ async function bytesPerEvent(clients: readonly Client[], pods: ChangingPods): Pr
     if ((await client.interruptions()) !== interruptions[index])
       throw new Error(`a watch of ${client.name} was interrupted, for example because the machine is too busy`);
   }
-  return (client) => (Number(after.get(client)) - Number(before.get(client))) / outcome.events;
+  const perEvent = (client: Client): number =>
+    (Number(after.get(client)) - Number(before.get(client))) / outcome.events;
+  return { perEvent, msPerChange: outcome.msPerChange };
 }
 
 async function untilSeen(clients: readonly Client[], outcome: Outcome): Promise<void> {

@@ -6,6 +6,8 @@ import { podOf } from "./objects.ts";
 
 const JOBS = 10;
 const PODS_PER_JOB = 10;
+/** Number of concurrent requests. The API server of a busy machine ends the watches that cannot follow a larger burst. */
+const WRITERS = 5;
 const PODS_PATH = "/api/v1/namespaces/bench/pods";
 const JOBS_PATH = "/apis/batch/v1/namespaces/bench/jobs";
 /** The API server adds such a volume to each pod with a ServiceAccount. */
@@ -24,6 +26,8 @@ const TOKEN_VOLUME = {
 export interface Outcome {
   /** Number of changes of pods, and of the changes of Jobs that followed from them. */
   readonly events: number;
+  /** Longer than requested if the machine is too busy. */
+  readonly msPerChange: number;
   /** The resourceVersion of the last change of a pod. */
   readonly version: number;
   /** When each pod last became ready, in seconds since the epoch, by its name. */
@@ -63,10 +67,7 @@ export class ChangingPods {
     return changing;
   }
 
-  /**
-   * Makes one pod after the other unready, and then ready again. All pods are ready at the end. Sends one request at a time, because the
-   * API server of a busy machine ends the watches that cannot follow a burst.
-   */
+  /** Makes one pod after the other unready, and then ready again. All pods are ready at the end. */
   async change(perSecond: number, seconds: number): Promise<Outcome> {
     const stop = new AbortController();
     const { resourceVersion } = (await this.#raw.get(`${JOBS_PATH}?limit=1`)).metadata;
@@ -81,19 +82,27 @@ export class ChangingPods {
     const start = performance.now();
     const unready = new Set<Json>();
     const toggle = async (pod: Json): Promise<void> => {
-      await sleep(Math.max(0, start + (changes * 1_000) / perSecond - performance.now()));
+      const due = start + (changes++ * 1_000) / perSecond;
       const isReady = unready.delete(pod);
       if (!isReady) unready.add(pod);
+      await sleep(Math.max(0, due - performance.now()));
       await this.#report(pod, isReady);
-      changes += 1;
     };
+    const inParallel = (writer: () => Promise<void>): Promise<unknown> =>
+      Promise.all(Array.from({ length: WRITERS }, writer));
     const toggleAll = async (): Promise<void> => {
-      while (performance.now() - start < seconds * 1_000) await toggle(this.#pods[changes % this.#pods.length] as Json);
-      for (const pod of unready) await toggle(pod);
+      await inParallel(async () => {
+        while (performance.now() - start < seconds * 1_000)
+          await toggle(this.#pods[changes % this.#pods.length] as Json);
+      });
+      await inParallel(async () => {
+        for (const pod of unready) await toggle(pod);
+      });
     };
     await Promise.race([counting, toggleAll()]).finally(() => stop.abort());
+    const msPerChange = (performance.now() - start) / changes;
     await counting;
-    return { events: changes + changesOfJobs, version: this.#version, readyAt: this.#readyAt };
+    return { events: changes + changesOfJobs, msPerChange, version: this.#version, readyAt: this.#readyAt };
   }
 
   async #report(pod: Json, isReady: boolean): Promise<void> {
