@@ -91,6 +91,14 @@ describe("stalewatch jobs -f", () => {
     expect((await jobs(DUMP, "--at", at, "--all")).out).toMatch(/ pending +5m +image-pull /);
   });
 
+  it("points to --all only if all findings of a dump are too young to be listed", async () => {
+    const young = "2026-01-02T03:09:05Z";
+    expect((await jobs(DUMP, "--at", young)).err).toBe("note: add --all to see 1 young problem\n");
+    expect((await jobs(DUMP, "--at", young, "--all")).err).toBe("");
+    expect((await jobs(DUMP, "--at", young, "-n", "other")).err).toBe("");
+    expect((await jobs(DUMP, "--at", AT)).err).toBe("");
+  });
+
   it("selects namespaces", async () => {
     expect((await jobs(DUMP, "--at", AT, "-n", "other")).out).toBe("No Jobs found in namespace other.\n");
     expect((await jobs(DUMP, "--at", AT, "-n", "a,b\u001b")).out).toBe("No Jobs found in namespaces a, b\\x1b.\n");

@@ -1,4 +1,4 @@
-import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
+import { omitUndefined, pluralize, systemClock, version } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
 import { evaluateDump } from "../../monitor/files/index.ts";
 import { evaluateCluster, isNarrow, type Selection } from "../../monitor/evaluation/index.ts";
@@ -37,6 +37,7 @@ import { jobsListing } from "../tables/jobs.ts";
 import { openCluster } from "../open-cluster.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { readFiles, renderTime, timesOf } from "../read-files.ts";
+import { note } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 
 type JobsSettings = ClusterSettings &
@@ -210,7 +211,7 @@ function pathOf(request: Request): string {
 async function fromFiles(settings: Request, context: Context): Promise<JobsAnswer> {
   const { all, thresholds, cronTimeZone, selector, name } = settings;
   const { dump, notes } = await readFiles({ ...settings, ...settings.owners }, context);
-  const result = evaluateDump(dump, {
+  const { omitted, ...result } = evaluateDump(dump, {
     thresholds,
     cronTimeZone,
     all,
@@ -218,5 +219,9 @@ async function fromFiles(settings: Request, context: Context): Promise<JobsAnswe
     name,
     namespaces: namespacesOf(settings),
   });
+  // A dump does not age, so asking again would never show these findings.
+  if (omitted > 0 && result.findings.length === 0) {
+    note(context.terminal, `add --all to see ${pluralize(omitted, "young problem")}`);
+  }
   return { ...timesOf(dump), ...result, notes };
 }

@@ -27,6 +27,12 @@ import { podsWithoutJob } from "./pods-without-job.ts";
 
 type EvaluatedDump = Pick<Dump, "snapshot" | "ownerRules" | "times" | "unread">;
 
+interface DumpAnswer extends EvaluationAnswer {
+  readonly unread: readonly Unread[];
+  /** Number of pending findings that only `all` lists. */
+  readonly omitted: number;
+}
+
 /**
  * Evaluates each object of a dump as of the earliest time at which the dump may have been made. An object that is stuck only if the dump
  * is newer is not healthy but unknown, and its pending finding is listed without an age.
@@ -40,7 +46,7 @@ export function evaluateDump(
     name,
     ...checks
   }: CheckOptions & Omit<AnswerOptions, "now" | "isUnread"> = {},
-): EvaluationAnswer & { readonly unread: readonly Unread[] } {
+): DumpAnswer {
   const { snapshot, unread, times } = dump;
   const selection = { namespaces, selector, name };
   const latest = times.isCertain ? [] : evaluateAsOf("latest", dump, checks).answer(selection).findings;
@@ -53,7 +59,8 @@ export function evaluateDump(
     .map((finding) => atEveryTime(finding, possible.get(finding.object.uid)))
     .toSorted((a, b) => bySeverity(a.severity, b.severity));
   const doubt = doubtOf([...possible.values()], answer.findings, dump);
-  return { ...answer, findings, unread: [...unread.list(namespaces), ...doubt] };
+  const omitted = answer.findings.length - findings.length;
+  return { ...answer, findings, omitted, unread: [...unread.list(namespaces), ...doubt] };
 }
 
 /** Keeps what the findings of an object at the earliest and at the latest time have in common. */
