@@ -274,6 +274,7 @@ describe("invalid options", () => {
     [{ reconcile: () => {} }, "controller a has no resource type"],
     [{ for: runs, reconciler: () => {} }, "controller a has an unknown option reconciler: did you mean reconcile?"],
     [{ for: runs, reconcile: () => {}, own: [] }, "controller a has an unknown option own: did you mean owns?"],
+    [{ for: runs, reconcile: () => {}, syncPeriod: "1m" }, "unknown option syncPeriod: pass it to the Manager instead"],
   ])("a controller without a type checker: %o", (options: object, message) => {
     expect(() => new Controller("a", options as ControllerOptions<Run, never>)).toThrow(message);
   });
