@@ -88,8 +88,6 @@ export class ChangingPods {
       await sleep(Math.max(0, due - performance.now()));
       await this.#report(pod, isReady);
     };
-    const inParallel = (writer: () => Promise<void>): Promise<unknown> =>
-      Promise.all(Array.from({ length: WRITERS }, writer));
     const toggleAll = async (): Promise<void> => {
       await inParallel(async () => {
         while (performance.now() - start < seconds * 1_000)
@@ -114,6 +112,10 @@ export class ChangingPods {
     this.#version = Math.max(this.#version, Number(metadata.resourceVersion));
     if (isReady) this.#readyAt.set(name, seconds);
   }
+}
+
+async function inParallel(writer: () => Promise<void>): Promise<void> {
+  await Promise.all(Array.from({ length: WRITERS }, writer));
 }
 
 function runningStatus(pod: Json, index: number, ready: boolean, now: string): object {
