@@ -125,7 +125,7 @@ export class EvaluationControllers {
       return { resource, scope: cachedScope(resource, namespace) };
     };
     const controller: Controller<KubeObject, "NextThreshold"> = new Controller(nameOf(name), {
-      for: source(type.resource),
+      for: { ...source(type.resource), predicate: (object, old) => evaluator.needsEvaluation(object, old) },
       watches: [
         ...type.reads.map((resource) => {
           return defineWatch(

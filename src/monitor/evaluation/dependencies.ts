@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   controllerOf,
   type DeepReadonly,
@@ -80,6 +81,15 @@ export function affectsOthers(
 
 function jobKeepsRunning({ status: a }: DeepReadonly<Job>, { status: b }: DeepReadonly<Job>): boolean {
   return Boolean(a.ready && b.ready) && a.startTime === b.startTime && a.conditions === b.conditions;
+}
+
+/**
+ * Whether an update of a Job changes only how many of its pods are ready, and some are before and after it. Checks quote that number, but
+ * decide only by whether it is zero, unless the Job has a manual selector.
+ */
+export function changesOnlyReadyCount(job: DeepReadonly<Job>, old: DeepReadonly<Job>): boolean {
+  if (affectsOthers(resources.jobs, job, old) || job.spec.manualSelector) return false;
+  return isDeepStrictEqual({ ...job.status, ready: 0 }, { ...old.status, ready: 0 });
 }
 
 /** Ignores the resourceVersion. The generation covers the spec. Caches keep unchanged parts, so equal ones are identical. */

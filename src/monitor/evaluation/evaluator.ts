@@ -33,6 +33,7 @@ import {
   byLabel,
   byName,
   byOwner,
+  changesOnlyReadyCount,
   Dependencies,
   type Dependency,
   eventsAbout,
@@ -166,6 +167,14 @@ export class Evaluator {
     if (resource === resources.pods) this.runs.observePod(object as DeepReadonly<Pod>);
     const forgotten = resource === resources.jobs ? this.runs.observeJob(object as DeepReadonly<Job>) : undefined;
     return forgotten === undefined ? undefined : refOf(forgotten);
+  }
+
+  /** Whether an update of an object of this type can change its finding, or a state that may become one. */
+  needsEvaluation(object: DeepReadonly<KubeObject>, old: DeepReadonly<KubeObject>): boolean {
+    if (this.type.resource !== resources.jobs) return true;
+    if (!changesOnlyReadyCount(object as DeepReadonly<Job>, old as DeepReadonly<Job>)) return true;
+    const key = keyOf(object.metadata);
+    return this.#findings.get(key) !== undefined || this.#observed.has(key) || this.#heldBack.has(key);
   }
 
   /** Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. */
