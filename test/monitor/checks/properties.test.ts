@@ -67,6 +67,22 @@ describe("an evaluation of random objects", () => {
     );
   });
 
+  test("finds nothing new if only the number of ready pods changes, so that the sidecar may skip such an update", () => {
+    const ready = fc.integer({ min: 1, max: 4 });
+    fc.assert(
+      fc.property(randomScene, second, ready, ready, (scene, now, before, after) => {
+        const withReady = (count: number): Evaluation => {
+          const { metadata, spec, status } = scene.job ?? job();
+          const changed = { metadata, spec: { ...spec, manualSelector: false }, status: { ...status, ready: count } };
+          return evaluationAt({ ...scene, job: changed }, now);
+        };
+        const [old, current] = [withReady(before), withReady(after)];
+        expect([current.finding?.check, current.dueAt]).toEqual([old.finding?.check, old.dueAt]);
+      }),
+      { numRuns: trials({ quick: 150, full: 5_000 }) },
+    );
+  });
+
   test("depends only on the objects and the time, not on the order of pods, events and Workloads", () => {
     fc.assert(
       fc.property(randomScene, second, (scene, now) => {
