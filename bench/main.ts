@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
 import { apiBytes } from "./api-bytes.ts";
+import { apiRequests } from "./api-requests.ts";
 import type { Benchmark, Comparison } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
 import { dump } from "./dump.ts";
@@ -22,6 +23,7 @@ const benchmarks: readonly Benchmark[] = [
   informer,
   informerReal,
   targets,
+  apiRequests,
   sidecarLoad,
   apiBytes,
   profiles,

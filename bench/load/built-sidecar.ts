@@ -94,10 +94,10 @@ export class BuiltSidecar implements AsyncDisposable {
 }
 
 /** Builds the package in this folder and returns the path of the command. Without the source next to it, it runs the bundle. */
-export function buildCommand(folder: string): string {
-  execFileSync(process.execPath, [join(root, "scripts/build.ts")], { stdio: "inherit" });
+export function buildCommand(folder: string, checkout: string = root): string {
+  execFileSync(process.execPath, [join(checkout, "scripts/build.ts")], { stdio: "inherit" });
   for (const part of ["bin", "dist/cli", "package.json"]) {
-    cpSync(join(root, part), join(folder, part), { recursive: true });
+    cpSync(join(checkout, part), join(folder, part), { recursive: true });
   }
   return join(folder, "bin/stalewatch.js");
 }
