@@ -9,7 +9,7 @@ const BUSY_EVENTS = 8;
 const PUNCTUAL_MS = 500;
 /** A cache must reach the version of a read this long after it was sent. A bookmark of a second watch can then still confirm it in time. */
 const REACH_READ_MS = 1_000;
-/** After this time without an event, the type is idle or the watch of the cache is dead. Only a second watch can tell which. */
+/** After this time without an event, the type is idle or the watch of the cache is dead. Only a second watch can decide that. */
 export const SILENCE_MS = 3_000;
 
 /** What fills the head table. */
