@@ -63,8 +63,8 @@ export class ChangePrinter {
     return begun.length + ended.length > 0;
   }
 
-  #changedRows({ header, rows, restless }: Listing): readonly Row[] {
-    const steady = header.flatMap((name, column) => (restless.includes(name) ? [] : column));
+  #changedRows({ header, rows, unwatchedColumns }: Listing): readonly Row[] {
+    const steady = header.flatMap((name, column) => (unwatchedColumns.includes(name) ? [] : column));
     const changed = rows.filter(({ key, cells }) => {
       const old = this.#rows.get(key);
       return !old || steady.some((column) => old.cells[column] !== cells[column]);

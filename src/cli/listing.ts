@@ -31,7 +31,7 @@ export interface Listing {
   readonly rows: readonly Row[];
   readonly paint: Paint;
   /** Columns whose changes `--watch` does not print, such as ages. */
-  readonly restless: readonly string[];
+  readonly unwatchedColumns: readonly string[];
   /** The `STATUS` with which `--watch` prints a row that no longer exists. */
   readonly gone: string;
   /** One line that says what the answer amounts to, also without rows. */

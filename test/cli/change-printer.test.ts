@@ -15,7 +15,7 @@ async function printed(steps: readonly (readonly [string[], Unread?])[], setting
         .map((line) => line.split(" "))
         .map(([name = "", ...rest]) => ({ key: name, name, cells: [name, ...rest] })),
       paint: (cell) => cell,
-      restless: ["AGE"],
+      unwatchedColumns: ["AGE"],
       gone: "cleared",
       summary: "Nothing found.\n",
       page: () => "",

@@ -34,7 +34,7 @@ import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts"
 import { fileFlags, type FileSettings } from "../flags/files.ts";
 import { readFiles, renderTime, timesOf } from "../read-files.ts";
 
-/** The source of the answer. */
+/** The types that the command lists. */
 const types = [resources.cronJobs, resources.jobs] as const;
 
 type CronJobsSettings = ClusterSettings &

@@ -49,8 +49,8 @@ export function controllersListing(
     const details = controllers.filter(({ finding, loops }) => finding !== null || loops.length > 0).map(renderDetails);
     return [...(controllers.length > 0 ? [table] : []), ...details, summary].join("\n");
   };
-  const restless = ["WAITING", "OLDEST", "USUALLY", "OBJECTS", "LAST ANSWER"];
-  return { header, rows, paint, restless, gone: "gone", summary, page };
+  const unwatchedColumns = ["WAITING", "OLDEST", "USUALLY", "OBJECTS", "LAST ANSWER"];
+  return { header, rows, paint, unwatchedColumns, gone: "gone", summary, page };
 }
 
 function wideCellsOf({ objects, lastAnswerAt, program, resources }: ControllerView, now: number): readonly string[] {

@@ -32,8 +32,8 @@ export function cronJobsListing(
       paint,
     );
   const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(answer)}`);
-  const restless = ["LAST SUCCESS", "TAKES", "NEXT", "LAST RUN"];
-  return { header, rows, paint, restless, gone: "gone", summary, page };
+  const unwatchedColumns = ["LAST SUCCESS", "TAKES", "NEXT", "LAST RUN"];
+  return { header, rows, paint, unwatchedColumns, gone: "gone", summary, page };
 }
 
 function renderSummary({ cronJobs, unread, selector }: CronJobsAnswer, namespaces: readonly string[]): string {

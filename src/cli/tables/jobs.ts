@@ -26,7 +26,7 @@ export function jobsListing(
       cells: isWide ? wideRowOf(finding) : rowOf([finding]),
     })),
     paint: paintFindings(terminal),
-    restless: ["AGE"],
+    unwatchedColumns: ["AGE"],
     gone: "cleared",
     summary: renderSummary(answer, namespaces),
     page: () => renderJobs(answer, namespaces, terminal, isWide),

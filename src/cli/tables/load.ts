@@ -15,7 +15,7 @@ export function describeLoad(load: Load): readonly string[] {
   return [
     headroom,
     `There are ${reconcilesPerSecond} reconciles per second, and ${errorShare === null ? "an unknown share" : percent(errorShare)} fail.`,
-    `${largest ? `The largest cause is ${largest}` : "The largest cause is not known"}: ${split}.${isUnclear ? ' The metrics cannot tell apart what "or" joins.' : ""}`,
+    `${largest ? `The largest cause is ${largest}` : "The largest cause is not known"}: ${split}.${isUnclear ? ' The metrics cannot distinguish causes that are joined by "or".' : ""}`,
   ];
 }
 
