@@ -128,8 +128,10 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     proxy.delayMs = 15_000;
     const config = join(folder, "targets.yaml");
     writeFileSync(config, JSON.stringify({ targets: [{ name: "reports", url: `http://${address}`, scope: "all" }] }));
-    const flags = [`--config=${config}`, "--for=12s", "--lag-budget=3s", "--target-interval=1s", "--output=json"];
-    const looking = stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, ...flags);
+    // The upper bound of a healthy cache reaches the probe interval plus 3 s, so the budget lies between that and the delay.
+    const times = ["--for=18s", "--probe-interval=2s", "--lag-budget=9s", "--target-interval=1s"];
+    const flags = [`--kubeconfig=${cluster.kubeconfig()}`, `--config=${config}`, "--output=json"];
+    const looking = stalewatch("lag", ...flags, ...times);
     await createReports("shop", 40);
     // Without bookmarks, only a change that the command sees can show how far an informer is.
     const jobs = "/apis/batch/v1/namespaces/plain/jobs";
@@ -139,7 +141,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     const { stdout, stderr } = await looking;
     expect(stdout, stderr).not.toBe("");
     const caches = (JSON.parse(stdout) as CachesAnswer).caches.filter(({ target }) => target === "reports");
-    expect(Object.fromEntries(caches.map(({ resource, state }) => [resource, state]))).toEqual({
+    expect(Object.fromEntries(caches.map(({ resource, state }) => [resource, state])), stdout).toEqual({
       jobs: expect.stringMatching(/^(lagging|stalled)$/),
       reports: "fresh",
     });
