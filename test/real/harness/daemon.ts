@@ -1,4 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -108,13 +110,26 @@ export async function eventually<T>(
   throw new Error(`timed out after ${timeoutMs} ms: ${what}`, { cause });
 }
 
-/** Returns a free port on 127.0.0.1. */
+/** Below the ports that Linux and macOS assign to connections and to listeners on port 0. */
+const PORTS = { from: 20_000, below: 32_768 };
+
+/**
+ * Returns a TCP port on 127.0.0.1 that stays free until the caller uses it, also between restarts of a program. A UDP socket with the same
+ * number reserves it against other calls, in any process, until this process ends.
+ */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  await once(server, "close");
-  if (address === null || typeof address === "string") throw new Error("the server has no port");
-  return address.port;
+  for (;;) {
+    const port = randomInt(PORTS.from, PORTS.below);
+    const reservation = createSocket("udp4").unref();
+    try {
+      await once(reservation.bind(port, "127.0.0.1"), "listening");
+      const server = createServer().listen(port, "127.0.0.1");
+      await once(server, "listening");
+      await once(server.close(), "close");
+      return port;
+    } catch (thrown) {
+      reservation.close();
+      if ((thrown as NodeJS.ErrnoException).code !== "EADDRINUSE") throw thrown;
+    }
+  }
 }
