@@ -59,8 +59,8 @@ describeReal("the harness", clusterTools, () => {
     const leases = watchNames(client, `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`);
 
     await createLease(cluster, namespace, "first");
+    const sent = performance.now(); // the event can reach the proxy before the response arrives
     await createJob(cluster, namespace, "first");
-    const sent = performance.now();
     await eventually("the event of the Lease arrives", () => leases.names.includes("first"));
     expect(jobs.names).toEqual([]);
     await eventually("the event of the Job arrives", () => jobs.names.includes("first"), { everyMs: 10 });
