@@ -76,9 +76,8 @@ async function withSidecar<T>(
   use: (sidecar: RunningCommand, listeners: Listeners) => Promise<T>,
   nodeFlags: readonly string[] = [],
 ): Promise<T> {
-  const addresses = new Set<string>();
-  while (addresses.size < 3) addresses.add(`127.0.0.1:${await freePort()}`);
-  const [metrics, health, status] = addresses;
+  const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
+  const [metrics, health, status] = [await address(), await address(), await address()];
   const flags = [
     `--metrics-bind-address=${metrics}`,
     `--health-probe-bind-address=${health}`,
