@@ -37,7 +37,7 @@ describeReal("stalewatch run on a real cluster", [...clusterTools, "promtool"], 
   beforeAll(async () => {
     access = sharedCluster();
     namespace = await access.namespace("sidecar");
-    const credentials = await access.user("stalewatch", deployedRules());
+    const credentials = await access.user("sidecar", deployedRules());
     sidecar = await Sidecar.start({ kubeconfig: access.kubeconfig({ credentials }) });
     await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
   });
