@@ -200,8 +200,10 @@ export const endings: readonly Scenario[] = [
     reason: "PodsTerminating",
     since: graceEnd,
     async create(namespace) {
-      await namespace.createJob({ activeDeadlineSeconds: 3 });
+      await namespace.createJob();
       await namespace.start(await namespace.waitForPod());
+      // A pod that has no node at the deadline would be deleted without a grace period.
+      await namespace.cluster.raw.patch(`${namespace.batch}/jobs/job`, { spec: { activeDeadlineSeconds: 3 } });
       await namespace.waitForJob("the deadline has passed", (job) => transitionOf(job, "FailureTarget"));
     },
   },
