@@ -65,7 +65,7 @@ export class Webhooks implements AsyncDisposable {
           rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: [operation], resources: ["pods"] }],
           admissionReviewVersions: ["v1"],
           sideEffects: "None",
-          timeoutSeconds: 2,
+          timeoutSeconds: 10, // a late denial would count as a failed call
         },
       ],
     });
