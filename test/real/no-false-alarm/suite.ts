@@ -3,6 +3,9 @@ import { clusterTools, describeReal } from "../harness/index.ts";
 import type { Reading } from "../lag-proof/true-lag.ts";
 import { FORBIDDEN, type Idle, watchIdle } from "./idle.ts";
 
+/** The control plane starts beside many others, and the first confirmation of all caches may take 100 s more. */
+const SETUP_SECONDS = 300;
+
 /** While only Leases change, the sidecar must not report a problem. */
 export function noFalseAlarm(seconds: number): void {
   describeReal(`a healthy kube-controller-manager, idle for ${seconds} s`, clusterTools, () => {
@@ -11,7 +14,7 @@ export function noFalseAlarm(seconds: number): void {
       async () => {
         idle = await watchIdle(seconds);
       },
-      (seconds + 120) * 1_000,
+      (seconds + SETUP_SECONDS) * 1_000,
     );
 
     test("only Leases changed", () => {
