@@ -195,9 +195,12 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   }, 250_000);
 
   test("stalewatch tune recommends a period", async () => {
-    const enough = 'count_over_time(workqueue_adds_total{name="report"}[1h]) > 125';
+    const total = (name: string): string => `sum(increase(controller_runtime_${name}_total[1h]))`;
+    const scrapes = 'count_over_time(workqueue_adds_total{name="report"}[1h]) > 125';
+    // It recommends nothing while the errors from the quota are more than a fifth of the history.
+    const enough = `${scrapes} and on () ${total("reconcile_errors")} / ${total("reconcile")} < 0.17`;
     const wait = { timeoutMs: 180_000, everyMs: 1_000 };
-    await eventually("there are enough scrapes", async () => (await history.query(enough)).length > 0, wait);
+    await eventually("there is enough history", async () => (await history.query(enough)).length > 0, wait);
     const { stdout, stderr } = await stalewatch("tune", "report", `--prometheus=${history.url}`, "--output=json");
     expect(stdout, stderr).not.toBe("");
     expect(JSON.parse(stdout), stdout).toMatchObject({
