@@ -54,7 +54,8 @@ export function livesOf(scrapes: readonly Scrape[]): readonly (readonly Scrape[]
 
 /** Omits the first list, whose reconciles often do more than later ones, and the time as a standby. */
 export function stepsOf(life: readonly Scrape[]): Life {
-  const firstList = life.find(({ adds }) => adds > 0)?.adds ?? Infinity;
+  // A scrape may fall into the middle of the list. By the end of the first reconcile, all of it has been added.
+  const firstList = life.find(({ reconciles }) => reconciles > 0)?.adds ?? Infinity;
   return allStepsOf(life.filter(({ reconciles }) => reconciles >= firstList));
 }
 

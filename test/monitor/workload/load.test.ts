@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { measureHistory, type Scrape } from "../../../src/monitor/workload/index.ts";
-import { recommend, type Recommendation, type Values } from "../../../src/runtime/tuning/index.ts";
+import { inputsFrom, recommend, type Recommendation, type Values } from "../../../src/runtime/tuning/index.ts";
 import { NOTHING, scrapes } from "./scrapes.ts";
 
 const answerTo = (history: readonly Scrape[], known: Partial<Values> = {}): Recommendation =>
@@ -128,4 +128,17 @@ describe("a steady load", () => {
   it("leaves no headroom if keys wait and no reconcile ends", () => {
     expect([0, 500].map((depth) => answerTo(hanging(depth)).load?.headroom)).toEqual([1, 0]);
   });
+});
+
+it.each([10, 210])("counts no key of the first list as a change if the first scrape sees %i of 210", (seen) => {
+  // Two workers finish 20 keys per scrape, and resyncs need 105% of that.
+  const history = scrapes(130, (at) => {
+    if (at === 0) return { adds: seen, reconciles: 0, depth: seen };
+    const changes = Math.min(20, Math.max(0, 230 - 20 * at));
+    return { adds: at === 1 ? 230 - seen : 20, reconciles: 20, workSeconds: 60, changes, depth: 210 };
+  });
+  const known = { resync: "spread", workers: 2, objects: 210, reconcileSeconds: 3, syncPeriodSeconds: 300 } as const;
+  const measured = measureHistory([history], known);
+  const { load } = recommend("orders", { ...measured, inputs: { ...measured.inputs, ...inputsFrom("flag", known) } });
+  expect(load?.headroom).toBe(-0.05);
 });
