@@ -26,15 +26,15 @@ export function loadOf(
   rhythm: Rhythm,
   known: Partial<Values>,
 ): MeasuredLoad | undefined {
-  const listed = lives.flat();
-  const end = endOf(listed);
+  const end = endOf(lives.flat());
+  const working = processes.filter((life) => (life.at(-1)?.adds ?? 0) > 0);
   // A process that is still in its first list has a load too, and may never get further. A standby has no adds.
-  const listing = processes
-    .filter((life) => endOf(life) > end && (listed.length === 0 || (life.at(-1)?.adds ?? 0) > 0))
-    .flatMap(allStepsOf);
-  const all = [...listed, ...listing];
-  if (all.length === 0) return undefined;
-  const steps = sinceFailing(recent(all, rhythm.resyncs.syncPeriodSeconds));
+  const listing = (working.length > 0 ? working : processes).map((life) =>
+    allStepsOf(life).filter(({ atSeconds }) => atSeconds > end),
+  );
+  const all = [...lives, ...listing];
+  if (all.every(({ length }) => length === 0)) return undefined;
+  const steps = sinceFailing(ofBusiest(recent(all, rhythm.resyncs.syncPeriodSeconds)));
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
   const parts =
@@ -46,11 +46,11 @@ export function loadOf(
           steps.every(({ atSeconds }) => atSeconds > end),
         );
   return {
-    seconds: new Set(steps.map(({ atSeconds }) => atSeconds)).size * intervalOf(steps),
+    seconds: steps.length * intervalOf(steps),
     endedSecondsAgo: null,
     reconcilesPerSecond: rounded(reconciles / seconds),
     busyWorkers: rounded(total(steps, "workSeconds") / seconds),
-    workers: known.workers ?? workersOf(all) ?? null,
+    workers: known.workers ?? workersOf(all.flat()) ?? null,
     errorShare: reconciles > 0 ? rounded(Math.min(1, total(steps, "errors") / reconciles)) : null,
     isBacklogged: isAlwaysDeep(steps),
     parts: reconciles > 0 ? sharesOf(parts) : [],
@@ -62,11 +62,22 @@ function endOf(scrapes: readonly Scrape[]): number {
 }
 
 /** The last scrapes, extended to whole periods so that resyncs count with their true share. */
-function recent(steps: readonly Step[], periodSeconds: number | undefined): readonly Step[] {
+function recent(lives: readonly Life[], periodSeconds: number | undefined): readonly Life[] {
+  const steps = lives.flat();
   const least = MIN_SCRAPES * intervalOf(steps);
   const seconds = periodSeconds ? Math.ceil(least / periodSeconds) * periodSeconds : least;
   const end = endOf(steps);
-  return steps.filter(({ atSeconds }) => atSeconds > end - seconds);
+  return lives
+    .map((life) => life.filter(({ atSeconds }) => atSeconds > end - seconds))
+    .filter(({ length }) => length > 0);
+}
+
+/** One step per scrape, oldest first. The mean of replicas that work at the same time would hide an overloaded one. */
+function ofBusiest(lives: readonly Life[]): readonly Step[] {
+  const busy = (life: Life): number => total(life, "workSeconds") / total(life, "seconds");
+  const busiestLast = lives.toSorted((a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busy(a) - busy(b));
+  const byTime = new Map(busiestLast.flat().map((step) => [step.atSeconds, step]));
+  return [...byTime.values()].toSorted((a, b) => a.atSeconds - b.atSeconds);
 }
 
 /** Fewer say little about the workers. */

@@ -142,3 +142,26 @@ it.each([10, 210])("counts no key of the first list as a change if the first scr
   const { load } = recommend("orders", { ...measured, inputs: { ...measured.inputs, ...inputsFrom("flag", known) } });
   expect(load?.headroom).toBe(-0.05);
 });
+
+describe("several replicas", () => {
+  const loadOf = (...instances: (readonly Scrape[])[]): Recommendation["load"] =>
+    recommend("orders", measureHistory(instances, { workers: 1 })).load;
+  const overloaded = scrapes(200, (at) => ({ adds: at ? 600 : 1_100, reconciles: 600, depth: 500 }));
+
+  it("have the load of the leader, also during its first list", () => {
+    const leader = scrapes(10, (at) => ({ adds: at ? 0 : 9_000, reconciles: at ? 600 : 0, depth: 9_000 - 600 * at }));
+    const standby = scrapes(10, () => ({}));
+    expect(loadOf(standby, leader)).toMatchObject({ headroom: 0, isBacklogged: true, reconcilesPerSecond: 20 });
+  });
+
+  it("have the load of the busiest if all work", () => {
+    const calm = scrapes(200, () => ({ adds: 6 }));
+    expect(loadOf(calm, overloaded)).toMatchObject({ headroom: 0, isBacklogged: true, seconds: 3_600 });
+  });
+
+  it("do not have the backlog of a warm standby if the leader misses a scrape", () => {
+    const leader = scrapes(199, () => ({ adds: 300 }));
+    const standby = scrapes(200, (at) => ({ adds: at ? 0 : 500, reconciles: 0, depth: 500 }));
+    expect(loadOf(standby, leader)?.headroom).toBeCloseTo(0.5, 1);
+  });
+});
