@@ -34,7 +34,9 @@ export function loadOf(
   );
   const all = [...lives, ...listing];
   if (all.every(({ length }) => length === 0)) return undefined;
-  const steps = sinceFailing(ofBusiest(recent(all, rhythm.resyncs.syncPeriodSeconds)));
+  const latest = ofBusiest(recent(all, rhythm.resyncs.syncPeriodSeconds));
+  const stuck = sinceStuck(latest);
+  const steps = stuck ?? sinceFailing(latest);
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
   const parts =
@@ -52,7 +54,7 @@ export function loadOf(
     busyWorkers: rounded(total(steps, "workSeconds") / seconds),
     workers: known.workers ?? workersOf(all.flat()) ?? null,
     errorShare: reconciles > 0 ? rounded(Math.min(1, total(steps, "errors") / reconciles)) : null,
-    isBacklogged: isAlwaysDeep(steps),
+    isBacklogged: stuck !== undefined || isAlwaysDeep(steps),
     parts: reconciles > 0 ? sharesOf(parts) : [],
   };
 }
@@ -78,6 +80,21 @@ function ofBusiest(lives: readonly Life[]): readonly Step[] {
   const busiestLast = lives.toSorted((a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busy(a) - busy(b));
   const byTime = new Map(busiestLast.flat().map((step) => [step.atSeconds, step]));
   return [...byTime.values()].toSorted((a, b) => a.atSeconds - b.atSeconds);
+}
+
+/** Prometheus repeats the last sample of a process for this long if nothing marks it as stale. */
+const LOOKBACK_SECONDS = 300;
+/** Slow reconciles are not stuck before this multiple of their mean duration. */
+const STUCK_DURATIONS = 5;
+
+/** The last steps, if keys have long waited in them and no reconcile has ended. A reconcile that hangs adds no work. */
+function sinceStuck(steps: readonly Step[]): readonly Step[] | undefined {
+  const moved = steps.findLastIndex(
+    ({ reconciles, depthBefore, depth }) => reconciles > 0 || Math.min(depthBefore, depth) <= 0,
+  );
+  const stuck = steps.slice(moved + 1);
+  const usualSeconds = total(steps, "workSeconds") / total(steps, "reconciles") || 0;
+  return total(stuck, "seconds") > Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds) ? stuck : undefined;
 }
 
 /** Fewer say little about the workers. */

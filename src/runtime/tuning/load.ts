@@ -16,7 +16,7 @@ export interface MeasuredLoad {
   /** Null if the controller does not export the number, and its queue does not show it. */
   readonly workers: number | null;
   readonly errorShare: number | null;
-  /** Keys waited at nine of ten scrapes. */
+  /** Keys waited at nine of ten scrapes, or have long waited while no reconcile ended. */
   readonly isBacklogged: boolean;
   /** Shares of the reconciles, the largest first. A part has several causes if the metrics cannot tell them apart. */
   readonly parts: readonly { readonly causes: readonly Cause[]; readonly share: number }[];

@@ -165,3 +165,25 @@ describe("several replicas", () => {
     expect(loadOf(standby, leader)?.headroom).toBeCloseTo(0.5, 1);
   });
 });
+
+describe("workers that hang", () => {
+  const hangingFor = (count: number, depth: number, workSeconds = 3): readonly Scrape[] =>
+    scrapes(200, (at) =>
+      at < 200 - count ? { adds: 60, workSeconds } : { adds: at === 200 - count ? depth : 0, reconciles: 0, depth },
+    );
+
+  it.each([
+    [40, 500],
+    [150, 3],
+  ])("for %i scrapes while %i keys wait leave no headroom", (count, depth) => {
+    expect(answerTo(hangingFor(count, depth)).load).toMatchObject({ headroom: 0, isBacklogged: true });
+  });
+
+  it.each([
+    ["no key waits", hangingFor(150, 0)],
+    ["it has just begun", hangingFor(5, 3)],
+    ["reconciles always take that long", hangingFor(15, 3, 60 * 400)],
+  ])("are not assumed if %s", (_, history) => {
+    expect(answerTo(history).load?.isBacklogged).toBe(false);
+  });
+});
