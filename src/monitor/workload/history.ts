@@ -15,6 +15,7 @@ import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import type { Batch } from "./resyncs.ts";
 import {
   allStepsOf,
+  endOf,
   intervalOf,
   isAlwaysDeep,
   type Life,
@@ -31,9 +32,18 @@ import {
 
 const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
+/** Another replica takes over within this time. */
+const FAILOVER_SECONDS = 300;
 
 /** `instances` has the scrapes of each replica, oldest first. `known` are values from flags and gauges. */
 export function measureHistory(instances: readonly (readonly Scrape[])[], known: Partial<Values>): Measurement {
+  const scrapes = instances.flat();
+  const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
+  if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
+    return lacking(
+      `A replica with work: the last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never added a key. If there are objects, check that a leader runs, and that its target is up.`,
+    );
+  }
   const processes = instances.flatMap(livesOf);
   const lives = processes
     .map(stepsOf)

@@ -3,6 +3,7 @@ import type { Cause, MeasuredLoad, Values } from "../../runtime/tuning/index.ts"
 import type { Rhythm } from "./rhythm.ts";
 import {
   allStepsOf,
+  endOf,
   intervalOf,
   isAlwaysDeep,
   type Life,
@@ -57,10 +58,6 @@ export function loadOf(
     isBacklogged: stuck !== undefined || isAlwaysDeep(steps),
     parts: reconciles > 0 ? sharesOf(parts) : [],
   };
-}
-
-function endOf(scrapes: readonly Scrape[]): number {
-  return scrapes.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), -Infinity);
 }
 
 /** The last scrapes, extended to whole periods so that resyncs count with their true share. */

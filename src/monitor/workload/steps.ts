@@ -83,6 +83,11 @@ export function workersOf(steps: readonly Step[]): number | undefined {
   return Math.round(total(busy, "workSeconds") / total(busy, "seconds")) || undefined;
 }
 
+/** -Infinity without scrapes. */
+export function endOf(scrapes: readonly Scrape[]): number {
+  return scrapes.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), -Infinity);
+}
+
 export function intervalOf([first]: readonly Step[]): number {
   return first?.seconds ?? 0;
 }

@@ -187,3 +187,11 @@ describe("workers that hang", () => {
     expect(answerTo(history).load?.isBacklogged).toBe(false);
   });
 });
+
+it("has no load and no advice if only a standby is still scraped", () => {
+  const instances = [scrapes(150, () => ({ adds: 60 })), scrapes(200, () => ({}))];
+  expect(recommend("orders", measureHistory(instances, { workers: 1, objects: 100 }))).toMatchObject({
+    load: null,
+    missing: [expect.stringMatching(/25m ago.* leader/)],
+  });
+});
