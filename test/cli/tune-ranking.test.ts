@@ -1,7 +1,8 @@
 import type { RequestListener } from "node:http";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { Ranking, Scrape } from "../../src/monitor/workload/index.ts";
+import { measureWithPrometheus, type Query, type Ranking, type Scrape } from "../../src/monitor/workload/index.ts";
+import type { Measurement } from "../../src/runtime/tuning/index.ts";
 import { scrapes } from "../monitor/workload/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
@@ -31,7 +32,7 @@ const METRICS: Readonly<Record<string, keyof Scrape>> = {
 };
 
 /** The samples of one queue in the answer to a query. */
-function samplesOf(query: string, at: number, history: readonly Scrape[]): readonly (readonly number[])[] {
+function samplesOf(query: string, at: number, history: readonly Scrape[]): readonly (readonly [number, number])[] {
   const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
   if (query.includes("_over_time")) return [[at, last]];
   if (/^(timestamp|count)/.test(query)) return at - last < 300 ? [[at, last]] : [];
@@ -90,4 +91,34 @@ it.each([
   ["--sync-period=10h", 0, /orders: --sync-period is 10h, but the history shows a resync every 2m/],
 ])("with %s exits with %i and prints %s", async (flag, code, text) => {
   expect(await tune(flag)).toEqual({ code, text: expect.stringMatching(text) });
+});
+
+describe("a metric that ends before the others", () => {
+  const history = scrapes(200, () => ({ adds: 600, errors: 60 }));
+
+  /** The metric is in the first 50 scrapes. With `isNative`, a native histogram follows it. */
+  function measure(ended: string, isNative = false): Promise<Measurement> {
+    const query: Query = (promql, at = NOW) => {
+      const part = /histogram_(sum|count)/.exec(promql)?.[1];
+      const samples = part
+        ? samplesOf(`sum (workqueue_work_duration_seconds_${part}{})`, at, isNative ? history.slice(50) : [])
+        : samplesOf(promql, at, promql.includes(ended) ? history.slice(0, 50) : history);
+      return Promise.resolve(samples.length > 0 ? [{ labels: {}, samples }] : []);
+    };
+    return measureWithPrometheus("orders", {}, { query, selector: "", historySeconds: NOW });
+  }
+
+  it.each(["workqueue_work_duration_seconds", "workqueue_depth"])("is missing if it is %s", async (metric) => {
+    const { load, missing } = await measure(metric);
+    expect({ load, missing }).toEqual({ load: undefined, missing: [expect.stringContaining(metric)] });
+  });
+
+  it("is continued by a native histogram", async () => {
+    const { load, inputs } = await measure("workqueue_work_duration_seconds", true);
+    expect([load?.busyWorkers, inputs.historySeconds?.value]).toEqual([1, 4_500]);
+  });
+
+  it("does not mean that nothing fails", async () => {
+    expect((await measure("controller_runtime_reconcile_errors_total")).load?.errorShare).toBeNull();
+  });
 });

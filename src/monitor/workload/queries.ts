@@ -170,18 +170,25 @@ async function readSeries(
   { ofQueue, ofController }: Selectors,
   isLibrary: boolean,
 ): Promise<Columns> {
+  const adds = await history(ofQueue("workqueue_adds_total"));
+  const end = lastTimeOf(adds.flatMap(({ samples }) => samples.filter(([, count]) => count > 0)));
+  // A metric that was dropped or replaced within the history is absent now, not 0.
+  const current = async (promql: string): Promise<readonly Series[]> => {
+    const series = await history(promql);
+    return series.some(({ samples }) => lastTimeOf(samples) >= end) ? series : [];
+  };
   const work = async (part: "sum" | "count"): Promise<readonly Series[]> => {
-    const classic = await history(ofQueue(`workqueue_work_duration_seconds_${part}`));
+    const classic = await current(ofQueue(`workqueue_work_duration_seconds_${part}`));
     return classic.length > 0
       ? classic
-      : await history(`histogram_${part}(${ofQueue("workqueue_work_duration_seconds")})`);
+      : await current(`histogram_${part}(${ofQueue("workqueue_work_duration_seconds")})`);
   };
-  const errors = await history(ofController("controller_runtime_reconcile_errors_total"));
+  const errors = await current(ofController("controller_runtime_reconcile_errors_total"));
   const triggers = async (matcher: string): Promise<readonly Series[]> =>
     isLibrary ? await history(ofController("stalewatch_reconcile_triggers_total", matcher)) : [];
   return {
-    adds: await history(ofQueue("workqueue_adds_total")),
-    depth: await history(ofQueue("workqueue_depth")),
+    adds,
+    depth: await current(ofQueue("workqueue_depth")),
     reconciles: await work("count"),
     workSeconds: await work("sum"),
     errors,
@@ -197,6 +204,10 @@ async function readSeries(
       ? await history(ofController("stalewatch_recovered_triggers_total", 'trigger="resync"'))
       : [],
   };
+}
+
+function lastTimeOf(samples: Series["samples"]): number {
+  return samples.reduce((latest, [atSeconds]) => Math.max(latest, atSeconds), -Infinity);
 }
 
 function absentMetric({ workSeconds, depth }: Columns): string | false {
@@ -260,12 +271,14 @@ function sameInstance(series: readonly Series[], other: Series | undefined): Ser
   return series.find(({ labels }) => labels["instance"] === other?.labels["instance"]);
 }
 
-/** Joins the series of one process by time. */
+/** Joins the series of one process by time. Omits scrapes that have not measured the work. */
 function scrapesOf(adds: Series, series: Columns): readonly Scrape[] {
   const columns = Object.entries(series).map(
     ([name, all]) => [name, new Map(sameInstance(all, adds)?.samples)] as const,
   );
-  return adds.samples.map(([atSeconds]) => {
+  const worked = new Map(sameInstance(series.workSeconds, adds)?.samples);
+  const measured = adds.samples.filter(([atSeconds]) => worked.has(atSeconds));
+  return measured.map(([atSeconds]) => {
     return {
       atSeconds,
       ...Object.fromEntries(columns.map(([name, values]) => [name, values.get(atSeconds) ?? 0])),
