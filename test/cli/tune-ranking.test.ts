@@ -88,7 +88,7 @@ it("describes a controller that is no longer scraped from its history", async ()
 it.each([
   ['--prometheus-selector=job="other"', 1, /nothing matches[^]*--prometheus-selector/],
   ["--objects=5", 2, /name the one that --objects describes/],
-  ["--sync-period=10h", 0, /orders: --sync-period is 10h, but the history shows a resync every 2m/],
+  ["--sync-period=10h", 0, /orders \(shop\): --sync-period is 10h, but the history shows a resync every\s+2m/],
 ])("with %s exits with %i and prints %s", async (flag, code, text) => {
   expect(await tune(flag)).toEqual({ code, text: expect.stringMatching(text) });
 });

@@ -36,8 +36,12 @@ export function renderRanking({ controllers, missing }: Ranking): string {
     "REQUEUE",
     "ADVICE",
   ];
-  const notes = controllers.flatMap(({ controller, notes: all, load }) =>
-    load?.endedSecondsAgo === null ? all.map((note) => wrapped(`${controller}: ${note}`, "  - ")) : [],
+  const nameOf = (one: RankedController): string =>
+    controllers.some((other) => other !== one && other.controller === one.controller)
+      ? `${one.controller} (${labels.map((name) => one.labels[name] ?? "-").join(", ")})`
+      : one.controller;
+  const notes = controllers.flatMap((one) =>
+    one.load?.endedSecondsAgo === null ? one.notes.map((note) => wrapped(`${nameOf(one)}: ${note}`, "  - ")) : [],
   );
   const next = wrapped(
     "Add the name of a controller to see the reasons, the setting and what is not known. Do that before you change a period.",
