@@ -141,6 +141,11 @@ describe("stalewatch tune --prometheus", () => {
       vector({ name: "orders", job: "a" }, { name: "orders", job: "b" }),
       /'job="a"'\s+or\s+'job="b"'/,
     ],
+    [
+      "has the name with and without a cluster",
+      vector({ name: "orders", job: "a" }, { name: "orders", job: "a", cluster: "east" }),
+      /'cluster="",job="a"'\s+or\s+'cluster="east",job="a"'/,
+    ],
   ])("says what to do if Prometheus %s", async (_, answer, expected) => {
     await using server = await LoopbackServer.start(answer);
     const { code, text } = await tune(`orders --prometheus=${server.url}`);

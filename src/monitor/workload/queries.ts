@@ -40,8 +40,8 @@ export async function findQueues({ query, selector, historySeconds }: QueryOptio
   const seen = `last_over_time(workqueue_adds_total{${selector}}[${Math.ceil(historySeconds)}s])`;
   const series = await query(`count by (${IDENTITY.join(", ")}, name) (${seen})`);
   return series.flatMap(({ labels: { name, ...labels } }) => {
-    const matchers = IDENTITY.map((label) => `${label}=${JSON.stringify(labels[label] ?? "")}`);
-    return name === undefined ? [] : { name, labels, selector: [...matchers, selector].filter(Boolean).join(",") };
+    const matchers = matchersOf(IDENTITY, labels);
+    return name === undefined ? [] : { name, labels, selector: [matchers, selector].filter(Boolean).join(",") };
   });
 }
 
@@ -78,7 +78,9 @@ export async function measureWithPrometheus(
   if (latest.length === 0) return refusal(await whyNoScrapes(controller, options));
   const identities = new Set(latest.map(identityOf));
   if (identities.size > 1) {
-    const choices = [...identities]
+    // A selector without a label also matches the controllers that have it.
+    const names = IDENTITY.filter((name) => latest.some(({ labels }) => name in labels));
+    const choices = [...new Set(latest.map(({ labels }) => matchersOf(names, labels)))]
       .slice(0, 5)
       .map((identity) => `'${oneLine(identity)}'`)
       .join(" or ");
@@ -247,9 +249,11 @@ async function lastScrape(
 }
 
 function identityOf({ labels }: Series): string {
-  return IDENTITY.flatMap((name) => (labels[name] === undefined ? [] : `${name}=${JSON.stringify(labels[name])}`)).join(
-    ",",
-  );
+  return matchersOf(IDENTITY, labels);
+}
+
+function matchersOf(names: readonly string[], labels: Series["labels"]): string {
+  return names.map((name) => `${name}=${JSON.stringify(labels[name] ?? "")}`).join(",");
 }
 
 /** Asks for the times of the scrapes before the last one. Returns whole seconds. */
