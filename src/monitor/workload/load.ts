@@ -52,7 +52,7 @@ export function loadOf(
     seconds: steps.length * intervalOf(steps),
     endedSecondsAgo: null,
     reconcilesPerSecond: rounded(reconciles / seconds),
-    busyWorkers: rounded(total(steps, "workSeconds") / seconds),
+    busyWorkers: rounded(busyWorkersOf(steps)),
     workers: known.workers ?? workersOf(all.flat()) ?? null,
     errorShare: reconciles > 0 ? rounded(Math.min(1, total(steps, "errors") / reconciles)) : null,
     isBacklogged: stuck !== undefined || isAlwaysDeep(steps),
@@ -73,10 +73,15 @@ function recent(lives: readonly Life[], periodSeconds: number | undefined): read
 
 /** One step per scrape, oldest first. The mean of replicas that work at the same time would hide an overloaded one. */
 function ofBusiest(lives: readonly Life[]): readonly Step[] {
-  const busy = (life: Life): number => total(life, "workSeconds") / total(life, "seconds");
-  const busiestLast = lives.toSorted((a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busy(a) - busy(b));
+  const busiestLast = lives.toSorted(
+    (a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busyWorkersOf(a) - busyWorkersOf(b),
+  );
   const byTime = new Map(busiestLast.flat().map((step) => [step.atSeconds, step]));
   return [...byTime.values()].toSorted((a, b) => a.atSeconds - b.atSeconds);
+}
+
+function busyWorkersOf(steps: readonly Step[]): number {
+  return total(steps, "workSeconds") / total(steps, "seconds");
 }
 
 /** Prometheus repeats the last sample of a process for this long if nothing marks it as stale. */

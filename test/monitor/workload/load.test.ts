@@ -143,9 +143,10 @@ it.each([10, 210])("counts no key of the first list as a change if the first scr
   expect(load?.headroom).toBe(-0.05);
 });
 
+const loadOf = (...instances: (readonly Scrape[])[]): Recommendation["load"] =>
+  recommend("orders", measureHistory(instances, { workers: 1 })).load;
+
 describe("several replicas", () => {
-  const loadOf = (...instances: (readonly Scrape[])[]): Recommendation["load"] =>
-    recommend("orders", measureHistory(instances, { workers: 1 })).load;
   const overloaded = scrapes(200, (at) => ({ adds: at ? 600 : 1_100, reconciles: 600, depth: 500 }));
 
   it("have the load of the leader, also during its first list", () => {
@@ -166,12 +167,12 @@ describe("several replicas", () => {
   });
 });
 
-describe("workers that hang", () => {
-  const hangingFor = (count: number, depth: number, workSeconds = 3): readonly Scrape[] =>
-    scrapes(200, (at) =>
-      at < 200 - count ? { adds: 60, workSeconds } : { adds: at === 200 - count ? depth : 0, reconciles: 0, depth },
-    );
+const hangingFor = (count: number, depth: number, workSeconds = 3): readonly Scrape[] =>
+  scrapes(200, (at) =>
+    at < 200 - count ? { adds: 60, workSeconds } : { adds: at === 200 - count ? depth : 0, reconciles: 0, depth },
+  );
 
+describe("workers that hang", () => {
   it.each([
     [40, 500],
     [150, 3],
