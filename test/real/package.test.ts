@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
-import { requireTool } from "./harness/index.ts";
+import { Daemon, requireTool } from "./harness/index.ts";
 import { InstalledPackage, root, run } from "./installed-package.ts";
 import { expectTraces, openTelemetry } from "./traced-application.ts";
 
@@ -77,12 +77,23 @@ describe("the npm package", () => {
     onTestFinished(() => rm(alone, { recursive: true }));
     for (const part of ["bin", "dist/cli", "package.json"])
       await cp(join(folder, "node_modules/stalewatch", part), join(alone, part), { recursive: true });
-    const variables = [
-      `OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
-      "OTEL_EXPORTER_OTLP_PROTOCOL=grpc",
-      "OTEL_METRICS_EXPORTER=otlp",
-    ];
-    await run("env", [...variables, process.execPath, "bin/stalewatch.js", "demo", "--for", "5s"], alone);
+    await using demo = new Daemon({
+      name: "demo",
+      command: process.execPath,
+      args: ["bin/stalewatch.js", "demo"],
+      directory: alone,
+      env: {
+        OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+        OTEL_EXPORTER_OTLP_PROTOCOL: "grpc",
+        OTEL_METRICS_EXPORTER: "otlp",
+        OTEL_BSP_SCHEDULE_DELAY: "500",
+        OTEL_METRIC_EXPORT_INTERVAL: "3000",
+      },
+    });
+    // `--for` includes the start, so on a busy machine it can end the demo before the first span.
+    await demo.whenReady(() => Promise.resolve(paths.size >= 2), 90_000);
+    await demo.kill("SIGINT");
+    expect(demo.exitCode, demo.tail()).toBe(0);
     expect([...paths].toSorted()).toEqual([
       "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export",
       "/opentelemetry.proto.collector.trace.v1.TraceService/Export",
