@@ -38,6 +38,7 @@ export function explainUnknown(lag: UnknownLag): string {
 
 function whyUnconfirmed({ head: { table, probeIntervalMs = 0, readFailure }, lagBudgetMs, at }: UnknownLag): string {
   if (readFailure !== undefined) return `consistent reads fail: ${readFailure}`;
+  if (lagBudgetMs <= CONFIRMATION_MS) return "set --lag-budget at least 3s above --probe-interval";
   if (probeIntervalMs + CONFIRMATION_MS > lagBudgetMs) return "set --probe-interval at least 3s below --lag-budget";
   if (at - table.lastReadAt > lagBudgetMs) return "the API server answers consistent reads too slowly";
   return table.position < table.newest

@@ -5,7 +5,7 @@ import { VirtualClock } from "../../../src/testing/index.ts";
 const ms = (seconds: number): number => seconds * 1_000;
 
 /** Returns a cache next to a head table that the test fills. Times are seconds since the start. */
-function rig({ keepsReads = true, isRelistable = false, isTruncated = false } = {}) {
+function rig({ keepsReads = true, isRelistable = false, isTruncated = false, lagBudgetMs = 30_000 } = {}) {
   const clock = new VirtualClock();
   const table = new HeadTable({ keepsReads });
   const head = {
@@ -17,7 +17,7 @@ function rig({ keepsReads = true, isRelistable = false, isTruncated = false } = 
     probe: (): void => void (head.probes += 1),
     cover: (versionOf: (newest: bigint) => bigint): void => void head.covered.push(versionOf(table.newest)),
   };
-  const lag = new CacheLag({ head, scope: "all", lagBudgetMs: 30_000, isRelistable, isTruncated, clock });
+  const lag = new CacheLag({ head, scope: "all", lagBudgetMs, isRelistable, isTruncated, clock });
   return {
     head,
     read: (version: number | string, sentAt: number, answeredAt = sentAt) =>
@@ -51,6 +51,15 @@ describe("the state of a cache", () => {
     expect(observe(110, 62)).toMatchObject(lagging);
     const message = "the lag may be up to 32s: set --probe-interval at least 3s below --lag-budget";
     expect(observe(120, 62)).toMatchObject({ state: "unknown", lowerBoundMs: 0, upperBoundMs: 32_000, message });
+  });
+
+  it.each([
+    [3_000, "set --lag-budget at least 3s above --probe-interval"],
+    [4_000, "set --probe-interval at least 3s below --lag-budget"],
+  ])("with a budget of %i ms, has advice that can be followed", (lagBudgetMs, advice) => {
+    const { read, observe } = rig({ lagBudgetMs });
+    read(100, 0);
+    expect(observe(100, 5)).toMatchObject({ state: "unknown", message: `the lag may be up to 5s: ${advice}` });
   });
 
   it("is unknown if the budget is between the bounds", () => {
