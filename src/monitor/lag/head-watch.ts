@@ -29,7 +29,7 @@ import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cach
 const CLOSING_BOOKMARK_MS = 2_000;
 /** A read that is sent this long before the closing bookmark is included in it. */
 const READ_BEFORE_BOOKMARK_MS = 750;
-/** Shorter watches end without a bookmark (measured with kube-apiserver 1.37). */
+/** A watch that is cut short still needs time for a read before its closing bookmark. */
 const SHORTEST_TIMEOUT_SECONDS = 4;
 /** A watch that ends sooner is not restarted immediately. */
 const SHORT_WATCH_MS = 1_000;
