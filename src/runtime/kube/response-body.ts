@@ -10,6 +10,11 @@ import { TransportFailure } from "./transport-failure.ts";
 const MAX_BUFFERED_BYTES = 32 * 1024;
 /** A larger read is worth a turn of the event loop, so the next one need not wait. */
 const SMALL_READ_BYTES = 32 * 1024;
+/**
+ * A rest is shortened until only this much arrives per rest. A socket may hold little more, and while it is full, the API server cannot
+ * send: a large list would take minutes, and a busy cache would fall behind.
+ */
+const BYTES_PER_REST = 40 * 1024;
 
 interface Waiter {
   resolve(result: IteratorResult<Uint8Array, undefined>): void;
@@ -34,12 +39,15 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   #paused = false;
   /** Between two reads, the body first rests. Then it collects what has arrived in the meantime. */
   #phase: "reading" | "resting" | "collecting" = "reading";
+  #restMs: number;
+  #bytesSinceRest = 0;
   #waiter: Waiter | undefined;
   #end: { readonly error?: unknown } | undefined;
 
   constructor(controller: Dispatcher.DispatchController, options: ResponseBodyOptions) {
     this.#controller = controller;
     this.#options = options;
+    this.#restMs = options.readIntervalMs;
   }
 
   push(chunk: Uint8Array): void {
@@ -99,15 +107,21 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     const chunks = this.#chunks;
     const all = this.#join(chunks);
     const isSmall = this.#size < SMALL_READ_BYTES;
+    this.#bytesSinceRest += this.#size;
     this.#chunks = [];
     this.#size = 0;
-    const { clock, readIntervalMs } = this.#options;
-    if (readIntervalMs === 0 || !isSmall) this.#resume();
-    else {
-      this.#phase = "resting";
-      clock.setTimer(() => this.#collect(), readIntervalMs);
-    }
+    if (this.#options.readIntervalMs > 0 && isSmall) this.#rest();
+    else this.#resume();
     return all;
+  }
+
+  #rest(): void {
+    const { clock, readIntervalMs } = this.#options;
+    const fittingMs = Math.floor((this.#restMs * BYTES_PER_REST) / this.#bytesSinceRest);
+    this.#restMs = Math.min(readIntervalMs, Math.max(1, fittingMs));
+    this.#bytesSinceRest = 0;
+    this.#phase = "resting";
+    clock.setTimer(() => this.#collect(), this.#restMs);
   }
 
   /** A new buffer per read would live for a whole interval. That is long enough to be freed only by a full garbage collection. */

@@ -1,0 +1,86 @@
+import { setImmediate } from "node:timers/promises";
+import type { Dispatcher } from "undici";
+import { describe, expect, it } from "vitest";
+import { ResponseBody } from "../../../src/runtime/kube/response-body.ts";
+import { VirtualClock } from "../../../src/testing/index.ts";
+
+const KIB = 1_024;
+const INTERVAL_MS = 250;
+const SOCKET_BYTES = 64 * KIB;
+const READ_BYTES = 48 * KIB;
+
+/** A socket with a small buffer, which the sender fills once per millisecond. */
+class Connection {
+  /** Bytes that the sender has not sent yet. */
+  unsent = 0;
+  reads = 0;
+  received = 0;
+  #buffered = 0;
+  #isPaused = false;
+  readonly #clock = new VirtualClock();
+  readonly #body: ResponseBody;
+
+  constructor() {
+    const controller = {
+      pause: () => void (this.#isPaused = true),
+      resume: () => {
+        this.#isPaused = false;
+        queueMicrotask(() => this.#deliver());
+      },
+    } as Dispatcher.DispatchController;
+    const options = { clock: this.#clock, readIntervalMs: INTERVAL_MS, failureOf: (error: unknown) => error };
+    this.#body = new ResponseBody(controller, options);
+    void this.#read();
+  }
+
+  async run(ms: number, bytesPerMs = 0): Promise<void> {
+    for (let at = 0; at < ms; at += 1) {
+      this.unsent += bytesPerMs;
+      const sent = Math.min(this.unsent, SOCKET_BYTES - this.#buffered);
+      this.unsent -= sent;
+      this.#buffered += sent;
+      this.#deliver();
+      await this.#clock.advance(1);
+      await setImmediate();
+    }
+  }
+
+  #deliver(): void {
+    while (!this.#isPaused && this.#buffered > 0) {
+      const size = Math.min(this.#buffered, READ_BYTES);
+      this.#buffered -= size;
+      this.#body.push(new Uint8Array(size));
+    }
+  }
+
+  async #read(): Promise<void> {
+    for await (const { length } of this.#body) {
+      this.reads += 1;
+      this.received += length;
+    }
+  }
+}
+
+describe("a read interval", () => {
+  it("does not limit a backlog to one socket buffer per interval", async () => {
+    const connection = new Connection();
+    connection.unsent = 200 * SOCKET_BYTES;
+    await connection.run(8 * INTERVAL_MS);
+    expect(connection.received).toBe(200 * SOCKET_BYTES);
+  });
+
+  it("lets the reader keep up with several socket buffers per interval", async () => {
+    const connection = new Connection();
+    await connection.run(8 * INTERVAL_MS, (10 * SOCKET_BYTES) / 256);
+    expect(connection.unsent).toBe(0);
+  });
+
+  it("applies in full again when little data arrives", async () => {
+    const connection = new Connection();
+    connection.unsent = 20 * SOCKET_BYTES;
+    await connection.run(4 * INTERVAL_MS, 10);
+    const before = connection.reads;
+    await connection.run(4 * INTERVAL_MS, 10);
+    expect(connection.reads - before).toBe(4);
+  });
+});
