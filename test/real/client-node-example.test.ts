@@ -31,6 +31,7 @@ const JOBS_LATE_MS = 5_000;
 const SIDECAR_METRIC = /stalewatch_(cache|check|controller|head|stuck|target)_/;
 
 const reportsIn = (namespace: string): string => `/apis/example.com/v1/namespaces/${namespace}/reports`;
+const total = (name: string): string => `sum(increase(controller_runtime_${name}_total[1h]))`;
 
 /** The tests continue each other: one controller meets one fault after another. */
 describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"], () => {
@@ -195,7 +196,6 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   }, 250_000);
 
   test("stalewatch tune recommends a period", async () => {
-    const total = (name: string): string => `sum(increase(controller_runtime_${name}_total[1h]))`;
     const scrapes = 'count_over_time(workqueue_adds_total{name="report"}[1h]) > 125';
     // It recommends nothing while the errors from the quota are more than a fifth of the history.
     const enough = `${scrapes} and on () ${total("reconcile_errors")} / ${total("reconcile")} < 0.17`;

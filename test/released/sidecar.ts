@@ -76,8 +76,8 @@ async function withSidecar<T>(
   use: (sidecar: RunningCommand, listeners: Listeners) => Promise<T>,
   nodeFlags: readonly string[] = [],
 ): Promise<T> {
-  const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
-  const [metrics, health, status] = [await address(), await address(), await address()];
+  const ports = await Promise.all([freePort(), freePort(), freePort()]);
+  const [metrics, health, status] = ports.map((port) => `127.0.0.1:${port}`);
   const flags = [
     `--metrics-bind-address=${metrics}`,
     `--health-probe-bind-address=${health}`,
