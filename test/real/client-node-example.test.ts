@@ -125,32 +125,13 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     expect(readFileSync(controller.log, "utf8")).not.toMatch(/"level":"(warn|error)"/i);
   }, 200_000);
 
-  test("with Jobs 15 s late, StalewatchStaleSkips fires, and stalewatch lag shows the informer", async () => {
+  test("with Jobs 15 s late, StalewatchStaleSkips fires", async () => {
     proxy.delayMs = 15_000;
-    const config = join(folder, "targets.yaml");
-    writeFileSync(config, JSON.stringify({ targets: [{ name: "reports", url: `http://${address}`, scope: "all" }] }));
-    // The upper bound of a healthy cache reaches the probe interval plus 3 s, so the budget lies between that and the delay.
-    const times = ["--for=18s", "--probe-interval=2s", "--lag-budget=9s", "--target-interval=1s"];
-    const flags = [`--kubeconfig=${cluster.kubeconfig()}`, `--config=${config}`, "--output=json"];
-    const looking = stalewatch("lag", ...flags, ...times);
     await createReports("shop", 40);
-    // Without bookmarks, only a change that the command sees can show how far an informer is.
-    const jobs = "/apis/batch/v1/namespaces/plain/jobs";
-    const paths = [`${jobs}/${(await cluster.raw.get(jobs)).items?.[0]?.metadata.name}`, `${reportsIn("plain")}/sales`];
-    do await forEach(paths, (path) => cluster.raw.patch(path, { metadata: { labels: { at: String(Date.now()) } } }));
-    while (!(await Promise.race([looking, pause(2_000)])));
-    const { stdout, stderr } = await looking;
-    expect(stdout, stderr).not.toBe("");
-    const caches = (JSON.parse(stdout) as CachesAnswer).caches.filter(({ target }) => target === "reports");
-    expect(Object.fromEntries(caches.map(({ resource, state }) => [resource, state])), stdout).toEqual({
-      jobs: expect.stringMatching(/^(lagging|stalled)$/),
-      reports: "fresh",
-    });
     await whenFiring("StalewatchStaleSkips");
-    expect(await firing()).toEqual(["StalewatchStaleSkips"]);
-    proxy.delayMs = 0;
   }, 200_000);
 
+  // The panels show the last minute, so this must follow the skips.
   test("its metrics fill the Controllers dashboard", async () => {
     const empty = new Set(queriesOf(/Controllers/).filter((query) => !SIDECAR_METRIC.test(query)));
     expect(empty.size).toBeGreaterThan(20);
@@ -161,6 +142,34 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     };
     await eventually("every query has returned data", check, WAIT);
   });
+
+  test("stalewatch lag shows the late informer, and no other alert fires", async () => {
+    const config = join(folder, "targets.yaml");
+    writeFileSync(config, JSON.stringify({ targets: [{ name: "reports", url: `http://${address}`, scope: "all" }] }));
+    // The upper bound of a healthy cache reaches the probe interval plus 3 s, so the budget lies between that and the delay.
+    const times = ["--for=18s", "--probe-interval=2s", "--lag-budget=9s", "--target-interval=1s"];
+    const flags = [`--kubeconfig=${cluster.kubeconfig()}`, `--config=${config}`, "--output=json"];
+    const jobs = "/apis/batch/v1/namespaces/plain/jobs";
+    const paths = [`${jobs}/${(await cluster.raw.get(jobs)).items?.[0]?.metadata.name}`, `${reportsIn("plain")}/sales`];
+    const look = async (): Promise<boolean> => {
+      const looking = stalewatch("lag", ...flags, ...times);
+      // Without bookmarks, only a change that the command sees can show how far an informer is.
+      do await forEach(paths, (path) => cluster.raw.patch(path, { metadata: { labels: { at: String(Date.now()) } } }));
+      while (!(await Promise.race([looking, pause(2_000)])));
+      const { stdout, stderr } = await looking;
+      expect(stdout, stderr).not.toBe("");
+      const caches = (JSON.parse(stdout) as CachesAnswer).caches.filter(({ target }) => target === "reports");
+      expect(Object.fromEntries(caches.map(({ resource, state }) => [resource, state])), stdout).toEqual({
+        jobs: expect.stringMatching(/^(lagging|stalled)$/),
+        reports: "fresh",
+      });
+      return true;
+    };
+    // While other clusters start, these changes can take seconds. The informer is then not yet that far behind.
+    await eventually("the command shows that only Jobs are late", look, WAIT);
+    expect(await firing()).toEqual(["StalewatchStaleSkips"]);
+    proxy.delayMs = 0;
+  }, 200_000);
 
   test("with a sync period of 5 s, it resyncs without an alert", async () => {
     await eventually("each Report has its Job", async () => (await jobCount("shop")) === 41, WAIT);
