@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type Client, configMap, event, idleJob, isAtLeast, type Watch } from "./target.ts";
 
 const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
+const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const WATCH_LIST = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
 const END_MARK = "k8s.io/initial-events-end";
@@ -19,6 +20,9 @@ async function ended(api: Client, watch: Watch): Promise<Watch> {
   expect(watch.state).toBe("ended");
   return watch;
 }
+
+const changesOf = ({ frames }: Watch): string[] =>
+  frames.flatMap(({ type, object }) => (type === "BOOKMARK" ? [] : `${type} ${object.metadata.resourceVersion}`));
 
 export function watchesContract(client: () => Promise<Client>): void {
   describe("watch", () => {
@@ -110,6 +114,29 @@ export function watchesContract(client: () => Promise<Client>): void {
         new Set(["PartialObjectMetadata"]),
       );
       expect(watch.frames[0]?.object.data).toBeUndefined();
+    });
+
+    test("sends the version of each change and bookmark in a table without objects", async () => {
+      const api = await client();
+      const from = await api.version(api.configMaps);
+      const path = `${api.configMaps}?watch=1&resourceVersion=${from}&allowWatchBookmarks=true&timeoutSeconds=5`;
+      const [tables, objects] = [await api.watch(`${path}&includeObject=None`, TABLE), await api.watch(path)];
+      await api.create(api.configMaps, configMap("a"));
+      await api.patch(`${api.configMaps}/a`, { data: { k: "2" } });
+      await api.call("DELETE", `${api.configMaps}/a`);
+      for (const watch of [tables, objects]) await ended(api, watch);
+      expect(changesOf(tables)).toHaveLength(3);
+      expect(changesOf(tables)).toEqual(changesOf(objects));
+      expect(tables.frames[1]?.object).toMatchObject({
+        kind: "Table",
+        columnDefinitions: null,
+        rows: [{ object: null }],
+      });
+      const [deletion, bookmark] = tables.frames
+        .slice(-2)
+        .map(({ object }) => object.metadata.resourceVersion as string);
+      expect(tables.types.at(-1)).toBe("BOOKMARK");
+      expect(isAtLeast(String(bookmark), String(deletion))).toBe(true);
     });
 
     test("sends protobuf frames with a length prefix", async () => {

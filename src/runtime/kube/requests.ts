@@ -36,12 +36,30 @@ export function subjectOf(
   return { verb, name: `${resourceName(resource)}${part}${object}`, resource, namespace };
 }
 
+/**
+ * Types that change often and have large metadata. Add one only with a case in test/real/version-tables.test.ts: each type has its own code
+ * for tables, and that of ReplicationControllers panics at a bookmark in Kubernetes 1.29. The columns of a custom type can hold its spec.
+ */
+const TABLE_TYPES: ReadonlySet<string> = new Set([
+  "pods.v1",
+  "nodes.v1",
+  "jobs.v1.batch",
+  "deployments.v1.apps",
+  "replicasets.v1.apps",
+]);
+
+/** A table without its objects is the smallest event that has a resourceVersion. But each watch starts with 3 KiB about the columns. */
+export function watchesTables(resource: Resource): boolean {
+  return resource.versionsOnly === true && TABLE_TYPES.has(resourceName(resource));
+}
+
 /** Asks for protobuf if the shape allows to decode it. API servers without protobuf respond with JSON. */
 export function acceptFor(resource: Resource, verb: "list" | "watch"): string {
   if (resource.metadataOnly) {
     const as = verb === "watch" ? "PartialObjectMetadata" : "PartialObjectMetadataList";
     const form = `as=${as};g=meta.k8s.io;v=v1`;
-    return `${PROTOBUF};${form}${verb === "watch" ? ";stream=watch" : ""}, application/json;${form}, application/json`;
+    const table = verb === "watch" && watchesTables(resource) ? "application/json;as=Table;g=meta.k8s.io;v=v1, " : "";
+    return `${table}${PROTOBUF};${form}${verb === "watch" ? ";stream=watch" : ""}, application/json;${form}, application/json`;
   }
   if (!resource.protobuf || !resource.shape) return "application/json";
   return `${PROTOBUF}${verb === "watch" ? ";stream=watch" : ""}, application/json`;

@@ -21,6 +21,8 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly protobuf: boolean;
   /** Lists and watches return only metadata. */
   readonly metadataOnly?: true;
+  /** @internal Set by `versionsOf`. */
+  readonly versionsOnly?: true;
   /** An older version with the same kept fields. Lists and watches read it if the API server does not serve this one. */
   readonly fallback?: Resource<T>;
   /** Set by `subresourceOf`. */
@@ -62,7 +64,7 @@ export function defineResource<T extends KubeObject>(options: ResourceOptions<T>
 }
 
 export const metadataShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, objectMetaShape) });
-const versionFields = objectMetaShape.fields.filter(({ name }) => name === "name" || name === "resourceVersion");
+const versionFields = objectMetaShape.fields.filter(({ name }) => name === "resourceVersion");
 const versionShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, { fields: versionFields }) });
 
 /** Returns the same resource type, but lists and watches return only metadata. */
@@ -81,9 +83,9 @@ export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Reso
   };
 }
 
-/** Like `metadataOf`, but objects have only a name and a resourceVersion. */
+/** Like `metadataOf`, but objects have only a resourceVersion, not even a name. Watches of the busiest types transfer little else. */
 export function versionsOf(resource: Omit<Resource, "shape" | "protobuf">): Resource {
-  return { ...metadataOf(resource), shape: versionShape };
+  return { ...metadataOf(resource), shape: versionShape, versionsOnly: true };
 }
 
 /**

@@ -3,7 +3,8 @@ import type { WatchEvent, WatchOptions } from "./api.ts";
 import { ApiError, requestError, statusError, type Subject } from "./errors.ts";
 import type { KubeObject } from "./objects.ts";
 import type { RequestExecutor } from "./request-executor.ts";
-import { acceptFor, collectionPath, subjectOf, withQuery } from "./requests.ts";
+import { acceptFor, collectionPath, subjectOf, watchesTables, withQuery } from "./requests.ts";
+import type { Resource } from "./resource.ts";
 import { isProtobuf, requireJson } from "./responses.ts";
 import type { Raw, RawEvent } from "./wire/codec.ts";
 import { DecodeError, LengthFrames, LineFrames, type Span, StreamError, whyUndecodable } from "./wire/frames.ts";
@@ -27,7 +28,7 @@ export async function* watchEvents<T extends KubeObject>(
   const subject = subjectOf("watch", resource, { namespace: options.namespace });
   const response = await executor.open({
     method: "GET",
-    path: withQuery(collectionPath(resource, options.namespace), queryFor(options)),
+    path: withQuery(collectionPath(resource, options.namespace), queryFor(resource, options)),
     subject,
     accept: acceptFor(resource, "watch"),
     pool: "watches",
@@ -46,7 +47,7 @@ export async function* watchEvents<T extends KubeObject>(
   }
 }
 
-function queryFor(options: WatchOptions): Parameters<typeof withQuery>[1] {
+function queryFor(resource: Resource, options: WatchOptions): Parameters<typeof withQuery>[1] {
   return {
     watch: true,
     allowWatchBookmarks: true,
@@ -54,6 +55,7 @@ function queryFor(options: WatchOptions): Parameters<typeof withQuery>[1] {
     timeoutSeconds: options.timeoutSeconds,
     labelSelector: options.labelSelector,
     fieldSelector: options.fieldSelector,
+    includeObject: watchesTables(resource) ? "None" : undefined,
     ...(options.sendInitialEvents ? { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" } : {}),
   };
 }

@@ -19,7 +19,7 @@ export async function readOne(
   { resource, path: { namespace, name = "", query } }: Target,
 ): Promise<ServerResponse> {
   const { store } = backend;
-  const codec = negotiate(request.headers["accept"], resource, backend.clock);
+  const codec = negotiate(request.headers["accept"], resource, backend.clock, query);
   const asked = query.get("resourceVersion") ?? "";
   const wanted = asked === "" ? 0 : store.scale.revision(asked);
   if (wanted === undefined) throw invalidVersion(asked);

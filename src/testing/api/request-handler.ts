@@ -63,7 +63,7 @@ async function readCollection(
   { resource, path, verb }: Target,
 ): Promise<ServerResponse> {
   const { namespace, query } = path;
-  const codec = negotiate(request.headers["accept"], resource, backend.clock);
+  const codec = negotiate(request.headers["accept"], resource, backend.clock, query);
   const options = readOptions(query, verb === "watch");
   const selection = selectionOf(resource, namespace, query);
   if (verb === "watch") {

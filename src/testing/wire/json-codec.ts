@@ -104,11 +104,13 @@ export class TableCodec implements Codec {
   readonly contentType = "application/json";
   readonly streamContentType = "application/json";
   readonly #clock: Clock;
+  readonly #includesMetadata: boolean;
   /** Only the first event of a watch defines the columns. */
   #columnsSent = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, includesMetadata: boolean) {
     this.#clock = clock;
+    this.#includesMetadata = includesMetadata;
   }
 
   object(resource: ServedResource, object: StoredObject): Uint8Array {
@@ -150,7 +152,7 @@ export class TableCodec implements Codec {
     const now = this.#clock.now();
     const rows = items.map((object) => ({
       cells: columns.map((column) => column.cell(object, now)),
-      object: { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata },
+      object: this.#includesMetadata ? { ...typeMetaOf(resource, "metadata"), metadata: object.metadata } : null,
     }));
     return { ...NAMES, metadata, columnDefinitions, rows };
   }

@@ -29,17 +29,27 @@ function parseAccept(header: string): readonly MediaRange[] {
 }
 
 /** Returns a codec for the first media type that the client accepts and the resource type supports. Throws 406 if there is none. */
-export function negotiate(accept: string | undefined, resource: ServedResource, clock: Clock): Codec {
+export function negotiate(
+  accept: string | undefined,
+  resource: ServedResource,
+  clock: Clock,
+  query?: URLSearchParams,
+): Codec {
   if (!accept) return jsonCodec;
   for (const range of parseAccept(accept)) {
-    const codec = codecFor(range, resource, clock);
+    const codec = codecFor(range, resource, clock, query);
     if (codec) return codec;
   }
   const offered = [JSON_TYPE, ...(resource.shape ? [PROTOBUF_TYPE] : [])].join(", ");
   throw new StatusError(406, "NotAcceptable", `only the following media types are accepted: ${offered}`);
 }
 
-function codecFor({ type, parameters }: MediaRange, resource: ServedResource, clock: Clock): Codec | undefined {
+function codecFor(
+  { type, parameters }: MediaRange,
+  resource: ServedResource,
+  clock: Clock,
+  query: URLSearchParams | undefined,
+): Codec | undefined {
   const { as, g, v } = parameters;
   const isProtobuf = type === PROTOBUF_TYPE;
   if (!isProtobuf && type !== JSON_TYPE && type !== "application/*" && type !== "*/*") return undefined;
@@ -49,5 +59,5 @@ function codecFor({ type, parameters }: MediaRange, resource: ServedResource, cl
   }
   if (g !== "meta.k8s.io" || v !== "v1") return undefined;
   if (METADATA_FORMS.has(as)) return isProtobuf ? protobufMetadataCodec : jsonMetadataCodec;
-  return as === "Table" && !isProtobuf ? new TableCodec(clock) : undefined;
+  return as === "Table" && !isProtobuf ? new TableCodec(clock, query?.get("includeObject") !== "None") : undefined;
 }

@@ -9,6 +9,7 @@ import {
   type Resource,
   resources,
   type Shape,
+  versionsOf,
   type WatchEvent,
   type WatchOptions,
 } from "../../../src/runtime/kube/index.ts";
@@ -321,5 +322,42 @@ describe("a watch request", () => {
     );
     expect(thrown).toMatchObject({ status: 429, retryAfterMs: 3_000 });
     expect(transport.requests).toHaveLength(1);
+  });
+});
+
+const line = (type: string, object: object): string => `${JSON.stringify({ type, object })}\n`;
+const table = (metadata: object): object => ({ kind: "Table", metadata, rows: [{ cells: ["a"], object: null }] });
+
+describe("a watch of versions", () => {
+  const resource = versionsOf(resources.jobs) as Resource<Job>;
+
+  it.each([
+    { group: "", resource: "pods", isTable: true },
+    { group: "", resource: "replicationcontrollers", isTable: false },
+    { group: "example.com", resource: "pods", isTable: false },
+  ])("asks for tables of $resource in the group $group: $isTable", async ({ isTable, ...type }) => {
+    const { transport } = await watched({}, { resource: versionsOf({ ...resources.pods, ...type }) as Resource<Job> });
+    const [request] = transport.requests;
+    expect(request?.path.includes("includeObject=None")).toBe(isTable);
+    expect(request?.headers["accept"]?.startsWith("application/json;as=Table;")).toBe(isTable);
+    expect(request?.headers["accept"]).toContain("as=PartialObjectMetadata;");
+  });
+
+  it.each([
+    { form: "tables", objectAt: (resourceVersion: string) => table({ resourceVersion }) },
+    { form: "objects", objectAt: (resourceVersion: string) => job("a", resourceVersion) },
+  ])("reads the versions of $form", async ({ objectAt }) => {
+    const body = [line("MODIFIED", objectAt("8")), line("DELETED", objectAt("9")), line("BOOKMARK", objectAt("10"))];
+    expect((await watched({ body }, { resource })).events).toEqual([
+      { type: "MODIFIED", object: { metadata: { resourceVersion: "8" } } },
+      { type: "DELETED", object: { metadata: { resourceVersion: "9" } } },
+      { type: "BOOKMARK", resourceVersion: "10", initialEventsEnd: false },
+    ]);
+  });
+
+  it.each(["MODIFIED", "BOOKMARK"])("reports a table without a version in the event %s", async (type) => {
+    const { events, undecodable } = await watched({ body: [line(type, table({}))] }, { resource });
+    expect(events).toMatchObject([{ type: "UNDECODABLE", object: undefined }]);
+    expect(undecodable).toBe(1);
   });
 });

@@ -60,7 +60,7 @@ export class Codec {
   object<T extends KubeObject>(resource: Resource<T>, raw: Raw): DeepReadonly<T> {
     const plan = this.#planOf(resource);
     const object = plan ? this.#read(plan, raw) : project("json" in raw ? raw.json : undefined, resource);
-    return named(object) as unknown as DeepReadonly<T>;
+    return (resource.versionsOnly ? versioned(object) : named(object)) as unknown as DeepReadonly<T>;
   }
 
   /** Returns only the metadata of an object, or undefined if that cannot be decoded either. */
@@ -101,6 +101,12 @@ function named(object: object): KubeObject {
   const { metadata } = object as Partial<KubeObject>;
   if (!metadata) throw new DecodeError("metadata is missing");
   if (typeof metadata.name !== "string" || metadata.name === "") throw new DecodeError("metadata.name is missing");
+  return object as KubeObject;
+}
+
+function versioned(object: object): KubeObject {
+  const { metadata } = object as Partial<KubeObject>;
+  if (!metadata?.resourceVersion) throw new DecodeError("metadata.resourceVersion is missing");
   return object as KubeObject;
 }
 
