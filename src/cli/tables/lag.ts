@@ -12,6 +12,7 @@ const STATES: readonly CacheView["state"][] = [
   "never_synced",
   "unknown",
   "stopped",
+  "following",
   "fresh",
 ];
 

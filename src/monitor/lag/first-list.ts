@@ -5,6 +5,7 @@ import {
   type KubeObject,
   type ListerWatcher,
   metadataOf,
+  NO_OBJECTS,
   type Resource,
   resourceName,
 } from "../../runtime/kube/index.ts";
@@ -72,9 +73,6 @@ export async function listAggregatedApis(
 }
 
 export const NEVER_ENDS = "does not end the initial events of a watch (WatchList)";
-
-/** A field selector for requests that only need a version. */
-export const NO_OBJECTS = "metadata.name=stalewatch-test";
 
 /** client-go also warns after 10 s. */
 const TEST_TIMEOUT_MS = 10_000;

@@ -14,6 +14,7 @@ import {
   type KubeObject,
   type ListerWatcher,
   type ListOptions,
+  probeOptions,
   type Resource,
   resourceName,
   type Scope,
@@ -21,7 +22,6 @@ import {
   type WatchEvent,
 } from "../../runtime/kube/index.ts";
 import { CacheFeed, versionOf } from "./cache-feed.ts";
-import { NO_OBJECTS } from "./first-list.ts";
 import { countBefore, HeadTable, type ReadSource } from "./head-table.ts";
 import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
 
@@ -269,7 +269,7 @@ export class HeadWatch {
   /** `cached` is set if the API server has named the version of its watch cache instead of answering. */
   async #consistentVersion(signal: AbortSignal): Promise<{ readonly etcd: string; readonly cached?: string }> {
     try {
-      return { etcd: await this.#listVersion({ ...this.scope, isFinal: isRefusal, signal }) };
+      return { etcd: await this.#listVersion({ isFinal: isRefusal, signal }) };
     } catch (thrown) {
       const versions = versionsInRefusal(thrown);
       if (!versions) throw thrown;
@@ -280,15 +280,17 @@ export class HeadWatch {
   async #observeWatchCache(etcd: string, known: string | undefined, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.env;
     const sentAt = clock.monotonic();
-    const cached =
-      known ?? (await this.#listVersion({ ...this.scope, fieldSelector: NO_OBJECTS, resourceVersion: "0", signal }));
+    const cached = known ?? (await this.#listVersion({ resourceVersion: "0", signal }));
     const receivedAt = clock.monotonic();
     const isBehind = isComparableVersion(cached) && BigInt(cached) < BigInt(etcd);
     this.watchCache.observe(isBehind ? { version: BigInt(cached), sentAt, receivedAt } : undefined, receivedAt);
   }
 
   async #listVersion(options: ListOptions): Promise<string> {
-    for await (const page of this.#options.client.list(this.resource, { ...options, limit: 1 }))
+    for await (const page of this.#options.client.list(this.resource, {
+      ...probeOptions(this.resource, this.scope),
+      ...options,
+    }))
       return page.resourceVersion;
     return "";
   }

@@ -4,6 +4,8 @@ import type { ReadSource } from "./head-table.ts";
 export const LAG_STATES = [
   /** The lag is at most the budget. */
   "fresh",
+  /** Its lag is not known to exceed the budget, and the head watch is alive. No read proves that it is within the budget. */
+  "following",
   /** The lag exceeds the budget. */
   "lagging",
   /** The version has not changed for so long, although there were changes, that the watch of the cache must be dead. */

@@ -5,6 +5,7 @@ import {
   type KubeObject,
   type ListerWatcher,
   metadataOf,
+  probeOptions,
   type Resource,
   resourceName,
   type Scope,
@@ -89,7 +90,10 @@ export async function readVersion<T extends KubeObject>(
   { client, resource, scope }: Pick<ListSource<T>, "client" | "resource" | "scope">,
   signal: AbortSignal,
 ): Promise<string> {
-  for await (const { resourceVersion } of client.list(metadataOf(resource), { ...scope, limit: 1, signal })) {
+  for await (const { resourceVersion } of client.list(metadataOf(resource), {
+    ...probeOptions(resource, scope),
+    signal,
+  })) {
     return requireVersion(resourceVersion, resource);
   }
   throw listError(resource, "InvalidResponse", "the response is empty");

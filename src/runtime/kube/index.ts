@@ -39,6 +39,7 @@ export {
   versionToMetric,
 } from "./objects.ts";
 export { deniedVerbs, describeMissingPermission, type Permission, ruleToAdd } from "./permissions.ts";
+export { NO_OBJECTS, probeOptions } from "./probe.ts";
 export {
   apiVersionOf,
   defineResource,

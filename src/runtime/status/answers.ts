@@ -21,7 +21,7 @@ export interface LateRequeuesView {
   readonly lateSeconds: number;
 }
 
-type CacheState = "fresh" | "lagging" | "stalled" | "stopped" | "rewind" | "never_synced" | "unknown";
+type CacheState = "fresh" | "following" | "lagging" | "stalled" | "stopped" | "rewind" | "never_synced" | "unknown";
 
 /** One cache and its lag at `observedAt`. */
 export interface CacheView {
