@@ -1,6 +1,6 @@
 import { type Listing, type ListingSettings, printNames, type Row } from "./listing.ts";
 import { print, renderRows, widthsOf } from "./output.ts";
-import { note, type Terminal } from "./terminal.ts";
+import { note, type Terminal, warn } from "./terminal.ts";
 import { mayHideFindings, printRemarks, type Remarks } from "./unread.ts";
 
 /** Prints the answers of `--watch`. Like kubectl, it only appends, so the output can go to a pipe or a file. */
@@ -14,6 +14,7 @@ export class ChangePrinter {
   /** The types and namespaces that the last answer lacked. Undefined before the first. */
   #unread: ReadonlySet<string> | undefined;
   #notes: ReadonlySet<string> = new Set();
+  #hasOutage = false;
 
   constructor(terminal: Terminal, settings: ListingSettings) {
     this.#terminal = terminal;
@@ -26,7 +27,10 @@ export class ChangePrinter {
     const { output } = this.#settings;
     const isFirst = this.#unread === undefined;
     const hasOtherGaps = this.#printRemarks(answer);
-    const rows = [...this.#changedRows(listing), ...this.#goneRows(listing, mayHideFindings(answer.unread))];
+    const rows = [
+      ...this.#changedRows(answer.outage ? withoutUnknown(listing) : listing),
+      ...this.#goneRows(listing, mayHideFindings(answer.unread)),
+    ];
     const hasChanged = isFirst || rows.length > 0 || listing.version !== this.#version;
     this.#version = listing.version;
     if (output === "json" || output === "yaml") {
@@ -52,15 +56,22 @@ export class ChangePrinter {
   }
 
   /** Messages may contain ages, so a gap is reported when it begins and when it ends. Returns whether one did. */
-  #printRemarks({ notes = [], unread }: Remarks): boolean {
-    const before = this.#unread ?? new Set<string>();
+  #printRemarks({ notes = [], unread, outage }: Remarks): boolean {
+    const before = (this.#unread ??= new Set<string>());
+    const hadOutage = this.#hasOutage;
+    this.#hasOutage = outage !== undefined;
+    if (outage) {
+      if (!hadOutage) warn(this.#terminal, outage.message);
+      return !hadOutage;
+    }
+    if (hadOutage) note(this.#terminal, "the API server is available again");
     const begun = unread.filter((part) => !before.has(gapOf(part)));
     printRemarks(this.#terminal, { notes: notes.filter((line) => !this.#notes.has(line)), unread: begun });
     this.#notes = new Set(notes);
     const gaps = (this.#unread = new Set(unread.map(gapOf)));
     const ended = [...before].filter((gap) => !gaps.has(gap));
     for (const gap of ended) note(this.#terminal, `no longer missing: ${gap}`);
-    return begun.length + ended.length > 0;
+    return hadOutage || begun.length + ended.length > 0;
   }
 
   #changedRows({ header, rows, unwatchedColumns }: Listing): readonly Row[] {
@@ -99,6 +110,12 @@ export class ChangePrinter {
 
 /** `succeeded`, `suspended`. */
 const LONGEST_STATUS = 9;
+
+/** An outage makes all rows unknown, which its warning says in one line. */
+function withoutUnknown(listing: Listing): Listing {
+  const column = listing.header.indexOf("STATUS");
+  return { ...listing, rows: listing.rows.filter(({ cells }) => cells[column] !== "unknown") };
+}
 
 function gapOf({ what, namespace }: Remarks["unread"][number]): string {
   return namespace === null ? what : `${what} in namespace ${namespace}`;

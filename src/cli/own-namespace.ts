@@ -1,6 +1,6 @@
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../runtime/base/index.ts";
 import { timeoutError } from "../monitor/evaluation/index.ts";
-import { type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
+import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
 import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";
 
@@ -40,6 +40,9 @@ export async function inAllowedNamespaces<A>(
   try {
     return (await read(namespacesOf(options.settings))) as A & OwnNamespace;
   } catch (error) {
+    // Unlike the error of a connection, that in a response does not name the API server.
+    if (error instanceof ApiError && error.status >= 500)
+      throw new StalewatchError(error.code, `the API server ${options.cluster.server} has failed: ${messageOf(error)}`);
     if (!isForbidden(error) || isChosen(options.settings)) throw error;
     const own = await ownNamespace(options);
     if (own.namespaces) return { ...(await read(own.namespaces)), ...own };

@@ -1,16 +1,18 @@
 import { oneLine } from "../runtime/base/index.ts";
 import type { JobsAnswer } from "../monitor/status/index.ts";
 import { type Unread, unreadIn, UnreadParts } from "../monitor/evaluation/index.ts";
-import { resources } from "../runtime/kube/index.ts";
+import { type Outage, resources } from "../runtime/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 
 export interface Remarks {
   readonly notes?: readonly string[];
   readonly unread: readonly Unread[];
+  readonly outage?: Outage | undefined;
 }
 
-/** Prints the notes of an answer, and what it could not read unless a note says so. */
-export function printRemarks(terminal: Terminal, { notes = [], unread }: Remarks): void {
+/** Prints the notes of an answer, and what it could not read unless a note says so. An outage replaces all of that. */
+export function printRemarks(terminal: Terminal, { notes = [], unread, outage }: Remarks): void {
+  if (outage) return warn(terminal, outage.message);
   for (const line of notes) warn(terminal, line);
   for (const [message, { required }] of new Map(unread.map((part) => [part.message, part]))) {
     const problem = message.replace(/ \(and \d+ more\)$/, "");

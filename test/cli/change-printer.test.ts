@@ -2,13 +2,17 @@ import { describe, expect, it } from "vitest";
 import { ChangePrinter } from "../../src/cli/change-printer.ts";
 import type { Listing, ListingSettings } from "../../src/cli/listing.ts";
 import type { Unread } from "../../src/monitor/evaluation/index.ts";
+import type { Outage } from "../../src/runtime/kube/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
-/** Each step is the rows of an answer, such as `a warning 1m`, and what it lacks. */
-async function printed(steps: readonly (readonly [string[], Unread?])[], settings: Partial<ListingSettings> = {}) {
+/** Each step is the rows of an answer, such as `a warning 1m`, what it lacks, and why. */
+async function printed(
+  steps: readonly (readonly [string[], Unread?, Outage?])[],
+  settings: Partial<ListingSettings> = {},
+) {
   const terminal = memoryTerminal();
   const printer = new ChangePrinter(terminal, { output: "table", noHeaders: false, ...settings });
-  for (const [lines, gap] of steps) {
+  for (const [lines, gap, outage] of steps) {
     const listing: Listing = {
       header: ["NAME", "STATUS", "AGE"],
       rows: lines
@@ -20,7 +24,7 @@ async function printed(steps: readonly (readonly [string[], Unread?])[], setting
       summary: "Nothing found.\n",
       page: () => "",
     };
-    await printer.print({ unread: gap ? [gap] : [] }, listing);
+    await printer.print({ unread: gap ? [gap] : [], outage }, listing);
   }
   return { out: terminal.stdout(), err: terminal.stderr() };
 }
@@ -34,6 +38,21 @@ describe("the output of --watch", () => {
     expect(await printed(steps)).toEqual({
       out: "NAME   STATUS      AGE\na      warning     1m\na      critical    3m\na      cleared     3m\n",
       err: "Nothing found. Watching for changes.\n",
+    });
+  });
+
+  it("has one line when an outage begins and one when it ends, and only rows that it does not explain", async () => {
+    const outage = { server: "https://api", since: "", until: null, error: "refused", message: "it is down" };
+    expect(
+      await printed([
+        [["a ok 1m", "b warning 1m"]],
+        [["a unknown 2m", "b warning 2m"], stale("1m"), outage],
+        [["a unknown 3m", "b critical 3m"], stale("2m"), { ...outage, message: "it is still down" }],
+        [["a ok 4m", "b critical 4m"]],
+      ]),
+    ).toEqual({
+      out: "NAME   STATUS      AGE\na      ok          1m\nb      warning     1m\nb      critical    3m\n",
+      err: "warning: it is down\nnote: the API server is available again\n",
     });
   });
 

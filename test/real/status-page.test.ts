@@ -168,8 +168,10 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       const page = await open(await states.sidecar({ namespaces: ["ops"] }, proxy.server));
       await shows(page, "h1", "Nothing is stuck");
       proxy.refuse(503);
-      await shows(page, "#banner", /Stalewatch itself is not up to date.*503/s);
-      await expectUsable(page, "The state of the cluster is unknown");
+      await shows(page, ".why", /Requests to http\S+ fail: .*503/s);
+      await shows(page, "#live", "Not live");
+      await expectUsable(page, "The API server is unavailable");
+      expect(await page.innerText("#banner")).toBe("");
     });
 
     test("with a stalled cache", async () => {

@@ -13,8 +13,8 @@ const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yel
 const SHOWN = 5;
 
 /** Something that could not be read may hide a silent controller. */
-export function mayHideProblems({ controllers, unread }: ControllersAnswer): boolean {
-  return mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
+export function mayHideProblems({ controllers, unread, outage }: ControllersAnswer): boolean {
+  return outage !== undefined || mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
 }
 
 /** Renders a row per controller, the details of each finding, and a summary. `namespaces` are those that the user selected. */
@@ -31,7 +31,7 @@ export function controllersListing(
   { namespaces, isWide }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { controllers } = answer;
+  const { controllers, outage } = answer;
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
   const rows = controllers.map((controller) => ({
     key: controller.name,
@@ -41,13 +41,15 @@ export function controllersListing(
   const paint = colored(terminal, "STATUS", COLORS);
   const summary = renderSummary(answer, namespaces);
   const page = (): string => {
+    // An outage makes all controllers unknown for the same reason, so the summary only counts them.
+    const shown = rows.filter((_, index) => !outage || controllers[index]?.status !== "unknown");
     const table = renderTable(
       header,
-      rows.map(({ cells }) => cells),
+      shown.map(({ cells }) => cells),
       paint,
     );
     const details = controllers.filter(({ finding, loops }) => finding !== null || loops.length > 0).map(renderDetails);
-    return [...(controllers.length > 0 ? [table] : []), ...details, summary].join("\n");
+    return [...(shown.length > 0 ? [table] : []), ...details, summary].join("\n");
   };
   const unwatchedColumns = ["WAITING", "OLDEST", "USUALLY", "OBJECTS", "LAST ANSWER"];
   return { header, rows, paint, unwatchedColumns, gone: "gone", summary, page };

@@ -1,3 +1,4 @@
+import type { Outage } from "../../runtime/kube/index.ts";
 import type { Unread } from "../evaluation/index.ts";
 import type { Finding, NextStep, Severity } from "../findings/index.ts";
 import type { Wait } from "./waits/waits.ts";
@@ -12,6 +13,8 @@ export interface ControllersAnswer {
   readonly notes: readonly string[];
   /** The resource types that this answer lacks. */
   readonly unread: readonly Unread[];
+  /** Only during an outage of the API server, which explains what is unread. */
+  readonly outage?: Outage | undefined;
   /** Only from a sidecar that does not watch all namespaces, and from a command that may read only its own. */
   readonly namespaces?: readonly string[];
   /** Only from a command with `--selector`. */

@@ -1,5 +1,13 @@
 import { type Env, messageOf, pause, resolveEnv, sleep } from "../../runtime/base/index.ts";
-import { type DeepReadonly, KubeClient, type Lease, type Resource, resources } from "../../runtime/kube/index.ts";
+import {
+  Availability,
+  type DeepReadonly,
+  KubeClient,
+  type Lease,
+  outageOf,
+  type Resource,
+  resources,
+} from "../../runtime/kube/index.ts";
 import {
   type CheckOptions,
   evaluateCluster,
@@ -67,7 +75,13 @@ export async function controllersInCluster(given: ControllersInClusterOptions): 
       await watched.confirm(signal);
     });
     const now = env.clock.now();
-    const answer = watched.answer({ now, limit, jobs, isOnce: true, around: { leases, findings, processes: [] } });
+    const outage = outageOf(cluster, env.clock);
+    // While etcd hangs, the API server still tells its version.
+    if (!outage && !Availability.of(cluster.transport).hasAnswered) throw timeoutError(cluster);
+    const answer = watched.answer(
+      { now, limit, jobs, isOnce: true, around: { leases, findings, processes: [] } },
+      { atMostMs: 0, outage: outage?.until === null ? outage : undefined },
+    );
     const unreadLeases = failure === undefined ? [] : [unreadLeasesOf(answer.controllers, failure)];
     return { at: new Date(now).toISOString(), ...answer, unread: [...answer.unread, ...unreadJobs, ...unreadLeases] };
   } finally {

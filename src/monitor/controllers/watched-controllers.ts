@@ -1,5 +1,5 @@
 import { messageOf, pause } from "../../runtime/base/index.ts";
-import { parseLabelSelector, resourceName } from "../../runtime/kube/index.ts";
+import { type Outage, parseLabelSelector, resourceName } from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
@@ -13,6 +13,14 @@ export interface WatchedControllersOptions
   readonly profiles: readonly Profile[];
   /** Called at each discovery, because there may be more. */
   readonly others?: () => WantedTypes["others"];
+}
+
+/** What keeps the API server from sending changes at once. */
+interface ServerState {
+  /** The lag of its watch cache. */
+  readonly atMostMs: number;
+  readonly problem?: string | undefined;
+  readonly outage?: Outage | undefined;
 }
 
 /** A CustomResourceDefinition or a permission can be added or removed at any time. */
@@ -124,12 +132,14 @@ export class WatchedControllers {
   /** A controller cannot answer a change before the API server has sent it, so the lag of the API server does not count as waiting. */
   answer(
     query: Omit<ControllersQuery, "coverageOf">,
-    server: { readonly atMostMs: number; readonly problem?: string | undefined } = { atMostMs: 0 },
+    server: ServerState = { atMostMs: 0 },
   ): Omit<ControllersAnswer, "at" | "namespaces"> {
     const { namespaces = [], now } = query;
+    const { outage } = server;
+    const problem = outage?.until === null ? "the API server is unavailable" : server.problem;
     const coverageOf: ControllersQuery["coverageOf"] = (type) => {
       const own = this.#caches.get(resourceName(type))?.coverage(namespaces);
-      return { knownUntil: (own?.knownUntil ?? now) - server.atMostMs, problem: server.problem ?? own?.problem };
+      return { knownUntil: (own?.knownUntil ?? now) - server.atMostMs, problem: problem ?? own?.problem };
     };
     const { controllers, notes } = this.#controllers.answer({ ...query, coverageOf });
     const message = this.#undiscovered;
@@ -142,6 +152,6 @@ export class WatchedControllers {
       this.#removed,
       (name) => `the API server no longer serves ${name}, so its controller is not checked`,
     );
-    return { controllers, notes: [...notes, ...removed], unread: unreadIn(unread, namespaces) };
+    return { controllers, notes: [...notes, ...removed], unread: unreadIn(unread, namespaces), outage };
   }
 }

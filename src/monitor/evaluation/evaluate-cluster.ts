@@ -1,5 +1,6 @@
 import { type Env, messageOf, resolveEnv, StalewatchError, withTimeout } from "../../runtime/base/index.ts";
 import {
+  Availability,
   type Cluster,
   type DeepReadonly,
   isNotFound,
@@ -90,7 +91,11 @@ async function withinTimeout<T>(options: ListClusterOptions, task: (reader: Read
   return await withTimeout(limit, (limited) => task({ client, env, signal: limited }));
 }
 
-export function timeoutError({ server }: Pick<Cluster, "server">): StalewatchError {
+export function timeoutError({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
+  if (!Availability.of(transport).hasAnswered) {
+    const remedy = "check it and the network, or increase --request-timeout";
+    return new StalewatchError("EVALUATION_TIMEOUT", `the API server ${server} has not answered in time`, remedy);
+  }
   const remedy = "increase --request-timeout, or select fewer objects with --namespace";
   return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${server} timed out`, remedy);
 }

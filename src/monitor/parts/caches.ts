@@ -33,6 +33,7 @@ export class CachesPart implements MonitorPart {
       controllers,
       caches: () => history.caches(),
       delays: () => monitor.part(ControllersPart).delays(),
+      outage: () => monitor.outage(),
     };
     ({ routes: this.routes, pageState: this.pageState } = controllerStatus(this.sources, clock));
     this.readyz = cacheChecks(monitor);

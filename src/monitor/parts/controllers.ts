@@ -85,7 +85,8 @@ export class ControllersPart implements MonitorPart {
     const { env, options, heads } = this.#monitor;
     const now = env.clock.now();
     const query = { now, limit, namespaces, around: this.#surroundings(now), jobs: this.#jobSources(namespaces) };
-    return { ...this.#watched.answer(query, serverLagOf(heads.watchCaches(), now)), ...scopeOf(options) };
+    const server = { ...serverLagOf(heads.watchCaches(), now), outage: this.#monitor.outage() };
+    return { ...this.#watched.answer(query, server), ...scopeOf(options) };
   }
 
   /** The caches of custom resources that control Jobs. */

@@ -59,6 +59,7 @@ export class CronJobsPart implements MonitorPart {
       ...selectCronJobs(this.#cronJobs.list(), objects, selector),
       notes,
       unread,
+      outage: this.#monitor.outage(),
       ...scopeOf(this.#monitor.options),
     };
   }

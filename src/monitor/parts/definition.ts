@@ -1,6 +1,6 @@
 import type { Env, MetricDefinition } from "../../runtime/base/index.ts";
 import type { Informer, WatchFailure } from "../../runtime/cache/index.ts";
-import type { KubeClient } from "../../runtime/kube/index.ts";
+import type { KubeClient, Outage } from "../../runtime/kube/index.ts";
 import type { Part } from "../../runtime/process/index.ts";
 import type { HeadSet, LagStatus } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
@@ -41,6 +41,8 @@ export interface Monitor {
   /** The caches of all parts. */
   informers(): readonly Informer[];
   healthOf(informer: Informer): CacheHealth;
+  /** Set while the API server is unavailable, and until the caches have recovered. */
+  outage(): Outage | undefined;
   /** Returns the one instance of another part. */
   part<P extends MonitorPart>(type: PartType<P>): P;
 }

@@ -11,6 +11,7 @@ import {
   jobsMetrics,
   LookupReader,
   type OwnerDiscovery,
+  pluralOf,
   requiredTypes,
   SavedStates,
   selectedAnswer,
@@ -98,7 +99,12 @@ export class JobsPart implements MonitorPart {
       .filter(({ required }) => required);
     return {
       findings: pageFindings(this.#shown(this.#findings.list(undefined))),
-      jobs: { objects, notes: notes.slice(0, 10), isStarting: this.#isStarting(), unread: unread.slice(0, 1) },
+      jobs: {
+        objects,
+        notes: this.#monitor.outage() ? [] : notes.slice(0, 10),
+        isStarting: this.#isStarting(),
+        unread: unread.slice(0, 1),
+      },
     };
   }
 
@@ -111,6 +117,12 @@ export class JobsPart implements MonitorPart {
       // The cache of an optional type starts when the API server serves it.
       const isExpected = requiredTypes.includes(informer.resource) || informer.status().state !== "starting";
       if (isExpected) addUnread(unread, informer, this.#monitor.healthOf(informer), lagBudgetMs);
+    }
+    const outage = this.#monitor.outage();
+    // An open watch does not show that the API server hangs, or has lost etcd.
+    for (const type of [resources.jobs, resources.cronJobs]) {
+      if (outage && unread.list().every(({ what }) => what !== pluralOf(type)))
+        unread.addType(type, undefined, outage.message);
     }
     this.#lookups.addUnread(unread);
     for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
@@ -136,7 +148,12 @@ export class JobsPart implements MonitorPart {
     const evaluators = this.#evaluators.flatMap(({ evaluation }) => evaluation.jobs ?? []);
     for (const job of evaluators.flatMap((evaluator) => evaluator.heldBack())) unread.addHeldBack(job);
     const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job);
-    const coverage = { notes, unread: unread.list(), ...scopeOf(this.#monitor.options) };
+    const coverage = {
+      notes,
+      unread: unread.list(),
+      outage: this.#monitor.outage(),
+      ...scopeOf(this.#monitor.options),
+    };
     if (isNarrow(selection)) {
       const lists = this.informers().map(({ resource, lister }) => [resource, lister.list()] as const);
       const keptJobs = evaluators.flatMap(({ runs }) => Array.from(runs.kept(), ({ job }) => job));

@@ -1,6 +1,6 @@
 import { type Env, getOrCreate, type MetricDefinition, omitUndefined, Supervisor } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
-import { KubeClient } from "../../runtime/kube/index.ts";
+import { KubeClient, type Outage, outageOf } from "../../runtime/kube/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
 import { headMetrics, HeadSet, lagMetrics, LocalCaches } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
@@ -75,6 +75,13 @@ export class ClusterMonitor implements Monitor {
       failure: this.heads.log.failureOf(informer.resource),
       lag: this.#localCaches.status(informer),
     };
+  }
+
+  outage(): Outage | undefined {
+    const outage = outageOf(this.options.cluster, this.env.clock);
+    return outage && (outage.until === null || this.heads.log.hasFailuresSince(Date.parse(outage.since)))
+      ? outage
+      : undefined;
   }
 
   /** Runs until the signal aborts. If one task fails, stops the others and rejects. */

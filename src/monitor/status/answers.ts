@@ -1,3 +1,4 @@
+import type { Outage } from "../../runtime/kube/index.ts";
 import type { CronJobList } from "../cronjobs/index.ts";
 import type { JobView, Unread } from "../evaluation/index.ts";
 import type { Finding, FindingGroup, JobCounts } from "../findings/index.ts";
@@ -57,6 +58,8 @@ export interface JobsAnswer extends JobCounts {
   readonly notes: readonly string[];
   /** The parts of the input that this answer lacks. */
   readonly unread: readonly Unread[];
+  /** Only during an outage of the API server, which explains what is unread. */
+  readonly outage?: Outage | undefined;
   /** Only from a sidecar that does not watch all namespaces, and from a command that may read only its own. */
   readonly namespaces?: readonly string[];
   /** The label selector, if the request had one. */
@@ -67,7 +70,7 @@ export interface JobsAnswer extends JobCounts {
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
 export interface CronJobsAnswer
-  extends CronJobList, Pick<JobsAnswer, "atSource" | "oldestAt" | "unread" | "namespaces" | "selector"> {
+  extends CronJobList, Pick<JobsAnswer, "atSource" | "oldestAt" | "unread" | "outage" | "namespaces" | "selector"> {
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];

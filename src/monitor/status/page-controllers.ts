@@ -27,7 +27,12 @@ export interface PageController extends Pick<
   readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
 }
 
-export function controllersState({ controllers, notes, unread }: Undated<ControllersAnswer>): ControllersState {
+export function controllersState(answer: Undated<ControllersAnswer>): ControllersState {
+  const { controllers, notes, unread, outage } = answer;
+  if (outage) {
+    const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
+    return { controllers: { listed, notes } };
+  }
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
   return { controllers: { listed: controllers.map(pageController), notes: [...others, ...notes] } };

@@ -37,6 +37,8 @@ interface FailingType {
   readonly watchers: Set<Watcher>;
   /** `kind` is "outage", or else the reason. */
   failure: { readonly kind: string; readonly reason: FailureReason; readonly error: string; readonly since: number };
+  /** Start of the failures, whatever their reasons. Wall time. */
+  failingSinceMs: number;
   /** Undefined until it is logged. */
   problem: Problem | undefined;
 }
@@ -95,7 +97,8 @@ export class WatchLog {
     const known = this.#types.get(name);
     const isNew = known?.failure.kind !== kind;
     const failure = { kind, reason, error, since: isNew ? clock.monotonic() : known.failure.since };
-    const type = known ?? { name, watchers: new Set(), failure, problem: undefined };
+    const type = known ?? { name, watchers: new Set(), failure, failingSinceMs: 0, problem: undefined };
+    if (!isFailing(type)) type.failingSinceMs = clock.now();
     type.watchers.add(watcher);
     type.failure = failure;
     this.#types.set(name, type);
@@ -109,6 +112,11 @@ export class WatchLog {
     const { reason, error, since } = type.failure;
     const { clock } = this.#env;
     return { reason, error, sinceMs: clock.now() - (clock.monotonic() - since) };
+  }
+
+  /** Whether a resource type that worked until this wall time cannot be listed or watched now. */
+  hasFailuresSince(sinceMs: number): boolean {
+    return [...this.#types.values()].some((type) => isFailing(type) && type.failingSinceMs >= sinceMs);
   }
 
   /** Call it after each success. */

@@ -60,6 +60,7 @@ export { type Job, JOB_NAME_LABEL, type JobStatus } from "./built-in/job.ts";
 export type { Lease, LeaseSpec } from "./built-in/lease.ts";
 export type { ContainerStatus, Pod, PodStatus } from "./built-in/pod.ts";
 export * from "./built-in/workloads.ts";
+export { Availability, type Outage, outageOf } from "./outage.ts";
 export { isGone } from "./requests.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
 export { proxiedAgents } from "./proxied-agents.ts";

@@ -9,7 +9,7 @@ import {
   type TokenBucket,
   type Transport,
 } from "../base/index.ts";
-import { ApiError, requestError } from "./errors.ts";
+import { ApiError, requestError, type Subject } from "./errors.ts";
 import {
   rateLimiterDurationSeconds,
   requestDurationSeconds,
@@ -18,6 +18,7 @@ import {
   requestsTotal,
   responseSizeBytes,
 } from "./metrics.ts";
+import { Availability } from "./outage.ts";
 import type { ApiRequest } from "./requests.ts";
 import { responseError } from "./responses.ts";
 import { WarningLog } from "./warnings.ts";
@@ -41,6 +42,7 @@ export class RequestExecutor {
   readonly #options: RequestExecutorOptions;
   readonly #host: string;
   readonly #warnings: WarningLog;
+  readonly #availability: Availability;
   readonly #requests: Family<"code" | "method" | "host", Counter>;
   readonly #retries: Family<"code" | "verb" | "host", Counter>;
   readonly #durations: Family<"verb" | "host", Histogram>;
@@ -51,6 +53,7 @@ export class RequestExecutor {
   constructor(options: RequestExecutorOptions) {
     this.#options = options;
     this.#warnings = new WarningLog(options.env);
+    this.#availability = Availability.of(options.transport);
     this.#host = options.transport.host ?? "none";
     const { meter } = options.env;
     this.#requests = meter.counter(requestsTotal);
@@ -91,10 +94,26 @@ export class RequestExecutor {
     request.signal?.throwIfAborted();
     // Like client-go, does not throttle watches: they are few, and a cache is stale while its watch waits.
     if (request.pool !== "watches") await this.#waitForToken(request);
-    const response = await this.#exchange(request);
-    this.#warnings.record(response.headers["warning"], request.subject);
-    if (response.status >= 200 && response.status < 300) return response;
-    throw await responseError(response, request.subject, this.#options.codec);
+    const { env, codec } = this.#options;
+    const { subject, pool, signal } = request;
+    const sentAt = env.clock.now();
+    try {
+      const response = await this.#exchange(request);
+      this.#warnings.record(response.headers["warning"], subject);
+      if (response.status < 200 || response.status >= 300) throw await responseError(response, subject, codec);
+      if (pool !== "watches") this.#availability.succeeded(subject, env.clock.now());
+      return response;
+    } catch (thrown) {
+      if (!signal?.aborted) this.#availability.failed(subject, thrown, sentAt);
+      throw thrown;
+    }
+  }
+
+  /** Call it if the body of a response from `open` fails. Returns the error to throw. */
+  streamFailed(thrown: unknown, subject: Subject, signal: AbortSignal | undefined): unknown {
+    const error = requestError(thrown, subject, signal);
+    if (!signal?.aborted) this.#availability.failed(subject, error, this.#options.env.clock.now());
+    return error;
   }
 
   async #waitForToken({ method, signal }: ApiRequest): Promise<void> {

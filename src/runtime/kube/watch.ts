@@ -1,6 +1,6 @@
 import type { ExchangeRequest, ExchangeResponse } from "../base/index.ts";
 import type { WatchEvent, WatchOptions } from "./api.ts";
-import { ApiError, requestError, statusError, type Subject } from "./errors.ts";
+import { ApiError, statusError, type Subject } from "./errors.ts";
 import type { KubeObject } from "./objects.ts";
 import type { RequestExecutor } from "./request-executor.ts";
 import { acceptFor, collectionPath, subjectOf, watchesTables, withQuery } from "./requests.ts";
@@ -41,7 +41,7 @@ export async function* watchEvents<T extends KubeObject>(
   try {
     yield* readEvents(decoder, response, subject);
   } catch (thrown) {
-    if (!(thrown instanceof StreamError)) throw requestError(thrown, subject, options.signal);
+    if (!(thrown instanceof StreamError)) throw executor.streamFailed(thrown, subject, options.signal);
     const message = `${subject.verb} ${subject.name}: ${thrown.message}`;
     throw new ApiError({ status: 0, reason: thrown.reason, message, resource: subject.name });
   }

@@ -1,3 +1,4 @@
+import type { Outage } from "../kube/index.ts";
 import type { Recommendation } from "../tuning/index.ts";
 
 // The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
@@ -9,6 +10,8 @@ export interface CachesAnswer {
   /** Delays of controllers. Only those measured since the start. */
   readonly delays: readonly DelayView[];
   readonly lateRequeues: readonly LateRequeuesView[];
+  /** Only during an outage of the API server. */
+  readonly outage?: Outage | undefined;
 }
 
 /** The requeues of a controller in this process that have been due for over a second and have not started. */

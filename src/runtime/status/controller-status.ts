@@ -1,5 +1,6 @@
 import type { Clock } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
+import type { Outage } from "../kube/index.ts";
 import { recommendLive } from "../tuning/index.ts";
 import type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, SyncPeriodAnswer } from "./answers.ts";
 import { DEPRECATED_REQUEUES_PATH, deprecatedRequeuesView } from "./deprecated.ts";
@@ -12,6 +13,7 @@ export interface ControllerSources {
   caches(): readonly CacheView[];
   delays(): readonly DelayView[];
   controllers(): readonly ControllerStatus[];
+  outage?(): Outage | undefined;
 }
 
 /** What every process tells about its own caches and controllers. */
@@ -25,6 +27,7 @@ export function controllerStatus(sources: ControllerSources, clock: Clock): Requ
         caches: sources.caches(),
         delays: sources.delays(),
         lateRequeues: lateRequeues(),
+        outage: sources.outage?.(),
       }),
       queues: ({ limit }): Undated<QueuesAnswer> => ({
         controllers: sources.controllers().map((status) => queueView(status, clock, limit)),
@@ -37,10 +40,19 @@ export function controllerStatus(sources: ControllerSources, clock: Clock): Requ
       "sync-period": (): Undated<SyncPeriodAnswer> => ({ controllers: sources.controllers().map(recommendLive) }),
     },
     pageState: (): Omit<PageState, "at" | "process"> => ({
-      caches: sources.caches().map(pageCache),
+      ...cachesState(sources),
       queues: sources.controllers().map((status) => pageQueue(queueView(status, clock, 1, 0))),
       lateRequeues: lateRequeues(),
       syncPeriods: sources.controllers().map(recommendLive),
     }),
   };
+}
+
+function cachesState(sources: ControllerSources): Pick<PageState, "outage" | "caches"> {
+  const outage = sources.outage?.() ?? null;
+  const caches = sources.caches().map((cache) => {
+    const isExplained = outage && (cache.state === "unknown" || cache.informer?.synced === false);
+    return pageCache(isExplained ? { ...cache, message: null } : cache);
+  });
+  return { outage, caches };
 }

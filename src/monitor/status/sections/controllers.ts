@@ -30,12 +30,12 @@ const controllersSection: Section<ControllersPage["state"]> = {
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
   answers: ({ controllers }) => controllers.listed.filter(({ hasProblem }) => hasProblem).map(answerFor),
-  notes({ controllers: { listed, notes }, caches }) {
+  notes({ controllers: { listed, notes }, caches, outage }) {
     const names = listed.filter(({ status }) => status === "unknown").map(({ name }) => name);
     const isServerBehind = caches.some(({ isServer, state }) => isServer && state !== "fresh");
     const advice = isServerBehind ? "The API server's watch cache is behind etcd." : "Run stalewatch doctor.";
     const unknown = `Stalewatch cannot check ${pluralize(names.length, "controller")}: ${names.join(", ")}. ${advice}`;
-    return [...(names.length > 0 ? [unknown] : []), ...notes];
+    return [...(names.length > 0 && !outage ? [unknown] : []), ...notes];
   },
 };
 

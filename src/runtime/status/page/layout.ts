@@ -66,6 +66,7 @@ export interface Layout<S extends PageState = PageState> {
 
 /** Never returns "all clear" while this process cannot see the cluster. */
 export function answerOf(layout: Layout, state: PageState): Answer {
+  if (state.outage) return outageAnswer(state.outage);
   const candidates = layout.sections.flatMap((section) => section.answers?.(state) ?? []);
   const worst = candidates.find(({ tone }) => tone === "critical") ?? candidates[0];
   if (worst) return worst;
@@ -75,6 +76,23 @@ export function answerOf(layout: Layout, state: PageState): Answer {
     headline: "The state of the cluster is unknown",
     why: "This process knows no problem, but it is not up to date.",
     next: { text: "Check the connection and the permissions.", command: "stalewatch doctor" },
+  };
+}
+
+export const MAY_BE_OUTDATED = "New problems may be missing here, and fixed ones may still be listed.";
+
+/** Comes before all other problems, because nobody can see or fix them without the API server. */
+export function outageAnswer({ server, since, until, error }: NonNullable<PageState["outage"]>): Answer {
+  if (until !== null) {
+    const why = `${server} answers again, and the caches are catching up. ${MAY_BE_OUTDATED}`;
+    return { tone: "warning", headline: "The API server was unavailable", why };
+  }
+  return {
+    tone: "critical",
+    headline: "The API server is unavailable",
+    why: `Requests to ${server} fail: ${error}. ${MAY_BE_OUTDATED}`,
+    since,
+    next: { text: "Check the API server, etcd and the network.", command: "kubectl get --raw '/readyz?verbose'" },
   };
 }
 

@@ -1,6 +1,6 @@
 // The status page. These functions run on the server and in the browser.
 import { age, clockText, command, type Content, html, type Html, icon } from "./html.ts";
-import { type Answer, answerOf, type Layout, type Section } from "./layout.ts";
+import { type Answer, answerOf, type Layout, MAY_BE_OUTDATED, outageAnswer, type Section } from "./layout.ts";
 import { linkTo, type Page, stateLine } from "./view.ts";
 
 export function renderMain(layout: Layout, page: Page): Html {
@@ -51,7 +51,7 @@ function notes({ sections }: Layout, { state }: Page): Content {
       : [
           "Prometheus does not scrape this process, so it raises no alerts. Nothing has read /metrics for 3 minutes. Run stalewatch doctor.",
         ]),
-    ...process.scrapeNotes,
+    ...(state.outage ? [] : process.scrapeNotes),
     ...sections.flatMap((section) => section.notes?.(state) ?? []),
   ];
   return (
@@ -79,11 +79,16 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
         ${command(layout.reconnect)}`,
     ];
   }
+  if (state.outage) {
+    const { headline, why } = outageAnswer(state.outage);
+    // Without a filter, a list or a finding, the answer says it.
+    return view.q || view.show || view.finding ? [headline, html`<p aria-live="off">${why}</p>`] : undefined;
+  }
   const problem = layout.ownProblem(state);
   if (problem)
     return [
       `${layout.name} itself is not up to date`,
-      html`<p aria-live="off">${problem}</p><p>New problems may be missing here, and fixed ones may still be listed.</p>`,
+      html`<p aria-live="off">${problem}</p><p>${MAY_BE_OUTDATED}</p>`,
     ];
   const { findings } = layout;
   if (!view.finding || !findings || findings.opened(page) !== undefined) return undefined;
@@ -91,5 +96,6 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
 }
 
 export function renderTitle(layout: Layout, { state, isOld }: Page): string {
-  return `${isOld ? "Old data: " : ""}${layout.findings?.title(state) ?? answerOf(layout, state).headline} - Stalewatch`;
+  const title = (state.outage ? undefined : layout.findings?.title(state)) ?? answerOf(layout, state).headline;
+  return `${isOld ? "Old data: " : ""}${title} - Stalewatch`;
 }

@@ -1,3 +1,4 @@
+import type { Outage } from "../../kube/index.ts";
 import type { Recommendation } from "../../tuning/index.ts";
 import type { CacheView, LateRequeuesView, QueueView } from "../answers.ts";
 import { isWatchCache } from "../watch-cache.ts";
@@ -6,6 +7,8 @@ import { isWatchCache } from "../watch-cache.ts";
 export interface PageState {
   readonly at: string;
   readonly process: ProcessInfo;
+  /** The page says it once, instead of each thing that it could not read. */
+  readonly outage: Outage | null;
   readonly caches: readonly PageCache[];
   readonly queues: readonly PageQueue[];
   /** Queues of other processes. */

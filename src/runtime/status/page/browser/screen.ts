@@ -85,7 +85,8 @@ export class Screen {
     const focused = document.activeElement;
     replace("app", renderMain(this.#layout, page));
     replace("banner", renderBanner(this.#layout, { ...page, now: this.connection.now }));
-    const live = isOld ? html`${icon("warning", "warning")} Offline` : html`${icon("live", "ok")} Live`;
+    const problem = isOld ? "Offline" : state.outage && "Not live";
+    const live = problem ? html`${icon("warning", "warning")} ${problem}` : html`${icon("live", "ok")} Live`;
     replace(
       "live",
       html`<span id="live" class="status">${this.#isPaused ? html`${icon("pause", "calm")} Paused at ${clockText(state.at, now)}` : live}</span>`,

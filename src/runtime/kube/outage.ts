@@ -1,0 +1,126 @@
+import { type Clock, getOrCreate, messageOf, type Transport } from "../base/index.ts";
+import type { Cluster } from "./api.ts";
+import { ApiError, isVersionTooLarge, type Subject } from "./errors.ts";
+
+/** The API server is unavailable, or was a moment ago. It explains everything that could not be read. Times are RFC 3339 in UTC. */
+export interface Outage {
+  readonly server: string;
+  /** When the first request that has failed was sent. */
+  readonly since: string;
+  /** When the API server answered again. Null until then. */
+  readonly until: string | null;
+  /** Of the last request that has failed. */
+  readonly error: string;
+  /** All of that in one line. */
+  readonly message: string;
+}
+
+/** After an outage, each cache tries again within this time. */
+const RECOVERY_MS = 30_000;
+
+/** These requests fail before they are sent, or because of who sends them. */
+const OWN_FAULTS: ReadonlySet<string> = new Set(["CredentialsUnavailable", "TlsClientCertificate"]);
+
+interface Failure {
+  readonly group: string;
+  /** Wall time. */
+  readonly sinceMs: number;
+}
+
+const availabilities: WeakMap<Transport, Availability> = new WeakMap();
+
+/**
+ * Tells an outage of the API server from a problem of one resource type, by the requests of all clients of a transport.
+ *
+ * It is an outage if requests in two groups get no response or a 5xx, and no request succeeds in between. Only groups without a dot count,
+ * such as `batch`: no aggregated API server and no conversion webhook can break them.
+ */
+export class Availability {
+  /** By resource, since the last success. */
+  readonly #failures: Map<string, Failure> = new Map();
+  #last: { readonly sinceMs: number; readonly error: string; readonly untilMs?: number } | undefined;
+  #hasAnswered = false;
+
+  static of(transport: Transport): Availability {
+    return getOrCreate(availabilities, transport, () => new Availability());
+  }
+
+  /** Whether any request that counts has had a response. */
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
+  }
+
+  /** Do not call it for a watch, which the API server also accepts without etcd. */
+  succeeded(subject: Subject, nowMs: number): void {
+    if (groupOf(subject) === undefined) return;
+    this.#hasAnswered = true;
+    if (this.#failures.size === 0) return;
+    this.#failures.clear();
+    this.#end(nowMs);
+  }
+
+  /** `sinceMs` is when the request was sent, or when its stream broke. */
+  failed(subject: Subject, thrown: unknown, sinceMs: number): void {
+    const group = groupOf(subject);
+    if (group === undefined || !(thrown instanceof ApiError)) return;
+    this.#hasAnswered ||= thrown.status !== 0;
+    const key = `${group}/${subject.resource?.resource}`;
+    if (!isUnavailable(thrown)) {
+      // A 403 shows nothing about other types, because it needs no etcd.
+      if (this.#failures.delete(key) && !this.#isDown()) this.#end(sinceMs);
+      return;
+    }
+    getOrCreate(this.#failures, key, () => ({ group, sinceMs }));
+    if (!this.#isDown()) return;
+    const starts = Array.from(this.#failures.values(), (failure) => failure.sinceMs);
+    if (this.#last && this.#last.untilMs === undefined) starts.push(this.#last.sinceMs);
+    const error = messageOf(thrown).replace(`${subject.verb} ${subject.name}: `, "");
+    this.#last = { sinceMs: Math.min(...starts), error };
+  }
+
+  /** Returns the outage that lasts, or from which caches may not have recovered yet. */
+  outage(server: string, nowMs: number): Outage | undefined {
+    if (!this.#last || nowMs - (this.#last.untilMs ?? nowMs) >= RECOVERY_MS) return undefined;
+    const { sinceMs, untilMs } = this.#last;
+    const since = secondOf(sinceMs);
+    const until = untilMs === undefined ? null : secondOf(untilMs);
+    const error = this.#last.error.replace(`${URL.parse(server)?.origin}: `, "");
+    const message =
+      until === null
+        ? `the API server ${server} has been unavailable since ${since}: ${error}`
+        : `the API server ${server} was unavailable from ${since} to ${until}, and the caches are catching up`;
+    return { server, since, until, error, message };
+  }
+
+  #isDown(): boolean {
+    return new Set(Array.from(this.#failures.values(), ({ group }) => group)).size > 1;
+  }
+
+  #end(untilMs: number): void {
+    if (this.#last) this.#last = { untilMs, ...this.#last };
+  }
+}
+
+/** Returns the outage that the requests to a cluster show. */
+export function outageOf(
+  { server, transport }: Pick<Cluster, "server" | "transport">,
+  clock: Clock,
+): Outage | undefined {
+  return Availability.of(transport).outage(server, clock.now());
+}
+
+/** Undefined if a request does not count. */
+function groupOf({ resource }: Subject): string | undefined {
+  return resource?.group.includes(".") === false ? resource.group : undefined;
+}
+
+function isUnavailable(error: ApiError): boolean {
+  const { status, reason } = error;
+  if (status === 0) return reason !== "InvalidResponse" && !OWN_FAULTS.has(reason);
+  // A late watch cache has a report of its own.
+  return status >= 500 && !isVersionTooLarge(error);
+}
+
+function secondOf(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 19)}Z`;
+}
