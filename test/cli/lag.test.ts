@@ -10,6 +10,8 @@ import type { TargetView } from "../../src/monitor/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/files/files.ts";
+import { FakeTarget } from "../monitor/sidecar/fake-target.ts";
+import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { MetricsServer } from "../monitor/targets/metrics-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
@@ -73,25 +75,68 @@ async function lag(caches: readonly CacheView[], delays: readonly DelayView[] = 
 }
 
 describe("stalewatch lag --sidecar", () => {
-  it("prints a row per cache, the most urgent first", async () => {
-    const message = "Secrets are not watched, by design";
-    const { code, err, out } = await lag([
-      cache({}),
-      cache({ group: "batch", resource: "jobs", ...late }),
-      cache({ group: "apps", resource: "deployments", ...late, lagLowerBoundSeconds: 125, lagUpperBoundSeconds: null }),
-      cache({ resource: "secrets", ...unknown, message }),
-      cache({ target: "self", name: "stalewatch", resource: "nodes", ...nothing, state: "stopped" }),
-      cache({ resource: "services", lagLowerBoundSeconds: 0.87, lagUpperBoundSeconds: 0.87 }),
-    ]);
+  it("prints a row per cache with --all, the most urgent first", async () => {
+    const message = "the API server does not serve widgets";
+    const { code, err, out } = await lag(
+      [
+        cache({}),
+        cache({ group: "batch", resource: "jobs", ...late }),
+        cache({
+          group: "apps",
+          resource: "deployments",
+          ...late,
+          lagLowerBoundSeconds: 125,
+          lagUpperBoundSeconds: null,
+        }),
+        cache({ resource: "widgets", ...unknown, message }),
+        cache({ target: "self", name: "stalewatch", resource: "nodes", ...nothing, state: "stopped" }),
+        cache({ resource: "services", lagLowerBoundSeconds: 0.87, lagUpperBoundSeconds: 0.87 }),
+      ],
+      [],
+      "--all",
+    );
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toBe(`TARGET   NAME                      RESOURCE           STATE     LAG         MISSED      WHY
 kcm      kube-controller-manager   deployments.apps   lagging   >=2m5s      7
 kcm      kube-controller-manager   jobs.batch         lagging   41-44s      7
-kcm      kube-controller-manager   secrets            unknown   <unknown>   <unknown>   ${message}
+kcm      kube-controller-manager   widgets            unknown   <unknown>   <unknown>   ${message}
 self     stalewatch                nodes              stopped   <unknown>   <unknown>
 kcm      kube-controller-manager   services           fresh     0.8-0.9s    0
 kcm      kube-controller-manager   pods               fresh     0-3.5s      0
+
+2 of 6 caches are stale: 2 lagging in kcm, 1 unknown in kcm, 1 stopped, 2 fresh. Covers kcm and Stalewatch itself.
 `);
+  });
+
+  it("only counts healthy caches, and gives each of their limits one note", async () => {
+    const message = "a proxy prevents an upper bound";
+    const following = [null, message, message].map((why) => cache({ state: "following", message: why }));
+    const secrets = ["kcm", "other"].map((target) => cache({ target, resource: "secrets", ...unknown }));
+    const caches = [cache({ target: "self" }), cache({}), ...following, ...secrets];
+    expect(await lag(caches, [], "--exit-code")).toEqual({
+      code: 0,
+      out: "No stale caches found: 2 fresh, 3 following. Covers kcm and Stalewatch itself.\n",
+      err: `note: secrets in kcm and other have no lag: Stalewatch never reads Secrets\nnote: ${message}\n`,
+    });
+    expect((await lag(caches, [], "--all")).out).not.toContain(message);
+    expect(JSON.parse((await lag(caches, [], "-o", "json")).out)).toMatchObject({ caches });
+  });
+
+  it("prints a reason once if many unknown caches share it", async () => {
+    const types = ["pods", "nodes", "services", "configmaps"];
+    const caches = [
+      cache({ target: "self" }),
+      ...types.map((resource) => cache({ resource, ...unknown, message: "why" })),
+    ];
+    expect((await lag(caches)).out)
+      .toBe(`TARGET   NAME                      RESOURCE   STATE     LAG         MISSED      WHY
+kcm      kube-controller-manager   4 types    unknown   <unknown>   <unknown>   why
+
+Use --all to list each resource type.
+
+Cannot determine whether caches are stale: 4 unknown in kcm, 1 fresh. Covers kcm and Stalewatch itself.
+`);
+    expect((await lag(caches, [], "--all")).out).not.toContain("4 types");
   });
 
   it("gives caches one row if a late API server affects them in the same way", async () => {
@@ -108,10 +153,11 @@ apiserver   watch-cache               4 types    lagging   35-53s      <unknown>
 kcm         kube-controller-manager   jobs       lagging   41-44s      7
 kcm         kube-controller-manager   4 types    unknown   <unknown>   <unknown>   ${waiting.message}
 
-Use -o json to list each resource type.
+Use --all to list each resource type.
 The API server is behind etcd, so restarting controllers does not help. Next: stalewatch explain StalewatchApiServerStale
+
+5 of 9 caches are stale: 5 lagging in kcm and the API server, 4 unknown in kcm. Covers kcm and the API server.
 `);
-    expect((await lag(ofController)).out).not.toContain("4 types");
   });
 
   it.each([
@@ -136,10 +182,10 @@ The API server is behind etcd, so restarting controllers does not help. Next: st
     };
     const about = { group: "batch", version: "v1", resource: "jobs", percentiles };
     const { out } = await lag([], [{ delay: "job_start", ...about, count: 12 }]);
-    expect(out).toBe(`No caches found.
-
-DELAY                    RESOURCE     COUNT   P50    P90    P99
+    expect(out).toBe(`DELAY                    RESOURCE     COUNT   P50    P90    P99
 Job created -> started   jobs.batch   12      0-1s   2-4s   1m9s-1m14s
+
+No caches found.
 `);
   });
 
@@ -153,12 +199,20 @@ Job created -> started   jobs.batch   12      0-1s   2-4s   1m9s-1m14s
   it.each([
     [10, "lagging"],
     [10, "stalled"],
-    [0, "rewind"],
-    [0, "unknown"],
+    [1, "rewind"],
+    [1, "unknown"],
+    [0, "stopped"],
+    [0, "following"],
     [0, "fresh"],
   ] as const)("exits with %i if a cache is %s, with --exit-code", async (code, state) => {
     expect(await lag([cache({}), cache({ state })], [], "--exit-code")).toMatchObject({ code });
     expect(await lag([cache({}), cache({ state })])).toMatchObject({ code: 0 });
+  });
+
+  it("exits with 1 for unknown caches of its own only if no cache is known", async () => {
+    const own = cache({ target: "self", ...unknown });
+    expect(await lag([own, cache({})], [], "--exit-code")).toMatchObject({ code: 0 });
+    expect(await lag([own], [], "--exit-code")).toMatchObject({ code: 1 });
   });
 
   it("escapes control characters in names", async () => {
@@ -209,6 +263,7 @@ describe("stalewatch lag --sidecar --exit-code", () => {
   ])("exits with %i for a target with %j, and does not blame missing versions", async (code, target, line) => {
     const result = await withTarget(target, [own]);
     expect(result).toMatchObject({ code, err: expect.stringContaining(line) });
+    expect(result.out).toMatch(/: 1 fresh\. Covers only Stalewatch itself\. Not measured: orders\.\n$/);
     expect(result.out + result.err).not.toContain("cacheversions.go");
   });
 
@@ -231,6 +286,26 @@ describe("stalewatch lag --sidecar --exit-code", () => {
     const err = expect.stringMatching(/^warning: cannot list the targets of the sidecar: .*403/);
     expect(await run(["--sidecar", server, "--exit-code"])).toMatchObject({ code: 1, err });
     expect(await run(["--sidecar", server])).toMatchObject({ code: 0, err });
+  });
+
+  it.each([
+    [0, "follows its type", 300],
+    [1, "follows its type for a minute, and then stands still for four", 60],
+  ])("exits with %i if a cache of unknown scope %s", async (code, _, followsSeconds) => {
+    await using cluster = await EmbeddedCluster.start();
+    const write = (name: string) =>
+      cluster.objects.create(resources.configMaps, { metadata: { name } }).metadata.resourceVersion;
+    const target = new FakeTarget(cluster.clock);
+    const store = target.store({ name: "orders", resource: "configmaps", value: write("first") });
+    await using sidecar = await startSidecar(cluster, { targets: [target.as("orders")] });
+    for (let second = 0; second < 300; second += 1) {
+      const version = write(`at-${second}`);
+      if (second < followsSeconds) store.value = version;
+      await cluster.settle({ advance: 1_000 });
+    }
+    const result = await run([`--sidecar=${sidecar.urls.status}`, "--exit-code"]);
+    expect(result.code).toBe(code);
+    expect(/^orders .* configmaps +unknown .* it lacks changes of the last [34]m/m.test(result.out)).toBe(code === 1);
   });
 
   it("counts a lagging API server as stale, but not as a controller with versions", async () => {
@@ -271,17 +346,18 @@ describe("stalewatch lag", () => {
       expect(lagUpperBoundSeconds).toBeGreaterThan(0);
     }
     expect(answer.delays).toMatchObject([{ delay: "job_start", count: 1 }]);
+    expect(err).not.toContain("without --target");
     expect(err).toContain("Measuring for 1h: 0 of 4 caches known");
     expect(err).toMatch(/warning: cannot cache nothings\.v1: the API server does not serve nothings\.v1/);
     expect(err).toMatch(/^warning: cannot scrape target me: .*404/m);
   });
 
-  it("prints how long it takes if it does not run on a terminal", async () => {
+  it("says at once that it measures only itself, and how long it takes if it does not run on a terminal", async () => {
     await using cluster = await EmbeddedCluster.start({ http: true });
     const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
     const { code, err } = await run(["--kubeconfig", kubeconfig, "--for", "1h"], { until: /./ });
     expect(code).toBe(0);
-    expect(err).toMatch(/^Measuring for 1h\n/);
+    expect(err).toMatch(/^note: without --target .* only the caches of Stalewatch itself\nMeasuring for 1h\n/);
   });
 
   it("explains why other controllers have no lag in seconds", async () => {

@@ -31,7 +31,7 @@ describeReal("stalewatch lag with a kube-controller-manager as target", clusterT
     await cluster.raw.post(`/apis/batch/v1/namespaces/shop/cronjobs`, cronJob());
     await cluster.raw.post(`/apis/apps/v1/namespaces/shop/deployments`, deployment());
     const flags = [`--for=${FOR_S}s`, "--watch-resource=apps/v1/deployments", ...targetFlags(cluster, manager)];
-    const looking = stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, ...flags, "-o", "json");
+    const looking = stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, ...flags, "--exit-code", "-o", "json");
     await pause(20_000);
     for (const name of jobNames(20)) await createJob(cluster, "shop", name);
     await cluster.raw.patch(DEPLOYMENT, { spec: { minReadySeconds: 1 } });
@@ -48,7 +48,9 @@ describeReal("stalewatch lag with a kube-controller-manager as target", clusterT
   });
 
   test("reports the lag of the target's caches and its own", () => {
-    expect(errors).toBe("Measuring for 1m15s\n");
+    expect(errors).toBe(
+      `Measuring for 1m15s\nnote: secrets in ${TARGET} have no lag: Stalewatch never reads Secrets\n`,
+    );
     const evaluated = answer.caches.filter(({ resource }) => resource !== "secrets");
     expect(evaluated.filter(({ target }) => target === TARGET).length).toBeGreaterThan(50);
     expect(evaluated.filter(({ state }) => state !== "fresh")).toEqual([]);

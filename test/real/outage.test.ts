@@ -3,7 +3,16 @@ import { Informer } from "../../src/runtime/cache/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
 import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
 import { catalog } from "../../src/monitor/parts/index.ts";
-import { clusterTools, describeReal, eventually, pause, RealCluster, sampleOf, Sidecar } from "./harness/index.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  pause,
+  RealCluster,
+  sampleOf,
+  Sidecar,
+  stalewatch,
+} from "./harness/index.ts";
 import { background, createJob, forEach, jobNames, serverVersions, versionsOf } from "./jobs.ts";
 
 interface CachesAnswer {
@@ -31,7 +40,7 @@ describeReal("an outage of a real API server", clusterTools, () => {
     await access?.stop();
   });
 
-  test("caches equal the API server again within 60 s, metrics count every failure, and readiness reports the cause", async () => {
+  test("caches equal the API server again within 60 s, metrics count every failure, and readiness and commands report the cause", async () => {
     const meter = new PrometheusMeter({ catalog, processMetrics: false });
     const client = new KubeClient({ transport: cluster.transport });
     const informer = new Informer({ client, resource: resources.jobs, env: { meter } });
@@ -54,6 +63,11 @@ describeReal("an outage of a real API server", clusterTools, () => {
       return /ECONNREFUSED|refused|unreachable/.test(body) && body;
     });
     expect(why).toMatch(/jobs/);
+    for (const command of ["jobs", "controllers", "lag"]) {
+      const { code, stdout, stderr } = await stalewatch(command, `--sidecar=${sidecar.urls.status}`, "--exit-code");
+      expect(stderr).toMatch(new RegExp(`^warning: the API server ${access.server} has been unavailable since .*\\n$`));
+      expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringMatching(/^Cannot determine whether .*\n$/m) });
+    }
     await pause(20_000);
     expect(sidecar.running).toBe(true);
     await access.startApiServer();

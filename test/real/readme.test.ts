@@ -94,7 +94,7 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
   test("lag shows the caches, and run serves the page", async () => {
     const sidecar = serve("npx stalewatch run");
     running.defer(() => sidecar.kill("SIGTERM"));
-    expect(await run("npx stalewatch lag", { STALEWATCH_FOR: "5s" })).toContain("jobs");
+    expect(await run("npx stalewatch lag", { STALEWATCH_FOR: "5s" })).toMatch(/^No stale caches found: \d+ fresh/m);
     await sidecar.whenReady(async () => (await fetch("http://localhost:8083")).ok);
     expect(await (await fetch("http://localhost:8083")).text()).toContain("shop");
   });

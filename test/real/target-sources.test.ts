@@ -77,7 +77,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
     const remote_read = [{ url: `${prometheus.url}/api/v1/read`, read_recent: true }];
     await using store = await Prometheus.start({ config: { scrape_configs: [], remote_read } });
     await expect
-      .poll(() => run("lag", `--prometheus=${store.url}`, HERE, "--for=3s"), { timeout: 60_000 })
+      .poll(() => run("lag", `--prometheus=${store.url}`, HERE, "--for=3s", "--all"), { timeout: 60_000 })
       .toMatch(/kcm\/\S+ +kube-controller-manager +pods +unknown +<unknown> +<unknown> +cannot read the clock/);
   });
 

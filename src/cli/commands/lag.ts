@@ -19,7 +19,8 @@ import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle }
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
-import { renderLag } from "../tables/lag.ts";
+import { type Measurement, notesAbout, summaryOf, type Verdict, verdictOf } from "../lag-verdict.ts";
+import { renderLag, renderLagBriefly } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { NotServedError, querySidecar } from "../clients/sidecar.ts";
@@ -37,7 +38,7 @@ type MonitorSettings = ScopeSettings &
 type LagSettings = MonitorSettings &
   ConnectionSettings &
   SidecarSettings &
-  OutputSettings & { readonly exitCode: boolean };
+  OutputSettings & { readonly all: boolean; readonly exitCode: boolean };
 
 /** A command that runs for seconds needs shorter intervals than `run`. */
 const INTERVAL_MS = 5_000;
@@ -56,10 +57,11 @@ const monitorFlags: Flags<MonitorSettings> = {
 export const command: Command<LagSettings> = {
   flags: {
     ...monitorFlags,
+    all: toggle("--all", "list each cache, also the fresh ones", { only: "flag" }),
     ...outputFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target could not be scraped",
+      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target's cache is unknown, or if a target or the API server could not be read",
     ),
     ...connectionFlags,
     ...sidecarFlags(Object.values(monitorFlags as FlagTable).map(nameOf)),
@@ -72,22 +74,22 @@ export const command: Command<LagSettings> = {
   ],
   async run(settings, context) {
     const { terminal } = context;
-    const { answer, targets } = await (settings.sidecar === undefined ? measure : askSidecar)(settings, context);
+    const measurement = await (settings.sidecar === undefined ? measure : askSidecar)(settings, context);
+    const { answer, targets } = measurement;
+    if (answer.outage) warn(terminal, answer.outage.message);
     for (const target of targets ?? []) describeTarget(target, settings, terminal);
-    await print(terminal, settings, answer, () => renderLag(answer, terminal) + explainMissingLag({ answer, targets }));
-    if (lacksLag(answer))
+    for (const line of notesAbout(answer.caches)) note(terminal, line);
+    if (!answer.outage && lacksLag(answer))
       note(terminal, "stalewatch controllers shows which controllers have stopped answering, and needs no metrics");
-    if (!settings.exitCode) return EXIT.success;
-    if (answer.caches.some(isStale)) return EXIT.found;
-    return targets?.every(({ up }) => up) ? EXIT.success : EXIT.failure;
+    await print(terminal, settings, answer, () => {
+      const tables = (settings.all ? renderLag : renderLagBriefly)(answer, terminal);
+      return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
+    });
+    return settings.exitCode ? EXIT_CODES[verdictOf(measurement)] : EXIT.success;
   },
 };
 
-interface Measurement {
-  readonly answer: CachesAnswer;
-  /** Undefined if the sidecar did not list them. */
-  readonly targets: readonly TargetView[] | undefined;
-}
+const EXIT_CODES: Readonly<Record<Verdict, number>> = { stale: EXIT.found, unknown: EXIT.failure, fine: EXIT.success };
 
 async function askSidecar(settings: SidecarSettings, { terminal, signal }: Context): Promise<Measurement> {
   const answer = await querySidecar<CachesAnswer>("caches", "caches", settings, signal);
@@ -129,19 +131,13 @@ function lacksLag({ caches }: CachesAnswer): boolean {
 }
 
 /** Says nothing about versions if the targets may have them, but could not be scraped or are standbys. */
-function explainMissingLag({ answer: { caches }, targets }: Measurement): string {
-  if (caches.length === 0 || caches.some(isOfController)) return "";
+function explainMissingLag({ answer: { caches, outage }, targets }: Measurement): string {
+  if (outage || caches.length === 0 || caches.some(isOfController)) return "";
   if (targets?.length !== 0 && !targets?.some(lacksVersions)) return "";
-  return `
-Lag in seconds is missing for other controllers: no --target or --prometheus provides their cache versions.
+  return `Lag in seconds is missing for other controllers: no --target or --prometheus provides their cache versions.
 ${WHO_EXPORTS_VERSIONS}.
 Without versions, the table DELAY shows how fast controllers react, once they have acted on an object.
 `;
-}
-
-/** A cache of this process only lacks a permission if it has never synced. */
-function isStale({ target, state }: CacheView): boolean {
-  return state === "lagging" || state === "stalled" || (state === "never_synced" && target !== "self");
 }
 
 /** Also measures the delays of objects that were created shortly before. */
@@ -163,14 +159,17 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     delayHistoryMs: DELAY_HISTORY_MS,
     version,
   };
+  if (options.targets.length === 0)
+    note(terminal, "without --target or --prometheus, this measures only the caches of Stalewatch itself");
   const monitor = new ClusterMonitor(options, env);
   const { sources } = monitor.part(CachesPart);
   return await monitor.runDuring(async () => {
     await wait(sources, settings.forMs, terminal, stop);
-    for (const [type, problem] of monitor.part(WatchedResources).problems())
+    const outage = monitor.outage();
+    for (const [type, problem] of outage ? [] : monitor.part(WatchedResources).problems())
       warn(terminal, `cannot cache ${type}: ${problem}`);
     const caches = sources.caches();
-    if (wouldWaitingHelp(caches, settings)) {
+    if (!outage && wouldWaitingHelp(caches, settings)) {
       warn(terminal, "some caches have no upper bound of their lag yet: if they are idle, --for 90s finds one");
     }
     const answer = {
@@ -178,6 +177,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
       caches,
       delays: sources.delays(),
       lateRequeues: lateRequeuesViews(sources.controllers(), env.clock.monotonic()),
+      outage,
     };
     return { answer, targets: monitor.part(TargetsPart).targets() };
   });

@@ -1,20 +1,9 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
 import { type CachesAnswer, type CacheView, type DelayView, isWatchCache } from "../../runtime/status/index.ts";
 import { pluralOf } from "../../monitor/evaluation/index.ts";
+import { isHealthy, isUnknown, isUnmeasurable, STATES } from "../lag-verdict.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
-
-/** The most urgent state first. */
-const STATES: readonly CacheView["state"][] = [
-  "stalled",
-  "lagging",
-  "rewind",
-  "never_synced",
-  "unknown",
-  "stopped",
-  "following",
-  "fresh",
-];
 
 const COLORS: Readonly<Record<string, Style>> = {
   stalled: "red",
@@ -38,19 +27,36 @@ export function renderLag(
   { caches, delays }: Pick<CachesAnswer, "caches" | "delays">,
   terminal: Pick<Terminal, "color">,
 ): string {
-  const table = caches.length > 0 ? renderCaches(caches, terminal) : "No caches found.\n";
-  return delays.length > 0 ? `${table}\n${renderDelays(delays)}` : table;
+  const groups = caches.toSorted(byUrgency).map((cache): Group => [cache]);
+  return renderTables(groups, delays, terminal);
 }
 
-function renderCaches(caches: readonly CacheView[], terminal: Pick<Terminal, "color">): string {
-  const groups = groupsOf(caches.toSorted(byUrgency));
+/** Like `renderLag`, without the caches that the summary, a note or the warning about an outage covers. May be empty. */
+export function renderLagBriefly({ caches, delays, outage }: CachesAnswer, terminal: Pick<Terminal, "color">): string {
+  const shown = caches.filter((cache) => !isHealthy(cache) && !isUnmeasurable(cache) && !(outage && isUnknown(cache)));
+  return renderTables(groupsOf(shown.toSorted(byUrgency)), delays, terminal);
+}
+
+function renderTables(
+  groups: readonly Group[],
+  delays: readonly DelayView[],
+  terminal: Pick<Terminal, "color">,
+): string {
+  return [
+    ...(groups.length > 0 ? [renderCaches(groups, terminal)] : []),
+    ...(delays.length > 0 ? [renderDelays(delays)] : []),
+  ].join("\n");
+}
+
+function renderCaches(groups: readonly Group[], terminal: Pick<Terminal, "color">): string {
+  const caches = groups.flat();
   const table = renderTable(
     ["TARGET", "NAME", "RESOURCE", "STATE", "LAG", "MISSED", "WHY"],
     groups.map(rowOf),
     colored(terminal, "STATE", COLORS),
   );
   const lines = [
-    ...(groups.length < caches.length ? ["Use -o json to list each resource type."] : []),
+    ...(groups.length < caches.length ? ["Use --all to list each resource type."] : []),
     ...(caches.some((cache) => isWatchCache(cache) && cache.state === "lagging")
       ? [
           "The API server is behind etcd, so restarting controllers does not help. Next: stalewatch explain StalewatchApiServerStale",
@@ -62,15 +68,14 @@ function renderCaches(caches: readonly CacheView[], terminal: Pick<Terminal, "co
 
 type Group = readonly [CacheView, ...CacheView[]];
 
-/** More caches with the same explanation share a row while the API server is behind. */
+/** More caches with the same explanation share a row. */
 const MAX_SEPARATE_ROWS = 3;
 
-/** A late API server affects all caches in the same way. Their rows would bury that one cause. */
+/** A late API server, a failed scrape or a standby affects many caches in the same way. Their rows would bury that one cause. */
 function groupsOf(caches: readonly CacheView[]): readonly Group[] {
-  if (!caches.some(isWatchCache)) return caches.map((cache) => [cache]);
   const groups = Map.groupBy(caches, (cache) => {
     const { target, name, state, message } = cache;
-    return isWatchCache(cache) || state === "unknown" || state === "fresh"
+    return isWatchCache(cache) || state === "unknown" || state === "stopped"
       ? JSON.stringify([target, name, state, message])
       : cache;
   });
@@ -99,7 +104,7 @@ function rowOf(group: Group): readonly string[] {
   const lag =
     state === "stalled" && min === 0 && max !== null ? `<=${seconds(rounded(max, Math.ceil))}` : rangeOf(min, max);
   const resource = group.length > 1 ? `${group.length} types` : pluralOf(first);
-  return [target, name, resource, state, lag, String(missed ?? UNKNOWN), message ?? ""];
+  return [target, name, resource, state, lag, String(missed ?? UNKNOWN), (isHealthy(first) ? null : message) ?? ""];
 }
 
 /** Unknown if any of the values is. */

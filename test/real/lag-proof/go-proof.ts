@@ -45,7 +45,13 @@ export interface ViewResult
 export interface GoProof {
   readonly results: readonly ViewResult[];
   /** Of `stalewatch lag --sidecar --exit-code`, at the end of these phases. */
-  readonly exitCodes: Readonly<Record<"outside" | "frozen", number | null>>;
+  readonly verdicts: Readonly<Record<"outside" | "frozen", Verdict>>;
+}
+
+interface Verdict {
+  readonly code: number | null;
+  /** A cache of a target is unknown. */
+  readonly hasUnknown: boolean;
 }
 
 /**
@@ -62,8 +68,10 @@ export async function proveGoPrograms(): Promise<GoProof> {
   const commits = stack.use(await CommitTimes.start(cluster, { resource: "serviceaccounts", pauseMs: 200 }));
   const sidecar = await startMonitored(stack, cluster, proxy.server);
   const readings = stack.use(new Readings(sidecar, 1_000));
-  const exitCode = async (): Promise<number | null> =>
-    (await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--exit-code")).code;
+  const verdict = async (): Promise<Verdict> => {
+    const { code, stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--exit-code");
+    return { code, hasUnknown: /\d+ unknown in (?!Stalewatch)/.test(stdout) };
+  };
   const changeUntil = async (paths: readonly string[], isOver: (elapsedMs: number) => boolean): Promise<Phase> => {
     const from = Date.now();
     while (!isOver(Date.now() - from)) {
@@ -76,7 +84,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
 
   await untilBookmarks(readings);
   const outsidePhase = await changeUntil(outside, (ms) => ms >= OUTSIDE_MS);
-  const outsideCode = await exitCode();
+  const outsideVerdict = await verdict();
   proxy.delayMs = DELAY_SECONDS * 1_000;
   const delayedPhase = await changeUntil(inside, (ms) => ms >= DELAYED_MS);
   proxy.delayMs = 2 * FROZEN_AT_MOST_SECONDS * 1_000;
@@ -88,7 +96,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
     }
     return stalledAfter.size === VIEWS.length || ms > FROZEN_AT_MOST_SECONDS * 1_000;
   });
-  const frozenCode = await exitCode();
+  const frozenVerdict = await verdict();
   await readings.stop();
   await pause(1_000); // until the events and the write after the last reading have arrived
   for (const record of [commits, allEvents, selectedEvents]) await record.stop();
@@ -111,7 +119,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
       stalledAfterSeconds: stalledAfter.get(view),
     };
   });
-  return { results, exitCodes: { outside: outsideCode, frozen: frozenCode } };
+  return { results, verdicts: { outside: outsideVerdict, frozen: frozenVerdict } };
 }
 
 /** Wall times in milliseconds. */

@@ -1,0 +1,117 @@
+import { oneLine, pluralize } from "../runtime/base/index.ts";
+import { isSecret, NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
+import { type CachesAnswer, type CacheView, isWatchCache } from "../runtime/status/index.ts";
+import type { TargetView } from "../monitor/status/index.ts";
+
+// What the caches of `stalewatch lag` amount to. The summary and the exit code have the same verdict.
+
+export interface Measurement {
+  readonly answer: CachesAnswer;
+  /** Undefined if the sidecar did not list them. */
+  readonly targets: readonly TargetView[] | undefined;
+}
+
+export type Verdict = "stale" | "unknown" | "fine";
+
+/** The most urgent state first. */
+export const STATES: readonly CacheView["state"][] = [
+  "stalled",
+  "lagging",
+  "rewind",
+  "never_synced",
+  "unknown",
+  "stopped",
+  "fresh",
+  "following",
+];
+
+/** With more processes, a list has only the number of the others. */
+const MAX_NAMES = 5;
+
+export function isHealthy({ state }: CacheView): boolean {
+  return state === "fresh" || state === "following";
+}
+
+/** A cache of this process only lacks a permission if it has never synced. */
+function isStale({ target, state }: CacheView): boolean {
+  return state === "lagging" || state === "stalled" || (state === "never_synced" && target !== "self");
+}
+
+/** No setting and no longer wait gives it a lag. kube-controller-manager always has such a cache. */
+export function isUnmeasurable(cache: CacheView): boolean {
+  return cache.state === "unknown" && isSecret(cache);
+}
+
+/** It may be stale. That includes a state that only a newer sidecar knows. */
+export function isUnknown(cache: CacheView): boolean {
+  return !isHealthy(cache) && !isStale(cache) && !isUnmeasurable(cache) && cache.state !== "stopped";
+}
+
+export function verdictOf({ answer: { caches, outage }, targets }: Measurement): Verdict {
+  if (caches.some(isStale)) return "stale";
+  const unknown = caches.filter(isUnknown);
+  // A cache of this process hides nothing about a target, but an all-clear needs at least one cache that is known.
+  const mayBeStale = unknown.some(({ target }) => target !== "self") || (unknown.length > 0 && !caches.some(isHealthy));
+  return mayBeStale || outage || !targets?.every(({ up }) => up) ? "unknown" : "fine";
+}
+
+/** What limits the measurement without changing the verdict, each reason once. */
+export function notesAbout(caches: readonly CacheView[]): readonly string[] {
+  const unmeasurable = caches.filter(isUnmeasurable);
+  const reasons = caches.flatMap(({ state, message }) => (state === "following" && message) || []);
+  return [
+    ...(unmeasurable.length > 0 ? [`secrets in ${processesOf(unmeasurable)} have no lag: ${NEVER_READS_SECRETS}`] : []),
+    ...new Set(reasons),
+  ];
+}
+
+/** One line: what is stale, what is not known, and what was measured. */
+export function summaryOf(measurement: Measurement): string {
+  const { answer, targets } = measurement;
+  const caches = answer.caches.filter((cache) => !isUnmeasurable(cache));
+  const counts = [...Map.groupBy(caches, ({ state }) => state)]
+    .toSorted(([a], [b]) => STATES.indexOf(a) - STATES.indexOf(b))
+    .map(([state, group]) => {
+      const isProblem = group.some((cache) => isStale(cache) || isUnknown(cache));
+      return `${group.length} ${state}${isProblem ? ` in ${processesOf(group)}` : ""}`;
+    });
+  const missing = targets
+    ?.filter(({ name, up }) => !up || caches.every(({ target }) => target !== name))
+    .map(({ name }) => name) ?? ["the targets of the sidecar"];
+  const covered = caches.filter(({ target }) => !missing.includes(target));
+  const sentences = [
+    `${headlineOf(verdictOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
+    ...(covered.length > 0 && !answer.outage ? [`Covers ${coverageOf(covered)}.`] : []),
+    ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
+  ];
+  return `${oneLine(sentences.join(" "))}\n`;
+}
+
+function headlineOf(verdict: Verdict, caches: readonly CacheView[]): string {
+  if (verdict === "unknown") return "Cannot determine whether caches are stale";
+  if (verdict === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
+  const { length: stale } = caches.filter(isStale);
+  return `${stale} of ${pluralize(caches.length, "cache")} ${stale === 1 ? "is" : "are"} stale`;
+}
+
+function coverageOf(caches: readonly CacheView[]): string {
+  return `${caches.every(({ target }) => target === "self") ? "only " : ""}${processesOf(caches)}`;
+}
+
+/** Targets come first, because they are what the user asks about. */
+function processesOf(caches: readonly CacheView[]): string {
+  const sorted = caches.toSorted((a, b) => Number(a.target === "self") - Number(b.target === "self"));
+  return listOf([...new Set(sorted.map(processOf))]);
+}
+
+function processOf(cache: CacheView): string {
+  if (isWatchCache(cache)) return "the API server";
+  return cache.target === "self" ? "Stalewatch itself" : cache.target;
+}
+
+/** `a, b and c`. */
+function listOf(names: readonly string[]): string {
+  const shown =
+    names.length > MAX_NAMES ? [...names.slice(0, MAX_NAMES - 1), `${names.length - MAX_NAMES + 1} more`] : names;
+  return [shown.slice(0, -1).join(", "), shown.at(-1)].filter(Boolean).join(" and ");
+}
