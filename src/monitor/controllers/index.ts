@@ -7,6 +7,7 @@ export { Controllers } from "./controllers.ts";
 export { type DelayAnswer, Delays } from "./delays/delays.ts";
 export { explainedCauses } from "./explained-causes.ts";
 export { JobActivity, type JobSources } from "./job-controllers.ts";
+export { JobPods } from "./job-pods.ts";
 export { controllerMetrics } from "./metrics.ts";
 export { builtInProfiles, frameworks } from "./profiles/built-in.ts";
 export type { Digest } from "./profiles/digest.ts";

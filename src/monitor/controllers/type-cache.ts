@@ -1,9 +1,20 @@
 import { type Env, messageOf, Supervisor } from "../../runtime/base/index.ts";
-import { Informer, type InformerEvent } from "../../runtime/cache/index.ts";
-import { type KubeClient, type Resource, resourceName, type Scope } from "../../runtime/kube/index.ts";
+import { type HandlerRegistration, Informer, type InformerEvent } from "../../runtime/cache/index.ts";
+import {
+  JOB_NAME_LABEL,
+  type KubeClient,
+  type ListOptions,
+  NO_OBJECTS,
+  type Pod,
+  type Resource,
+  resourceName,
+  type Scope,
+} from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
 import type { Coverage } from "./controller-view.ts";
 import type { Controllers } from "./controllers.ts";
+import type { JobPods } from "./job-pods.ts";
+import { scheduler } from "./profiles/built-in.ts";
 import type { Digest, KeptLabels } from "./profiles/digest.ts";
 import type { ProfiledType } from "./profiles/profiled-type.ts";
 
@@ -13,7 +24,16 @@ export interface TypeCacheOptions {
   /** Empty for all. */
   readonly namespaces: readonly string[];
   readonly keptLabels: KeptLabels;
+  /** With it, the watches of the built-in profile of the scheduler leave out the pods of Jobs. */
+  readonly jobPods?: JobPods;
   readonly env: Env;
+}
+
+/** The caches of one scope. No object belongs in both. */
+interface ScopeCaches {
+  readonly own: Informer<Digest>;
+  /** The checks of Jobs run this one. */
+  readonly borrowed: { readonly cache: Informer<Pod>; readonly handler: HandlerRegistration } | undefined;
 }
 
 /** An open finding is confirmed again after this time. */
@@ -54,7 +74,8 @@ export class TypeCache {
   readonly type: ProfiledType;
   readonly #options: TypeCacheOptions;
   readonly #resource: Resource<Digest>;
-  readonly #informers: Map<string | undefined, Informer<Digest>> = new Map();
+  /** By namespace. */
+  readonly #caches: Map<string | undefined, ScopeCaches> = new Map();
   /** Why a scope has no cache, by its namespace. */
   readonly #denied: Map<string | undefined, string> = new Map();
   readonly #stop: AbortController = new AbortController();
@@ -75,9 +96,10 @@ export class TypeCache {
     const { client, namespaces, env } = this.#options;
     for (const scope of scopesOf(this.type, namespaces)) {
       const { namespace } = scope;
-      if (this.#informers.has(namespace)) continue;
+      if (this.#caches.has(namespace)) continue;
       try {
-        await firstOf(client, this.#resource, scope, signal);
+        await firstOf(client, this.#resource, { ...testOf(scope), signal });
+        signal.throwIfAborted();
       } catch (error) {
         if (signal.aborted) return;
         const problem = `cannot ${messageOf(error)}`; // which starts with the verb and the type
@@ -87,24 +109,47 @@ export class TypeCache {
         continue;
       }
       this.#denied.delete(namespace);
-      const name = namespaces.length > 1 && namespace !== undefined ? `${CACHE_NAME}-${namespace}` : CACHE_NAME;
-      const informer = new Informer({ client, resource: this.#resource, scope, name, env });
-      informer.addHandler((event) => this.#onEvent(event));
-      this.#informers.set(namespace, informer);
-      this.#tasks.start((stop) => informer.run({ signal: stop }));
+      this.#caches.set(namespace, this.#start(scope));
     }
+  }
+
+  #start(scope: Scope): ScopeCaches {
+    const { client, namespaces, env } = this.#options;
+    const { namespace } = scope;
+    const name = namespaces.length > 1 && namespace !== undefined ? `${CACHE_NAME}-${namespace}` : CACHE_NAME;
+    const borrowed = this.#borrow(namespace);
+    const rest = borrowed ? { ...scope, labelSelector: `!${JOB_NAME_LABEL}` } : scope;
+    const own = new Informer({ client, resource: this.#resource, scope: rest, name, env });
+    own.addHandler((event) => this.#onEvent(event));
+    this.#tasks.start((stop) => own.run({ signal: stop }));
+    return { own, borrowed };
+  }
+
+  /** Another profile for pods may read fields that the cached pods lack. */
+  #borrow(namespace: string | undefined): ScopeCaches["borrowed"] {
+    const { jobPods, keptLabels } = this.#options;
+    const cache = this.type.profile === scheduler ? jobPods?.cacheOf(namespace) : undefined;
+    if (!jobPods || !cache) return undefined;
+    const handler = jobPods.follow(cache, {
+      digestOf: (pod) => this.type.digestOf({ ...pod }, keptLabels),
+      set: (object, isLive) => this.#set(object, isLive),
+      remove: (object, isLive) => this.#remove(object, isLive),
+    });
+    return { cache, handler };
   }
 
   async close(): Promise<void> {
     this.#stop.abort();
+    for (const { borrowed } of this.#caches.values()) borrowed?.handler.remove();
     this.#options.controllers.removeType(this.type);
     await this.#tasks.ended();
   }
 
   /** Each cache has its first list, or has failed. */
   get isSettled(): boolean {
-    return [...this.#informers.values()].every(
-      (informer) => informer.hasSynced() || informer.status().lastError !== undefined,
+    return [...this.#caches.values()].every(
+      ({ own, borrowed }) =>
+        (own.hasSynced() || hasFailed(own)) && (!borrowed || borrowed.handler.hasSynced() || hasFailed(borrowed.cache)),
     );
   }
 
@@ -115,15 +160,12 @@ export class TypeCache {
   unread(): readonly Unread[] {
     const cache = `the cache of ${resourceName(this.type)}`;
     const problems = new Map(this.#denied);
-    for (const [namespace, informer] of this.#informers) {
-      const { synced, lastError } = informer.status();
-      const undecodable = informer.lister.listUndecodable?.()[0];
-      if (lastError !== undefined) problems.set(namespace, `${cache} is not up to date: ${lastError}`);
-      else if (!synced) problems.set(namespace, `${cache} has not synced yet`);
-      else if (undecodable)
-        problems.set(namespace, `${cache} cannot decode ${undecodable.object.metadata.name}: ${undecodable.why}`);
+    for (const [namespace, { own, borrowed }] of this.#caches) {
+      const problem =
+        problemOf(own, own.hasSynced()) ?? (borrowed && problemOf(borrowed.cache, borrowed.handler.hasSynced()));
+      if (problem !== undefined) problems.set(namespace, `${cache} ${problem}`);
     }
-    if (problems.size + this.#informers.size === 0) problems.set(undefined, `${cache} has not started yet`);
+    if (problems.size + this.#caches.size === 0) problems.set(undefined, `${cache} has not started yet`);
     if (problems.size === 0 && this.#doubt && this.#doubt.times > 1)
       problems.set(undefined, `${cache} is not up to date: ${this.#doubt.problem}`);
     return Array.from(problems, ([namespace = null, message]) => ({
@@ -146,7 +188,7 @@ export class TypeCache {
       if (problem === undefined) continue;
       this.#doubt = { problem, times: (this.#doubt?.times ?? 0) + 1 };
       // The first difference may be an answer that is on its way.
-      if (this.#doubt.times % 6 === 2) this.#informerOf(object)?.relist("verification");
+      if (this.#doubt.times % 6 === 2) this.#holderOf(object)?.relist("verification");
       return;
     }
     this.#doubt = undefined;
@@ -156,46 +198,75 @@ export class TypeCache {
   async #contradiction(cached: Digest, signal: AbortSignal): Promise<string | undefined> {
     const { name, namespace } = cached.metadata;
     const fieldSelector = [`metadata.name=${name}`, this.type.profile.fieldSelector].filter(Boolean).join(",");
-    const live = await firstOf(
-      this.#options.client,
-      this.#resource,
-      { fieldSelector, ...(namespace && { namespace }) },
-      signal,
-    );
+    const options = { fieldSelector, ...(namespace && { namespace }), signal };
+    const live = await firstOf(this.#options.client, this.#resource, options);
     const fields = ["state", "handled", "isReconciled", "hasFinalizer"] as const;
     const isSame =
       live && fields.every((field) => live[field] === cached[field]) && live.run?.dueAt === cached.run?.dueAt;
     return isSame ? undefined : `it has missed a change of ${name}`;
   }
 
-  #informerOf({ metadata }: Digest): Informer<Digest> | undefined {
-    return this.#informers.get(metadata.namespace) ?? this.#informers.get(undefined);
+  /** The cache that has this object now. */
+  #holderOf({ metadata }: Digest): Pick<Informer, "relist"> | undefined {
+    const { own, borrowed } = this.#caches.get(metadata.namespace) ?? this.#caches.get(undefined) ?? {};
+    const [digest, pod] = [own?.lister.get(metadata), borrowed?.cache.lister.get(metadata)];
+    if (digest?.metadata.uid === metadata.uid && digest.state !== undefined) return own;
+    return pod?.metadata.uid === metadata.uid && this.#options.jobPods?.isUnscheduled(pod)
+      ? borrowed?.cache
+      : undefined;
   }
 
   #onEvent(event: InformerEvent<Digest>): void {
-    const { controllers, env } = this.#options;
-    if (this.#stop.signal.aborted) return;
     const object = event.object as Digest;
-    const at = env.clock.now();
-    const sighting = { at, isLive: event.cause === "watch" };
+    const isLive = event.cause === "watch";
     // An undecodable object has only metadata.
     const isReadable = object.state !== undefined;
     const old = event.type === "update" ? (event.old as Digest) : undefined;
-    if (old && (old.metadata.uid !== object.metadata.uid || !isReadable))
-      controllers.remove(this.type, old, { at, isLive: false });
-    if (event.type === "delete") controllers.remove(this.type, object, sighting);
-    else if (isReadable) controllers.set(this.type, object, sighting);
+    if (old && (old.metadata.uid !== object.metadata.uid || !isReadable)) this.#remove(old, false);
+    if (event.type === "delete") this.#remove(object, isLive);
+    else if (isReadable) this.#set(object, isLive);
+  }
+
+  #set(object: Digest, isLive: boolean): void {
+    const { controllers, env } = this.#options;
+    if (!this.#stop.signal.aborted) controllers.set(this.type, object, { at: env.clock.now(), isLive });
+  }
+
+  #remove(object: Digest, isLive: boolean): void {
+    const { controllers, env } = this.#options;
+    // A pod whose label has changed moves between two caches, and the other may have received it first.
+    if (this.#stop.signal.aborted || this.#holderOf(object)) return;
+    controllers.remove(this.type, object, { at: env.clock.now(), isLive });
   }
 }
 
-/** A consistent read of at most one object. */
+type Cache = Informer<Digest> | Informer<Pod>;
+
+function hasFailed(cache: Cache): boolean {
+  return cache.status().lastError !== undefined;
+}
+
+/** Continues "the cache of TYPE". */
+function problemOf(cache: Cache, hasSynced: boolean): string | undefined {
+  const { lastError } = cache.status();
+  if (lastError !== undefined) return `is not up to date: ${lastError}`;
+  if (!hasSynced) return "has not synced yet";
+  const undecodable = cache.lister.listUndecodable?.()[0];
+  return undecodable && `cannot decode ${undecodable.object.metadata.name}: ${undecodable.why}`;
+}
+
+/** A list that fails if that of the cache would. Before Kubernetes 1.31, a consistent read with a selector scans the type in etcd. */
+function testOf(scope: Scope): ListOptions {
+  if (!scope.fieldSelector) return scope;
+  return { ...scope, fieldSelector: `${NO_OBJECTS},${scope.fieldSelector}`, resourceVersion: "0" };
+}
+
+/** Reads at most one object. */
 async function firstOf(
   client: KubeClient,
   resource: Resource<Digest>,
-  scope: Scope,
-  signal: AbortSignal,
+  options: ListOptions,
 ): Promise<Digest | undefined> {
-  for await (const { items } of client.list(resource, { ...scope, limit: 1, signal }))
-    return items[0] as Digest | undefined;
+  for await (const { items } of client.list(resource, { ...options, limit: 1 })) return items[0] as Digest | undefined;
   return undefined;
 }

@@ -9,7 +9,9 @@ import { profiledType } from "./profiles/profiled-type.ts";
 import { TypeCache, type TypeCacheOptions } from "./type-cache.ts";
 
 export interface WatchedControllersOptions
-  extends Pick<TypeCacheOptions, "client" | "namespaces" | "env">, Omit<ControllersOptions, "env" | "startedAt"> {
+  extends
+    Pick<TypeCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
+    Omit<ControllersOptions, "env" | "startedAt"> {
   readonly profiles: readonly Profile[];
   /** Called at each discovery, because there may be more. */
   readonly others?: () => WantedTypes["others"];

@@ -7,6 +7,7 @@ import {
   type ControllersAnswer,
   Delays,
   explainedCauses,
+  JobPods,
   type JobSources,
   publishControllers,
   type Surroundings,
@@ -54,6 +55,7 @@ export class ControllersPart implements MonitorPart {
       profiles,
       thresholds,
       selector: options.selector,
+      jobPods: new JobPods(client, () => jobs.informers()),
       others: () =>
         [...watchResources, ...this.#owners().map(({ resource }) => resource)].filter(({ group }) => group !== "batch"),
       headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),

@@ -51,7 +51,7 @@ import { readJson } from "./responses.ts";
 import { hideToken } from "./subresources.ts";
 import { watchEvents } from "./watch.ts";
 import { Codec } from "./wire/codec.ts";
-import { ObjectDecoder } from "./wire/page-decoder.ts";
+import { type DecodeObserver, ObjectDecoder } from "./wire/page-decoder.ts";
 
 export interface ClientOptions {
   transport: Transport;
@@ -115,6 +115,11 @@ export class KubeClient implements LiveReader, Writer {
     return readServed(resource, (served) =>
       watchEvents(this.#executor, this.#decoderFor(served), { ...options, readIntervalMs }),
     );
+  }
+
+  /** @internal Shows `observer` each object of the lists and watches of this declaration, with the managedFields that it does not keep. */
+  observeDecoded<T extends KubeObject>(resource: Resource<T>, observer: DecodeObserver<T>): void {
+    this.#decoderFor(resource).observe(observer);
   }
 
   async get<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, options?: CallOptions): Promise<Live<T>> {

@@ -82,6 +82,7 @@ export {
   type Shape,
   string,
   strings,
+  time,
 } from "./shape.ts";
 export { subresourceOf, type Subresources } from "./subresources.ts";
 export { JsonObjects } from "./wire/codec.ts";

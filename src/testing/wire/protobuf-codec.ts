@@ -1,7 +1,8 @@
 import protobuf, { type Writer } from "protobufjs/minimal.js";
 import { type Fields } from "../storage/values.ts";
-import type { Field, Shape } from "../../runtime/kube/index.ts";
+import { type Field, objectMetaShape, type Shape } from "../../runtime/kube/index.ts";
 import type { ApiStatus } from "../errors.ts";
+import { itemsOf } from "../resources/fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { ChangeType } from "../storage/store.ts";
 import {
@@ -13,7 +14,7 @@ import {
   type TypeMeta,
   typeMetaOf,
 } from "./codec.ts";
-import { listMetaShape, metadataOnlyShape, statusShape } from "./shapes.ts";
+import { listMetaShape, MANAGED_FIELDS, managerShape, metadataOnlyShape, statusShape } from "./shapes.ts";
 
 /** Every encoded object starts with "k8s" and a zero byte. */
 const MAGIC = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
@@ -152,6 +153,16 @@ function writeFields(writer: Writer, shape: Shape<unknown>, object: Fields): voi
     else if (value !== undefined && value !== null) writeValue(writer, field, value);
     else if (field.type === "message" ? STRUCTS_BY_VALUE.has(field.name) : !field.pointer) writeUnset(writer, field);
   }
+  if (shape === objectMetaShape) writeManagers(writer, itemsOf(object["managedFields"]));
+}
+
+/** `fieldsV1` is a message that contains JSON text. */
+function writeManagers(writer: Writer, entries: readonly Fields[]): void {
+  for (const entry of entries)
+    writeMessage(writer, MANAGED_FIELDS, managerShape, {
+      ...entry,
+      fieldsV1: { raw: JSON.stringify(entry["fieldsV1"]) },
+    });
 }
 
 function writeMessage(writer: Writer, number: number, shape: Shape<unknown>, object: object): void {

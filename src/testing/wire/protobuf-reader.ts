@@ -1,5 +1,6 @@
 import { type Fields } from "../storage/values.ts";
-import type { Field, Shape } from "../../runtime/kube/index.ts";
+import { type Field, objectMetaShape, type Shape } from "../../runtime/kube/index.ts";
+import { MANAGED_FIELDS } from "./shapes.ts";
 
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
@@ -31,6 +32,8 @@ export function readProtobuf(body: Uint8Array, shape: Shape<unknown>): Fields {
 function readFields(bytes: Uint8Array, shape: Shape<unknown>): Fields {
   const object: Fields = {};
   for (const raw of fieldsIn(bytes)) {
+    // Only the server writes them.
+    if (shape === objectMetaShape && raw.number === MANAGED_FIELDS) continue;
     const field = shape.fields.find(({ number }) => number === raw.number);
     if (field) readInto(object, field, raw);
     else if (raw.bytes.length > 0 || raw.integer !== 0n) throw new UnknownFieldError(`unknown field ${raw.number}`);

@@ -14,6 +14,7 @@ import {
   type Shape,
   string,
   strings,
+  time,
 } from "../../runtime/kube/index.ts";
 
 /** PartialObjectMetadata. */
@@ -91,6 +92,18 @@ export const listMetaShape: Shape<unknown> = untyped({
   resourceVersion: string(2),
   continue: string(3),
   remainingItemCount: optionalInt(4),
+});
+
+/** The number of this field in ObjectMeta. */
+export const MANAGED_FIELDS = 17;
+export const managerShape: Shape<unknown> = untyped({
+  manager: string(1),
+  operation: string(2),
+  apiVersion: string(3),
+  time: time(4),
+  fieldsType: string(6),
+  fieldsV1: message(7, untyped({ raw: string(1) })),
+  subresource: string(8),
 });
 
 const statusDetailsShape = untyped({

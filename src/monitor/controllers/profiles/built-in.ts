@@ -52,7 +52,8 @@ const workloads: readonly Profile[] = [
   progress: ROLLOUT,
 }));
 
-const scheduler: Profile = {
+/** Reads only fields that `resources.pods` keeps, because it also runs on the cached pods of Jobs. */
+export const scheduler: Profile = {
   controller: "default-scheduler",
   program: "kube-scheduler",
   group: "",

@@ -80,7 +80,7 @@ export function digestReader(profile: Profile): DigestReader {
       retries.length > 0 && state === "failing"
         ? { name: "retry", dueAt: Math.min(...retries), lastAt: undefined }
         : undefined;
-    const writes = listOf(metadata["managedFields"]).filter(isRecord);
+    const { specWrite, otherWrite } = latestWrites(metadata["managedFields"]);
     return {
       metadata: keptMetadata(metadata, labels),
       controller: controller(json).find((name) => typeof name === "string"),
@@ -92,8 +92,8 @@ export function digestReader(profile: Profile): DigestReader {
       handled,
       isReconciled: handled !== undefined || state === "failing" || isReconciled(json),
       run: retry ?? (typeof scheduled === "object" ? scheduled : undefined),
-      specWrite: latestWrite(writes.filter(ownsSpec)),
-      otherWrite: latestWrite(writes.filter((entry) => !ownsSpec(entry))),
+      specWrite,
+      otherWrite,
       progress: progress.length > 0 ? hashOf(progress.map((path) => path(json))) : undefined,
       replicas: replicas(json).find((count) => typeof count === "number"),
       problem: typeof scheduled === "string" ? scheduled : undefined,
@@ -177,6 +177,16 @@ function keptMetadata(metadata: Json, keys: KeptLabels): ObjectMeta {
 function pickLabels(labels: ObjectMeta["labels"], keys: readonly string[]): ObjectMeta["labels"] {
   const entries = Object.entries(labels ?? {}).filter(([key]) => keys.includes(key));
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+export type LatestWrites = Pick<Digest, "specWrite" | "otherWrite">;
+
+export function latestWrites(managedFields: unknown): LatestWrites {
+  const entries = listOf(managedFields).filter(isRecord);
+  return {
+    specWrite: latestWrite(entries.filter(ownsSpec)),
+    otherWrite: latestWrite(entries.filter((entry) => !ownsSpec(entry))),
+  };
 }
 
 function ownsSpec({ fieldsV1 }: Json): boolean {

@@ -1,8 +1,9 @@
+import { isRecord, parseJson } from "../../base/index.ts";
 import type { UndecodableObject } from "../api.ts";
 import type { Status, StatusDetails } from "../errors.ts";
 import type { DeepReadonly, KubeObject } from "../objects.ts";
 import { metadataShape, type Resource } from "../resource.ts";
-import { int, message, messages, type Shape, shape, string } from "../shape.ts";
+import { int, message, messages, type Shape, shape, string, time } from "../shape.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
 import { JsonReader, project } from "./json-reader.ts";
 import { compileShape, ObjectBuilder, type Plan } from "./object-builder.ts";
@@ -38,6 +39,26 @@ const statusShape: Shape<Status> = shape<Status>({
   code: int(6),
 });
 
+/** In protobuf, `fieldsV1` is JSON text. */
+interface EncodedManager {
+  manager?: string;
+  time?: string;
+  fieldsV1?: { raw?: string };
+}
+
+interface Managed {
+  metadata?: { managedFields?: EncodedManager[] };
+}
+
+const managerShape: Shape<EncodedManager> = shape<EncodedManager>({
+  manager: string(1),
+  time: time(4),
+  fieldsV1: message(7, shape<{ raw?: string }>({ raw: string(1) })),
+});
+const managedShape: Shape<Managed> = shape<Managed>({
+  metadata: message(1, shape<{ managedFields?: EncodedManager[] }>({ managedFields: messages(17, managerShape) })),
+});
+
 /**
  * Decodes JSON and protobuf into the same projected objects, for all resource types of a client. Equal strings and equal parts of
  * objects exist only once in memory.
@@ -48,6 +69,7 @@ export class Codec {
   readonly #identity: Plan = compileShape(metadataShape);
   readonly #status: Plan = compileShape(statusShape);
   readonly #listMeta: Plan = compileShape(listMetaShape);
+  readonly #managed: Plan = compileShape(managedShape);
   readonly #plans: WeakMap<Resource, Plan> = new WeakMap();
 
   constructor() {
@@ -71,6 +93,19 @@ export class Codec {
   /** Returns the metadata of a bookmark. Throws `DecodeError`. */
   metadata(raw: Raw): Partial<KubeObject["metadata"]> {
     return (this.#read(this.#identity, raw) as Partial<KubeObject>).metadata ?? {};
+  }
+
+  /** Returns `metadata.managedFields` as in JSON, with at least `manager`, `time` and `fieldsV1`. Undefined if it is missing or damaged. */
+  managedFields(raw: Raw): unknown {
+    if ("json" in raw) {
+      const metadata = isRecord(raw.json) ? raw.json["metadata"] : undefined;
+      return isRecord(metadata) ? metadata["managedFields"] : undefined;
+    }
+    const object: Managed | undefined = tryDecode(() => this.#read(this.#managed, raw));
+    return object?.metadata?.managedFields?.map((entry) => ({
+      ...entry,
+      fieldsV1: parseJson(entry.fieldsV1?.raw ?? "{}"),
+    }));
   }
 
   /** Returns the metadata of a list. Throws `DecodeError`. */

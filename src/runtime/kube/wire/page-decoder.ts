@@ -7,10 +7,14 @@ import { type Resource, resourceName } from "../resource.ts";
 import type { Codec, ListMeta, Raw } from "./codec.ts";
 import { whyUndecodable } from "./frames.ts";
 
+/** Must return quickly and not throw. `managedFields` works only during the call. */
+export type DecodeObserver<T extends KubeObject> = (object: DeepReadonly<T>, managedFields: () => unknown) => void;
+
 /** Decodes the objects of one resource type. Counts and logs objects that cannot be decoded. */
 export class ObjectDecoder<T extends KubeObject> {
   readonly resource: Resource<T>;
   readonly codec: Codec;
+  readonly #observers: DecodeObserver<KubeObject>[] = [];
   readonly #invalidObjects: Counter;
   readonly #log: Env["log"];
   #hasWarned = false;
@@ -25,9 +29,15 @@ export class ObjectDecoder<T extends KubeObject> {
     this.#log = log;
   }
 
+  observe(observer: DecodeObserver<T>): void {
+    this.#observers.push(observer as DecodeObserver<KubeObject>);
+  }
+
   /** Throws `DecodeError`. */
   decode(raw: Raw): DeepReadonly<T> {
-    return this.codec.object(this.resource, raw);
+    const object = this.codec.object(this.resource, raw);
+    for (const observer of this.#observers) observer(object, () => this.codec.managedFields(raw));
+    return object;
   }
 
   /** Records an object that cannot be decoded. Returns what is readable in `rest`. Warns only once per resource type. */
