@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { resolveEnv, systemClock, type Transport } from "../src/runtime/base/index.ts";
-import { KubeClient, metadataOf } from "../src/runtime/kube/index.ts";
+import { Discovery, KubeClient, metadataOf } from "../src/runtime/kube/index.ts";
 import { HeadSet } from "../src/monitor/lag/index.ts";
 import { MetricsEndpoint, Targets } from "../src/monitor/targets/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../src/testing/index.ts";
@@ -84,9 +84,10 @@ async function cpuOfPage(lines: number): Promise<number> {
   const server = await PageServer.start(pageText(cluster.currentVersion(), lines));
   const source = new MetricsEndpoint({ url: server.url });
   const kcm = { name: "kcm", address: server.url.href, source };
-  const evaluated = new Targets({ heads, env, client, targets: [kcm], intervalMs: INTERVAL_MS });
+  const discovery = new Discovery({ transport: cluster.transport(), env });
+  const evaluated = new Targets({ heads, env, discovery, targets: [kcm], intervalMs: INTERVAL_MS });
   const stop = new AbortController();
-  const running = [heads.run(stop), evaluated.run(stop)];
+  const running = [discovery.run(stop), heads.run(stop), evaluated.run(stop)];
   await server.answered(WARM_PAGES);
   const before = process.threadCpuUsage();
   await server.answered(WARM_PAGES + PAGES);

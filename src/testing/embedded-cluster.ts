@@ -47,8 +47,8 @@ export interface Commit {
  * A Kubernetes API server for tests, without a process or etcd. Clients use it through HTTP on loopback or through an in-process transport.
  * It runs on a real or virtual clock and can inject faults. The contract suite compares it with kube-apiserver 1.37.
  *
- * Not supported: authentication other than static tokens, admission webhooks, server-side apply of custom resources, most field
- * validation and aggregated discovery. For the Job controller, scheduler and kubelet see `simulateJobs`.
+ * Not supported: authentication other than static tokens, admission webhooks, server-side apply of custom resources, and most field
+ * validation. For the Job controller, scheduler and kubelet see `simulateJobs`.
  */
 export class EmbeddedCluster implements AsyncDisposable {
   readonly clock: Clock;

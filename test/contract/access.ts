@@ -5,6 +5,10 @@ const REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
 export function accessContract(client: () => Promise<Client>): void {
   describe("discovery", () => {
+    const accept = ["v2", "v2beta1"]
+      .map((v) => `application/json;g=apidiscovery.k8s.io;v=${v};as=APIGroupDiscoveryList`)
+      .join();
+
     test("lists versions and groups at /api and /apis", async () => {
       const api = await client();
       expect((await api.get("/api")).json).toMatchObject({ kind: "APIVersions", versions: ["v1"] });
@@ -17,6 +21,34 @@ export function accessContract(client: () => Promise<Client>): void {
           preferredVersion: { groupVersion: "batch/v1", version: "v1" },
         }),
       );
+    });
+
+    test("lists all resources at /api and /apis if the client accepts aggregated discovery", async () => {
+      const api = await client();
+      const core = (await api.get("/api", accept)).json;
+      expect(core).toMatchObject({ kind: "APIGroupDiscoveryList", items: [{ versions: [{ version: "v1" }] }] });
+      const { items } = (await api.get("/apis", accept)).json;
+      const [version] = (items as Json[]).find(({ metadata }) => metadata.name === "batch").versions;
+      expect(version).toMatchObject({ version: "v1", freshness: "Current" });
+      expect((version.resources as Json[]).find(({ resource }) => resource === "jobs")).toMatchObject({
+        responseKind: { kind: "Job" },
+        scope: "Namespaced",
+        singularResource: "job",
+        verbs: expect.arrayContaining(["list", "watch"]),
+        subresources: [{ subresource: "status", verbs: ["get", "patch", "update"] }],
+      });
+    });
+
+    test("answers 304 if aggregated discovery has not changed", async () => {
+      const { transport } = (await client()).target;
+      const get = async (etag: string) => {
+        const headers = { accept, "if-none-match": etag };
+        const response = await transport.exchange({ method: "GET", path: "/api", headers, pool: "requests" });
+        for await (const _ of response.body);
+        return response;
+      };
+      const { status, headers } = await get('"other"');
+      expect([status, (await get(headers["etag"] ?? "")).status]).toEqual([200, 304]);
     });
 
     test("describes a single group", async () => {

@@ -1,7 +1,7 @@
 import { systemClock, systemRandom, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
 import { record } from "../../monitor/files/index.ts";
-import { KubeClient } from "../../runtime/kube/index.ts";
+import { Discovery, KubeClient } from "../../runtime/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { clusterFlags, type ClusterSettings, namespacesOf, scopeFlags, type ScopeSettings } from "../flags/common.ts";
@@ -40,6 +40,7 @@ export const command: Command<RecordSettings> = {
       printed.add(problem);
     };
     const options = {
+      discovery: new Discovery({ transport: cluster.transport, userAgent: `stalewatch/${version}` }),
       client: new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` }),
       ...settings.owners,
       namespaces: namespacesOf(settings),

@@ -106,7 +106,7 @@ export const runFlags: Flags<RunSettings> = {
   }),
   qps: flag(
     "--kube-api-qps N",
-    "maximum requests per second to the API server; watches do not count",
+    "maximum requests per second to the API server; watches and discovery do not count",
     number(0.1, 10_000),
     {
       default: 20,

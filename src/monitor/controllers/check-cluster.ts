@@ -2,6 +2,7 @@ import { type Env, messageOf, pause, resolveEnv, sleep } from "../../runtime/bas
 import {
   Availability,
   type DeepReadonly,
+  Discovery,
   KubeClient,
   type Lease,
   outageOf,
@@ -57,12 +58,13 @@ export async function controllersInCluster(given: ControllersInClusterOptions): 
   const options = { ...given, env: resolveEnv(given.env), signal: given.signal ?? new AbortController().signal };
   const { cluster, userAgent, namespaces, profiles, thresholds, selector, limit, env } = options;
   const client = new KubeClient({ transport: cluster.transport, env, userAgent });
-  const watched = new WatchedControllers({ client, namespaces, profiles, thresholds, selector, env });
+  const discovery = new Discovery({ transport: cluster.transport, env, userAgent });
+  const watched = new WatchedControllers({ client, discovery, namespaces, profiles, thresholds, selector, env });
   try {
     await inTime(options, async (signal) => {
       // Fails early with an error that would otherwise appear once per type.
       await client.serverVersion(signal);
-      await watched.discover(signal);
+      await watched.update(await discovery.read(signal), signal);
       while (!watched.isSettled && !signal.aborted) await pause(env.clock, SYNC_POLL_MS, signal);
     });
     await watchLoops(watched, options);

@@ -1,12 +1,18 @@
+import { messageOf } from "../../runtime/base/index.ts";
 import {
+  describeDiscoveryError,
   describeNotServed,
   type DiscoveredResource,
+  groupVersionOf,
   isSecret,
   isWatchable,
   type Resource,
   resourceName,
+  type ServedTypes,
+  type UnreadVersion,
 } from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread } from "../evaluation/index.ts";
+import { matcherOf } from "./profiles/paths.ts";
 import type { Profile } from "./profiles/profile.ts";
 import { allProfiles, profileFor, type ServedType } from "./profiles/profiled-type.ts";
 
@@ -24,15 +30,18 @@ export interface WantedTypes {
 
 export interface FoundTypes {
   readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
-  /** The user's profiles without a type, and the types beyond the limit. */
+  /** The user's profiles without a type, the types beyond the limit, and what discovery could not read. */
   readonly unread: readonly Unread[];
 }
 
 /** Returns one version of each served type that has a profile or is wanted. */
-export function findProfiledTypes(
-  served: readonly DiscoveredResource[],
-  { profiles: own, others, namespaces }: WantedTypes,
-): FoundTypes {
+export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes): FoundTypes {
+  const { profiles: own, others, namespaces } = wanted;
+  const { types: served, failure } = discovered;
+  if (failure !== undefined) {
+    const message = describeDiscoveryError(failure);
+    return { types: [], unread: [{ what: "profiles", namespace: null, required: true, message }] };
+  }
   const profiles = allProfiles(own);
   const otherNames = new Set(others.map(resourceName));
   const readable = served.filter((type) => isWatchable(type) && !isSecret(type));
@@ -48,8 +57,37 @@ export function findProfiledTypes(
   // A wildcard must not displace a type that has a name.
   const types = found.toSorted((a, b) => Number(a.profile?.resource === "*") - Number(b.profile?.resource === "*"));
   const excess = types.splice(MAX_TYPES);
-  const missing = own.filter((profile) => !found.some(({ type }) => profileFor([profile], type)));
-  return { types, unread: [...missing.map((profile) => notServed(profile, served)), ...tooMany(excess)] };
+  const hiding = discovered.unread.filter((version) => mayHideProfiledTypes(version, wanted));
+  const harmless = discovered.unread.filter((version) => !hiding.includes(version));
+  const missing = own.filter(
+    (profile) => !found.some(({ type }) => profileFor([profile], type)) && !hiding.some((one) => isIn(one, profile)),
+  );
+  const unread = [
+    ...missing.map((profile) => notServed(profile, served)),
+    ...tooMany(excess),
+    ...undiscovered(hiding, true),
+    ...undiscovered(harmless, false),
+  ];
+  return { types, unread };
+}
+
+/** The types of a known version stay, and their caches report a failure themselves. */
+export function mayHideProfiledTypes(
+  version: UnreadVersion,
+  { profiles, others }: Omit<WantedTypes, "namespaces">,
+): boolean {
+  return !version.isKnown && [...allProfiles(profiles), ...others].some((wanted) => isIn(version, wanted));
+}
+
+function isIn({ apiVersion }: UnreadVersion, { group }: Pick<Profile, "group">): boolean {
+  return matcherOf(group)(groupVersionOf(apiVersion).group);
+}
+
+function undiscovered([first, ...more]: readonly UnreadVersion[], required: boolean): readonly Unread[] {
+  if (!first) return [];
+  const problem = required ? describeDiscoveryError(first.error) : messageOf(first.error);
+  const message = problem + (more.length > 0 ? ` (and ${more.length} more)` : "");
+  return [{ what: first.apiVersion, namespace: null, required, message }];
 }
 
 function notServed({ group, version, resource }: Profile, served: readonly DiscoveredResource[]): Unread {

@@ -1,5 +1,11 @@
-import { messageOf, pause } from "../../runtime/base/index.ts";
-import { type Outage, parseLabelSelector, resourceName } from "../../runtime/kube/index.ts";
+import { pause } from "../../runtime/base/index.ts";
+import {
+  type Discovery,
+  type Outage,
+  parseLabelSelector,
+  resourceName,
+  type ServedTypes,
+} from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
@@ -13,7 +19,8 @@ export interface WatchedControllersOptions
     Pick<TypeCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
     Omit<ControllersOptions, "env" | "startedAt"> {
   readonly profiles: readonly Profile[];
-  /** Called at each discovery, because there may be more. */
+  readonly discovery: Discovery;
+  /** Called repeatedly, because there may be more. */
   readonly others?: () => WantedTypes["others"];
 }
 
@@ -25,8 +32,6 @@ interface ServerState {
   readonly outage?: Outage | undefined;
 }
 
-/** A CustomResourceDefinition or a permission can be added or removed at any time. */
-export const DISCOVERY_INTERVAL_MS = 60_000;
 const CONFIRM_INTERVAL_MS = 5_000;
 
 /** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */
@@ -35,9 +40,9 @@ export class WatchedControllers {
   readonly #controllers: Controllers;
   /** By `resourceName`. */
   readonly #caches: Map<string, TypeCache> = new Map();
-  #unserved: readonly Unread[] = [];
-  /** Why the served types are not known. */
-  #undiscovered: string | undefined = "the resource types have not been discovered yet";
+  #unserved: readonly Unread[] = [
+    { what: "profiles", namespace: null, required: true, message: "the resource types have not been discovered yet" },
+  ];
   /** Types whose definition was deleted while they were watched. */
   readonly #removed: Set<string> = new Set();
   #hasStarted = false;
@@ -49,39 +54,31 @@ export class WatchedControllers {
 
   /** Resolves after the abort. The state of the cluster never makes it reject. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    const { clock } = this.#options.env;
-    let discoveredAt = Number.NEGATIVE_INFINITY;
+    const { discovery, env } = this.#options;
+    let applied: ServedTypes | undefined;
     let wanted = "";
     try {
       do {
+        const served = await discovery.next(signal);
         const others = (this.#options.others?.() ?? []).map(resourceName).join();
-        if (
-          this.#undiscovered !== undefined ||
-          others !== wanted ||
-          clock.monotonic() - discoveredAt >= DISCOVERY_INTERVAL_MS
-        ) {
-          [discoveredAt, wanted] = [clock.monotonic(), others];
-          await this.discover(signal);
+        if (served && (served !== applied || others !== wanted)) {
+          [applied, wanted] = [served, others];
+          await this.update(served, signal);
           this.#hasStarted = true;
         }
         await this.confirm(signal);
-      } while (await pause(clock, CONFIRM_INTERVAL_MS, signal));
+      } while (await pause(env.clock, CONFIRM_INTERVAL_MS, signal));
     } finally {
       await this.close();
     }
   }
 
-  /** Starts and stops caches, as the served types require. A caller without `run` calls this, `confirm` and `close` itself. */
-  async discover(signal: AbortSignal): Promise<void> {
-    const { client, profiles, namespaces, others, thresholds = [], selector = "" } = this.#options;
-    let served;
-    try {
-      served = await client.discover(signal);
-    } catch (error) {
-      // The known types stay, and their caches report a failure themselves.
-      if (this.#undiscovered !== undefined) this.#undiscovered = `cannot discover resource types: ${messageOf(error)}`;
-      return;
-    }
+  /**
+   * Starts and stops caches, as the served types require, and tries those again that were forbidden. A caller without `run` calls this,
+   * `confirm` and `close` itself.
+   */
+  async update(served: ServedTypes, signal: AbortSignal): Promise<void> {
+    const { profiles, namespaces, others, thresholds = [], selector = "" } = this.#options;
     const { types, unread } = findProfiledTypes(served, { profiles, namespaces, others: others?.() ?? [] });
     const names = new Set(types.map(({ type }) => resourceName(type)));
     for (const [name, cache] of this.#caches) {
@@ -100,7 +97,7 @@ export class WatchedControllers {
       const options = { ...this.#options, controllers: this.#controllers, keptLabels };
       this.#caches.set(resourceName(type), new TypeCache(profiledType(type, profile), options));
     }
-    [this.#unserved, this.#undiscovered] = [unread, undefined];
+    this.#unserved = unread;
     for (const cache of this.#caches.values()) await cache.open(signal);
   }
 
@@ -144,12 +141,7 @@ export class WatchedControllers {
       return { knownUntil: (own?.knownUntil ?? now) - server.atMostMs, problem: problem ?? own?.problem };
     };
     const { controllers, notes } = this.#controllers.answer({ ...query, coverageOf });
-    const message = this.#undiscovered;
-    const unread = [
-      ...(message === undefined ? [] : [{ what: "profiles", namespace: null, required: true, message }]),
-      ...this.#unserved,
-      ...[...this.#caches.values()].flatMap((cache) => cache.unread()),
-    ];
+    const unread = [...this.#unserved, ...[...this.#caches.values()].flatMap((cache) => cache.unread())];
     const removed = Array.from(
       this.#removed,
       (name) => `the API server no longer serves ${name}, so its controller is not checked`,

@@ -1,12 +1,14 @@
 import { type Clock, messageOf, pluralize } from "../../runtime/base/index.ts";
 import { reviewTypes } from "../../runtime/server/index.ts";
-import { findProfiledTypes } from "../controllers/index.ts";
+import { findProfiledTypes, mayHideProfiledTypes } from "../controllers/index.ts";
 import { lookupTypes, optionalTypes, pluralOf, requiredTypes } from "../evaluation/index.ts";
 import {
   apiVersionOf,
   deniedVerbs,
   describeNotServed,
   type DiscoveredResource,
+  Discovery,
+  discoveryErrorOf,
   findServed,
   isUnauthorized,
   isWatchable,
@@ -14,6 +16,8 @@ import {
   type Permission,
   type Resource,
   ruleToAdd,
+  type ServedTypes,
+  type UnreadVersion,
 } from "../../runtime/kube/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
 import {
@@ -98,52 +102,74 @@ function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Diagn
 }
 
 async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis> {
-  const { cluster, signal, namespaces = [], watchResources = [], ownerRules } = options;
+  const { cluster, signal } = options;
   const client = new KubeClient({ transport: cluster.transport });
   const { gitVersion } = await client.serverVersion(signal);
   yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
   yield { check: "version", ...examineVersion(gitVersion) };
   yield examineClock(await clockSkew(options));
 
-  const served = await client.discover(signal);
+  const discovered = await new Discovery({ transport: cluster.transport }).read(signal);
+  if (discovered.failure !== undefined) throw discovered.failure as Error;
+  for (const version of discovered.unread) yield examineUnread(version, options);
+  yield* examineTypes(client, discovered, options);
+  yield* examineScrapes(client, discovered, signal);
+  yield* examineAggregatedApis(client, discovered.types, options);
+}
+
+/** Checks that each needed type is served, and may be read. */
+async function* examineTypes(
+  client: KubeClient,
+  discovered: ServedTypes,
+  options: DoctorOptions,
+): AsyncGenerator<Diagnosis> {
+  const { signal, namespaces = [], watchResources = [], ownerRules } = options;
+  const served = discovered.types;
+  const isUnread = ({ group }: Pick<Resource, "group">): boolean => discoveryErrorOf(discovered, group) !== undefined;
   const access = (needed: NeededPermission): Promise<Diagnosis> => examineAccess(client, needed, signal);
   for (const type of requiredTypes) {
-    if (findServed(served, type)) for (const needed of permissionsFor(type, namespaces)) yield await access(needed);
+    if (findServed(served, type) || isUnread(type))
+      for (const needed of permissionsFor(type, namespaces)) yield await access(needed);
     else {
       const remedy = `enable ${apiVersionOf(type)} with --runtime-config of kube-apiserver, or use another cluster`;
       yield { check: "resource", ok: false, message: describeNotServed(type, served).message, remedy };
     }
   }
-  for (const type of optionalTypes(ownerRules)) {
-    const found = findServed(served, type);
-    if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
-  }
-  yield* examineProfiles(client, served, options);
+  const installed = optionalTypes(ownerRules).flatMap((type) => findServed(served, type) ?? []);
+  for (const needed of installed.flatMap((type) => permissionsFor(type, namespaces))) yield await access(needed);
+  yield* examineProfiles(client, discovered, options);
   const lookups = [
     ...lookupTypes.flatMap((type) => lookupPermissions(type, namespaces, "to explain stuck Jobs")),
     ...lookupPermissions(apiServices, namespaces, "to explain caches that never sync"),
   ];
   for (const needed of lookups) yield await access(needed);
-  for (const { group, resource } of options.reviewsTokens ? reviewTypes : []) {
-    const permission = { verbs: ["create"], group, resource, namespace: undefined };
-    yield await access({ permission, namespaced: false, purpose: "to check the tokens of scrapes" });
-  }
+  for (const needed of reviewPermissions(options)) yield await access(needed);
   for (const type of watchResources) {
     const found = findServed(served, type);
     if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
-    else {
+    else if (!isUnread(type)) {
       const { message, remedy } = describeNotServed(type, served);
       yield { check: "resource", ok: false, message, remedy };
     }
   }
-  yield* examineScrapes(client, signal);
-  yield* examineAggregatedApis(client, served, options);
+}
+
+/** An API version that fails is a problem only if Stalewatch may need one of its types. */
+function examineUnread(
+  version: UnreadVersion,
+  { profiles = [], watchResources = [], ownerRules }: DoctorOptions,
+): Diagnosis {
+  const check = "api";
+  const { message, remedy } = splitRemedy(version.error, `check the APIService of ${version.apiVersion}`);
+  const others = [...requiredTypes, ...optionalTypes(ownerRules), ...watchResources];
+  if (mayHideProfiledTypes(version, { profiles, others })) return { check, ok: false, message, remedy };
+  return { check, ok: true, message: `skipped: ${message}, but no check needs it` };
 }
 
 /** Built-in profiles count only if their types are installed. Those of the user must have a type. */
 async function* examineProfiles(
   client: KubeClient,
-  served: readonly DiscoveredResource[],
+  served: ServedTypes,
   { profiles = [], namespaces = [], signal }: DoctorOptions,
 ): AsyncGenerator<Diagnosis> {
   const check = "profiles";
@@ -154,7 +180,8 @@ async function* examineProfiles(
     ok: true,
     message: `installed types with a profile: ${types.map(pluralOf).toSorted().join(", ") || "none"}`,
   };
-  for (const { message } of found.unread) {
+  for (const { what, message } of found.unread) {
+    if (served.unread.some(({ apiVersion }) => apiVersion === what)) continue; // already reported
     const [problem = message, ...remedy] = message.split(": ");
     yield { check, ok: false, message: problem, remedy: remedy.join(": ") };
   }
@@ -227,6 +254,13 @@ function lookupPermissions(
   return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
 }
 
+function reviewPermissions({ reviewsTokens }: DoctorOptions): readonly NeededPermission[] {
+  return (reviewsTokens ? reviewTypes : []).map(({ group, resource }) => {
+    const permission = { verbs: ["create"], group, resource, namespace: undefined };
+    return { permission, namespaced: false, purpose: "to check the tokens of scrapes" };
+  });
+}
+
 async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<Diagnosis> {
   const { permission, namespaced, purpose } = needed;
   const { verbs, namespace } = permission;
@@ -239,9 +273,13 @@ async function examineAccess(client: KubeClient, needed: NeededPermission, signa
   return { check, ok: false, message: `cannot ${denied.join(" or ")} ${objects}`, remedy: ruleToAdd(permission) };
 }
 
-async function* examineScrapes(client: KubeClient, signal: AbortSignal): AsyncGenerator<Diagnosis> {
+async function* examineScrapes(
+  client: KubeClient,
+  served: ServedTypes,
+  signal: AbortSignal,
+): AsyncGenerator<Diagnosis> {
   for (const check of ["scrape", "rules"] as const) {
-    for (const selection of await examineSelectors(client, check, signal)) {
+    for (const selection of await examineSelectors(client, served, check, signal)) {
       yield { ok: selection.remedy === undefined, ...selection };
     }
   }

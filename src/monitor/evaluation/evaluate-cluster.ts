@@ -3,6 +3,7 @@ import {
   Availability,
   type Cluster,
   type DeepReadonly,
+  Discovery,
   isNotFound,
   type Job,
   KubeClient,
@@ -189,17 +190,18 @@ interface OwnersParts extends Reader {
 
 /** Types that control the listed Jobs. Permissions may differ by namespace. */
 async function ownersOf(listed: Snapshot, { options, client, env, notes, signal }: OwnersParts): Promise<OwnerRules[]> {
-  const { namespaces, ownerRules, discoverOwners } = options;
+  const { cluster, userAgent, namespaces, ownerRules, discoverOwners } = options;
   const found: OwnerRules[] = [];
   if (!discoverOwners) return found;
+  const discovery = new Discovery({ transport: cluster.transport, env, userAgent });
+  const onFound = (rules: OwnerRules): void => void found.push(rules);
   for (const namespace of namespaces.length > 0 ? namespaces : [undefined]) {
-    const known = [...ownerRules, ...found];
-    const discovery = new OwnerDiscovery({ client, namespace, known, onFound: (rules) => found.push(rules), env });
+    const owners = new OwnerDiscovery({ client, discovery, namespace, known: [...ownerRules, ...found], onFound, env });
     for (const job of listed.list(resources.jobs)) {
-      if (namespace === undefined || job.metadata.namespace === namespace) discovery.observe(job);
+      if (namespace === undefined || job.metadata.namespace === namespace) owners.observe(job);
     }
-    if (discovery.isBusy) await discovery.discover(signal);
-    notes.push(...discovery.notes());
+    if (owners.isBusy) await owners.discover(discovery.latest ?? (await discovery.read(signal)), signal);
+    notes.push(...owners.notes());
   }
   return found;
 }

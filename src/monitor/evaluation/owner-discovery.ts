@@ -1,12 +1,15 @@
-import { type Clock, type Log, messageOf, pause } from "../../runtime/base/index.ts";
+import { type Clock, type Log, messageOf } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   deniedVerbs,
   describeMissingPermission,
   type DiscoveredResource,
+  type Discovery,
+  discoveryErrorOf,
   isWatchable,
   type Job,
   type KubeClient,
+  type ServedTypes,
 } from "../../runtime/kube/index.ts";
 import {
   genericOwner,
@@ -18,7 +21,8 @@ import {
 } from "../objects/index.ts";
 
 export interface OwnerDiscoveryOptions {
-  readonly client: Pick<KubeClient, "discover" | "review">;
+  readonly client: Pick<KubeClient, "review">;
+  readonly discovery: Discovery;
   /** Namespace of the observed Jobs. Undefined means all. */
   readonly namespace: string | undefined;
   /** Types that are evaluated anyway. */
@@ -28,12 +32,8 @@ export interface OwnerDiscoveryOptions {
   readonly env: { readonly clock: Clock; readonly log: Log };
 }
 
-/** A type that is forbidden or not installed may become available. */
-const POLL_MS = 10 * 60_000;
-/** Delay after failed discovery. */
-const RETRY_MS = 30_000;
-/** Pause between discovery requests: each Job may name a new type. */
-const PAUSE_MS = 1_000;
+/** A permission may be granted at any time, but each look costs requests. */
+const REVIEW_AGAIN_MS = 9 * 60_000;
 const MAX_WANTED = 100;
 
 /**
@@ -46,8 +46,10 @@ export class OwnerDiscovery {
   readonly #evaluated: Set<string>;
   readonly #wanted: Map<string, OwnerType> = new Map();
   readonly #problems: Map<string, string> = new Map();
-  /** Wanted types that no discovery has looked for. */
-  #new = 0;
+  /** When a served type was last found unusable. */
+  readonly #refusedAt: Map<string, number> = new Map();
+  /** Wanted types that have not been looked for. */
+  readonly #new: Set<string> = new Set();
   #found = 0;
   #isDiscovering = false;
   #wake: () => void = () => {};
@@ -59,7 +61,7 @@ export class OwnerDiscovery {
 
   /** False if every type of the observed Jobs is either evaluated or in `notes`. */
   get isBusy(): boolean {
-    return this.#isDiscovering || this.#new > 0;
+    return this.#isDiscovering || this.#new.size > 0;
   }
 
   observe(job: DeepReadonly<Job>): void {
@@ -68,7 +70,7 @@ export class OwnerDiscovery {
     const key = typeKey(kind);
     if (this.#evaluated.has(key) || this.#wanted.has(key) || this.#wanted.size >= MAX_WANTED) return;
     this.#wanted.set(key, kind);
-    this.#new += 1;
+    this.#new.add(key);
     this.#wake();
   }
 
@@ -79,57 +81,55 @@ export class OwnerDiscovery {
 
   /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    const { clock } = this.#options.env;
-    while (!signal.aborted) {
-      let delayMs = POLL_MS;
-      if (this.#wanted.size > 0) {
-        if (!(await this.discover(signal))) delayMs = RETRY_MS;
-        await pause(clock, PAUSE_MS, signal);
-      }
-      if (this.#new === 0) await this.#wait(delayMs, signal);
+    const { discovery } = this.#options;
+    for (let served = await discovery.next(signal); served; served = await discovery.next(signal)) {
+      const { types } = served;
+      const isMissing = [...this.#new].some((key) => !types.some((type) => typeKey(type) === key));
+      if (isMissing) served = (await discovery.readAgain(signal)) ?? served;
+      await this.discover(served, signal);
+      if (this.#new.size === 0) await this.#wait(served, signal);
     }
   }
 
-  /** Until a Job names a new type, at most this long. */
-  async #wait(ms: number, signal: AbortSignal): Promise<void> {
+  /** Until a Job names a new type, or the next discovery. */
+  async #wait(served: ServedTypes, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();
-    await pause(this.#options.env.clock, ms, AbortSignal.any([signal, woken.signal]));
+    await this.#options.discovery.next(AbortSignal.any([signal, woken.signal]), served);
     this.#wake = () => {};
   }
 
-  /** Looks for the types of all observed Jobs. Returns false if discovery failed. */
-  async discover(signal: AbortSignal): Promise<boolean> {
+  /** Looks for the types of all observed Jobs. Never rejects. */
+  async discover(served: ServedTypes, signal: AbortSignal): Promise<void> {
     const kinds = [...this.#wanted];
     this.#isDiscovering = true;
-    this.#new = 0;
-    try {
-      const served = await this.#options.client.discover(signal);
-      for (const [key, kind] of kinds) await this.#settle(key, kind, served, signal);
-      return true;
-    } catch (error) {
-      if (signal.aborted) return false;
-      for (const [key] of kinds) {
-        if (this.#wanted.has(key)) this.#skip(key, `discovery failed: ${messageOf(error)}`);
-      }
-      return false;
-    } finally {
-      this.#isDiscovering = false;
+    this.#new.clear();
+    for (const [key, kind] of kinds) {
+      if (signal.aborted) break;
+      await this.#settle(key, kind, served, signal).catch((error: unknown) => {
+        if (!signal.aborted) this.#skip(key, `discovery failed: ${messageOf(error)}`);
+      });
     }
+    this.#isDiscovering = false;
   }
 
-  async #settle(
-    key: string,
-    kind: OwnerType,
-    served: readonly DiscoveredResource[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    const versions = served.filter((other) => typeKey(other) === key && isWatchable(other));
+  async #settle(key: string, kind: OwnerType, served: ServedTypes, signal: AbortSignal): Promise<void> {
+    const now = this.#options.env.clock.monotonic();
+    if (now - (this.#refusedAt.get(key) ?? Number.NEGATIVE_INFINITY) < REVIEW_AGAIN_MS) return;
+    const versions = served.types.filter((other) => typeKey(other) === key && isWatchable(other));
     // The API server may no longer serve the version that the Job names.
     const resource = versions.find(({ version }) => version === kind.version) ?? versions[0];
-    const problem = resource ? await this.#problemOf(resource, signal) : "the API server does not serve it";
+    if (!resource) {
+      const error = discoveryErrorOf(served, kind.group);
+      const why = error === undefined ? "the API server does not serve it" : `discovery failed: ${messageOf(error)}`;
+      return this.#skip(key, why);
+    }
+    const problem = await this.#problemOf(resource, signal);
     if (signal.aborted) return;
-    if (problem !== undefined || !resource) return this.#skip(key, `${problem}`);
+    if (problem !== undefined) {
+      this.#refusedAt.set(key, now);
+      return this.#skip(key, problem);
+    }
     this.#wanted.delete(key);
     this.#problems.delete(key);
     this.#evaluated.add(key);

@@ -44,13 +44,14 @@ export class ControllersPart implements MonitorPart {
   readonly #heads: WeakMap<Informer, HeadWatch> = new WeakMap();
 
   constructor(monitor: Monitor) {
-    const { options, client, env } = monitor;
+    const { options, client, discovery, env } = monitor;
     const { namespaces = [], profiles = [], thresholds, delayHistoryMs = 0, watchResources = [] } = options;
     const jobs = monitor.part(JobsPart);
     this.#monitor = monitor;
     this.#delays = new Delays({ informers: () => jobs.informers(), since: env.clock.now() - delayHistoryMs, env });
     this.#watched = new WatchedControllers({
       client,
+      discovery,
       namespaces,
       profiles,
       thresholds,

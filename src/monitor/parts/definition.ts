@@ -1,6 +1,6 @@
 import type { Env, MetricDefinition } from "../../runtime/base/index.ts";
 import type { Informer, WatchFailure } from "../../runtime/cache/index.ts";
-import type { KubeClient, Outage } from "../../runtime/kube/index.ts";
+import type { Discovery, KubeClient, Outage } from "../../runtime/kube/index.ts";
 import type { Part } from "../../runtime/process/index.ts";
 import type { HeadSet, LagStatus } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
@@ -37,6 +37,7 @@ export interface Monitor {
   readonly options: MonitorOptions & typeof defaults;
   readonly env: Env;
   readonly client: KubeClient;
+  readonly discovery: Discovery;
   readonly heads: HeadSet;
   /** The caches of all parts. */
   informers(): readonly Informer[];

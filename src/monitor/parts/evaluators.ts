@@ -12,11 +12,12 @@ import {
   type SavedStates,
 } from "../evaluation/index.ts";
 import type { OwnerRules } from "../objects/index.ts";
-import { type KubeClient, type Resource, resources, whenServed } from "../../runtime/kube/index.ts";
+import { type Discovery, type KubeClient, type Resource, resources, whenServed } from "../../runtime/kube/index.ts";
 import { cacheName, type MonitorOptions } from "./options.ts";
 
 export interface EvaluatorParts {
   readonly client: KubeClient;
+  readonly discovery: Discovery;
   readonly findings: Findings;
   readonly findingLog: FindingLog;
   readonly lookups: LookupReader;
@@ -36,8 +37,8 @@ export interface JobsEvaluator {
 export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): readonly JobsEvaluator[] {
   const { namespaces = [], concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
   const { syncPeriodMs, featureGates } = options;
-  const { client, findings, findingLog, lookups, savedStates, env } = parts;
-  const startWhen = whenServed({ client, clock: env.clock, optional: optionalTypes(ownerRules) });
+  const { client, discovery, findings, findingLog, lookups, savedStates, env } = parts;
+  const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
   const everywhere = namespaces.length > 0 ? namespaces : [undefined];
   return everywhere.map((namespace, index) => {
     const evaluation = new EvaluationControllers({
@@ -61,7 +62,7 @@ export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): 
     });
     const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
     const owners = discoverOwners
-      ? new OwnerDiscovery({ client, namespace, known: ownerRules, onFound, env })
+      ? new OwnerDiscovery({ client, discovery, namespace, known: ownerRules, onFound, env })
       : undefined;
     return { group, evaluation, owners };
   });

@@ -1,7 +1,13 @@
 import { type MetricDefinition, Supervisor } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
 import type { ControllerStatus } from "../../runtime/controller/index.ts";
-import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
+import {
+  type DeepReadonly,
+  describeDiscoveryError,
+  discoveryErrorOf,
+  type Job,
+  resources,
+} from "../../runtime/kube/index.ts";
 import type { Routes, Undated } from "../../runtime/status/index.ts";
 import {
   asCacheOf,
@@ -49,14 +55,14 @@ export class JobsPart implements MonitorPart {
 
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(monitor: Monitor) {
-    const { options, client, env } = monitor;
+    const { options, client, discovery, env } = monitor;
     const { namespaces = [], stateDir: dir } = options;
     this.#monitor = monitor;
     const findings = (this.#findings = new Findings(env, options.thresholds, env.clock.now()));
     const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
     const findingLog = new FindingLog(env);
     const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
-    this.#evaluators = jobsEvaluators(options, { client, findings, findingLog, lookups, savedStates, env });
+    this.#evaluators = jobsEvaluators(options, { client, discovery, findings, findingLog, lookups, savedStates, env });
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
     const evaluate: Task["run"] = async ({ signal }) => {
       const groups = new Supervisor(signal);
@@ -111,12 +117,15 @@ export class JobsPart implements MonitorPart {
   unread(): UnreadParts {
     const { ownerRules = [], lagBudgetMs } = this.#monitor.options;
     const unread = new UnreadParts(ownerRules);
+    const served = this.#monitor.discovery.latest;
     const informers = this.#evaluators.flatMap(({ group }) => [...group.informers()]);
     if (informers.length === 0) unread.addType(resources.jobs, undefined, "the caches have not started yet");
     for (const informer of informers) {
       // The cache of an optional type starts when the API server serves it.
       const isExpected = requiredTypes.includes(informer.resource) || informer.status().state !== "starting";
       if (isExpected) addUnread(unread, informer, this.#monitor.healthOf(informer), lagBudgetMs);
+      const error = isExpected ? undefined : served && discoveryErrorOf(served, informer.resource.group);
+      if (error !== undefined) unread.addType(informer.resource, undefined, describeDiscoveryError(error));
     }
     const outage = this.#monitor.outage();
     // An open watch does not show that the API server hangs, or has lost etcd.
@@ -131,7 +140,7 @@ export class JobsPart implements MonitorPart {
 
   /** Each cache has its first list or has failed, and the listed objects are evaluated. */
   get isSettled(): boolean {
-    const isDiscovering = this.#discoveries().some(({ isBusy }) => isBusy);
+    const isDiscovering = !this.#monitor.discovery.latest || this.#discoveries().some(({ isBusy }) => isBusy);
     return (
       this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(({ group }) => hasEvaluatedFirstLists(group))
     );

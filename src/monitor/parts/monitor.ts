@@ -1,6 +1,6 @@
 import { type Env, getOrCreate, type MetricDefinition, omitUndefined, Supervisor } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
-import { KubeClient, type Outage, outageOf } from "../../runtime/kube/index.ts";
+import { Discovery, KubeClient, type Outage, outageOf } from "../../runtime/kube/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
 import { headMetrics, HeadSet, lagMetrics, LocalCaches } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
@@ -38,6 +38,7 @@ export class ClusterMonitor implements Monitor {
   readonly options: Monitor["options"];
   readonly env: Env;
   readonly client: KubeClient;
+  readonly discovery: Discovery;
   readonly heads: HeadSet;
   readonly parts: readonly MonitorPart[];
   readonly #instances: Map<PartType, MonitorPart> = new Map();
@@ -56,6 +57,7 @@ export class ClusterMonitor implements Monitor {
       watchIntervalMs: WATCH_INTERVAL_MS,
       ...omitUndefined({ qps, burst }),
     });
+    this.discovery = new Discovery({ transport: cluster.transport, env, userAgent: `stalewatch/${version}` });
     this.heads = new HeadSet({ client: this.client, probeIntervalMs, lagBudgetMs, env });
     this.#localCaches = new LocalCaches({ ...options, heads: this.heads, informers: () => this.informers(), env });
     this.parts = types.map((type) => this.part(type));
@@ -87,7 +89,7 @@ export class ClusterMonitor implements Monitor {
   /** Runs until the signal aborts. If one task fails, stops the others and rejects. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const supervisor = new Supervisor(signal);
-    for (const task of [...this.parts.flatMap(({ tasks }) => tasks), this.heads, this.#localCaches]) {
+    for (const task of [this.discovery, ...this.parts.flatMap(({ tasks }) => tasks), this.heads, this.#localCaches]) {
       supervisor.start((stop) => task.run({ signal: stop }));
     }
     await supervisor.ended();

@@ -22,9 +22,9 @@ export class TargetsPart implements MonitorPart {
   readonly tasks: readonly Task[];
   readonly #targets: Targets;
 
-  constructor({ options, heads, client, env }: Monitor) {
+  constructor({ options, heads, discovery, env }: Monitor) {
     const { targets = [], targetIntervalMs: intervalMs } = options;
-    this.#targets = new Targets({ ...options, heads, client, targets, intervalMs, env });
+    this.#targets = new Targets({ ...options, heads, discovery, targets, intervalMs, env });
     this.tasks = [this.#targets];
   }
 

@@ -1,22 +1,21 @@
-import { type Counter, messageOf, pause } from "../../runtime/base/index.ts";
+import { type Counter, messageOf } from "../../runtime/base/index.ts";
 import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../runtime/cache/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
 import { optionalTypes } from "../evaluation/index.ts";
 import {
   describeNotServed,
   type DiscoveredResource,
+  discoveryErrorOf,
   findServed,
   isWatchable,
   metadataOf,
   resourceName,
   resources,
+  type ServedTypes,
   withFallbacks,
 } from "../../runtime/kube/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
 import { cacheName, type WatchedResource } from "./options.ts";
-
-/** Interval at which missing types are looked for: they may be installed later, or the API server may be unreachable. */
-const DISCOVERY_INTERVAL_MS = 30_000;
 
 /** The checks cache all objects of these types, so a second cache would add nothing. */
 const EVALUATED: ReadonlySet<string> = new Set([resources.jobs, resources.cronJobs].map(resourceName));
@@ -59,23 +58,18 @@ export class WatchedResources implements MonitorPart {
   }
 
   async #discover(signal: AbortSignal): Promise<void> {
-    const { client, env } = this.#monitor;
-    while (this.#missing.size > 0 && !signal.aborted) {
-      try {
-        const served = await client.discover(signal);
-        for (const [name, type] of this.#missing) this.#cache(name, type, served);
-      } catch (error) {
-        if (signal.aborted) return;
-        for (const name of this.#missing.keys()) this.#fail(name, reasonOf(error), messageOf(error));
-      }
-      if (this.#missing.size > 0) await pause(env.clock, DISCOVERY_INTERVAL_MS, signal);
+    for await (const served of this.#monitor.discovery.follow(signal)) {
+      for (const [name, type] of this.#missing) this.#cache(name, type, served);
+      if (this.#missing.size === 0) return;
     }
   }
 
-  #cache(name: string, type: WatchedResource, served: readonly DiscoveredResource[]): void {
-    const found = findServed(served, type);
+  #cache(name: string, type: WatchedResource, served: ServedTypes): void {
+    const found = findServed(served.types, type);
     if (!found) {
-      const { message, remedy } = describeNotServed(type, served);
+      const error = discoveryErrorOf(served, type.group);
+      if (error !== undefined) return this.#fail(name, reasonOf(error), messageOf(error));
+      const { message, remedy } = describeNotServed(type, served.types);
       return this.#fail(name, "not_found", `${message}: ${remedy}`);
     }
     if (!isWatchable(found)) {

@@ -2,6 +2,8 @@ import { type Clock, messageOf } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   defineResource,
+  type Discovery,
+  discoveryErrorOf,
   findServed,
   type KubeClient,
   type KubeObject,
@@ -10,6 +12,7 @@ import {
   parseLabelSelector,
   type Resource,
   resources,
+  type ServedTypes,
 } from "../../runtime/kube/index.ts";
 
 interface LabelSelector {
@@ -77,7 +80,7 @@ const namespaces = metadataOf(resources.namespaces);
 
 const OWN_LABEL = "app.kubernetes.io/name=stalewatch";
 
-type Lister = Pick<KubeClient, "list" | "discover">;
+type Lister = Pick<KubeClient, "list">;
 
 interface Selection {
   readonly check: "scrape" | "rules";
@@ -91,15 +94,22 @@ const SUBJECTS = { scrape: "ServiceMonitor or PodMonitor", rules: "PrometheusRul
 /** Reports whether a Prometheus selects each monitor of Stalewatch, or its rules. Empty without Prometheus Operator. Never rejects. */
 export async function examineSelectors(
   client: Lister,
+  discovered: ServedTypes,
   check: Selection["check"],
   signal: AbortSignal,
 ): Promise<readonly Selection[]> {
   const selections: Selection[] = [];
   let subject: string = SUBJECTS[check];
+  const failed = (error: unknown): Selection => {
+    return { check, message: `cannot check whether a Prometheus selects a ${subject}: ${messageOf(error)}` };
+  };
+  // Without discovery, a cluster without a type would report a missing permission.
+  const served = discovered.types.filter((type) => type.group === group);
+  if (served.length === 0) {
+    const error = discoveryErrorOf(discovered, group);
+    return error === undefined ? [] : [failed(error)];
+  }
   try {
-    // Without discovery, a cluster without a type would report a missing permission.
-    const served = (await client.discover(signal)).filter((type) => type.group === group);
-    if (served.length === 0) return [];
     const list: List = (type, options) =>
       type.group === group && !findServed(served, type)
         ? Promise.resolve([])
@@ -109,10 +119,7 @@ export async function examineSelectors(
       selections.push(...(await examineType(list, selected)));
     }
   } catch (error) {
-    return [
-      ...selections,
-      { check, message: `cannot check whether a Prometheus selects a ${subject}: ${messageOf(error)}` },
-    ];
+    return [...selections, failed(error)];
   }
   if (selections.length > 0) return selections;
   return [{ check, message: `no ${subject} has the label ${OWN_LABEL}; monitoring.enabled in the chart creates one` }];
@@ -211,14 +218,23 @@ const REFRESH_MS = 60_000;
 const MAX_NOTES = 5;
 
 /** Returns a function with the latest results as sentences. Only its calls refresh them, so a closed page costs no requests. */
-export function serviceMonitorNotes(client: Lister, clock: Clock, signal: AbortSignal): () => readonly string[] {
+export function serviceMonitorNotes(
+  client: Lister,
+  discovery: Discovery,
+  clock: Clock,
+  signal: AbortSignal,
+): () => readonly string[] {
   let notes: readonly string[] = [];
   let refreshAt = -Infinity;
   async function refresh(): Promise<void> {
     refreshAt = Infinity;
-    notes = (await examineSelectors(client, "scrape", signal)).slice(0, MAX_NOTES).map(({ message, remedy }) => {
-      return `${message.charAt(0).toUpperCase()}${message.slice(1)}${remedy ? `: ${remedy}` : ""}.`;
-    });
+    const served = await discovery.next(signal);
+    if (!served) return;
+    notes = (await examineSelectors(client, served, "scrape", signal))
+      .slice(0, MAX_NOTES)
+      .map(({ message, remedy }) => {
+        return `${message.charAt(0).toUpperCase()}${message.slice(1)}${remedy ? `: ${remedy}` : ""}.`;
+      });
     refreshAt = clock.monotonic() + REFRESH_MS;
   }
   return () => {

@@ -80,7 +80,7 @@ export class Sidecar {
       process: {
         scope: namespaces.join(", ") || "All namespaces",
         lagBudgetSeconds: lagBudgetMs / 1_000,
-        scrapeNotes: serviceMonitorNotes(client, env.clock, signal),
+        scrapeNotes: serviceMonitorNotes(client, monitor.discovery, env.clock, signal),
       },
       run() {
         env.log.info("Watching cluster", {

@@ -1,9 +1,11 @@
-import { type Env, messageOf, oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import {
+  describeDiscoveryError,
   type DiscoveredResource,
+  type Discovery,
+  discoveryErrorOf,
   isSecret,
   isWatchable,
-  type KubeClient,
   metadataOf,
   NEVER_READS_SECRETS,
   type Resource,
@@ -14,9 +16,6 @@ import type { ExportedCache } from "./scraped-metrics.ts";
 /** The labels of an exported cache that name its resource type. */
 type ExportedType = Pick<ExportedCache, "group" | "version" | "resource">;
 
-/** Interval between discoveries while a type is unknown. */
-const DISCOVERY_INTERVAL_MS = 60_000;
-
 /**
  * Finds the resource types that targets name in their metrics.
  *
@@ -24,32 +23,15 @@ const DISCOVERY_INTERVAL_MS = 60_000;
  * real plural.
  */
 export class ResourceTypes {
-  readonly #client: Pick<KubeClient, "discover">;
-  readonly #env: Env;
-  #served: readonly DiscoveredResource[] = [];
-  #problem: string | undefined;
-  #discoveredAt = Number.NEGATIVE_INFINITY;
+  readonly #discovery: Discovery;
 
-  constructor(client: Pick<KubeClient, "discover">, env: Env) {
-    this.#client = client;
-    this.#env = env;
+  constructor(discovery: Discovery) {
+    this.#discovery = discovery;
   }
 
-  /** Discovers the types of the API server if one of `types` is unknown, at most once a minute. `find` reports failures. */
-  async discover(types: readonly ExportedType[], signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#env;
-    if (clock.monotonic() - this.#discoveredAt < DISCOVERY_INTERVAL_MS) return;
-    if (types.every((type) => isSecret(type) || this.#match(type))) return;
-    this.#discoveredAt = clock.monotonic();
-    try {
-      this.#served = await this.#client.discover(signal);
-      this.#problem = undefined;
-    } catch (thrown) {
-      if (signal.aborted) return;
-      const problem = messageOf(thrown);
-      if (problem !== this.#problem) log.warn("Discovery of resource types failed", { error: problem });
-      this.#problem = problem;
-    }
+  /** Waits until the first discovery has ended. `find` reports failures. */
+  async whenDiscovered(signal: AbortSignal): Promise<void> {
+    await this.#discovery.next(signal);
   }
 
   /** Returns the resource type, or why it cannot be watched. */
@@ -58,12 +40,15 @@ export class ResourceTypes {
     const found = this.#match(type);
     if (found && isWatchable(found)) return { resource: metadataOf(found) };
     if (found) return { problem: `the API server does not support list and watch for ${resourceName(found)}` };
-    if (this.#problem !== undefined) return { problem: `cannot discover resource types: ${this.#problem}` };
+    const served = this.#discovery.latest;
+    const error = served && discoveryErrorOf(served, type.group);
+    if (error !== undefined) return { problem: describeDiscoveryError(error) };
     return { problem: `the API server does not serve ${oneLine(resourceName(type))}` };
   }
 
   #match({ group, version, resource }: ExportedType): DiscoveredResource | undefined {
-    const candidates = this.#served.filter((served) => served.group === group && served.version === version);
+    const { types = [] } = this.#discovery.latest ?? {};
+    const candidates = types.filter((served) => served.group === group && served.version === version);
     return (
       candidates.find((served) => served.resource === resource) ??
       candidates.find(({ kind }) => `${kind.toLowerCase()}s` === resource)

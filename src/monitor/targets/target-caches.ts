@@ -89,7 +89,7 @@ export class TargetCaches {
 
   /** Adds the caches of a scrape, and removes those that are no longer exported. */
   async observe(exported: readonly ExportedCache[], scrape: ScrapeInfo, signal: AbortSignal): Promise<void> {
-    await this.#options.types.discover(exported, signal);
+    await this.#options.types.whenDiscovered(signal);
     if (scrape.isNewProcess) this.clear();
     const keys = new Set<string>();
     for (const cache of exported) {

@@ -1,5 +1,5 @@
 import { getOrCreate, messageOf, pause, StalewatchError } from "../../runtime/base/index.ts";
-import type { KubeClient } from "../../runtime/kube/index.ts";
+import type { Discovery } from "../../runtime/kube/index.ts";
 import { targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
@@ -17,7 +17,7 @@ import {
 import { TargetProcess } from "./target-process.ts";
 
 export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
-  readonly client: Pick<KubeClient, "discover">;
+  readonly discovery: Discovery;
   readonly targets: readonly (Target | TargetGroup)[];
 }
 
@@ -25,8 +25,8 @@ export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "typ
 export class Targets {
   readonly #loops: readonly ScrapeLoop[];
 
-  constructor({ client, targets, ...options }: TargetsOptions) {
-    const types = new ResourceTypes(client, options.env);
+  constructor({ discovery, targets, ...options }: TargetsOptions) {
+    const types = new ResourceTypes(discovery);
     this.#loops = targets.map((target) => new ScrapeLoop(target, { ...options, types }));
   }
 

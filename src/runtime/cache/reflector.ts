@@ -185,8 +185,9 @@ export class Reflector<T extends KubeObject> {
       return await listByWatch(this.#options, (limited) => this.#openWatch("", limited), signal);
     } catch (thrown) {
       if (signal.aborted || isTooManyRequests(thrown) || requestedDelay(thrown) > 0) throw thrown;
-      this.#countListFailure(thrown);
-      this.#supportsWatchList = !isWatchListUnsupported(thrown);
+      if (!isWatchListRefused(thrown)) this.#countListFailure(thrown);
+      // After an idle timeout, a proxy has dropped the end bookmark.
+      this.#supportsWatchList = !isWatchListRefused(thrown) && reasonOf(thrown) !== "idle_timeout";
       return undefined;
     }
   }
@@ -347,7 +348,7 @@ function delayed(next: Listing | Checking, delayMs: number): Listing | Checking 
   return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
 }
 
-/** Returns true if the API server rejects the parameters of WatchList, or if a proxy drops the end bookmark. */
-function isWatchListUnsupported(thrown: unknown): boolean {
-  return reasonOf(thrown) === "idle_timeout" || (thrown instanceof ApiError && [400, 405, 422].includes(thrown.status));
+/** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */
+function isWatchListRefused(thrown: unknown): boolean {
+  return thrown instanceof ApiError && [400, 405, 422].includes(thrown.status);
 }

@@ -85,7 +85,7 @@ export {
 } from "../kube/client.ts";
 export {
   /** @deprecated Use the return type of `KubeClient.discover`. */ type DiscoveredResource,
-} from "../kube/discovery.ts";
+} from "../kube/served-types.ts";
 export {
   /** @deprecated Use `ConstructorParameters<typeof ApiError>[0]`. */ type ApiErrorOptions,
 } from "../kube/errors.ts";

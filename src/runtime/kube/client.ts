@@ -24,7 +24,7 @@ import type {
   Writer,
 } from "./api.ts";
 import { requireArguments, requireLimitedDelete, requireSelection } from "./arguments.ts";
-import { discoverAll, type DiscoveredResource, discoverVersion, type UnavailableVersion } from "./discovery.ts";
+import { DiscoveryReader } from "./discovery-reader.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
 import { readServed } from "./fallback.ts";
 import { listPages } from "./list.ts";
@@ -48,6 +48,7 @@ import {
 } from "./requests.ts";
 import { type Resource, typeMetaOf } from "./resource.ts";
 import { readJson } from "./responses.ts";
+import type { DiscoveredResource } from "./served-types.ts";
 import { hideToken } from "./subresources.ts";
 import { watchEvents } from "./watch.ts";
 import { Codec } from "./wire/codec.ts";
@@ -90,8 +91,7 @@ export class KubeClient implements LiveReader, Writer {
   readonly #fieldManager: string;
   readonly #watchIntervalMs: number;
   readonly #decoders: WeakMap<Resource, ObjectDecoder<KubeObject>> = new WeakMap();
-  /** API versions that the last discovery skipped. */
-  #skipped: ReadonlySet<string> = new Set();
+  readonly #discovery: DiscoveryReader;
 
   constructor(options: ClientOptions) {
     const { transport, userAgent = "stalewatch", qps = 0, burst = 1, fieldManager = "stalewatch" } = options;
@@ -101,6 +101,7 @@ export class KubeClient implements LiveReader, Writer {
     this.#watchIntervalMs = options.watchIntervalMs ?? 10;
     const throttle = qps > 0 ? new TokenBucket(1_000 / qps, Math.max(burst, 1)) : undefined;
     this.#executor = new RequestExecutor({ transport, env: this.#env, throttle, userAgent, codec: this.#codec });
+    this.#discovery = new DiscoveryReader({ transport, env: this.#env, userAgent });
   }
 
   list<T extends KubeObject>(resource: Resource<T>, options: ListOptions = {}): AsyncIterable<ListPage<T>> {
@@ -212,12 +213,13 @@ export class KubeClient implements LiveReader, Writer {
     return version as unknown as ServerVersion;
   }
 
-  /** Returns the resource types that the API server serves: all, or those of one API version, such as `batch/v1`. */
-  discover(signal?: AbortSignal, apiVersion?: string): Promise<readonly DiscoveredResource[]> {
-    const read = (path: string): Promise<unknown> => this.#read(path, signal);
-    return apiVersion === undefined
-      ? discoverAll(read, (skipped) => this.#noteSkipped(skipped))
-      : discoverVersion(apiVersion, read);
+  /**
+   * Returns the resource types that the API server serves: those of one API version, such as `batch/v1`, or all. Then it logs and skips
+   * the API versions that fail. `qps` does not apply.
+   */
+  async discover(signal?: AbortSignal, apiVersion?: string): Promise<readonly DiscoveredResource[]> {
+    if (apiVersion !== undefined) return await this.#discovery.readVersion(apiVersion, signal);
+    return (await this.#discovery.readAll(signal)).flatMap((result) => ("types" in result ? result.types : []));
   }
 
   /** Returns whether RBAC allows a request by this client (SelfSubjectAccessReview). */
@@ -234,14 +236,6 @@ export class KubeClient implements LiveReader, Writer {
     if (!isRecord(status)) throw invalidResponse(subject, "status is missing");
     const { allowed, reason } = status;
     return { allowed: allowed === true, ...(typeof reason === "string" && reason !== "" ? { reason } : {}) };
-  }
-
-  /** Logs each outage of an API version once, although discovery is repeated. */
-  #noteSkipped(versions: readonly UnavailableVersion[]): void {
-    const added = versions.filter(({ apiVersion }) => !this.#skipped.has(apiVersion));
-    this.#skipped = new Set(versions.map(({ apiVersion }) => apiVersion));
-    const apiVersions = added.map(({ apiVersion }) => apiVersion);
-    if (added[0]) this.#env.log.warn("Skipping unavailable API versions", { apiVersions, error: added[0].error });
   }
 
   #read(path: string, signal: AbortSignal | undefined): Promise<unknown> {

@@ -6,6 +6,7 @@ import {
   type Json,
   oneLine,
   parseJson,
+  version,
   withoutCredentials,
   withTimeout,
 } from "../base/index.ts";
@@ -147,7 +148,11 @@ export class OidcProvider {
         dispatcher: agent,
         signal,
         method: form ? "POST" : "GET",
-        headers: form ? { "content-type": "application/x-www-form-urlencoded", ...login } : {},
+        // Web application firewalls block requests without a User-Agent.
+        headers: {
+          "user-agent": `stalewatch/${version}`,
+          ...(form && { "content-type": "application/x-www-form-urlencoded", ...login }),
+        },
         body: form ? new URLSearchParams(form).toString() : null,
       });
       const json = parseJson((await readBody(body, MAX_RESPONSE_BYTES)).toString());

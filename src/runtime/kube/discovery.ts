@@ -1,64 +1,164 @@
-import { type Clock, isRecord, type Json, messageOf, similarName, sleep } from "../base/index.ts";
-import { ignoreNotFound, isTransient } from "./errors.ts";
-import { withFallbacks } from "./fallback.ts";
-import { apiVersionOf, groupVersionOf, type Resource, resourceName } from "./resource.ts";
+import { type Env, messageOf, pause, resolveEnv } from "../base/index.ts";
+import { type DiscoveryOptions, DiscoveryReader, type VersionResult } from "./discovery-reader.ts";
+import { ApiError } from "./errors.ts";
+import { apiVersionOf, type Resource, resourceName } from "./resource.ts";
+import { type DiscoveredResource, findServed, type ServedTypes } from "./served-types.ts";
 
-/** A resource type as the API server serves it. */
-export interface DiscoveredResource {
-  /** "" for the core group. */
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-  readonly resource: string;
-  readonly namespaced: boolean;
-  readonly verbs: readonly string[];
-  /** The resource type has a `status` subresource. */
-  readonly hasStatus: boolean;
-}
-
-type ResourceType = Pick<Resource, "group" | "version" | "resource" | "fallback">;
-
-/** Returns the resource type as the API server serves it, or undefined if it does not. */
-export function findServed(served: readonly DiscoveredResource[], type: ResourceType): DiscoveredResource | undefined {
-  const found = served.find((other) => resourceName(other) === resourceName(type));
-  return found ?? (type.fallback && findServed(served, type.fallback));
-}
-
-/** Returns true if the API server supports the verbs that a cache needs. */
-export function isWatchable({ verbs }: DiscoveredResource): boolean {
-  return verbs.includes("list") && verbs.includes("watch");
-}
-
-/** Explains a resource type that the API server does not serve. Suggests one with the same name or with a similar plural. */
-export function describeNotServed(
-  type: ResourceType,
-  served: readonly DiscoveredResource[],
-): { readonly message: string; readonly remedy: string } {
-  const name = type.resource.toLowerCase();
-  const sameGroupVersion = served.filter((other) => apiVersionOf(other) === apiVersionOf(type));
-  const nearest = similarName(
-    name,
-    sameGroupVersion.map(({ resource }) => resource),
-  );
-  const similar =
-    served.find((other) => other.resource === name || other.kind.toLowerCase() === name) ??
-    sameGroupVersion.find(({ resource }) => resource === nearest);
-  const remedy = similar ? `did you mean ${apiVersionOf(similar)}/${similar.resource}?` : "install it";
-  return { message: `the API server does not serve ${resourceName(type)}`, remedy };
-}
-
-interface Discoverer {
-  discover(signal?: AbortSignal, apiVersion?: string): Promise<readonly DiscoveredResource[]>;
-}
-
-/** A user may install a CustomResourceDefinition at any time. */
-const CHECK_INTERVAL_MS = 60_000;
-/** After a failed request, nothing is known. */
+/** A CustomResourceDefinition can be added or removed at any time. */
+const INTERVAL_MS = 60_000;
+/** The interval while nothing is known. */
 const RETRY_MS = 5_000;
+/** Limits the effect of `readAgain`. */
+const MIN_INTERVAL_MS = 1_000;
+/** An API server that has just started may omit types, so a type counts as removed only after all reads of this long have lacked it. */
+const REMOVED_AFTER_MS = 2 * INTERVAL_MS;
+/** Without aggregated discovery, an API version that has been read costs another request after this time. */
+const REUSE_MS = 10 * INTERVAL_MS;
+
+/**
+ * Knows the resource types of a cluster, for all parts of a process. An API version that fails keeps its last known types, and affects no
+ * other. A process that keeps running calls `run`, and a command calls `read` once.
+ */
+export class Discovery {
+  readonly #env: Env;
+  readonly #reader: DiscoveryReader;
+  readonly #waiters: Set<() => void> = new Set();
+  /** The API versions that the last read found complete. */
+  #versions: ReadonlyMap<string, { readonly result: VersionResult; readonly readAt: number }> = new Map();
+  /** Since when the API server has not listed a known type, by `resourceName`. */
+  #absences: ReadonlyMap<string, number> = new Map();
+  #latest: ServedTypes | undefined;
+  #isFailing = false;
+  #isReading = false;
+  /** Aborted by `readAgain`. */
+  #wake: AbortController = new AbortController();
+
+  constructor(options: DiscoveryOptions) {
+    this.#env = resolveEnv(options.env);
+    this.#reader = new DiscoveryReader(options);
+  }
+
+  /** A new object after each read. Undefined before the first one ends. */
+  get latest(): ServedTypes | undefined {
+    return this.#latest;
+  }
+
+  /** Reads once a minute. Resolves after the abort. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    const { clock } = this.#env;
+    while (!signal.aborted) {
+      this.#wake = new AbortController();
+      const { failure } = await this.read(signal);
+      const delayMs = failure === undefined ? INTERVAL_MS : RETRY_MS;
+      await pause(clock, MIN_INTERVAL_MS, signal);
+      await pause(clock, delayMs - MIN_INTERVAL_MS, AbortSignal.any([signal, this.#wake.signal]));
+    }
+  }
+
+  /** Never rejects: after an error or an abort, what was known stays. */
+  async read(signal: AbortSignal): Promise<ServedTypes> {
+    const last = this.#latest;
+    let served: ServedTypes;
+    this.#isReading = true;
+    try {
+      served = this.#merge(await this.#reader.readAll(signal, this.#reusable()));
+      this.#isFailing = false;
+    } catch (failure) {
+      // The caches report an API server that does not answer.
+      const isOutage = failure instanceof ApiError && failure.status === 0 && failure.reason !== "InvalidResponse";
+      if (!this.#isFailing && !isOutage && !signal.aborted) {
+        this.#env.log.warn("Discovery of resource types failed", { error: messageOf(failure) });
+      }
+      this.#isFailing = true;
+      // The next answer may again come from an API server that has just started.
+      this.#absences = new Map();
+      served = last && last.failure === undefined ? { ...last } : { types: [], unread: [], failure };
+    }
+    this.#isReading = false;
+    this.#latest = served;
+    for (const wake of this.#waiters) wake();
+    return served;
+  }
+
+  /** Returns the latest result, as soon as there is one other than `after`. Returns undefined after an abort. */
+  async next(signal: AbortSignal, after?: ServedTypes): Promise<ServedTypes | undefined> {
+    if (!signal.aborted && this.#latest === after) {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const wake = (): void => resolve();
+      this.#waiters.add(wake);
+      signal.addEventListener("abort", wake);
+      await promise;
+      this.#waiters.delete(wake);
+      signal.removeEventListener("abort", wake);
+    }
+    return signal.aborted ? undefined : this.#latest;
+  }
+
+  /** Yields the latest result and each later one, until the abort. */
+  async *follow(signal: AbortSignal): AsyncGenerator<ServedTypes, void, void> {
+    for (let served = await this.next(signal); served; served = await this.next(signal, served)) yield served;
+  }
+
+  /** Makes `run` read soon, for a type that may have just been installed. Returns like `next`. */
+  async readAgain(signal: AbortSignal): Promise<ServedTypes | undefined> {
+    // A read in progress may have started before the installation.
+    if (this.#isReading) await this.next(signal, this.#latest);
+    this.#wake.abort();
+    return await this.next(signal, this.#latest);
+  }
+
+  #reusable(): (apiVersion: string) => VersionResult | undefined {
+    const oldest = this.#env.clock.monotonic() - REUSE_MS;
+    return (apiVersion) => {
+      const known = this.#versions.get(apiVersion);
+      return known && known.readAt > oldest ? known.result : undefined;
+    };
+  }
+
+  #merge(results: readonly VersionResult[]): ServedTypes {
+    const now = this.#env.clock.monotonic();
+    const failed = new Map(results.flatMap((result) => ("error" in result ? [[result.apiVersion, result.error]] : [])));
+    const listed = results.flatMap((result) => ("types" in result ? result.types : []));
+    const names = new Set(listed.map(resourceName));
+    const absences = new Map<string, number>();
+    const kept = (this.#latest?.types ?? []).filter((type) => {
+      const name = resourceName(type);
+      if (names.has(name)) return false;
+      if (failed.has(apiVersionOf(type))) return true;
+      const since = this.#absences.get(name) ?? now;
+      if (now - since >= REMOVED_AFTER_MS) return false;
+      absences.set(name, since);
+      return true;
+    });
+    this.#absences = absences;
+    const keptVersions = new Set(kept.map(apiVersionOf));
+    const complete = results.filter(({ apiVersion }) => !failed.has(apiVersion) && !keptVersions.has(apiVersion));
+    this.#versions = new Map(
+      complete.map((result) => {
+        const known = this.#versions.get(result.apiVersion);
+        return [result.apiVersion, known?.result === result ? known : { result, readAt: now }];
+      }),
+    );
+    return {
+      types: kept.length === 0 ? listed : inOrderOf(this.#latest?.types ?? [], [...listed, ...kept]),
+      unread: Array.from(failed, ([apiVersion, error]) => ({
+        apiVersion,
+        error,
+        isKnown: keptVersions.has(apiVersion),
+      })),
+    };
+  }
+}
+
+/** An incomplete result must not change which version is preferred: that would replace the caches of its types. */
+function inOrderOf(earlier: readonly DiscoveredResource[], types: readonly DiscoveredResource[]): DiscoveredResource[] {
+  const ranks = new Map(earlier.map((type, index) => [resourceName(type), index]));
+  const rankOf = (type: DiscoveredResource): number => ranks.get(resourceName(type)) ?? ranks.size;
+  return types.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
 
 export interface WhenServedOptions {
-  readonly client: Discoverer;
-  readonly clock: Clock;
+  readonly discovery: Discovery;
   /** Resource types that may not be installed. */
   readonly optional: readonly Resource[];
 }
@@ -68,77 +168,13 @@ export interface WhenServedOptions {
  * An error of the API server never counts as an answer. Rejects with the signal's reason.
  */
 export function whenServed({
-  client,
-  clock,
+  discovery,
   optional,
 }: WhenServedOptions): (resource: Resource, signal: AbortSignal) => Promise<void> | undefined {
   const names = new Set(optional.map(resourceName));
   const wait = async (resource: Resource, signal: AbortSignal): Promise<void> => {
-    for (;;) {
-      const versions = withFallbacks(resource).map((version) => client.discover(signal, apiVersionOf(version)));
-      const served = (await Promise.all(versions).catch(() => undefined))?.flat();
-      if (served && findServed(served, resource)) return;
-      await sleep(clock, served ? CHECK_INTERVAL_MS : RETRY_MS, signal);
-    }
+    for await (const { types } of discovery.follow(signal)) if (findServed(types, resource)) return;
+    signal.throwIfAborted();
   };
   return (resource, signal) => (names.has(resourceName(resource)) ? wait(resource, signal) : undefined);
-}
-
-type Read = (path: string) => Promise<unknown>;
-
-/** An API version whose aggregated API server is down. */
-export interface UnavailableVersion {
-  readonly apiVersion: string;
-  readonly error: string;
-}
-
-/** Discovers every version of every group, without subresources. Calls `onSkipped` with those that are unavailable. */
-export async function discoverAll(
-  read: Read,
-  onSkipped: (versions: readonly UnavailableVersion[]) => void,
-): Promise<DiscoveredResource[]> {
-  const [core, groups] = await Promise.all([read("/api"), read("/apis")]);
-  const named = recordsIn(groups, "groups").flatMap((group) => recordsIn(group, "versions"));
-  const apiVersions = [...textsIn(core, "versions"), ...named.map((version) => String(version["groupVersion"]))];
-  const skipped: UnavailableVersion[] = [];
-  const found = await Promise.all(
-    apiVersions.map((apiVersion) =>
-      discoverVersion(apiVersion, read).catch((thrown: unknown) => {
-        if (!isTransient(thrown)) throw thrown;
-        skipped.push({ apiVersion, error: messageOf(thrown) });
-        return [];
-      }),
-    ),
-  );
-  onSkipped(skipped);
-  return found.flat();
-}
-
-/** Discovers one version of one group. Returns nothing if the API server does not serve it. */
-export async function discoverVersion(apiVersion: string, read: Read): Promise<DiscoveredResource[]> {
-  const { group, version } = groupVersionOf(apiVersion);
-  const list = await ignoreNotFound(() => read(`${group ? "/apis" : "/api"}/${apiVersion}`));
-  const entries = recordsIn(list, "resources");
-  const names = new Set(entries.map(({ name }) => name));
-  return entries
-    .filter(({ name }) => typeof name === "string" && !name.includes("/"))
-    .map((entry) => ({
-      group,
-      version,
-      kind: String(entry["kind"]),
-      resource: String(entry["name"]),
-      namespaced: entry["namespaced"] === true,
-      verbs: textsIn(entry, "verbs"),
-      hasStatus: names.has(`${String(entry["name"])}/status`),
-    }));
-}
-
-function recordsIn(value: unknown, name: string): Json[] {
-  const list = isRecord(value) ? value[name] : undefined;
-  return Array.isArray(list) ? list.filter(isRecord) : [];
-}
-
-function textsIn(value: unknown, name: string): string[] {
-  const list = isRecord(value) ? value[name] : undefined;
-  return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
 }

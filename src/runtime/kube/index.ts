@@ -4,7 +4,7 @@ export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient } from "./client.ts";
 export { loadCluster } from "./cluster.ts";
-export { describeNotServed, type DiscoveredResource, findServed, isWatchable, whenServed } from "./discovery.ts";
+export { Discovery, whenServed } from "./discovery.ts";
 export {
   ApiError,
   ignoreNotFound,
@@ -63,6 +63,16 @@ export * from "./built-in/workloads.ts";
 export { Availability, type Outage, outageOf } from "./outage.ts";
 export { isGone } from "./requests.ts";
 export { isSecret, NEVER_READS_SECRETS, loadClusterWithoutSecrets } from "./secrets.ts";
+export {
+  describeDiscoveryError,
+  describeNotServed,
+  type DiscoveredResource,
+  discoveryErrorOf,
+  findServed,
+  isWatchable,
+  type ServedTypes,
+  type UnreadVersion,
+} from "./served-types.ts";
 export { proxiedAgents } from "./proxied-agents.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {

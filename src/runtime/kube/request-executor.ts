@@ -100,7 +100,9 @@ export class RequestExecutor {
     try {
       const response = await this.#exchange(request);
       this.#warnings.record(response.headers["warning"], subject);
-      if (response.status < 200 || response.status >= 300) throw await responseError(response, subject, codec);
+      const isUnchanged = response.status === 304 && request.ifNoneMatch !== undefined;
+      if (!isUnchanged && (response.status < 200 || response.status >= 300))
+        throw await responseError(response, subject, codec);
       if (pool !== "watches") this.#availability.succeeded(subject, env.clock.now());
       return response;
     } catch (thrown) {
@@ -144,6 +146,7 @@ export class RequestExecutor {
     const { method, path, pool, idleTimeoutMs, readIntervalMs, body, signal, beforeSend } = request;
     const headers: Record<string, string> = { accept: request.accept, "user-agent": this.#options.userAgent };
     if (request.contentType) headers["content-type"] = request.contentType;
+    if (request.ifNoneMatch !== undefined) headers["if-none-match"] = request.ifNoneMatch;
     if (body) this.#requestSizes.labels({ verb: method, host: this.#host }).observe(Buffer.byteLength(body));
     let code = "<error>";
     try {

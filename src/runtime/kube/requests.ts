@@ -9,6 +9,8 @@ import { PROTOBUF } from "./wire/protobuf-envelope.ts";
 export interface ApiRequest extends Pick<ExchangeRequest, "method" | "path" | "pool"> {
   readonly subject: Subject;
   readonly accept: string;
+  /** The ETag of an earlier response. The status 304 then counts as a success. */
+  readonly ifNoneMatch?: string | undefined;
   readonly body?: string;
   readonly contentType?: string;
   readonly idleTimeoutMs: number;

@@ -41,7 +41,7 @@ export function otlpSettings(
 
   const exporterVariable = `OTEL_${signal.toUpperCase()}_EXPORTER`;
   const exporters = exportersIn(exporterVariable, valueOf(exporterVariable), invalid);
-  if (exporters.has("none") || valueOf("OTEL_SDK_DISABLED").toLowerCase() === "true") return undefined;
+  if (pushesNothing(exporters) || valueOf("OTEL_SDK_DISABLED").toLowerCase() === "true") return undefined;
   const isOtlp = exporters.has("otlp");
   const toConsole = exporters.has("console");
   if (toConsole && !isOtlp) {
@@ -68,9 +68,14 @@ export function otlpSettings(
   return endpoint === undefined ? undefined : { protocol: protocol ?? "http/protobuf", endpoint, variable, toConsole };
 }
 
+/** The exporter `prometheus` is what /metrics does anyway. */
+function pushesNothing(exporters: ReadonlySet<string>): boolean {
+  return exporters.has("none") || (exporters.has("prometheus") && !exporters.has("otlp"));
+}
+
 /** Returns the known exporters in a list. */
 function exportersIn(variable: string, list: string, invalid: (setting: InvalidSetting) => void): ReadonlySet<string> {
-  const known = variable === "OTEL_TRACES_EXPORTER" ? ["otlp", "console", "none"] : ["otlp", "none"];
+  const known = variable === "OTEL_TRACES_EXPORTER" ? ["otlp", "console", "none"] : ["otlp", "prometheus", "none"];
   const names = list.toLowerCase().split(/[\s,]+/);
   if (names.some((name) => name !== "" && !known.includes(name))) {
     const remedy = `use ${known.join(" or ")}, or register your own OpenTelemetry SDK`;

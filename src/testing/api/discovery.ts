@@ -27,7 +27,6 @@ const REVIEWS: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * Answers discovery, version and health requests: an object is sent as JSON, a string as plain text. Returns undefined for other paths.
- * Aggregated discovery is not served, so clients fall back to these documents.
  */
 export function discover(resources: ResourceRegistry, path: string): object | string | undefined {
   if (HEALTH_PATHS.has(path)) return "ok";
@@ -42,6 +41,58 @@ export function discover(resources: ResourceRegistry, path: string): object | st
   if (version !== undefined) return resourceList(resources, group, version);
   const found = groups(resources).find(({ name }) => name === group);
   return found && { kind: "APIGroup", apiVersion: "v1", ...found };
+}
+
+export const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+/** Returns the aggregated form of `/api` or `/apis` if the client accepts it. */
+export function discoverAggregated(resources: ResourceRegistry, path: string, accept = ""): object | undefined {
+  const isAccepted = accept
+    .split(",")
+    .some((type) => AGGREGATED.split(";").every((part) => type.trim().split(";").includes(part)));
+  if (!isAccepted || (path !== "/api" && path !== "/apis")) return undefined;
+  const listed = path === "/api" ? [{ name: "", versions: [{ version: "v1" }] }] : groups(resources);
+  const items = listed.map(({ name, versions }) => ({
+    metadata: name === "" ? {} : { name },
+    versions: versions.map(({ version }) => {
+      const entries = entriesIn(resources, name, version);
+      return { version, resources: aggregated(entries, name, version), freshness: "Current" };
+    }),
+  }));
+  return { kind: "APIGroupDiscoveryList", apiVersion: "apidiscovery.k8s.io/v2", metadata: {}, items };
+}
+
+function aggregated(entries: readonly Entry[], group: string, version: string): object[] {
+  const responseKind = (entry: Entry): object => ({
+    group: entry.group ?? group,
+    version: entry.version ?? version,
+    kind: entry.kind,
+  });
+  return entries
+    .filter(({ name }) => !name.includes("/"))
+    .map((entry) => ({
+      resource: entry.name,
+      responseKind: responseKind(entry),
+      scope: entry.namespaced ? "Namespaced" : "Cluster",
+      singularResource: entry.singularName,
+      verbs: entry.verbs,
+      shortNames: entry.shortNames,
+      subresources: entries
+        .filter(({ name }) => name.startsWith(`${entry.name}/`))
+        .map((part) => ({ subresource: part.name.split("/")[1], responseKind: responseKind(part), verbs: part.verbs })),
+    }));
+}
+
+/** A resource or subresource in an APIResourceList. */
+interface Entry {
+  readonly name: string;
+  readonly singularName: string;
+  readonly namespaced: boolean;
+  readonly group?: string;
+  readonly version?: string;
+  readonly kind: string;
+  readonly verbs: readonly string[];
+  readonly shortNames?: readonly string[];
 }
 
 interface ApiGroup {
@@ -66,18 +117,23 @@ function groups(resources: ResourceRegistry): ApiGroup[] {
   });
 }
 
-function resourceList(resources: ResourceRegistry, group: string, version: string): object | undefined {
-  const entries: object[] = reviewsOf(group, version);
+function entriesIn(resources: ResourceRegistry, group: string, version: string): readonly Entry[] {
+  const entries = reviewsOf(group, version);
   for (const resource of resources.all()) {
     if (resource.group === group && resource.version === version)
       entries.push(...entriesOf(resource), ...subresourceEntries(resource));
   }
+  return entries;
+}
+
+function resourceList(resources: ResourceRegistry, group: string, version: string): object | undefined {
+  const entries = entriesIn(resources, group, version);
   if (entries.length === 0) return undefined;
   const groupVersion = group === "" ? version : `${group}/${version}`;
   return { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources: entries };
 }
 
-function entriesOf({ plural, singular, namespaced, kind, shortNames, status }: ServedResource): object[] {
+function entriesOf({ plural, singular, namespaced, kind, shortNames, status }: ServedResource): Entry[] {
   const entry = {
     name: plural,
     singularName: singular,
@@ -90,14 +146,14 @@ function entriesOf({ plural, singular, namespaced, kind, shortNames, status }: S
   return [entry, { name: `${plural}/status`, singularName: "", namespaced, kind, verbs: ["get", "patch", "update"] }];
 }
 
-function subresourceEntries({ plural, namespaced, subresource }: ServedResource): object[] {
+function subresourceEntries({ plural, namespaced, subresource }: ServedResource): Entry[] {
   if (!subresource) return [];
   const { type, verbs } = SUBRESOURCES[subresource];
   const { group, version, kind } = type;
   return [{ name: `${plural}/${subresource}`, singularName: "", namespaced, group, version, kind, verbs }];
 }
 
-function reviewsOf(group: string, version: string): object[] {
+function reviewsOf(group: string, version: string): Entry[] {
   const kinds = version === "v1" ? (REVIEWS[group] ?? []) : [];
   return kinds.map((kind) => {
     const singularName = kind.toLowerCase();

@@ -1,9 +1,10 @@
+import { hash } from "node:crypto";
 import { noSuchResource, StatusError } from "../errors.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { review } from "./reviews.ts";
-import { discover } from "./discovery.ts";
+import { AGGREGATED, discover, discoverAggregated } from "./discovery.ts";
 import { readOptions, selectionOf } from "./read-options.ts";
 import { list, readOne, watch } from "./read.ts";
 import type { Backend } from "./backend.ts";
@@ -90,11 +91,21 @@ async function answerOther(
   // Like kube-apiserver, checks permissions first, so that an unauthorized client cannot find out which resource types exist.
   if (attempted) backend.access.check({ user, ...path, verb: attempted });
   else backend.access.check({ user, verb, nonResourcePath: pathname });
+  const aggregated =
+    request.method === "GET" && discoverAggregated(backend.resources, pathname, request.headers["accept"]);
+  if (aggregated) return aggregatedResponse(aggregated, request);
   const found = request.method === "GET" ? discover(backend.resources, pathname) : undefined;
   if (typeof found === "string") return text(200, found);
   if (found) return json(200, found);
   if (path && hasVersion(backend.resources, path)) throw noSuchResource();
   return text(404, "404 page not found\n");
+}
+
+function aggregatedResponse(document: object, request: ServerRequest): ServerResponse {
+  const body = Buffer.from(JSON.stringify(document));
+  const etag = `"${hash("sha256", body)}"`;
+  if (request.headers["if-none-match"] === etag) return { status: 304, headers: { etag }, body: Buffer.alloc(0) };
+  return { status: 200, headers: { "content-type": AGGREGATED, etag }, body };
 }
 
 function hasVersion(resources: ResourceRegistry, { group, version }: ApiPath): boolean {

@@ -52,6 +52,13 @@ async function remediesIn(namespaces: readonly string[]): Promise<unknown[]> {
 }
 
 describe("stalewatch doctor", () => {
+  it.each([
+    ["prometheus", undefined],
+    ["statsd", false],
+  ])("knows whether %s is an exporter of metrics", async (exporter, ok) => {
+    expect((await diagnosis("metrics", { variables: { OTEL_METRICS_EXPORTER: exporter } }))?.ok).toBe(ok);
+  });
+
   it("reports no problems in a healthy cluster", async () => {
     expect(await diagnoses({ watchResources: [{ group: "", version: "v1", resource: "configmaps" }] })).toEqual([
       { check: "tracing", ok: true, message: "disabled: the OTEL_* variables do not turn it on" },

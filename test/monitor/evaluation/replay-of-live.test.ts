@@ -6,7 +6,7 @@ import { beforeEach, expect, test } from "vitest";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { record, type ReplayAnswer, replayRecording } from "../../../src/monitor/files/index.ts";
-import { KubeClient, keyOf, resources } from "../../../src/runtime/kube/index.ts";
+import { Discovery, KubeClient, keyOf, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { folderOf } from "../files/files.ts";
 import { trials } from "../../trials.ts";
@@ -80,6 +80,7 @@ async function recordLive(
   const recording = record(
     {
       client,
+      discovery: new Discovery({ transport: cluster.transport(), env: { clock: cluster.clock } }),
       namespaces: [],
       targets: [],
       targetIntervalMs: 60_000,

@@ -9,7 +9,7 @@ import {
 } from "../../../src/monitor/evaluation/index.ts";
 import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
 import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
-import { keyOf, KubeClient, resources, whenServed } from "../../../src/runtime/kube/index.ts";
+import { Discovery, keyOf, KubeClient, resources, whenServed } from "../../../src/runtime/kube/index.ts";
 import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../src/testing/index.ts";
 
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };
@@ -82,10 +82,15 @@ export class LiveEvaluation implements AsyncDisposable {
       },
       env,
     });
-    const startWhen = whenServed({ client, clock: cluster.clock, optional: optionalTypes(ownerRules) });
+    const discovery = new Discovery({ transport: cluster.transport(), env });
+    const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
     this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod });
     const { signal } = this.#stop;
-    this.#running = Promise.all([this.manager.run({ signal, client, env }), this.lookups.run({ signal })]);
+    this.#running = Promise.all([
+      discovery.run({ signal }),
+      this.manager.run({ signal, client, env }),
+      this.lookups.run({ signal }),
+    ]);
   }
 
   /** Resolves after the first evaluations. */

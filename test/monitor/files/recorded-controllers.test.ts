@@ -6,7 +6,7 @@ import { main } from "../../../src/cli/index.ts";
 import type { ControllersAnswer, Profile } from "../../../src/monitor/controllers/index.ts";
 import { controllersInFiles, record, replayRecording } from "../../../src/monitor/files/index.ts";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { startSidecar } from "../sidecar/rig.ts";
@@ -30,12 +30,13 @@ async function recorded(
   const path = join(folderOf({}), "r.ndjson");
   const env = resolveEnv({ clock: cluster.clock });
   const client = new KubeClient({ transport: cluster.transport(), env });
+  const discovery = new Discovery({ transport: cluster.transport(), env });
   const notes: string[] = [];
   const stop = new AbortController();
   const scope = { namespaces: [], targets: [], targetIntervalMs: 1, ownerRules: [], discoverOwners: false };
   const onNote = (note: string): void => void notes.push(note);
   const recording = record(
-    { ...scope, client, path, profiles: [profile], onProblem: () => {}, onNote, env },
+    { ...scope, client, discovery, path, profiles: [profile], onProblem: () => {}, onNote, env },
     stop.signal,
   );
   await expect.poll(() => statSync(path).size).toBeGreaterThan(0);

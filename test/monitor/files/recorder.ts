@@ -2,8 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { whenAborted } from "../../../src/runtime/base/index.ts";
 import { record, type RecordOptions } from "../../../src/monitor/files/index.ts";
-import { type KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { Discovery, type KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import type { VirtualClock } from "../../../src/testing/index.ts";
+import { json, ScriptedTransport } from "../../runtime/kube/scripted-transport.ts";
 import { folderOf } from "./files.ts";
 import type { Line } from "./recordings.ts";
 
@@ -24,7 +25,6 @@ export async function recordingOf(
 ): Promise<readonly Line[]> {
   const path = join(folderOf({}), "r.ndjson");
   const client = {
-    discover: () => Promise.resolve([]),
     list: (resource: Resource) => (isJobs(resource) ? jobs.list() : nothing()),
     watch: (resource: Resource, { signal }: { signal: AbortSignal }) => {
       return isJobs(resource) ? jobs.watch(signal) : silence(signal);
@@ -32,7 +32,9 @@ export async function recordingOf(
   } as unknown as KubeClient;
   const options = { namespaces: [], targets: [], targetIntervalMs: 1_000, path, onProblem: () => {} };
   const env = { clock, random: () => 0 };
-  await record({ ...options, client, ownerRules: [], discoverOwners: false, env, ...more }, stop);
+  const transport = new ScriptedTransport(json({ items: [] }), json({ items: [] }));
+  const discovery = new Discovery({ transport, env });
+  await record({ ...options, client, discovery, ownerRules: [], discoverOwners: false, env, ...more }, stop);
   return linesIn(path);
 }
 

@@ -322,11 +322,11 @@ describe("bad input", () => {
     const ready = await sidecar.get("health", "/readyz?verbose");
     expect(ready.status).toBe(200);
     expect(ready.body).toContain("[+]cache-cronjbos.v1.batch ok: the API server does not serve cronjbos.v1.batch");
-    expect(await failedLists(sidecar, "widgets")).toBe(5);
+    expect(await failedLists(sidecar, "widgets")).toBe(3);
     cluster.register(widgets);
-    await cluster.settle({ advance: 30_000 });
-    expect(await failedLists(sidecar, "widgets")).toBe(5);
-    expect(await failedLists(sidecar, "cronjbos")).toBe(6);
+    await cluster.settle({ advance: 60_000 });
+    expect(await failedLists(sidecar, "widgets")).toBe(3);
+    expect(await failedLists(sidecar, "cronjbos")).toBe(4);
     const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
     expect(caches.map(({ resource }) => resource)).toContain("widgets");
   });

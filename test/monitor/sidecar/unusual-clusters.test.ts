@@ -4,6 +4,7 @@ import { systemClock, type Transport } from "../../../src/runtime/base/index.ts"
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { type Diagnosis, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { DiscoveryFaults } from "../../runtime/kube/discovery-faults.ts";
 import { startSidecar } from "./rig.ts";
 
 type Connection = DoctorOptions["cluster"];
@@ -15,8 +16,7 @@ beforeEach(async () => {
 afterEach(() => cluster[Symbol.asyncDispose]());
 
 /** Connects to the cluster, but replaces the responses for these paths. */
-function answering(paths: RegExp, status: number, text: string): Connection {
-  const inner = cluster.transport();
+function answering(paths: RegExp, status: number, text: string, inner = cluster.transport()): Connection {
   const headers = { "content-type": status === 200 ? "application/json" : "text/plain" };
   const transport: Transport = {
     exchange: async (request) =>
@@ -41,7 +41,9 @@ function withVersion(gitVersion: string): Connection {
 }
 
 function withoutBatch(): Connection {
-  return answering(/^\/apis\/batch\b/, 404, "404 page not found");
+  const unlisted = new DiscoveryFaults(cluster);
+  unlisted.groups.set("batch", "omitted");
+  return answering(/^\/apis\/batch\b/, 404, "404 page not found", unlisted);
 }
 
 describe("the version of the API server", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { HeadSet } from "../../../src/monitor/lag/index.ts";
 import { Targets } from "../../../src/monitor/targets/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
@@ -15,9 +15,10 @@ async function rig() {
   const client = new KubeClient({ transport: cluster.transport(), env });
   const target = new FakeTarget(cluster.clock);
   const heads = new HeadSet({ client, probeIntervalMs: 15_000, env });
-  const targets = new Targets({ heads, env, client, targets: [target.as("kcm")], intervalMs: 15_000 });
+  const discovery = new Discovery({ transport: cluster.transport(), env });
+  const targets = new Targets({ heads, env, discovery, targets: [target.as("kcm")], intervalMs: 15_000 });
   const stop = new AbortController();
-  const running = Promise.all([heads, targets].map((part) => part.run({ signal: stop.signal })));
+  const running = Promise.all([discovery, heads, targets].map((part) => part.run({ signal: stop.signal })));
   for (const [group, resource] of [
     ["batch", "jobs"],
     ["", "pods"],

@@ -46,6 +46,7 @@ describe("the first list", () => {
     rig.server.lastList.answer("9", [object("b", 4)]);
     await rig.rest();
     expect(rig.keys()).toEqual(["a@3", "b@4"]);
+    expect(rig.meter.total("stalewatch_list_failures_total", { reason: "rejected" })).toBe(0);
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(2_000);
     expect([rig.server.lists.length, rig.server.watches.length]).toEqual([2, 2]);

@@ -106,6 +106,8 @@ export class LoopbackNetwork implements AsyncDisposable {
   }
 
   async #issue(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    // Like a web application firewall.
+    if (!request.headers["user-agent"]) return send(response, 403, {});
     const discovery = "/.well-known/openid-configuration";
     if (request.url === `/moved${discovery}`) return void response.writeHead(301, { location: discovery }).end();
     const endpoint = this.tokenEndpoint ?? `${this.url("issuer")}/token`;

@@ -175,6 +175,8 @@ it.each<[string, Record<string, string>, string[]]>([
   ["only traces with an endpoint for all signals", {}, []],
   ["metrics with an exporter", { OTEL_METRICS_EXPORTER: "otlp" }, ["/v1/metrics"]],
   ["no metrics with the exporter none", { OTEL_METRICS_EXPORTER: "none" }, []],
+  ["no metrics with the exporter prometheus", { OTEL_METRICS_EXPORTER: "prometheus" }, []],
+  ["metrics with both exporters", { OTEL_METRICS_EXPORTER: "prometheus,otlp" }, ["/v1/metrics"]],
   ["no metrics if the SDK is disabled", { OTEL_METRICS_EXPORTER: "otlp", OTEL_SDK_DISABLED: "true" }, []],
 ])("exports %s", async (_name, variables, paths) => {
   const { receiver, meter, otel } = await exported(variables);

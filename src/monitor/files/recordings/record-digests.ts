@@ -1,8 +1,7 @@
-import { messageOf, omitUndefined, pause, type Supervisor } from "../../../runtime/base/index.ts";
-import { type KubeClient, type Resource, resourceName, type Scope } from "../../../runtime/kube/index.ts";
+import { omitUndefined, type Supervisor } from "../../../runtime/base/index.ts";
+import { type Discovery, type Resource, resourceName, type Scope } from "../../../runtime/kube/index.ts";
 import {
   digestResource,
-  DISCOVERY_INTERVAL_MS,
   findProfiledTypes,
   type FoundTypes,
   type Profile,
@@ -13,8 +12,8 @@ import {
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
-export interface DigestOptions extends Pick<TypeOptions, "env"> {
-  readonly client: TypeOptions["client"] & Pick<KubeClient, "discover">;
+export interface DigestOptions extends Pick<TypeOptions, "client" | "env"> {
+  readonly discovery: Discovery;
   /** Empty means all. */
   readonly namespaces: readonly string[];
   /** The user's profiles. */
@@ -32,16 +31,12 @@ interface Shared {
 
 /** Records the digests of the profiled types, also of those that are installed later. Rejects only with errors of the file. */
 export async function recordDigests(options: DigestOptions, shared: Shared, signal: AbortSignal): Promise<void> {
-  const { client, namespaces, profiles = [], onNote, env } = options;
+  const { discovery, namespaces, profiles = [], onNote } = options;
   const recorders = new Map<string, AbortController>();
   let written: string | undefined;
-  do {
-    const found = await client.discover(signal).then(
-      (served) => findProfiledTypes(served, { profiles, namespaces, others: shared.owners }),
-      // The known types stay, and their watches report a failure themselves.
-      (error: unknown) => (recorders.size > 0 ? undefined : undiscovered(error)),
-    );
-    if (!found || signal.aborted) continue;
+  let noted: ReadonlySet<string> = new Set();
+  for await (const served of discovery.follow(signal)) {
+    const found = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
     const types = new Map(found.types.map(({ type, profile }) => [resourceName(type), profiledType(type, profile)]));
     for (const [name, recorder] of recorders) {
       if (types.has(name)) continue;
@@ -52,14 +47,10 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
     if (JSON.stringify(fields) === written) continue;
     written = JSON.stringify(fields);
     await shared.file.write("PROFILES", fields);
-    for (const { message } of found.unread) onNote?.(message);
+    for (const { message } of found.unread) if (!noted.has(message)) onNote?.(message);
+    noted = new Set(found.unread.map(({ message }) => message));
     for (const [name, type] of types) if (!recorders.has(name)) recorders.set(name, start(type, options, shared));
-  } while (await pause(env.clock, DISCOVERY_INTERVAL_MS, signal));
-}
-
-function undiscovered(error: unknown): FoundTypes {
-  const message = `cannot discover resource types: ${messageOf(error)}`;
-  return { types: [], unread: [{ what: "profiles", namespace: null, required: true, message }] };
+  }
 }
 
 function typeFields({

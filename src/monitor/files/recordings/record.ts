@@ -19,7 +19,7 @@ import { type DigestOptions, recordDigests } from "./record-digests.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
 export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<TypeOptions, "onProblem"> {
-  readonly client: ListerWatcher & Pick<KubeClient, "discover" | "review">;
+  readonly client: ListerWatcher & Pick<KubeClient, "review">;
   readonly targets: readonly (Target | TargetGroup)[];
   readonly targetIntervalMs: number;
   readonly path: string;
@@ -38,6 +38,7 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
     const lines = objectLines(file, resource, scope);
     parts.start((stop) => recordType({ ...options, resource, scope, lines, onObject }, stop));
   };
+  parts.start((stop) => options.discovery.run({ signal: stop }));
   const owners = options.ownerRules.map(ownerResource).filter(({ group }) => !isBuiltIn(group));
   for (const resource of recordedTypes(options)) {
     for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
@@ -64,13 +65,20 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
 }
 
 function discoveryFor(
-  { client, ownerRules: known, onProblem, env: { clock } }: RecordOptions,
+  { client, discovery, ownerRules: known, onProblem, env: { clock } }: RecordOptions,
   namespace: string | undefined,
   onType: (resource: Resource) => void,
 ): OwnerDiscovery {
   const warn: Log["warn"] = (_event, { type, reason } = {}) => onProblem(`${String(type)}: ${String(reason)}`);
   const onFound = (rules: OwnerRules): void => onType(ownerResource(rules));
-  return new OwnerDiscovery({ client, namespace, known, onFound, env: { clock, log: { ...noopLog, warn } } });
+  return new OwnerDiscovery({
+    client,
+    discovery,
+    namespace,
+    known,
+    onFound,
+    env: { clock, log: { ...noopLog, warn } },
+  });
 }
 
 function objectLines(file: RecordingFile, resource: Resource, scope: Scope): TypeLines {

@@ -127,8 +127,8 @@ export const cacheCases: readonly RuleCase[] = [
       "relists end the watches": { failures: { labels: { reason: "relist" } } },
       "watches of the head fail": { failures: { labels: { purpose: "head" } } },
       "lists of the head fail": { failures: { metric: LISTS, labels: { purpose: "head" } } },
-      "a CustomResourceDefinition is deleted, and the next discovery stops its cache": {
-        failures: { metric: LISTS, value: 10, until: 7 },
+      "a CustomResourceDefinition is deleted, and discovery stops its cache three minutes later": {
+        failures: { metric: LISTS, value: 10, until: 9 },
       },
       "the API server restarts": { failures: { value: 30, until: 9 } },
     },
