@@ -76,8 +76,11 @@ export class ChangePrinter {
 
   #changedRows({ header, rows, unwatchedColumns }: Listing): readonly Row[] {
     const steady = header.flatMap((name, column) => (unwatchedColumns.includes(name) ? [] : column));
+    const status = header.indexOf("STATUS");
     const changed = rows.filter(({ key, cells }) => {
       const old = this.#rows.get(key);
+      // Why a row is unknown may contain an age.
+      if (old?.cells[status] === "unknown" && cells[status] === "unknown") return false;
       return !old || steady.some((column) => old.cells[column] !== cells[column]);
     });
     for (const row of rows) this.#rows.set(row.key, row);

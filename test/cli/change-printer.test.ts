@@ -14,7 +14,7 @@ async function printed(
   const printer = new ChangePrinter(terminal, { output: "table", noHeaders: false, ...settings });
   for (const [lines, gap, outage] of steps) {
     const listing: Listing = {
-      header: ["NAME", "STATUS", "AGE"],
+      header: ["NAME", "STATUS", "AGE", "WHY"].slice(0, Math.max(3, lines[0]?.split(" ").length ?? 0)),
       rows: lines
         .map((line) => line.split(" "))
         .map(([name = "", ...rest]) => ({ key: name, name, cells: [name, ...rest] })),
@@ -54,6 +54,14 @@ describe("the output of --watch", () => {
       out: "NAME   STATUS      AGE\na      ok          1m\nb      warning     1m\nb      critical    3m\n",
       err: "warning: it is down\nnote: the API server is available again\n",
     });
+  });
+
+  it("prints an unknown row once, although its reason changes", async () => {
+    const { out } = await printed(
+      [[["a unknown 1m for-1s"]], [["a unknown 1m for-2s"]], [["a ok 1m since-3s"]], [["a ok 1m since-4s"]]],
+      { noHeaders: true },
+    );
+    expect(out.match(/\w+-\ds/g)).toEqual(["for-1s", "since-3s", "since-4s"]);
   });
 
   it.each<[Partial<ListingSettings>, RegExp]>([

@@ -53,7 +53,7 @@ describeReal("Go programs without a scope", [...clusterTools, "kube-scheduler", 
   });
 
   test("lag --exit-code finds only the frozen watches", () => {
-    const { outside, frozen } = proof.verdicts;
+    const { outside, frozen } = proof.outcomes;
     // Between two bookmarks, a cache of unknown scope can be unknown if only objects outside its filter change.
     expect([outside.code, frozen.code]).toEqual([outside.hasUnknown ? 1 : 0, 10]);
   });

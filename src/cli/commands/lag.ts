@@ -19,7 +19,7 @@ import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle }
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
-import { type Measurement, notesAbout, summaryOf, type Verdict, verdictOf } from "../lag-verdict.ts";
+import { type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
 import { renderLag, renderLagBriefly } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
@@ -85,11 +85,11 @@ export const command: Command<LagSettings> = {
       const tables = (settings.all ? renderLag : renderLagBriefly)(answer, terminal);
       return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
     });
-    return settings.exitCode ? EXIT_CODES[verdictOf(measurement)] : EXIT.success;
+    return settings.exitCode ? EXIT_CODES[outcomeOf(measurement)] : EXIT.success;
   },
 };
 
-const EXIT_CODES: Readonly<Record<Verdict, number>> = { stale: EXIT.found, unknown: EXIT.failure, fine: EXIT.success };
+const EXIT_CODES: Readonly<Record<Outcome, number>> = { stale: EXIT.found, unknown: EXIT.failure, fine: EXIT.success };
 
 async function askSidecar(settings: SidecarSettings, { terminal, signal }: Context): Promise<Measurement> {
   const answer = await querySidecar<CachesAnswer>("caches", "caches", settings, signal);

@@ -45,10 +45,10 @@ export interface ViewResult
 export interface GoProof {
   readonly results: readonly ViewResult[];
   /** Of `stalewatch lag --sidecar --exit-code`, at the end of these phases. */
-  readonly verdicts: Readonly<Record<"outside" | "frozen", Verdict>>;
+  readonly outcomes: Readonly<Record<"outside" | "frozen", Outcome>>;
 }
 
-interface Verdict {
+interface Outcome {
   readonly code: number | null;
   /** A cache of a target is unknown. */
   readonly hasUnknown: boolean;
@@ -68,7 +68,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
   const commits = stack.use(await CommitTimes.start(cluster, { resource: "serviceaccounts", pauseMs: 200 }));
   const sidecar = await startMonitored(stack, cluster, proxy.server);
   const readings = stack.use(new Readings(sidecar, 1_000));
-  const verdict = async (): Promise<Verdict> => {
+  const outcome = async (): Promise<Outcome> => {
     const { code, stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--exit-code");
     return { code, hasUnknown: /\d+ unknown in (?!Stalewatch)/.test(stdout) };
   };
@@ -84,7 +84,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
 
   await untilBookmarks(readings);
   const outsidePhase = await changeUntil(outside, (ms) => ms >= OUTSIDE_MS);
-  const outsideVerdict = await verdict();
+  const outsideOutcome = await outcome();
   proxy.delayMs = DELAY_SECONDS * 1_000;
   const delayedPhase = await changeUntil(inside, (ms) => ms >= DELAYED_MS);
   proxy.delayMs = 2 * FROZEN_AT_MOST_SECONDS * 1_000;
@@ -96,7 +96,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
     }
     return stalledAfter.size === VIEWS.length || ms > FROZEN_AT_MOST_SECONDS * 1_000;
   });
-  const frozenVerdict = await verdict();
+  const frozenOutcome = await outcome();
   await readings.stop();
   await pause(1_000); // until the events and the write after the last reading have arrived
   for (const record of [commits, allEvents, selectedEvents]) await record.stop();
@@ -119,7 +119,7 @@ export async function proveGoPrograms(): Promise<GoProof> {
       stalledAfterSeconds: stalledAfter.get(view),
     };
   });
-  return { results, verdicts: { outside: outsideVerdict, frozen: frozenVerdict } };
+  return { results, outcomes: { outside: outsideOutcome, frozen: frozenOutcome } };
 }
 
 /** Wall times in milliseconds. */

@@ -81,7 +81,7 @@ export function answerOf(layout: Layout, state: PageState): Answer {
 
 export const MAY_BE_OUTDATED = "New problems may be missing here, and fixed ones may still be listed.";
 
-/** Comes before all other problems, because nobody can see or fix them without the API server. */
+/** Comes before all other problems, because a user needs the API server to confirm and fix them. */
 export function outageAnswer({ server, since, until, error }: NonNullable<PageState["outage"]>): Answer {
   if (until !== null) {
     const why = `${server} answers again, and the caches are catching up. ${MAY_BE_OUTDATED}`;

@@ -3,7 +3,7 @@ import { isSecret, NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
 import { type CachesAnswer, type CacheView, isWatchCache } from "../runtime/status/index.ts";
 import type { TargetView } from "../monitor/status/index.ts";
 
-// What the caches of `stalewatch lag` amount to. The summary and the exit code have the same verdict.
+// Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
 
 export interface Measurement {
   readonly answer: CachesAnswer;
@@ -11,7 +11,7 @@ export interface Measurement {
   readonly targets: readonly TargetView[] | undefined;
 }
 
-export type Verdict = "stale" | "unknown" | "fine";
+export type Outcome = "stale" | "unknown" | "fine";
 
 /** The most urgent state first. */
 export const STATES: readonly CacheView["state"][] = [
@@ -47,7 +47,7 @@ export function isUnknown(cache: CacheView): boolean {
   return !isHealthy(cache) && !isStale(cache) && !isUnmeasurable(cache) && cache.state !== "stopped";
 }
 
-export function verdictOf({ answer: { caches, outage }, targets }: Measurement): Verdict {
+export function outcomeOf({ answer: { caches, outage }, targets }: Measurement): Outcome {
   if (caches.some(isStale)) return "stale";
   const unknown = caches.filter(isUnknown);
   // A cache of this process hides nothing about a target, but an all-clear needs at least one cache that is known.
@@ -55,7 +55,7 @@ export function verdictOf({ answer: { caches, outage }, targets }: Measurement):
   return mayBeStale || outage || !targets?.every(({ up }) => up) ? "unknown" : "fine";
 }
 
-/** What limits the measurement without changing the verdict, each reason once. */
+/** Returns each limit of the measurement that does not change the outcome, once. */
 export function notesAbout(caches: readonly CacheView[]): readonly string[] {
   const unmeasurable = caches.filter(isUnmeasurable);
   const reasons = caches.flatMap(({ state, message }) => (state === "following" && message) || []);
@@ -80,16 +80,16 @@ export function summaryOf(measurement: Measurement): string {
     .map(({ name }) => name) ?? ["the targets of the sidecar"];
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
-    `${headlineOf(verdictOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
+    `${headlineOf(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
     ...(covered.length > 0 && !answer.outage ? [`Covers ${coverageOf(covered)}.`] : []),
     ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
   ];
   return `${oneLine(sentences.join(" "))}\n`;
 }
 
-function headlineOf(verdict: Verdict, caches: readonly CacheView[]): string {
-  if (verdict === "unknown") return "Cannot determine whether caches are stale";
-  if (verdict === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
+function headlineOf(outcome: Outcome, caches: readonly CacheView[]): string {
+  if (outcome === "unknown") return "Cannot determine whether caches are stale";
+  if (outcome === "fine") return caches.length > 0 ? "No stale caches found" : "No caches found";
   const { length: stale } = caches.filter(isStale);
   return `${stale} of ${pluralize(caches.length, "cache")} ${stale === 1 ? "is" : "are"} stale`;
 }
