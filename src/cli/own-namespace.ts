@@ -42,7 +42,7 @@ export async function inAllowedNamespaces<A>(
   } catch (error) {
     // Unlike the error of a connection, that in a response does not name the API server.
     if (error instanceof ApiError && error.status >= 500)
-      throw new StalewatchError(error.code, `the API server ${options.cluster.server} has failed: ${messageOf(error)}`);
+      error.message = `the API server ${options.cluster.server} has failed: ${error.message}`;
     if (!isForbidden(error) || isChosen(options.settings)) throw error;
     const own = await ownNamespace(options);
     if (own.namespaces) return { ...(await read(own.namespaces)), ...own };
