@@ -24,6 +24,7 @@ OpenTelemetry's standard variables turn the export on:
 | \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | [traces](traces.md) of reconciles |
 | \`OTEL_TRACES_EXPORTER=console\` | the same traces, to standard output: you need no collector |
 | \`OTEL_METRICS_EXPORTER=otlp\` or \`OTEL_EXPORTER_OTLP_METRICS_ENDPOINT\` | all metrics of \`/metrics\`, with the same names and labels |
+| \`OTEL_METRICS_EXPORTER=prometheus\` | no metrics with OTLP: \`/metrics\` serves them |
 
 - Protocol, headers, sampler, \`OTEL_METRIC_EXPORT_INTERVAL\`, \`OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE\` and \`OTEL_SDK_DISABLED\` work as
   [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/).

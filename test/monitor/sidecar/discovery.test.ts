@@ -139,7 +139,7 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
     [METRICS, true],
     ["apps", false],
     ["batch", false],
-  ])("is named once by doctor, which goes on: %s", async (group, ok) => {
+  ])("is named once by doctor, which continues: %s", async (group, ok) => {
     const found = await diagnoses(failing(group));
     const named = found.filter((one) => !one.ok || one.message.includes(`${group}/`));
     expect(named).toMatchObject([{ check: "api", ok }]);
