@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { defaults } from "../src/monitor/parts/index.ts";
 import { eventually } from "../test/real/harness/daemon.ts";
 import { TcpProxy } from "../test/real/harness/proxies.ts";
 import { RealCluster } from "../test/real/harness/real-cluster.ts";
@@ -13,7 +12,7 @@ import { ChangingPods, type Outcome } from "./load/changing-pods.ts";
 import { PEER, startPeer } from "./load/kube-state-metrics.ts";
 
 const CHANGES_PER_SECOND = 50;
-const WINDOW_SECONDS = (2 * defaults.probeIntervalMs) / 1_000;
+const WINDOW_SECONDS = 30;
 const RATE_TOLERANCE = 1.1;
 const GOAL = 1.1;
 /** The types that the sidecar watches by default in a cluster without custom resources. */

@@ -169,10 +169,10 @@ describe("what a sidecar has not read", () => {
     await using sidecar = await startSidecar(cluster);
     cluster.faults.delay(resources.jobs, 600_000);
     addJob(cluster, "unseen");
-    await cluster.settle({ advance: 120_000 });
+    await cluster.settle({ advance: 130_000 });
     const { code, err } = await jobs("--sidecar", `${sidecar.urls.status}`);
     expect(code).toBe(1);
-    expect(err).toMatch(/^warning: the cache of jobs\.v1\.batch is not up to date: the lag may be up to 2m/);
+    expect(err).toMatch(/^warning: the cache of jobs\.v1\.batch is not up to date: its watches receive nothing/);
   });
 
   it.each<[Resource, string, string]>([

@@ -93,9 +93,8 @@ export const runFlags: Flags<RunSettings> = {
   }),
   probeIntervalMs: flag(
     "--probe-interval DURATION",
-    "interval between probes of the API server; with 0, there are no probes and lag has no upper bound",
+    "fixed interval between probes of the API server, instead of 15s for types that change and about 95s for others; with 0, there are no probes and lag has no upper bound",
     durationOrZero,
-    { default: defaults.probeIntervalMs },
   ),
   lagBudgetMs: flag("--lag-budget DURATION", "lag up to which a cache counts as fresh", duration, {
     default: defaults.lagBudgetMs,

@@ -30,6 +30,7 @@ import {
 } from "../targets/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { examineVersion } from "./kubernetes-version.ts";
+import { limitOfLag } from "./lag.ts";
 import { examineSelectors } from "../sidecar/index.ts";
 import type { MonitorOptions } from "../parts/index.ts";
 
@@ -45,6 +46,7 @@ export interface Diagnosis {
     | "access"
     | "resource"
     | "profiles"
+    | "lag"
     | "api"
     | "scrape"
     | "rules"
@@ -113,6 +115,8 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   if (discovered.failure !== undefined) throw discovered.failure as Error;
   for (const version of discovered.unread) yield examineUnread(version, options);
   yield* examineTypes(client, discovered, options);
+  const limit = await limitOfLag(client, options.namespaces?.[0], signal);
+  if (limit !== undefined) yield { check: "lag", ok: true, message: limit };
   yield* examineScrapes(client, discovered, signal);
   yield* examineAggregatedApis(client, discovered.types, options);
 }

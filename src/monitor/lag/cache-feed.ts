@@ -7,8 +7,8 @@ import { countBefore, type HeadTable } from "./head-table.ts";
 const BUSY_EVENTS = 8;
 /** A cache is punctual if it receives an event at most this long after the second watch. */
 const PUNCTUAL_MS = 500;
-/** A cache must reach the version of a read this long after it was sent. A bookmark of a second watch can then still confirm it in time. */
-const REACH_READ_MS = 1_000;
+/** With a fixed probe interval, a cache must reach the version of a read this soon, so that a second watch can still confirm it in time. */
+export const REACH_READ_MS = 1_000;
 /** After this time without an event, the type is idle or the watch of the cache is dead. Only a second watch can decide that. */
 export const SILENCE_MS = 3_000;
 
@@ -78,16 +78,22 @@ export class CacheFeed implements WatchObserver {
     state.stop.abort();
   }
 
-  /** Resolves when a second watch is necessary. Calls `probeIfDue` repeatedly, which returns when the last and the next read are sent. */
-  async whileFeeding(probeIfDue: () => { readonly last: number; readonly next: number }): Promise<void> {
+  /**
+   * Resolves when a second watch is necessary: the cache is silent, or has not reached a read after `reachMs`. Calls `probeIfDue`
+   * repeatedly, which returns when the last and the next read are sent.
+   */
+  async whileFeeding(
+    probeIfDue: () => { readonly last: number; readonly next: number },
+    reachMs: number,
+  ): Promise<void> {
     const [state, table] = [this.#state, this.#table];
     if (state.name !== "cache") return;
     while (this.#state === state) {
       const now = this.#clock.monotonic();
-      const isLate = table.position < table.newest && now >= table.lastReadAt + REACH_READ_MS;
+      const isLate = table.position < table.newest && now >= table.lastReadAt + reachMs;
       if (isLate || now >= state.advancedAt + SILENCE_MS) return this.stop();
       const { last, next } = probeIfDue();
-      const times = [state.advancedAt + SILENCE_MS, last + REACH_READ_MS, next].filter((at) => at > now);
+      const times = [state.advancedAt + SILENCE_MS, last + reachMs, next].filter((at) => at > now);
       await pause(this.#clock, Math.ceil(Math.min(...times) - now), state.stop.signal);
     }
   }

@@ -6,7 +6,7 @@ import { SILENCE_MS } from "./cache-feed.ts";
 import type { HeadView } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
 import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
-import { explainUnknown, type UnknownLag } from "./unknown-lag.ts";
+import { type UnprovenLag, unprovenState } from "./unproven-lag.ts";
 import { step, trustIn, type VersionState } from "./version-state.ts";
 
 /** A cache that was at `version` at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
@@ -26,7 +26,7 @@ const NO_RESPONSE = "the API server has not responded yet";
 
 export interface CacheLagOptions {
   /** Watches the resource type of the cache. */
-  readonly head: UnknownLag["head"] &
+  readonly head: UnprovenLag["head"] &
     Pick<HeadWatch, "doubt" | "probe" | "cover"> &
     Partial<Pick<HeadWatch, "watchCache" | "feed">>;
   readonly scope: CacheScope;
@@ -56,11 +56,14 @@ export class CacheLag {
   }
 
   observe(observation: VersionObservation): void {
-    const isListed = this.#state.name === "unlisted" || observation.lists !== this.#observation.lists;
+    const { head } = this.#options;
+    const { name } = this.#state;
+    const isFirst = name === "unlisted" || (name === "waiting" && head.table.newest > 0n);
+    const isListed = isFirst || observation.lists !== this.#observation.lists;
     this.#hasMoved ||= !hasNeverSynced(this.#observation) && observation.version !== this.#observation.version;
     this.#observation = observation;
     if (isListed && isComparableVersion(observation.version)) {
-      this.#options.head.cover((newest) => this.#parse(observation.version, newest));
+      head.cover((newest) => this.#parse(observation.version, newest));
     }
     this.#update();
   }
@@ -121,15 +124,14 @@ export class CacheLag {
     }
     if ((bounds.upperBoundMs ?? Infinity) <= lagBudgetMs) return { state: "fresh" };
     const unselected = observation.scope === "all" ? undefined : { lacksMs, stillMs };
-    const at = observation.receivedAt;
-    return {
-      state: "unknown",
-      message: explainUnknown({ ...bounds, head, lagBudgetMs, at, isServerBehind, unselected }),
-    };
+    const { version, sentAt: at } = observation;
+    return unprovenState({ ...bounds, head, lagBudgetMs, version, at, isServerBehind, unselected });
   }
 
   #stalledAfterMs(version: bigint): number {
     const { head, noticeDelayMs = 0 } = this.#options;
+    // With a fixed interval, reads tell when a change was committed even while the head watch is dead.
+    if (head.probeIntervalMs === undefined && head.life?.wasDeadAfter(version)) return STALLED_AFTER_MS / 2;
     const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === version ? SILENCE_MS : 0);
     return Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2);
   }

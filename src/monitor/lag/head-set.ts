@@ -2,10 +2,11 @@ import type { Timer } from "../../runtime/base/index.ts";
 import { WatchLog } from "../../runtime/cache/index.ts";
 import { type Resource, resourceName, type Scope, versionToMetric } from "../../runtime/kube/index.ts";
 import { WATCH_CACHE } from "../../runtime/status/index.ts";
-import { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
+import { HeadWatch, type HeadWatchOptions, keyOf } from "./head-watch.ts";
 import { InitialEventTests } from "./first-list.ts";
 import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
 import { headResourceVersion, type LagLabels, publishLag, retractLag } from "./metrics.ts";
+import type { ProbeInterval } from "./probe-schedule.ts";
 
 interface HeadSetOptions extends Omit<HeadWatchOptions, "resource" | "scope"> {
   readonly lagBudgetMs?: number | undefined;
@@ -34,7 +35,7 @@ const LINGER_MS = 600_000;
  * the API server. Also tests the resource types of caches that do not sync.
  */
 export class HeadSet {
-  readonly probeIntervalMs: number;
+  readonly probeIntervalMs: ProbeInterval;
   readonly log: WatchLog;
   readonly initialEvents: InitialEventTests;
   readonly #options: HeadSetOptions;
@@ -53,8 +54,7 @@ export class HeadSet {
 
   /** Returns the head watch of this type and scope. Creates it if necessary, and starts it if the set is running. */
   get(resource: Resource, scope: Scope = {}): HeadWatch {
-    const { namespace = "", labelSelector = "", fieldSelector = "" } = scope;
-    const key = [resourceName(resource), namespace, labelSelector, fieldSelector].join("\n");
+    const key = keyOf(resource, scope);
     const known = this.#shared.get(key);
     if (known) {
       known.users += 1;

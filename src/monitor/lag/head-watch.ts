@@ -1,4 +1,4 @@
-import { type Env, messageOf, StalewatchError, type Timer } from "../../runtime/base/index.ts";
+import { type Env, messageOf, pause, StalewatchError } from "../../runtime/base/index.ts";
 import {
   type HeadCounters,
   headCounters,
@@ -13,34 +13,41 @@ import {
   isExpired,
   type KubeObject,
   type ListerWatcher,
-  type ListOptions,
-  probeOptions,
   type Resource,
   resourceName,
   type Scope,
   versionsOf,
   type WatchEvent,
 } from "../../runtime/kube/index.ts";
-import { CacheFeed, versionOf } from "./cache-feed.ts";
-import { countBefore, HeadTable, type ReadSource } from "./head-table.ts";
-import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
+import { CacheFeed, REACH_READ_MS, SILENCE_MS, versionOf } from "./cache-feed.ts";
+import { HeadReader, invalidVersion, type ReadRequest, type ReadResult } from "./head-reader.ts";
+import { HeadTable } from "./head-table.ts";
+import {
+  BUSY_INTERVAL_MS,
+  CONFIRMING_SECONDS,
+  type ProbeInterval,
+  WatchProbes,
+  watchSeconds,
+} from "./probe-schedule.ts";
+import { WATCH_CACHE_WAIT_MS, type WatchCache } from "./watch-cache.ts";
+import { END_GRACE_MS, WatchLife } from "./watch-life.ts";
 
-/** The API server sends a bookmark about this long before the timeout of a watch (k8s.io/apiserver, storage/cacher). */
-const CLOSING_BOOKMARK_MS = 2_000;
-/** A read that is sent this long before the closing bookmark is included in it. */
-const READ_BEFORE_BOOKMARK_MS = 750;
-/** A watch that is cut short still needs time for a read before its closing bookmark. */
-const SHORTEST_TIMEOUT_SECONDS = 4;
 /** A watch that ends sooner is not restarted immediately. */
 const SHORT_WATCH_MS = 1_000;
+/** A watch that breaks later is restarted immediately. */
+const LONG_WATCH_MS = 15_000;
+/** After this time, a watch no longer waits for the read on its connection. */
+const READ_WAIT_MS = WATCH_CACHE_WAIT_MS + 1_000;
+/** Even a short watch waits this long for data, or a slow connection would never deliver any. */
+const MIN_IDLE_MS = 40_000;
 
 export interface HeadWatchOptions {
   readonly client: ListerWatcher;
   readonly resource: Resource;
   /** Defaults to all objects of the type. Must include the scope of the caches to evaluate. */
   readonly scope?: Scope;
-  /** Interval between consistent reads. 0 disables them, and lag has no upper bound. */
-  readonly probeIntervalMs: number;
+  /** Interval between consistent reads. 0 disables them, and lag has no upper bound. Defaults to probes on demand. */
+  readonly probeIntervalMs?: ProbeInterval;
   readonly env: Env;
 }
 
@@ -48,29 +55,32 @@ export interface HeadWatchOptions {
  * Fills a head table from a watch of its own, which decodes only versions and stores no objects. That watch is closed while a busy cache
  * of this process feeds the table (`CacheFeed`).
  *
- * Each watch resumes where the last one ended, or the table contains a gap. A watch lasts slightly longer than the probe interval, so
- * that the bookmark at its end confirms the last read. This also limits how long a dead connection stays unnoticed. Only the signal ends
- * a head watch.
+ * It works in rounds: a consistent read, and then watches until the next read is due. The read moves only the watch cache of the API server
+ * that answers it, so they share a connection, and the first bookmark confirms the read. Each watch resumes where the last one ended, or
+ * the table contains a gap. Only the signal ends a head watch.
  */
 export class HeadWatch {
   readonly resource: Resource;
   readonly scope: Scope;
   readonly table: HeadTable;
-  readonly probeIntervalMs: number;
+  readonly probeIntervalMs: ProbeInterval;
   readonly watchCache: WatchCache;
+  readonly life: WatchLife;
   /** Pass it to `observeWatches` of the caches with this type and scope. */
   readonly feed: CacheFeed;
   readonly #options: HeadWatchOptions;
+  readonly #reader: HeadReader;
+  readonly #connection: string;
   readonly #counters: HeadCounters;
   readonly #retries: Retries;
   readonly #stuckVersion: StuckVersion = new StuckVersion();
   readonly #log: WatchLog;
   /** Aborted by a restart. Reads continue when the API server ends the watch. */
   #attempt = new AbortController();
-  /** How long the next watch lasts: a random time, until the last confirmed read must be replaced, or a full probe interval. */
-  #nextTimeout: "random" | "rest" | "full" = "random";
-  /** When the last read was sent. */
+  /** When the last read was requested. */
   #readAt = Number.NEGATIVE_INFINITY;
+  /** The connections on which a read is in progress. */
+  readonly #reading: Set<string> = new Set();
   #doubt: string | undefined = "the API server has not responded yet";
   #readFailure: string | undefined;
   #hasGap = false;
@@ -78,17 +88,21 @@ export class HeadWatch {
   #uncovered: ((newest: bigint) => bigint)[] = [];
 
   constructor(options: HeadWatchOptions) {
-    const { resource, scope = {}, probeIntervalMs, env } = options;
+    const { client, resource, scope = {}, probeIntervalMs, env } = options;
+    const { clock } = env;
     this.resource = versionsOf(resource);
     this.scope = scope;
-    this.table = new HeadTable({ keepsReads: probeIntervalMs > 0 });
+    this.table = new HeadTable({ keepsReads: probeIntervalMs !== 0 });
     this.probeIntervalMs = probeIntervalMs;
-    this.watchCache = new WatchCache(this.table);
-    this.feed = new CacheFeed(this.table, env.clock, (thrown) => this.#feedFailed(thrown));
+    this.life = new WatchLife(clock);
+    this.feed = new CacheFeed(this.table, clock, (thrown) => this.#feedFailed(thrown));
     this.#options = options;
+    this.#reader = new HeadReader({ client, resource: this.resource, scope, table: this.table, clock });
+    this.watchCache = this.#reader.watchCache;
+    this.#connection = keyOf(resource, scope);
     this.#counters = headCounters(env.meter, resource);
     this.#retries = new Retries(options);
-    this.#log = WatchLog.of(options.client, env);
+    this.#log = WatchLog.of(client, env);
   }
 
   /** Why the table must not be used now, for example after a broken connection. Undefined if it can be used. */
@@ -101,23 +115,30 @@ export class HeadWatch {
     return this.#readFailure;
   }
 
+  /** The bookmarks after a read do not reach its version, so that a type that does not change has no upper bound. */
+  get isUnconfirmed(): boolean {
+    return this.#reader.isUnconfirmed;
+  }
+
   /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const stop = (): void => this.#abort(signal.reason);
     signal.addEventListener("abort", stop, { once: true });
     while (!signal.aborted) {
       if (this.#attempt.signal.aborted) this.#attempt = new AbortController();
-      const delayMs = await this.#readAndWatch(this.#attempt.signal);
+      const attempt = this.#attempt.signal;
+      const delayMs = await (this.feed.isFeeding ? this.#followCache() : this.#round(attempt)).catch(
+        (thrown: unknown) => (attempt.aborted ? 0 : this.#failed(thrown)),
+      );
       if (delayMs > 0) await this.#retries.wait(delayMs, signal);
     }
     signal.removeEventListener("abort", stop);
     this.#log.stopped(this, this.resource);
   }
 
-  /** Reads the current version now, because a cache shows signs of a resourceVersion regression. */
+  /** Reads the current version now, on another connection than the watch. */
   probe(): void {
-    const { signal } = this.#attempt;
-    this.#read("probe", signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
+    void this.#probe(`${this.#connection}\nprobes`, this.#attempt.signal);
   }
 
   /**
@@ -130,169 +151,169 @@ export class HeadWatch {
     if (this.#doubt === undefined && this.#extend()) this.#abort();
   }
 
-  /** Returns the delay before the next call. */
-  async #readAndWatch(signal: AbortSignal): Promise<number> {
-    try {
-      if (this.#doubt !== undefined) await this.#begin(signal);
-      return await (this.feed.isFeeding ? this.#followCache() : this.#watch(signal));
-    } catch (thrown) {
-      return signal.aborted ? 0 : this.#failed(thrown);
-    }
-  }
-
-  async #begin(signal: AbortSignal): Promise<void> {
-    const version = await this.#read("list", signal);
-    this.#retries.succeeded();
-    if (this.#hasGap) this.table.skipTo(version, this.#options.env.clock.monotonic());
-    this.#hasGap = false;
-    this.#doubt = undefined;
-    this.#extend();
-  }
-
   /** Returns true if the watch has to resume from an older version. */
   #extend(): boolean {
     const { newest } = this.table;
     const versions = this.#uncovered.map((cacheVersion) => cacheVersion(newest));
     this.#uncovered = [];
     const isExtended = versions.filter((version) => this.table.extendTo(version)).length > 0;
-    // A short watch confirms the cache sooner.
-    if (isExtended) this.#nextTimeout = "random";
+    if (isExtended) this.life.extended();
+    // A version from another cluster would otherwise look healthy until the next round.
+    else if (this.probeIntervalMs === undefined && versions.some((version) => version > newest)) this.probe();
     return isExtended;
   }
 
+  /** The events of a busy type confirm its reads, whichever API server answers them. */
   async #followCache(): Promise<number> {
     const { clock } = this.#options.env;
-    await this.feed.whileFeeding(() => {
-      if (clock.monotonic() >= this.#readAt + this.probeIntervalMs) this.probe();
-      return { last: this.#readAt, next: this.#readAt + this.probeIntervalMs };
-    });
+    const intervalMs = this.probeIntervalMs ?? BUSY_INTERVAL_MS;
+    this.life.completed();
+    await this.feed.whileFeeding(
+      () => {
+        if (clock.monotonic() >= this.#readAt + intervalMs) this.probe();
+        return { last: this.#readAt, next: this.#readAt + intervalMs };
+      },
+      this.probeIntervalMs === undefined ? SILENCE_MS : REACH_READ_MS,
+    );
     return 0;
   }
 
-  async #watch(attempt: AbortSignal): Promise<number> {
+  /** Returns the delay before the next round. */
+  async #round(attempt: AbortSignal): Promise<number> {
+    const { clock, random } = this.#options.env;
+    const read = await (this.#doubt === undefined ? this.#readBeforeWatch(attempt) : this.#begin(attempt));
+    const startedAt = read?.sentAt ?? clock.monotonic();
+    const isFirst = !this.life.isAlive;
+    const needsAttention = this.watchCache.isBehind || this.#readFailure !== undefined;
+    const intervalMs = this.probeIntervalMs ?? (needsAttention ? BUSY_INTERVAL_MS : 0);
+    if (intervalMs > 0 || isFirst) {
+      const delayMs = await this.#watch(CONFIRMING_SECONDS, read, attempt);
+      if (delayMs !== undefined) return delayMs;
+    }
+    const seconds = watchSeconds(intervalMs, clock.monotonic() - startedAt, random);
+    // Many watches start together. A random first round spreads their reads, which would otherwise wait for one another.
+    const timeoutSeconds = isFirst ? Math.ceil(seconds * random()) : seconds;
+    return (timeoutSeconds > 0 ? await this.#watch(timeoutSeconds, read, attempt) : undefined) ?? 0;
+  }
+
+  async #begin(signal: AbortSignal): Promise<ReadResult> {
+    const read = await this.#read({ source: "list", connection: this.#connection, signal });
+    signal.throwIfAborted();
+    this.#retries.succeeded();
+    if (this.#hasGap && read.version > this.table.position) {
+      this.table.skipTo(String(read.version), this.#options.env.clock.monotonic());
+      this.life.skippedTo(read.version);
+    }
+    this.#hasGap = false;
+    this.#doubt = undefined;
+    this.#extend();
+    return read;
+  }
+
+  /** Returns undefined if the read fails or takes long. It then continues, and the watch does not wait for it. */
+  async #readBeforeWatch(signal: AbortSignal): Promise<ReadResult | undefined> {
+    if (this.probeIntervalMs === 0) return undefined;
+    const waiting = new AbortController();
+    const timeout = pause(this.#options.env.clock, READ_WAIT_MS, waiting.signal).then(() => undefined);
+    return await Promise.race([this.#probe(this.#connection, signal), timeout]).finally(() => waiting.abort());
+  }
+
+  /** Returns undefined if the API server has ended the watch at its timeout, and otherwise the delay before the next round. */
+  async #watch(
+    timeoutSeconds: number,
+    read: ReadResult | undefined,
+    attempt: AbortSignal,
+  ): Promise<number | undefined> {
+    if (attempt.aborted || this.feed.isFeeding) return 0;
     const { client, env } = this.#options;
     // Reads continue when a cache takes over.
     const signal = AbortSignal.any([attempt, this.feed.offer()]);
-    const timeoutSeconds = this.#timeoutSeconds();
     const startedAt = env.clock.monotonic();
     const resourceVersion = String(this.table.position);
-    const stopProbes = this.#probePeriodically(timeoutSeconds, attempt);
+    const probes = new WatchProbes({
+      interval: this.probeIntervalMs,
+      clock: env.clock,
+      readAt: () => this.#readAt,
+      changedAt: () => this.table.lastEvent?.arrivedAt ?? Number.NEGATIVE_INFINITY,
+      probe: () => this.probe(),
+    });
     const failed = (thrown?: unknown): void => {
       const durationMs = env.clock.monotonic() - startedAt;
       this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
     };
+    const options = {
+      ...this.scope,
+      resourceVersion,
+      timeoutSeconds,
+      idleTimeoutMs: Math.max(MIN_IDLE_MS, timeoutSeconds * 1_000 + END_GRACE_MS),
+      ...(!this.#reading.has(this.#connection) && { connection: this.#connection }),
+      signal,
+    };
+    this.life.opened(timeoutSeconds);
     try {
-      const options = { ...this.scope, resourceVersion, timeoutSeconds, signal };
       for await (const events of client.watch(this.resource, options)) {
         if (signal.aborted) return 0;
         for (const event of events) this.#record(event);
+        this.life.received();
+        probes.update();
       }
     } catch (thrown) {
       if (signal.aborted) return 0;
       failed(thrown);
-      throw thrown;
+      if (env.clock.monotonic() - startedAt < LONG_WATCH_MS || reasonOf(thrown) !== "unreachable") throw thrown;
+      // Load balancers close idle connections. If it is more than that, the next read fails.
+      this.#interrupted(thrown);
+      return 0;
     } finally {
-      stopProbes();
-      if (signal.aborted && !attempt.aborted) this.#nextTimeout = "rest";
+      probes.stop();
     }
-    if (signal.aborted || env.clock.monotonic() - startedAt >= SHORT_WATCH_MS) return 0;
+    if (signal.aborted) return 0;
+    if (env.clock.monotonic() - startedAt >= Math.min(SHORT_WATCH_MS, timeoutSeconds * 500)) {
+      this.life.completed();
+      if (read) this.#reader.watchEnded(read);
+      return undefined;
+    }
     failed();
+    this.life.failed(this.table.position);
     this.feed.stop();
     // The next read ends the gap.
     if (this.#hasGap) this.#doubt = `watches from version ${resourceVersion} end immediately`;
     return this.#retries.delayAfter();
   }
 
-  #timeoutSeconds(): number {
-    const { env, probeIntervalMs } = this.#options;
-    if (probeIntervalMs === 0) return 300 + Math.floor(env.random() * 300);
-    const full = Math.ceil((probeIntervalMs + CLOSING_BOOKMARK_MS) / 1_000);
-    const shortest = Math.min(full, SHORTEST_TIMEOUT_SECONDS);
-    const kind = this.#nextTimeout;
-    this.#nextTimeout = "full";
-    if (kind === "full") return full;
-    // Many watches start together. A random first timeout spreads their reads, which would otherwise wait for one another.
-    if (kind === "random") return shortest + Math.floor(env.random() * (full - shortest + 1));
-    const { reads = [], position = 0n } = this.table.view() ?? {};
-    const confirmedAt = reads[countBefore(reads, ({ version }) => version <= position) - 1]?.sentAt ?? -Infinity;
-    const restMs = confirmedAt + full * 1_000 + CLOSING_BOOKMARK_MS - env.clock.monotonic();
-    return Math.max(shortest, Math.min(full, Math.floor(restMs / 1_000)));
-  }
-
-  /** Sends a read shortly before the closing bookmark. Returns a function that stops further reads. */
-  #probePeriodically(timeoutSeconds: number, signal: AbortSignal): () => void {
-    if (this.#options.probeIntervalMs === 0) return () => {};
-    const { clock } = this.#options.env;
-    let timer: Timer;
-    const start = (delayMs: number): void => {
-      timer = clock.setTimer(() => {
-        start(this.probeIntervalMs);
-        this.#read("probe", signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
-      }, delayMs);
-    };
-    start(timeoutSeconds * 1_000 - CLOSING_BOOKMARK_MS - READ_BEFORE_BOOKMARK_MS);
-    return () => timer.cancel();
-  }
-
   #record(event: WatchEvent<KubeObject>): void {
     const version = versionOf(event);
-    if (!isComparableVersion(version)) throw this.#invalidVersion("event", version);
+    if (!isComparableVersion(version)) throw invalidVersion("event", this.resource, version);
     if (event.type === "BOOKMARK") this.table.bookmark(version);
     else this.table.event(version, this.#options.env.clock.monotonic());
   }
 
-  async #read(source: ReadSource, signal: AbortSignal): Promise<string> {
-    const { env } = this.#options;
-    const newestBefore = this.table.newest;
-    const sentAt = env.clock.monotonic();
-    this.#readAt = sentAt;
-    const { etcd: version, cached } = await this.#consistentVersion(signal);
-    const answeredAt = env.clock.monotonic();
-    const outcome = this.table.read({ version, sentAt, answeredAt, source, newestBefore });
-    if (outcome === "invalid") throw this.#invalidVersion("list", version);
-    if (outcome === "rewind") {
-      this.#log.note("warn", "resourceVersion regression", this.resource, { from: String(newestBefore), to: version });
+  /** Never rejects. Sends nothing while the last read on this connection is in progress. */
+  async #probe(connection: string, signal: AbortSignal): Promise<ReadResult | undefined> {
+    this.#readAt = this.#options.env.clock.monotonic();
+    if (this.#reading.has(connection)) return undefined;
+    this.#reading.add(connection);
+    return await this.#read({ source: "probe", connection, signal })
+      .catch((thrown: unknown) => this.#readFailed(thrown, signal))
+      .finally(() => this.#reading.delete(connection));
+  }
+
+  async #read(request: ReadRequest): Promise<ReadResult> {
+    this.#readAt = this.#options.env.clock.monotonic();
+    const read = await this.#reader.read(request);
+    if (read.rewoundFrom !== undefined) {
+      const versions = { from: String(read.rewoundFrom), to: String(read.version) };
+      this.#log.note("warn", "resourceVersion regression", this.resource, versions);
+      this.life.rewound();
       // The API server silently accepts a watch from a version that no longer exists.
-      if (source === "list") this.#counters.restarts.rewind.inc();
+      if (request.source === "list") this.#counters.restarts.rewind.inc();
       else this.#restart("rewind");
     }
     this.#readFailure = undefined;
     this.#log.recovered(this, this.resource);
-    if (this.probeIntervalMs === 0) return version;
-    // Only a read that has timed out on the watch cache costs a second request.
-    if (cached === undefined && answeredAt - sentAt < WATCH_CACHE_WAIT_MS)
-      this.watchCache.observe(undefined, answeredAt);
-    else this.#observeWatchCache(version, cached, signal).catch((thrown: unknown) => this.#readFailed(thrown, signal));
-    return version;
-  }
-
-  /** `cached` is set if the API server has named the version of its watch cache instead of answering. */
-  async #consistentVersion(signal: AbortSignal): Promise<{ readonly etcd: string; readonly cached?: string }> {
-    try {
-      return { etcd: await this.#listVersion({ isFinal: isRefusal, signal }) };
-    } catch (thrown) {
-      const versions = versionsInRefusal(thrown);
-      if (!versions) throw thrown;
-      return versions;
-    }
-  }
-
-  async #observeWatchCache(etcd: string, known: string | undefined, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options.env;
-    const sentAt = clock.monotonic();
-    const cached = known ?? (await this.#listVersion({ resourceVersion: "0", signal }));
-    const receivedAt = clock.monotonic();
-    const isBehind = isComparableVersion(cached) && BigInt(cached) < BigInt(etcd);
-    this.watchCache.observe(isBehind ? { version: BigInt(cached), sentAt, receivedAt } : undefined, receivedAt);
-  }
-
-  async #listVersion(options: ListOptions): Promise<string> {
-    for await (const page of this.#options.client.list(this.resource, {
-      ...probeOptions(this.resource, this.scope),
-      ...options,
-    }))
-      return page.resourceVersion;
-    return "";
+    if (this.probeIntervalMs !== 0)
+      await this.#reader.compare(read, request).catch((thrown: unknown) => this.#readFailed(thrown, request.signal));
+    return read;
   }
 
   #restart(reason: HeadRestartReason): void {
@@ -308,34 +329,36 @@ export class HeadWatch {
   /** The API server may have been restored, which the next read decides. The cache counts and logs its own failure. */
   #feedFailed(thrown: unknown): void {
     this.#doubt = messageOf(thrown);
+    this.life.failed(this.table.position);
     this.#abort();
   }
 
   #failed(thrown: unknown): number {
-    const reason = restartReasonOf(thrown);
-    // Reads that were sent before the failure may return versions from before a restore.
-    this.#restart(reason);
-    this.#hasGap ||= reason !== "unreachable";
-    this.#doubt = messageOf(thrown);
+    this.#interrupted(thrown);
     this.#log.failed(this, this.resource, thrown);
     return this.#retries.delayAfter(thrown);
   }
 
-  #readFailed(thrown: unknown, signal: AbortSignal): void {
+  #interrupted(thrown: unknown): void {
+    const reason = restartReasonOf(thrown);
+    // Reads that were sent before the failure may return versions from before a restore.
+    this.#restart(reason);
+    this.life.failed(this.table.position);
+    this.#hasGap ||= reason !== "unreachable";
+    this.#doubt = messageOf(thrown);
+  }
+
+  #readFailed(thrown: unknown, signal: AbortSignal): undefined {
     if (signal.aborted) return;
     this.#readFailure = messageOf(thrown);
     this.#counters.listFailures[reasonOf(thrown)].inc();
     this.#log.failed(this, this.resource, thrown);
   }
-
-  #invalidVersion(source: string, version: string): StalewatchError {
-    const what = `${source} ${resourceName(this.resource)}: resourceVersion "${version}" is not a number`;
-    return new StalewatchError("INVALID_RESOURCE_VERSION", what);
-  }
 }
 
-function isRefusal(thrown: unknown): boolean {
-  return versionsInRefusal(thrown) !== undefined;
+/** Identifies the head watch of a type and scope. */
+export function keyOf(resource: Resource, { namespace = "", labelSelector = "", fieldSelector = "" }: Scope): string {
+  return [resourceName(resource), namespace, labelSelector, fieldSelector].join("\n");
 }
 
 function restartReasonOf(thrown: unknown): HeadRestartReason {

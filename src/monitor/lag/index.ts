@@ -17,3 +17,4 @@ export { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
 export { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
 export { LocalCaches } from "./local-caches.ts";
 export { headMetrics, type LagLabels, lagMetrics, publishLag, retractLag } from "./metrics.ts";
+export { followsReads, UNCONFIRMED } from "./read-test.ts";

@@ -3,10 +3,14 @@ import type { Informer } from "../../runtime/cache/index.ts";
 import { CacheLag, STALLED_AFTER_MS } from "./cache-lag.ts";
 import { unsyncedStatus } from "./first-list.ts";
 import type { HeadSet } from "./head-set.ts";
+import type { HeadWatch } from "./head-watch.ts";
 import type { LagStatus } from "./lag-status.ts";
 import { type LagLabels, publishLag, retractLag } from "./metrics.ts";
+import { BUSY_INTERVAL_MS } from "./probe-schedule.ts";
 
 const EVALUATION_INTERVAL_MS = 5_000;
+/** Time for a new watch to replace one that has not ended at its timeout. */
+const TOLERATED_SILENCE_MS = 30_000;
 
 export interface LocalCachesOptions {
   /** Run by the caller. */
@@ -18,6 +22,7 @@ export interface LocalCachesOptions {
 }
 
 interface LocalCache {
+  readonly head: HeadWatch;
   readonly lag: CacheLag;
   readonly observedSince: number;
   relistedAt: number;
@@ -64,6 +69,17 @@ export class LocalCaches {
     return { ...status, ...unsyncedStatus(now - observedSince, { problem, showsProgress: true }) };
   }
 
+  /**
+   * Returns why changes may not reach this cache at all, or undefined. Findings have thresholds of minutes, so they need no upper bound of
+   * the lag: a living watch is enough.
+   */
+  silenceOf(informer: Informer, { state, message }: LagStatus): string | undefined {
+    const { life, watchCache } = this.#cacheOf(informer).head;
+    if (state !== "unknown") return undefined;
+    if (watchCache.isBehind) return message;
+    return life.overdueMs > TOLERATED_SILENCE_MS ? "its watches receive nothing from the API server" : undefined;
+  }
+
   #relistIfNecessary(informer: Informer): void {
     const { heads, env } = this.#options;
     const { state } = this.status(informer);
@@ -88,10 +104,10 @@ export class LocalCaches {
         isRelistable: true,
         lagBudgetMs,
         // Even if the head watch is dead too, the next probe notices the change.
-        noticeDelayMs: EVALUATION_INTERVAL_MS + heads.probeIntervalMs,
+        noticeDelayMs: EVALUATION_INTERVAL_MS + (heads.probeIntervalMs ?? BUSY_INTERVAL_MS),
         clock: env.clock,
       });
-      return { lag, observedSince: env.clock.monotonic(), relistedAt: Number.NEGATIVE_INFINITY };
+      return { head, lag, observedSince: env.clock.monotonic(), relistedAt: Number.NEGATIVE_INFINITY };
     });
   }
 }

@@ -38,6 +38,11 @@ export class WatchCache {
     this.#behind = behind;
   }
 
+  /** Whether it was behind at the last consistent read. */
+  get isBehind(): boolean {
+    return this.#behind !== undefined;
+  }
+
   /** Whether it is behind, or was at some time after `at` (monotonic milliseconds). */
   wasBehindSince(at: number): boolean {
     return this.#behind !== undefined || this.#caughtUpAt >= at;

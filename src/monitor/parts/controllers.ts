@@ -100,11 +100,12 @@ export class ControllersPart implements MonitorPart {
       .filter(({ resource: { group } }) => !isBuiltIn(group) && group !== KUEUE);
   }
 
-  /** Only a head that measures another cache already, so that a profile adds no second watch. */
+  /** Only a head that measures another cache already, so that a profile adds no second watch. Probes on demand are too far apart. */
   #headOf(
     type: Pick<Resource, "group" | "version" | "resource">,
     namespace: string | undefined,
   ): HeadWatch | undefined {
+    if (this.#monitor.heads.probeIntervalMs === undefined) return undefined;
     const informer = [...this.#monitor.part(WatchedResources).informers(), ...this.#owners()].find(
       ({ resource, scope }) => {
         return resourceName(resource) === resourceName(type) && (scope.namespace ?? namespace) === namespace;

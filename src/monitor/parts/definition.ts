@@ -30,6 +30,8 @@ export interface CacheHealth {
   /** Why its resource type cannot be listed or watched now. Its watch may still be open. */
   readonly failure: WatchFailure | undefined;
   readonly lag: LagStatus;
+  /** Why changes may not reach it, although it has no error and is not known to be stale. */
+  readonly silence: string | undefined;
 }
 
 /** What the parts share. */

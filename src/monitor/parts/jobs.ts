@@ -115,7 +115,7 @@ export class JobsPart implements MonitorPart {
   }
 
   unread(): UnreadParts {
-    const { ownerRules = [], lagBudgetMs } = this.#monitor.options;
+    const { ownerRules = [] } = this.#monitor.options;
     const unread = new UnreadParts(ownerRules);
     const served = this.#monitor.discovery.latest;
     const informers = this.#evaluators.flatMap(({ group }) => [...group.informers()]);
@@ -123,7 +123,7 @@ export class JobsPart implements MonitorPart {
     for (const informer of informers) {
       // The cache of an optional type starts when the API server serves it.
       const isExpected = requiredTypes.includes(informer.resource) || informer.status().state !== "starting";
-      if (isExpected) addUnread(unread, informer, this.#monitor.healthOf(informer), lagBudgetMs);
+      if (isExpected) addUnread(unread, informer, this.#monitor.healthOf(informer));
       const error = isExpected ? undefined : served && discoveryErrorOf(served, informer.resource.group);
       if (error !== undefined) unread.addType(informer.resource, undefined, describeDiscoveryError(error));
     }

@@ -72,10 +72,12 @@ export class ClusterMonitor implements Monitor {
   }
 
   healthOf(informer: Informer): CacheHealth {
+    const lag = this.#localCaches.status(informer);
     return {
       synced: informer.hasSynced(),
       failure: this.heads.log.failureOf(informer.resource),
-      lag: this.#localCaches.status(informer),
+      lag,
+      silence: this.#localCaches.silenceOf(informer, lag),
     };
   }
 

@@ -23,8 +23,8 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
   /** Types to cache in addition to those that the checks need. Only their metadata is cached. */
   readonly watchResources?: readonly WatchedResource[];
   readonly syncPeriodMs?: number;
-  /** Interval between probes of the API server. 0 disables probes; lag then has no upper bound. */
-  readonly probeIntervalMs?: number;
+  /** Interval between probes of the API server. 0 disables probes; lag then has no upper bound. Defaults to probes on demand. */
+  readonly probeIntervalMs?: number | undefined;
   /** Lag up to which a cache counts as fresh. */
   readonly lagBudgetMs?: number;
   /** Processes whose caches are monitored too. Closed when `run` returns. */
@@ -58,11 +58,10 @@ export interface MonitorOptions extends Partial<OwnerOptions> {
 
 /** Values of unset options, here and on the command line. */
 export const defaults: Readonly<
-  Record<"syncPeriodMs" | "probeIntervalMs" | "lagBudgetMs" | "targetIntervalMs" | "concurrency" | "maxSeries", number>
+  Record<"syncPeriodMs" | "lagBudgetMs" | "targetIntervalMs" | "concurrency" | "maxSeries", number>
 > = {
   // As in controller-runtime. Requeues cover what changes with time.
   syncPeriodMs: 10 * 60 * 60_000,
-  probeIntervalMs: 15_000,
   lagBudgetMs: LAG_BUDGET_MS,
   targetIntervalMs: 15_000,
   concurrency: 2,

@@ -5,19 +5,12 @@ import { staleness } from "./cache-health.ts";
 import type { CacheHealth } from "./definition.ts";
 
 /** Adds what a cache lacks: its first list, recent changes, or objects that cannot be decoded. */
-export function addUnread(
-  unread: UnreadParts,
-  informer: Informer,
-  { failure, lag }: CacheHealth,
-  lagBudgetMs: number,
-): void {
+export function addUnread(unread: UnreadParts, informer: Informer, { failure, lag, silence }: CacheHealth): void {
   const { resource, scope, lister } = informer;
   const { synced, lastError } = informer.status();
   const problem = listProblem(informer);
   const cache = `the cache of ${resourceName(resource)}`;
-  // If the API server holds back all watches, nothing shows that there is a change to miss.
-  const isUnconfirmed = lag.state === "unknown" && (lag.upperBoundMs ?? 0) > lagBudgetMs;
-  const stale = lastError ?? staleness(lag) ?? (isUnconfirmed ? lag.message : undefined);
+  const stale = lastError ?? staleness(lag) ?? silence;
   if (problem !== undefined && failure?.reason === "not_found") unread.addNotServed(resource, problem);
   else if (!synced) unread.addType(resource, scope.namespace, problem ?? `${cache} has not synced yet`);
   else if (stale !== undefined) unread.addType(resource, scope.namespace, `${cache} is not up to date: ${stale}`);

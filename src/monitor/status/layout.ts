@@ -2,6 +2,7 @@ import {
   apiServerSection,
   cachesSection,
   type FindingList,
+  isHealthyCache,
   lateRequeuesSection,
   type Layout,
   ownCacheProblem,
@@ -69,13 +70,13 @@ function ownProblem(state: State): string | undefined {
 
 function allClear({ jobs: { objects }, caches, controllers: { listed } }: State): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
-  const fresh = caches.filter((cache) => cache.state === "fresh").length;
+  const healthy = caches.filter(isHealthyCache).length;
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
   const ok = listed.filter(({ status }) => status === "ok").length;
   const unknown = listed.filter(({ status }) => status === "unknown").length;
   const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `Stalewatch has checked ${checked}. ${fresh} of ${caches.length} caches are known to be fresh. ${answering}.`,
+    why: `Stalewatch has checked ${checked}. ${healthy} of ${caches.length} caches follow the API server. ${answering}.`,
   };
 }

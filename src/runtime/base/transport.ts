@@ -7,6 +7,11 @@ export interface ExchangeRequest {
   body?: string | Uint8Array;
   /** Connection pool. Separate pools keep slow watches from delaying requests, and both from delaying lease renewals. */
   pool: "requests" | "watches" | "election";
+  /**
+   * Requests with the same name use one connection of their own, one after the other, for as long as it stays open. Behind a TCP load
+   * balancer, they then reach the same API server.
+   */
+  connection?: string;
   /** The request fails if no data arrives for this long. */
   idleTimeoutMs?: number;
   /**

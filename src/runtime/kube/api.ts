@@ -18,6 +18,10 @@ export interface ListOptions extends Scope {
   resourceVersionMatch?: "NotOlderThan" | "Exact";
   /** Returns true for an error that ends the list, although the API server asks for a retry. */
   isFinal?: (error: unknown) => boolean;
+  /** Lists and watches with the same name use one connection, one after the other, and so reach the same API server. */
+  connection?: string;
+  /** Called right before each request is sent, after any wait for the rate limit. */
+  beforeSend?: () => void;
   signal?: AbortSignal;
 }
 
@@ -51,6 +55,8 @@ export interface WatchOptions extends Scope {
   idleTimeoutMs?: number;
   /** Called when the API server has accepted the watch. The first event may arrive much later. */
   onOpen?: () => void;
+  /** See `ListOptions`. */
+  connection?: string;
   signal?: AbortSignal;
 }
 

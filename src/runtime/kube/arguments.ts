@@ -57,7 +57,16 @@ const OPTIONS = {
     beforeSend: true,
     signal: true,
   },
-  list: { ...SCOPE, limit: true, resourceVersion: true, resourceVersionMatch: true, isFinal: true, signal: true },
+  list: {
+    ...SCOPE,
+    limit: true,
+    resourceVersion: true,
+    resourceVersionMatch: true,
+    isFinal: true,
+    connection: true,
+    beforeSend: true,
+    signal: true,
+  },
   watch: {
     ...SCOPE,
     resourceVersion: true,
@@ -65,6 +74,7 @@ const OPTIONS = {
     timeoutSeconds: true,
     idleTimeoutMs: true,
     onOpen: true,
+    connection: true,
     signal: true,
   },
 } as const satisfies {

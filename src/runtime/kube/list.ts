@@ -47,6 +47,8 @@ export async function* listPages<T extends KubeObject>(
       maxRetryDelayMs: MAX_RETRY_DELAY_MS,
       isIdempotent: true,
       isFinal: options.isFinal,
+      connection: options.connection,
+      beforeSend: options.beforeSend,
       signal: options.signal,
     } as const;
     const page = await executor.run(request, (response) => readPage(decoder, response, subject));

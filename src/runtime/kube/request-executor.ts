@@ -143,14 +143,14 @@ export class RequestExecutor {
   }
 
   async #exchange(request: ApiRequest): Promise<ExchangeResponse> {
-    const { method, path, pool, idleTimeoutMs, readIntervalMs, body, signal, beforeSend } = request;
+    const { method, path, pool, connection, idleTimeoutMs, readIntervalMs, body, signal, beforeSend } = request;
     const headers: Record<string, string> = { accept: request.accept, "user-agent": this.#options.userAgent };
     if (request.contentType) headers["content-type"] = request.contentType;
     if (request.ifNoneMatch !== undefined) headers["if-none-match"] = request.ifNoneMatch;
     if (body) this.#requestSizes.labels({ verb: method, host: this.#host }).observe(Buffer.byteLength(body));
     let code = "<error>";
     try {
-      const optional = omitUndefined({ readIntervalMs, body, signal, beforeSend });
+      const optional = omitUndefined({ connection, readIntervalMs, body, signal, beforeSend });
       const response = await this.#options.transport.exchange({
         method,
         path,

@@ -13,6 +13,7 @@ export interface ApiRequest extends Pick<ExchangeRequest, "method" | "path" | "p
   readonly ifNoneMatch?: string | undefined;
   readonly body?: string;
   readonly contentType?: string;
+  readonly connection?: string | undefined;
   readonly idleTimeoutMs: number;
   readonly readIntervalMs?: number | undefined;
   /** The request fails if the API server asks for a longer delay with Retry-After. Defaults to a minute. */

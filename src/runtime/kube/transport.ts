@@ -39,7 +39,8 @@ export class UndiciTransport implements Transport {
   readonly #credentials: Credentials;
   readonly #clock: Clock;
   readonly #check: ConnectionCheck;
-  #dispatchers: Map<Pool, Dispatcher> = new Map();
+  /** By pool, or by the name of a connection. */
+  #dispatchers: Map<string, Dispatcher> = new Map();
   #fingerprint: string | undefined;
   readonly #inProgress: Set<UndiciExchange> = new Set();
   #closed = false;
@@ -70,7 +71,7 @@ export class UndiciTransport implements Transport {
     const { headers, tls, fingerprint } = await untilAborted(this.#credentials.current(), request.signal);
     request.signal?.throwIfAborted();
     if (this.#closed) throw this.#closedError();
-    const dispatcher = this.#dispatcherFor(pool, tls, fingerprint);
+    const dispatcher = this.#dispatcherFor(pool, request.connection, tls, fingerprint);
     const asksForGzip = this.#compression && mayBeCompressed(request, pool);
     const exchange = new UndiciExchange(request, {
       server: this.#server.origin,
@@ -115,10 +116,12 @@ export class UndiciTransport implements Transport {
     await Promise.all(dispatchers.map((dispatcher) => dispatcher.destroy()));
   }
 
-  #dispatcherFor(pool: Pool, tls: TlsOptions, fingerprint: string): Dispatcher {
+  #dispatcherFor(pool: Pool, connection: string | undefined, tls: TlsOptions, fingerprint: string): Dispatcher {
     if (this.#fingerprint !== fingerprint) this.#retirePools();
     this.#fingerprint = fingerprint;
-    return getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(pool, tls));
+    return connection === undefined
+      ? getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(pool, MAX_CONNECTIONS[pool], tls))
+      : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher("watches", 1, tls));
   }
 
   /** New requests use new connections. Requests in progress end first, and a watch may take minutes. */
@@ -146,10 +149,9 @@ export class UndiciTransport implements Transport {
     return new TransportFailure("ConnectionLost", `client of ${this.host} is closed`, "");
   }
 
-  #createDispatcher(pool: Pool, tls: TlsOptions): Dispatcher {
+  #createDispatcher(pool: Pool, connections: number | null, tls: TlsOptions): Dispatcher {
     // Otherwise Node reads 64 KiB ahead between two reads of a watch, and wakes up for each event.
     const highWaterMark = pool === "watches" ? 1 : undefined;
-    const connections = MAX_CONNECTIONS[pool];
     try {
       return createAgent({ server: this.#server, proxy: this.#proxy, tls, connections, highWaterMark });
     } catch (thrown) {

@@ -32,6 +32,7 @@ export async function* watchEvents<T extends KubeObject>(
     subject,
     accept: acceptFor(resource, "watch"),
     pool: "watches",
+    connection: options.connection,
     idleTimeoutMs: options.idleTimeoutMs ?? options.timeoutSeconds * 1_000 + IDLE_GRACE_MS,
     readIntervalMs: options.readIntervalMs,
     isIdempotent: false,

@@ -1,4 +1,11 @@
-import type { Clock, ExchangeRequest, ExchangeResponse, Timer, Transport } from "../../runtime/base/index.ts";
+import {
+  type Clock,
+  type ExchangeRequest,
+  type ExchangeResponse,
+  getOrCreate,
+  type Timer,
+  type Transport,
+} from "../../runtime/base/index.ts";
 import type { Activity } from "../activity.ts";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
 import { connectionReset, idleTimeout } from "../errors.ts";
@@ -16,6 +23,8 @@ export interface TransportServices {
 export class InProcessTransport implements Transport {
   readonly #services: TransportServices;
   readonly #closing = new AbortController();
+  /** The API server of each named connection. */
+  readonly #connections: Map<string, Replica> = new Map();
 
   constructor(services: TransportServices) {
     this.#services = services;
@@ -27,7 +36,7 @@ export class InProcessTransport implements Transport {
     this.#services.activity.note();
     try {
       request.beforeSend?.();
-      const asked = { ...request, headers: lowerCase(request.headers), replica: this.#services.replica() };
+      const asked = { ...request, headers: lowerCase(request.headers), replica: this.#replicaFor(request) };
       const answer = this.#services.handle({ ...asked, body: request.body });
       const response = await watcher.race(answer);
       return { status: response.status, headers: response.headers, body: this.#body(response, watcher) };
@@ -42,6 +51,11 @@ export class InProcessTransport implements Transport {
   close(): Promise<void> {
     this.#closing.abort(connectionReset());
     return Promise.resolve();
+  }
+
+  #replicaFor({ connection }: ExchangeRequest): Replica {
+    const choose = (): Replica => this.#services.replica();
+    return connection === undefined ? choose() : getOrCreate(this.#connections, connection, choose);
   }
 
   async *#body({ body }: ServerResponse, watcher: IdleWatch): AsyncIterable<Uint8Array> {

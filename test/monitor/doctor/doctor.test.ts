@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Clock, systemClock, type Transport } from "../../../src/runtime/base/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import { apiServices } from "../../../src/monitor/lag/index.ts";
 import { ScrapeError } from "../../../src/monitor/targets/index.ts";
@@ -57,6 +58,24 @@ describe("stalewatch doctor", () => {
     ["statsd", false],
   ])("knows whether %s is an exporter of metrics", async (exporter, ok) => {
     expect((await diagnosis("metrics", { variables: { OTEL_METRICS_EXPORTER: exporter } }))?.ok).toBe(ok);
+  });
+
+  it.each([
+    ["keeps", []],
+    ["ignores", [{ check: "lag", ok: true, message: expect.stringContaining("lag has no upper bound") }]],
+  ])("says once what prevents an upper bound of lag, behind a proxy that %s connections", async (proxy, expected) => {
+    await using three = await EmbeddedCluster.start({ replicas: 3, progressNotifyMs: 600_000 });
+    await three.settle({ advance: 1_000 });
+    three.objects.create(resources.configMaps, { metadata: { name: "other", namespace: "shop" } });
+    let turn = 0;
+    const balanced = three.transport({ replica: () => (turn += 1) % 3 });
+    const transport: Transport = {
+      exchange: ({ connection, ...rest }) =>
+        balanced.exchange(proxy === "keeps" && connection ? { ...rest, connection } : rest),
+      close: () => balanced.close(),
+    };
+    const found = await diagnoses({ cluster: { server: "https://kube.example:6443", transport } });
+    expect(found.filter(({ check }) => check === "lag")).toEqual(expected);
   });
 
   it("reports no problems in a healthy cluster", async () => {

@@ -109,7 +109,7 @@ describe("a cache that feeds its head table", () => {
     await using stage = await Stage.start();
     const random = seededRandom(1);
     const versions: string[] = [];
-    while (versions.length < 400) versions.push(await stage.write((-Math.log(1 - random()) * 1_000) / perSecond));
+    while (versions.length < 800) versions.push(await stage.write((-Math.log(1 - random()) * 1_000) / perSecond));
     expect(stage.repeated / stage.events).toBeLessThan(share);
     expect(stage.head.table.view()?.points.map(({ first }) => String(first))).toEqual(versions);
   });

@@ -36,7 +36,7 @@ export interface Outcome {
   readonly observations: number;
   /** Observations with a lag. */
   readonly evaluated: number;
-  /** Those with probes, and those that also have an upper bound. */
+  /** Those that probes can bound, and those that also have an upper bound. */
   readonly withReads: number;
   readonly bounded: number;
   /** Those whose lower bound and whose width could be checked. */
@@ -268,13 +268,15 @@ class ClusterTrial {
     const missed = this.#commits.find(
       (commit) => this.#selected.has(commit.key) && compareVersions(commit.version, version) === 1,
     );
-    this.#checkBounds(status, missed ? takenAt - missed.at : 0);
+    this.#checkBounds(status, missed ? takenAt - missed.at : 0, version);
     if (!this.#filtered) this.#checkPrecision(status, { version, sentAt, missed });
   }
 
-  #checkBounds({ lowerBoundMs = 0, upperBoundMs, state }: LagStatus, truth: number): void {
+  #checkBounds({ lowerBoundMs = 0, upperBoundMs, state }: LagStatus, truth: number, version: string): void {
     this.#counts.evaluated += 1;
-    if (this.#reads) this.#counts.withReads += 1;
+    // No read can bound a cache that is older than the restored snapshot.
+    const isBeforeRestore = this.#rollbacks > 0 && BigInt(version) < (this.#head.table.view()?.start ?? 0n);
+    if (this.#reads && !isBeforeRestore) this.#counts.withReads += 1;
     if (upperBoundMs !== undefined) this.#counts.bounded += 1;
     const isWrong = lowerBoundMs > truth || truth > (upperBoundMs ?? Infinity);
     const isUnfounded = !this.#reads && upperBoundMs !== undefined;

@@ -34,7 +34,7 @@ describe("the lag of a cache on an embedded cluster", () => {
     expect(sumOf(outcomes, (outcome) => outcome.lowerChecked)).toBeGreaterThan(2 * TRIALS);
     expect(sumOf(outcomes, (outcome) => outcome.widthChecked)).toBeGreaterThan(TRIALS / 2);
     const withReads = sumOf(outcomes, (outcome) => outcome.withReads);
-    expect(sumOf(outcomes, (outcome) => outcome.bounded) / withReads).toBeGreaterThanOrEqual(0.95);
+    expect(sumOf(outcomes, (outcome) => outcome.bounded) / withReads).toBeGreaterThanOrEqual(0.98);
   });
 
   it(`is between its bounds in ${FED_TRIALS} random histories in which caches feed the head table`, async () => {
@@ -46,6 +46,6 @@ describe("the lag of a cache on an embedded cluster", () => {
     expect(sumOf(outcomes, (outcome) => outcome.fed) / observations).toBeGreaterThan(0.1);
     expect(sumOf(outcomes, (outcome) => outcome.widthChecked)).toBeGreaterThan(FED_TRIALS / 2);
     const withReads = sumOf(outcomes, (outcome) => outcome.withReads);
-    expect(sumOf(outcomes, (outcome) => outcome.bounded) / withReads).toBeGreaterThanOrEqual(0.95);
+    expect(sumOf(outcomes, (outcome) => outcome.bounded) / withReads).toBeGreaterThanOrEqual(0.98);
   });
 });

@@ -17,7 +17,7 @@ afterEach(() => cluster[Symbol.asyncDispose]());
 /** Starts a sidecar whose caches receive events `delayMs` late. Its head watches are not delayed. */
 function start(more: Parameters<typeof startSidecar>[1] = {}): Promise<Rig> {
   const transport = delayCacheWatches(cluster.transport(), cluster.clock, () => delayMs);
-  return startSidecar(cluster, { cluster: { server: "embedded", transport }, ...more });
+  return startSidecar(cluster, { cluster: { server: "embedded", transport }, probeIntervalMs: 15_000, ...more });
 }
 
 function addJob(name: string): void {

@@ -88,7 +88,7 @@ describe("a stalled cache with selectors", () => {
       return cluster.currentVersion();
     };
     const pods = target.store({ name: "orders", resource: "pods", value: change(resources.pods, "first") });
-    await using sidecar = await startSidecar(cluster, { targets: [target.as("orders")] });
+    await using sidecar = await startSidecar(cluster, { targets: [target.as("orders")], probeIntervalMs: 15_000 });
     await cluster.settle({ advance: 20_000 });
     pods.value = change(resources.leases, "bookmark");
     await cluster.settle({ advance: 40_000 });

@@ -61,7 +61,7 @@ describe("a sidecar", () => {
     addJob("export-1");
     // The second threshold keeps the stuck Job in the queue.
     const thresholds = [{ check: "job-ignored", ages: { criticalMs: 300_000 } }];
-    await using sidecar = await startSidecar(cluster, { thresholds });
+    await using sidecar = await startSidecar(cluster, { thresholds, probeIntervalMs: 15_000 });
     await cluster.settle({ advance: 90_000 });
     const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
     expect(caches.map(({ group, resource, informer }) => [group, resource, informer?.objects])).toEqual([
@@ -263,9 +263,9 @@ describe("/readyz?verbose", () => {
     await cluster.settle({ advance: 30_000 });
     expect(await statusOf(sidecar, "jobs")).toBe("[+]cache-jobs.v1.batch ok");
     const fault = cluster.faults.failRequests({ status: 401 });
-    await cluster.settle({ advance: 30_000 });
+    await cluster.settle({ advance: 110_000 });
     expect(await statusOf(sidecar, "jobs")).toMatch(
-      /^\[\+\]cache-jobs\.v1\.batch ok: unauthorized since 2026-01-01T00:00:\d\dZ: .*: renew the token or client certificate/,
+      /^\[\+\]cache-jobs\.v1\.batch ok: unauthorized since 2026-01-01T00:0\d:\d\dZ: .*: renew the token or client certificate/,
     );
     fault.stop();
     await cluster.settle({ advance: 60_000 });

@@ -23,7 +23,7 @@ beforeEach(async () => {
 afterEach(() => cluster[Symbol.asyncDispose]());
 
 function start(more: Parameters<typeof startSidecar>[1] = {}): Promise<Rig> {
-  return startSidecar(cluster, { targets: [target.as("kcm")], ...more });
+  return startSidecar(cluster, { targets: [target.as("kcm")], probeIntervalMs: 15_000, ...more });
 }
 
 function addJob(name: string): void {
@@ -276,7 +276,7 @@ describe("a version with more than 15 digits", () => {
   ])("is accepted %s", async (_, published) => {
     await using large = await EmbeddedCluster.start({ baseVersion: 10n ** 15n + 5n });
     const other = new FakeTarget(large.clock);
-    await using sidecar = await startSidecar(large, { targets: [other.as("kcm")] });
+    await using sidecar = await startSidecar(large, { targets: [other.as("kcm")], probeIntervalMs: 15_000 });
     const jobs = other.store({ group: "batch", resource: "jobs", value: published(large.currentVersion()) });
     await large.settle({ advance: 30_000 });
     expect(await cacheOf(sidecar)).toMatchObject({ state: "fresh", lagLowerBoundSeconds: 0 });

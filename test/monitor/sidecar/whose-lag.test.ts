@@ -177,7 +177,9 @@ describe("a watch cache of the API server that is 60 s behind", () => {
 
     run.replica.lagMs = 0;
     expect(await statesDuring(run.sidecar, 60, run.write)).not.toContain("kcm lagging");
-    expect(new Set((await cachesOf(run.sidecar)).map(({ state }) => state))).toEqual(new Set(["fresh"]));
+    const states = (await cachesOf(run.sidecar)).map(({ resource, state }) => (resource === "pods" ? state : "other"));
+    expect(new Set(states)).toEqual(new Set(["fresh", "other"]));
+    expect((await cachesOf(run.sidecar)).filter(({ state }) => !/fresh|following/.test(state))).toEqual([]);
     expect((await run.sidecar.get("metrics", "/metrics")).body).not.toContain(series);
   });
 

@@ -17,7 +17,8 @@ import {
 const CACHE = "cluster, target, group, resource";
 const STALE = `stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind|never_synced"} == 1`;
 const LOWER_BOUND = `stalewatch_cache_lag_lower_bound_seconds{${CLUSTER}}`;
-const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}}`;
+/** The upper bound of a following cache is only the age of the last probe. */
+const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}} unless ignoring (state) stalewatch_cache_state{${CLUSTER}, state="following"} == 1`;
 const BY = "job, controller";
 /** Of the replica that is furthest behind. A cache that has not synced has the version 0. */
 const CACHE_VERSION = `min by (cluster, job, group, resource) ((store_resource_version{${PROCESS}} or informer_store_resource_version{${PROCESS}}) > 0)`;
@@ -115,7 +116,7 @@ export const controllersDashboard: DashboardSpec = {
         type: "graph",
         title: "Lag",
         description:
-          "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead.",
+          "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. The upper bound omits caches in the state following, which miss no change but are probed rarely.",
         unit: "s",
         queries: [
           { name: "at least", expr: `max by (cluster, target) (${LOWER_BOUND})` },

@@ -14,7 +14,7 @@ export {
   UNKNOWN,
 } from "./html.ts";
 export { type Answer, type FindingList, type Layout, runbook, type Section } from "./layout.ts";
-export { apiServerSection, cachesSection, ownCacheProblem } from "./sections/caches.ts";
+export { apiServerSection, cachesSection, isHealthyCache, ownCacheProblem } from "./sections/caches.ts";
 export { lateRequeuesSection, queuesSection } from "./sections/queues.ts";
 export { syncPeriodSection } from "./sections/sync-period.ts";
 export type { PageState } from "./state.ts";

@@ -13,11 +13,15 @@ export const cachesSection: Section = {
     if (state.process.lagBudgetSeconds === undefined) return [];
     const caches = withOneServer(state.caches);
     const stale = staleCaches(caches);
-    const unknown = caches.filter((cache) => cache.state !== "fresh").length - stale.length;
+    const unknown = caches.filter((cache) => !isHealthyCache(cache)).length - stale.length;
     const note = `of ${caches.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
     return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", note]];
   },
 };
+
+export function isHealthyCache({ state }: Pick<PageCache, "state">): boolean {
+  return state === "fresh" || state === "following";
+}
 
 /** A late API server makes everything else look late, so its answer comes before those of other sections. */
 export const apiServerSection: Section = {
@@ -56,10 +60,10 @@ export function ownCacheProblem(state: PageState, isNeeded: (resource: string) =
   const needed = state.caches.filter(({ own, resource }) => own && isNeeded(resource));
   if (needed.length === 0) return "Its caches have not started yet.";
   for (const cache of needed) {
-    const { resource, own, upper, lower } = cache;
+    const { resource, own, lower } = cache;
     if (own?.lastError) return `It cannot update its cache of ${resource}: ${own.lastError}`;
     if (!own?.synced) return `Its cache of ${resource} has not synced yet.`;
-    if ((upper ?? lower ?? 0) <= (state.process.lagBudgetSeconds ?? 0)) continue;
+    if ((lower ?? 0) <= (state.process.lagBudgetSeconds ?? 0)) continue;
     const isServerBehind = state.caches.some((other) => other.isServer && other.resource === resource);
     const cause = isServerBehind ? " The API server's watch cache is behind etcd." : "";
     return `The lag of its cache of ${resource} is ${lagText(cache)}.${cause}`;
@@ -152,7 +156,8 @@ function renderCaches(page: Page): Content {
   );
   const stale = staleCaches(caches);
   const fresh = caches.filter((cache) => cache.state === "fresh");
-  const others = caches.filter((cache) => cache.state !== "fresh" && staleCaches([cache]).length === 0);
+  const following = caches.filter((cache) => cache.state === "following");
+  const others = caches.filter((cache) => !isHealthyCache(cache) && staleCaches([cache]).length === 0);
   const worst = spacedDuration(Math.max(0, ...fresh.map(({ upper }) => upper ?? 0)));
   const content = [
     stale.length > 0 && staleTable(stale, state.process.lagBudgetSeconds ?? 0),
@@ -161,6 +166,12 @@ function renderCaches(page: Page): Content {
         "fresh-caches",
         `${pluralize(fresh.length, "fresh cache")}, with a lag of at most ${worst}`,
         cacheList(fresh),
+      ),
+    following.length > 0 &&
+      folded(
+        "following-caches",
+        `${pluralize(following.length, "following cache")}, with no missing change`,
+        followingList(following),
       ),
     others.length > 0 &&
       folded("other-caches", `${pluralize(others.length, "cache")} with an unknown lag`, cacheList(others)),
@@ -178,6 +189,12 @@ function cacheList(caches: readonly PageCache[]): Html {
     return html`<li><span>${cache.resource} <span class="soft">in ${processOf(cache)}</span></span> <span class="soft">${cache.message ?? lagText(cache)}</span></li>`;
   });
   return html`<ul class="fresh">${items}</ul>`;
+}
+
+/** Their message is the same, and no fault of a cache. */
+function followingList(caches: readonly PageCache[]): Html {
+  const why = caches.find(({ message }) => message)?.message ?? "a type that does not change is probed less often";
+  return html`<p class="soft">${sentence(why)}</p>${cacheList(caches.map((cache) => ({ ...cache, message: cache.upper === null ? "no upper bound" : null })))}`;
 }
 
 /** One logarithmic scale up to an hour, so that rows can be compared. Returns percent. */

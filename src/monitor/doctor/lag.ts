@@ -1,0 +1,16 @@
+import type { KubeClient } from "../../runtime/kube/index.ts";
+import { requiredTypes } from "../evaluation/index.ts";
+import { followsReads, UNCONFIRMED } from "../lag/index.ts";
+
+/** Returns what limits the measurement of lag in this cluster, or undefined. Skips types that cannot be listed, which other checks report. */
+export async function limitOfLag(
+  client: KubeClient,
+  namespace: string | undefined,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const scope = namespace === undefined ? {} : { namespace };
+  for (const type of requiredTypes) {
+    if (!(await followsReads(client, type, scope, signal).catch(() => true))) return UNCONFIRMED;
+  }
+  return undefined;
+}

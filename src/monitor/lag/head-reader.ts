@@ -1,0 +1,124 @@
+import { type Clock, StalewatchError } from "../../runtime/base/index.ts";
+import {
+  isComparableVersion,
+  type ListerWatcher,
+  type ListOptions,
+  probeOptions,
+  type Resource,
+  resourceName,
+  type Scope,
+} from "../../runtime/kube/index.ts";
+import type { HeadTable, ReadSource } from "./head-table.ts";
+import { listVersion } from "./read-test.ts";
+import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
+
+/** One bookmark may get lost. If none confirms a read for this long, they do not follow reads. */
+const UNCONFIRMED_MS = 8_000;
+
+interface HeadReaderOptions {
+  readonly client: ListerWatcher;
+  readonly resource: Resource;
+  readonly scope: Scope;
+  readonly table: HeadTable;
+  readonly clock: Clock;
+}
+
+export interface ReadRequest {
+  readonly source: ReadSource;
+  readonly connection: string;
+  readonly signal: AbortSignal;
+}
+
+export interface ReadResult {
+  readonly version: bigint;
+  readonly sentAt: number;
+  /** The version before a resourceVersion regression, if this read shows one. */
+  readonly rewoundFrom: bigint | undefined;
+  /** The API server has not waited for its watch cache in vain. */
+  readonly isPrompt: boolean;
+  /** The version of the watch cache, if the API server has named it instead of answering. */
+  readonly cached?: string;
+}
+
+/** Sends the consistent reads of one head table, and learns from them how the API server's watch cache follows etcd. */
+export class HeadReader {
+  readonly watchCache: WatchCache;
+  readonly #options: HeadReaderOptions;
+  #unconfirmedSince: number | undefined;
+  #isUnconfirmed = false;
+
+  constructor(options: HeadReaderOptions) {
+    this.watchCache = new WatchCache(options.table);
+    this.#options = options;
+  }
+
+  /** The bookmarks after a read do not reach its version, so that a type that does not change has no upper bound. */
+  get isUnconfirmed(): boolean {
+    return this.#isUnconfirmed;
+  }
+
+  /** Adds a consistent read to the table. Rejects like a list, or with `INVALID_RESOURCE_VERSION`. */
+  async read({ source, connection, signal }: ReadRequest): Promise<ReadResult> {
+    const { table, clock, resource } = this.#options;
+    let [sentAt, newestBefore] = [clock.monotonic(), table.newest];
+    // The wait for the client's rate limiter says nothing about the API server.
+    const beforeSend = (): void => void ([sentAt, newestBefore] = [clock.monotonic(), table.newest]);
+    const { etcd, ...refusal } = await this.#consistentVersion({ connection, beforeSend, signal });
+    const answeredAt = clock.monotonic();
+    const outcome = table.read({ version: etcd, sentAt, answeredAt, source, newestBefore });
+    if (outcome === "invalid") throw invalidVersion("list", resource, etcd);
+    return {
+      version: BigInt(etcd),
+      sentAt,
+      rewoundFrom: outcome === "rewind" ? newestBefore : undefined,
+      isPrompt: refusal.cached === undefined && answeredAt - sentAt < WATCH_CACHE_WAIT_MS,
+      ...refusal,
+    };
+  }
+
+  /** Compares the watch cache with a read on the same connection. Only a read that has timed out on that cache costs a second request. */
+  async compare(read: ReadResult, { connection, signal }: ReadRequest): Promise<void> {
+    const { clock } = this.#options;
+    const sentAt = clock.monotonic();
+    // A watch cache that does not follow reads is always behind them, also after a read that was slow for another reason.
+    if (read.isPrompt || (read.cached === undefined && this.#isUnconfirmed))
+      return this.watchCache.observe(undefined, sentAt);
+    const cached = read.cached ?? (await this.#listVersion({ resourceVersion: "0", connection, signal }));
+    const receivedAt = clock.monotonic();
+    const isBehind = isComparableVersion(cached) && BigInt(cached) < read.version;
+    this.watchCache.observe(isBehind ? { version: BigInt(cached), sentAt, receivedAt } : undefined, receivedAt);
+  }
+
+  /** Call it when the API server has ended a watch on the connection of this read. */
+  watchEnded({ version, sentAt, isPrompt }: ReadResult): void {
+    const { table, clock } = this.#options;
+    if (table.position >= version) this.#unconfirmedSince = undefined;
+    else if (isPrompt) this.#unconfirmedSince ??= sentAt;
+    else return;
+    this.#isUnconfirmed = clock.monotonic() - (this.#unconfirmedSince ?? Number.POSITIVE_INFINITY) >= UNCONFIRMED_MS;
+  }
+
+  async #consistentVersion(options: ListOptions): Promise<{ readonly etcd: string; readonly cached?: string }> {
+    try {
+      return { etcd: await this.#listVersion({ ...options, isFinal: isRefusal }) };
+    } catch (thrown) {
+      const versions = versionsInRefusal(thrown);
+      if (!versions) throw thrown;
+      return versions;
+    }
+  }
+
+  #listVersion(options: ListOptions): Promise<string> {
+    const { client, resource, scope } = this.#options;
+    return listVersion(client, resource, { ...probeOptions(resource, scope), ...options });
+  }
+}
+
+export function invalidVersion(source: "list" | "event", resource: Resource, version: string): StalewatchError {
+  const what = `${source} ${resourceName(resource)}: resourceVersion "${version}" is not a number`;
+  return new StalewatchError("INVALID_RESOURCE_VERSION", what);
+}
+
+function isRefusal(thrown: unknown): boolean {
+  return versionsInRefusal(thrown) !== undefined;
+}

@@ -1,0 +1,68 @@
+import type { Clock, Random, Timer } from "../../runtime/base/index.ts";
+
+/** On demand, a type is probed this often while it changes. */
+export const BUSY_INTERVAL_MS = 15_000;
+/**
+ * On demand, a watch lasts between this time and 10 s more. A dead one is replaced within two minutes, so that a cache that has missed a
+ * change is `lagging` half a minute later.
+ */
+const QUIET_SECONDS = 90;
+const QUIET_SPREAD_SECONDS = 10;
+/** The API server sends a bookmark about 2 s before the timeout of a watch, and none if it is shorter (k8s.io/apiserver, storage/cacher). */
+export const CONFIRMING_SECONDS = 3;
+/** Timeouts are whole seconds, so a punctual watch can end this long after the next read is due. */
+const OVERRUN_MS = 1_000;
+
+/** A positive number is a fixed interval. 0 means no probes, and undefined probes on demand. */
+export type ProbeInterval = number | undefined;
+
+/**
+ * Returns the timeout of a watch that ends when the next read is due, or 0 if that is now. `elapsedMs` counts from the last read. Without an
+ * interval, the timeout is long and random, so that the reads of many types spread.
+ */
+export function watchSeconds(intervalMs: number, elapsedMs: number, random: Random): number {
+  if (intervalMs === 0) return QUIET_SECONDS + Math.floor(random() * (QUIET_SPREAD_SECONDS + 1));
+  return Math.max(0, Math.round((intervalMs - elapsedMs) / 1_000));
+}
+
+interface WatchProbesOptions {
+  readonly interval: ProbeInterval;
+  readonly clock: Clock;
+  /** When the last read was requested. */
+  readonly readAt: () => number;
+  /** When the last change arrived. */
+  readonly changedAt: () => number;
+  readonly probe: () => void;
+}
+
+/**
+ * Sends the reads that become due while one watch is open. With a fixed interval, that happens only if the watch is late. On demand, it
+ * happens while the type changes, and once more afterwards, because changes also stop if the API server's watch cache does.
+ */
+export class WatchProbes {
+  readonly #options: WatchProbesOptions;
+  #timer: Timer | undefined;
+
+  constructor(options: WatchProbesOptions) {
+    this.#options = options;
+    this.update();
+  }
+
+  /** Call it after new events. */
+  update(): void {
+    const { interval, clock, readAt, changedAt, probe } = this.#options;
+    if (this.#timer || interval === 0) return;
+    if (interval === undefined && changedAt() <= readAt() - BUSY_INTERVAL_MS) return;
+    const dueAt = readAt() + (interval === undefined ? BUSY_INTERVAL_MS : interval + OVERRUN_MS);
+    const send = (): void => {
+      this.#timer = undefined;
+      probe();
+      this.update();
+    };
+    this.#timer = clock.setTimer(send, Math.max(0, Math.ceil(dueAt - clock.monotonic())));
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+}

@@ -1,0 +1,78 @@
+import { formatDuration } from "../../runtime/base/index.ts";
+import { MISSED_BOOKMARKS_MS } from "./bookmarks.ts";
+import type { LagBounds } from "./bounds.ts";
+import type { HeadWatch } from "./head-watch.ts";
+import type { LagStatus } from "./lag-status.ts";
+import { UNCONFIRMED } from "./read-test.ts";
+import { END_GRACE_MS } from "./watch-life.ts";
+
+/** What is known about a cache whose bounds are neither below nor above the budget. Milliseconds. */
+export interface UnprovenLag extends Pick<LagBounds, "lowerBoundMs" | "upperBoundMs"> {
+  readonly head: Pick<HeadWatch, "table"> &
+    Partial<Pick<HeadWatch, "probeIntervalMs" | "readFailure" | "isUnconfirmed" | "life">>;
+  readonly lagBudgetMs: number;
+  readonly version: bigint;
+  /** When the observation of the cache began, monotonic. */
+  readonly at: number;
+  /** The API server's watch cache was behind. */
+  readonly isServerBehind: boolean;
+  /** For a cache of unknown scope: for how long it has lacked an event of its type, and for how much of that time it has not moved. */
+  readonly unselected: { readonly lacksMs: number; readonly stillMs: number } | undefined;
+}
+
+/** With a fixed probe interval, the upper bound of a healthy cache exceeds it by at most this. */
+const CONFIRMATION_MS = 3_000;
+/** Probes on demand are further apart only if the API server does not answer them. */
+const LONGEST_PAUSE_MS = 150_000;
+
+/** Returns "following" if only the proof is missing, and otherwise "unknown" with the reason. */
+export function unprovenState(lag: UnprovenLag): Pick<LagStatus, "state" | "message"> {
+  const message = doubtAbout(lag);
+  if (message !== undefined) return { state: "unknown", message };
+  return { state: "following", message: lag.head.isUnconfirmed ? UNCONFIRMED : undefined };
+}
+
+/** Gives advice only if following it changes the state. */
+function doubtAbout(lag: UnprovenLag): string | undefined {
+  const { head, lowerBoundMs, upperBoundMs, unselected, lagBudgetMs } = lag;
+  if (lag.isServerBehind) return "the API server's watch cache is behind etcd, which delays all watches";
+  // Even a healthy cache lacks a change for a moment.
+  const toleratedMs = lagBudgetMs / 2;
+  if (unselected && unselected.lacksMs > toleratedMs) {
+    const mayBeDead = unselected.stillMs >= MISSED_BOOKMARKS_MS;
+    const doubt = mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
+    const changes = `it lacks changes of the last ${formatDuration(unselected.lacksMs)}`;
+    return `${changes}, and ${doubt}: if it caches all objects, scrape it as a target with scope: all`;
+  }
+  if (!head.table.keepsReads) return "no upper bound, because --probe-interval is 0";
+  const isCovered = wouldSeeChanges(lag);
+  const problem = problemOfProbes(lag);
+  if (isCovered && lowerBoundMs <= toleratedMs && problem === undefined) return undefined;
+  if (upperBoundMs === undefined) {
+    return (isCovered ? problem : undefined) ?? "no upper bound yet: the cache is older than Stalewatch's watch";
+  }
+  const upper = formatDuration(upperBoundMs);
+  return lowerBoundMs > 0
+    ? `the lag is between ${formatDuration(lowerBoundMs)} and ${upper}, which may exceed --lag-budget`
+    : `the lag may be up to ${upper}: ${problem ?? "Stalewatch's own watch was interrupted"}`;
+}
+
+/** Whether every change that the cache lacks would be in the table, with a time. */
+function wouldSeeChanges({ head: { table, life }, version, at, upperBoundMs }: UnprovenLag): boolean {
+  const view = table.view();
+  if (!view || !life || at < view.beganAt || version < view.start) return false;
+  const lacksOldChange =
+    upperBoundMs === undefined && view.points.some(({ last, events }) => events > 0 && last > version);
+  return life.covers(version) && !lacksOldChange;
+}
+
+function problemOfProbes({ head, lagBudgetMs, at }: UnprovenLag): string | undefined {
+  const { table, probeIntervalMs, readFailure, life } = head;
+  if (readFailure !== undefined) return `consistent reads fail: ${readFailure}`;
+  if (lagBudgetMs <= CONFIRMATION_MS) return "set --lag-budget at least 3s above --probe-interval";
+  if ((probeIntervalMs ?? 0) + CONFIRMATION_MS > lagBudgetMs)
+    return "set --probe-interval at least 3s below --lag-budget";
+  if ((life?.overdueMs ?? 0) > END_GRACE_MS) return "Stalewatch's own watch is late";
+  const pauseMs = probeIntervalMs === undefined ? LONGEST_PAUSE_MS : lagBudgetMs;
+  return at - table.lastReadAt > pauseMs ? "the API server answers consistent reads too slowly" : undefined;
+}

@@ -1,0 +1,97 @@
+import type { Clock } from "../../runtime/base/index.ts";
+
+/** A watch may end this much later than its timeout, for example on a busy API server. */
+export const END_GRACE_MS = 10_000;
+/** A gap is harmless if the watch was interrupted for at most this long, as by a restart of one of several API servers. */
+const SHORT_INTERRUPTION_MS = 30_000;
+/** By then, a progress notification of etcd (every 10 min) and a bookmark have moved every living cache beyond a gap. */
+const PASSES_GAP_MS = 900_000;
+
+/**
+ * Knows whether a head watch would have seen a change. The API server may send no bookmarks for many minutes, but it ends every watch at
+ * its timeout. So a watch is alive as long as data or its end arrive when they are due.
+ */
+export class WatchLife {
+  readonly #clock: Clock;
+  /** When the API server must have sent something. */
+  #dueAt = Number.POSITIVE_INFINITY;
+  #endsAt = Number.POSITIVE_INFINITY;
+  /** Until when the watch is known or presumed to have delivered all changes. */
+  #watchedUntil = Number.NEGATIVE_INFINITY;
+  #isAlive = false;
+  /** A watch has worked since the table got its start. */
+  #hasWatched = false;
+  /** The position of the last watch that was overdue when it failed. */
+  #diedAt = -1n;
+  #gaps: { readonly last: bigint; readonly excusedUntil: number }[] = [];
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** For how long the API server has owed data or the end of a watch. */
+  get overdueMs(): number {
+    return Math.max(0, this.#clock.monotonic() - this.#dueAt);
+  }
+
+  /** Whether the last watch has proved to work. */
+  get isAlive(): boolean {
+    return this.#isAlive;
+  }
+
+  /** Whether a change after this version would have been seen, apart from short interruptions. */
+  covers(version: bigint): boolean {
+    const now = this.#clock.monotonic();
+    return this.#hasWatched && this.#gaps.every(({ last, excusedUntil }) => version >= last || now < excusedUntil);
+  }
+
+  /** Whether the first change after this version may have waited for a dead watch to be replaced. */
+  wasDeadAfter(version: bigint): boolean {
+    return version <= this.#diedAt;
+  }
+
+  opened(timeoutSeconds: number): void {
+    this.#endsAt = this.#clock.monotonic() + timeoutSeconds * 1_000;
+    this.#dueAt = Math.min(this.#dueAt, this.#endsAt);
+  }
+
+  received(): void {
+    this.#isAlive = this.#hasWatched = true;
+    this.#dueAt = Math.max(this.#endsAt, this.#clock.monotonic());
+  }
+
+  /** The API server has ended the watch in the regular way, or the watch of a busy cache replaces it. */
+  completed(): void {
+    this.#isAlive = this.#hasWatched = true;
+    this.#dueAt = Number.POSITIVE_INFINITY;
+  }
+
+  /** A watch that fails before it is overdue has worked until then. */
+  failed(position: bigint): void {
+    if (this.overdueMs > 0) this.#diedAt = position;
+    else if (this.#isAlive) this.#watchedUntil = this.#clock.monotonic();
+    this.#isAlive = false;
+  }
+
+  /** The next watch starts at an older version, whose changes it has not seen. */
+  extended(): void {
+    this.#watchedUntil = Number.NEGATIVE_INFINITY;
+    this.#isAlive = this.#hasWatched = false;
+  }
+
+  /** The changes up to this version are no longer available. */
+  skippedTo(last: bigint): void {
+    const now = this.#clock.monotonic();
+    const isShort = now - this.#watchedUntil <= SHORT_INTERRUPTION_MS;
+    const gaps = [...this.#gaps, { last, excusedUntil: isShort ? now + PASSES_GAP_MS : now }];
+    // The last gap that is not excused includes all before it.
+    const oldest = gaps.findLastIndex(({ excusedUntil }) => excusedUntil <= now);
+    this.#gaps = gaps.slice(Math.max(0, oldest));
+  }
+
+  /** A restore has replaced the history. */
+  rewound(): void {
+    this.#gaps = [];
+    this.#diedAt = -1n;
+  }
+}

@@ -1,0 +1,249 @@
+// Several API servers, old versions and proxies, with the default settings.
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type ExchangeRequest, seededRandom, type Transport } from "../../../src/runtime/base/index.ts";
+import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
+import { connectionReset } from "../../../src/testing/errors.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { FakeTarget } from "./fake-target.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+const UNKNOWN = "The state of the cluster is unknown";
+
+let cluster: EmbeddedCluster;
+let requests: ExchangeRequest[];
+let created = 0;
+
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start({ replicas: 3, progressNotifyMs: 600_000 });
+  requests = [];
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+const isWatch = ({ path }: ExchangeRequest) => path.includes("watch=true");
+const isProbe = (request: ExchangeRequest) => request.connection !== undefined && !isWatch(request);
+
+function balanced(): Transport {
+  const random = seededRandom(7);
+  return cluster.transport({ replica: () => Math.floor(random() * 3) });
+}
+
+function routed(route: (request: ExchangeRequest) => ReturnType<Transport["exchange"]>): Transport {
+  return { exchange: route, close: () => Promise.resolve() };
+}
+
+const ROUTES = {
+  "a TCP load balancer": balanced,
+  "an HTTP proxy": () => {
+    const transport = balanced();
+    return routed(({ connection: _, ...request }) => transport.exchange(request));
+  },
+  // Before 1.31, a consistent read does not move the cache from which watches are served.
+  "an old API server": () => {
+    const [reads, watches] = [cluster.transport({ replica: 0 }), cluster.transport({ replica: 1 })];
+    return routed((request) => (isWatch(request) ? watches : reads).exchange(request));
+  },
+};
+
+function start(through: Transport, more: Partial<SidecarOptions> = {}): Promise<Rig> {
+  const transport = routed((request) => {
+    requests.push(request);
+    return through.exchange(request);
+  });
+  return startSidecar(cluster, { cluster: { server: "embedded", transport }, ...more });
+}
+
+function create(resource: Resource): string {
+  const metadata = { name: `o${(created += 1)}`, namespace: "shop" };
+  cluster.objects.create(resource, { metadata, spec: { suspend: true } });
+  return cluster.currentVersion();
+}
+
+/** Changes a type that the sidecar does not watch, as every cluster does all the time. */
+async function pass(seconds: number, each?: () => unknown): Promise<void> {
+  for (let passed = 0; passed < seconds; passed += 10) {
+    create(resources.configMaps);
+    await cluster.settle({ advance: 10_000 });
+    await each?.();
+  }
+}
+
+async function cachesOf(sidecar: Rig): Promise<readonly CacheView[]> {
+  return (await sidecar.json<CachesAnswer>("/api/v1/caches")).caches;
+}
+
+async function jobsCache(sidecar: Rig, target = "self"): Promise<CacheView | undefined> {
+  return (await cachesOf(sidecar)).find((cache) => cache.target === target && cache.resource === "jobs");
+}
+
+async function statesDuring(sidecar: Rig, seconds: number): Promise<readonly string[]> {
+  const states = new Set<string>();
+  await pass(seconds, async () => {
+    for (const { state } of await cachesOf(sidecar)) states.add(state);
+    const { unread } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    for (const { message } of unread) states.add(message);
+  });
+  return [...states].toSorted();
+}
+
+const pageOf = async (sidecar: Rig) => (await sidecar.get("status", "/")).body;
+
+describe("a quiet, healthy cluster", () => {
+  it.each(Object.entries(ROUTES))("is never unknown behind %s", async (_, route) => {
+    await using sidecar = await start(route());
+    await pass(40);
+    expect(["fresh", "following"]).toEqual(expect.arrayContaining([...(await statesDuring(sidecar, 300))]));
+    expect(await pageOf(sidecar)).not.toContain(UNKNOWN);
+    expect(await pageOf(sidecar)).not.toMatch(/\d unknown|with an unknown lag/);
+    expect(sidecar.lines.filter(({ level }) => level !== "info")).toEqual([]);
+  });
+
+  it("costs a read and a watch per type in a minute and a half, and a read lists one name", async () => {
+    await using _sidecar = await start(balanced());
+    await pass(120);
+    requests = [];
+    await pass(360);
+    const ofJobs = requests.filter(({ path }) => path.startsWith("/apis/batch/v1/jobs"));
+    expect(ofJobs.length).toBeLessThanOrEqual(2 * 4 + 1);
+    const selectors = requests.filter(isProbe).map(({ path }) => new URL(path, "http://x").search);
+    expect(new Set(selectors.map(decodeURIComponent))).toEqual(
+      new Set(["?limit=1&fieldSelector=metadata.name=stalewatch-test,metadata.namespace=default"]),
+    );
+  });
+
+  it("has upper bounds behind a TCP load balancer, which a fixed interval keeps within the budget", async () => {
+    await using onDemand = await start(balanced());
+    await using fixed = await start(balanced(), { probeIntervalMs: 15_000 });
+    await pass(40);
+    await pass(200, async () => {
+      for (const cache of await cachesOf(onDemand)) expect(cache.lagUpperBoundSeconds).toBeLessThanOrEqual(160);
+      for (const cache of await cachesOf(fixed)) expect(cache.lagUpperBoundSeconds).toBeLessThanOrEqual(18);
+    });
+  });
+
+  it.each([
+    ["an old API server", /needs Kubernetes 1\.31 or newer/],
+    ["a TCP load balancer", /^$/],
+  ] as const)("says what prevents an upper bound behind %s", async (route, message) => {
+    await using sidecar = await start(ROUTES[route]());
+    await pass(200);
+    const messages = new Set((await cachesOf(sidecar)).map((cache) => cache.message ?? ""));
+    expect([...messages]).toEqual([expect.stringMatching(message)]);
+  });
+
+  it("stays known if a load balancer closes head watches after 50 s", async () => {
+    const transport = balanced();
+    const closing = routed((request) => {
+      if (request.connection === undefined || !isWatch(request)) return transport.exchange(request);
+      const close = new AbortController();
+      cluster.clock.setTimer(() => close.abort(connectionReset()), 50_000);
+      return transport.exchange({ ...request, signal: AbortSignal.any([close.signal, request.signal as AbortSignal]) });
+    });
+    await using sidecar = await start(closing);
+    await pass(40);
+    expect(["fresh", "following"]).toEqual(expect.arrayContaining([...(await statesDuring(sidecar, 300))]));
+    expect(sidecar.lines.filter(({ level }) => level !== "info")).toEqual([]);
+  });
+});
+
+function targetWithJobs() {
+  const fake = new FakeTarget(cluster.clock);
+  const store = fake.store({ group: "batch", resource: "jobs", value: create(resources.jobs) });
+  return { target: fake.as("kcm"), store };
+}
+
+describe("a type that changes", () => {
+  it.each(Object.entries(ROUTES))("is fresh behind %s, and probed rarely again afterwards", async (_, route) => {
+    await using sidecar = await start(route());
+    await pass(200);
+    await pass(30, () => create(resources.jobs));
+    await pass(120, async () => {
+      expect((await jobsCache(sidecar))?.state).toBe("fresh");
+      create(resources.jobs);
+    });
+    await pass(60);
+    requests = [];
+    await pass(180);
+    expect(requests.filter((request) => isProbe(request) && request.path.includes("/jobs"))).toHaveLength(2);
+  });
+
+  it("reveals within 20 s that the watch cache has stopped", async () => {
+    await using sidecar = await start(balanced());
+    await pass(200);
+    await pass(60, () => create(resources.jobs));
+    for (const replica of cluster.replicas) replica.lagMs = 60_000;
+    create(resources.jobs);
+    await pass(20);
+    expect(await jobsCache(sidecar, "apiserver")).toBeDefined();
+    expect(await pageOf(sidecar)).not.toContain("Nothing is stuck");
+  });
+});
+
+describe("a dead watch", () => {
+  const times = [0, 40, 70];
+
+  it.each(times)(
+    "of the sidecar is found in 150 s and replaced, if the head watch dies too after %s s",
+    async (after) => {
+      await using sidecar = await start(ROUTES["an old API server"]());
+      await pass(120 + after);
+      cluster.faults.halfOpen(resources.jobs);
+      create(resources.jobs);
+      const states = await statesDuring(sidecar, 150);
+      expect(states).toContainEqual(expect.stringContaining("the cache of jobs.v1.batch is not up to date"));
+      await pass(20);
+      expect(await jobsCache(sidecar)).toMatchObject({ informer: { objects: 1 }, lagLowerBoundSeconds: 0 });
+    },
+  );
+
+  it.each([
+    [true, "stalled"],
+    [false, "following"],
+  ])("of a target is found in 100 s: if it is dead (%s), the cache is %s", async (isDead, state) => {
+    const { target, store } = targetWithJobs();
+    await using sidecar = await start(balanced(), { targets: [target] });
+    await pass(200);
+    const version = create(resources.jobs);
+    if (!isDead) store.value = version;
+    await pass(100);
+    expect((await jobsCache(sidecar, "kcm"))?.state.replace("fresh", "following")).toBe(state);
+  });
+});
+
+describe("a target's cache that does not move", () => {
+  it.each([
+    { outageMs: 0, state: "following" },
+    { outageMs: 60_000, state: "unknown" },
+  ])("is $state after the history was lost during an outage of $outageMs ms", async ({ outageMs, state }) => {
+    const { target } = targetWithJobs();
+    await using sidecar = await start(balanced(), { targets: [target] });
+    await pass(200);
+    create(resources.configMaps);
+    cluster.compact();
+    cluster.faults.breakWatches(resources.jobs);
+    cluster.faults.unreachable(outageMs > 0);
+    await cluster.settle({ advance: outageMs });
+    cluster.faults.unreachable(false);
+    await pass(90);
+    expect((await jobsCache(sidecar, "kcm"))?.state).toBe(state);
+    await cluster.settle({ advance: 900_000 });
+    expect((await jobsCache(sidecar, "kcm"))?.state).toBe("unknown");
+  });
+
+  it("is unknown if it lacks a change from before the start", async () => {
+    const { target } = targetWithJobs();
+    create(resources.jobs);
+    await using sidecar = await start(balanced(), { targets: [target] });
+    await pass(20, async () => expect((await jobsCache(sidecar, "kcm"))?.state).toBe("unknown"));
+  });
+
+  it("is unknown within two scrapes if its version is from another cluster", async () => {
+    const { target, store } = targetWithJobs();
+    store.value = 900_000;
+    await using sidecar = await start(balanced(), { targets: [target] });
+    await pass(20);
+    expect((await jobsCache(sidecar, "kcm"))?.message).toContain("another cluster");
+  });
+});
