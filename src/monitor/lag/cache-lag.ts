@@ -114,7 +114,7 @@ export class CacheLag {
     const lacksMs = lagBounds(own, { ...observation, scope: "all" }).lowerBoundMs;
     const stillMs = Math.min(lacksMs, unchangedMs);
     if (observation.scope === "all") {
-      if (stillMs >= this.#stalledAfterMs(observation.version)) return { state: "stalled" };
+      if (stillMs >= this.#stalledAfterMs(observation.version, isServerBehind)) return { state: "stalled" };
       if (lacksMs > lagBudgetMs) return { state: "lagging" };
     } else if (stillMs >= MISSED_BOOKMARKS_MS && this.#followsBookmarks()) {
       return {
@@ -128,10 +128,11 @@ export class CacheLag {
     return unprovenState({ ...bounds, head, lagBudgetMs, version, at, isServerBehind, unselected });
   }
 
-  #stalledAfterMs(version: bigint): number {
+  #stalledAfterMs(version: bigint, isServerBehind: boolean): number {
     const { head, noticeDelayMs = 0 } = this.#options;
     // With a fixed interval, reads tell when a change was committed even while the head watch is dead.
-    if (head.probeIntervalMs === undefined && head.life?.wasDeadAfter(version)) return STALLED_AFTER_MS / 2;
+    if (head.probeIntervalMs === undefined && !isServerBehind && head.life?.wasDeadAfter(version))
+      return STALLED_AFTER_MS / 2;
     const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === version ? SILENCE_MS : 0);
     return Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2);
   }

@@ -3,13 +3,12 @@ import {
   isComparableVersion,
   type ListerWatcher,
   type ListOptions,
-  probeOptions,
+  probeVersion,
   type Resource,
   resourceName,
   type Scope,
 } from "../../runtime/kube/index.ts";
 import type { HeadTable, ReadSource } from "./head-table.ts";
-import { listVersion } from "./read-test.ts";
 import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
 
 /** One bookmark may get lost. If none confirms a read for this long, they do not follow reads. */
@@ -110,7 +109,7 @@ export class HeadReader {
 
   #listVersion(options: ListOptions): Promise<string> {
     const { client, resource, scope } = this.#options;
-    return listVersion(client, resource, { ...probeOptions(resource, scope), ...options });
+    return probeVersion(client, resource, scope, options);
   }
 }
 

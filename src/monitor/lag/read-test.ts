@@ -1,8 +1,7 @@
 import {
   compareVersions,
   type ListerWatcher,
-  type ListOptions,
-  probeOptions,
+  probeVersion,
   type Resource,
   type Scope,
   versionsOf,
@@ -23,18 +22,8 @@ export async function followsReads(
   scope: Scope,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const options = { ...probeOptions(type, scope), connection: "read test", signal };
-  const read = await listVersion(client, versionsOf(type), options);
-  const cached = await listVersion(client, versionsOf(type), { ...options, resourceVersion: "0" });
+  const [resource, options] = [versionsOf(type), { connection: "read test", signal }];
+  const read = await probeVersion(client, resource, scope, options);
+  const cached = await probeVersion(client, resource, scope, { ...options, resourceVersion: "0" });
   return compareVersions(cached, read) !== -1;
-}
-
-/** Returns "" if the response is empty. */
-export async function listVersion(
-  client: Pick<ListerWatcher, "list">,
-  resource: Resource,
-  options: ListOptions,
-): Promise<string> {
-  for await (const page of client.list(resource, options)) return page.resourceVersion;
-  return "";
 }

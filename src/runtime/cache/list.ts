@@ -5,7 +5,7 @@ import {
   type KubeObject,
   type ListerWatcher,
   metadataOf,
-  probeOptions,
+  probeVersion,
   type Resource,
   resourceName,
   type Scope,
@@ -85,18 +85,12 @@ export async function listByWatch<T extends KubeObject>(
   }
 }
 
-/** Returns the current resourceVersion of a consistent read. Reads the metadata of one object, because limit=0 means no limit. */
+/** Returns the current resourceVersion of a consistent read. */
 export async function readVersion<T extends KubeObject>(
   { client, resource, scope }: Pick<ListSource<T>, "client" | "resource" | "scope">,
   signal: AbortSignal,
 ): Promise<string> {
-  for await (const { resourceVersion } of client.list(metadataOf(resource), {
-    ...probeOptions(resource, scope),
-    signal,
-  })) {
-    return requireVersion(resourceVersion, resource);
-  }
-  throw listError(resource, "InvalidResponse", "the response is empty");
+  return requireVersion(await probeVersion(client, metadataOf(resource), scope, { signal }), resource);
 }
 
 /** Applies an event to the draft. Returns false if it does not identify an object. */

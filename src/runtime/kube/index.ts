@@ -39,7 +39,7 @@ export {
   versionToMetric,
 } from "./objects.ts";
 export { deniedVerbs, describeMissingPermission, type Permission, ruleToAdd } from "./permissions.ts";
-export { NO_OBJECTS, probeOptions } from "./probe.ts";
+export { NO_OBJECTS, probeVersion } from "./probe.ts";
 export {
   apiVersionOf,
   defineResource,

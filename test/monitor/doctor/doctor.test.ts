@@ -65,7 +65,8 @@ describe("stalewatch doctor", () => {
     ["ignores", [{ check: "lag", ok: true, message: expect.stringContaining("lag has no upper bound") }]],
   ])("says once what prevents an upper bound of lag, behind a proxy that %s connections", async (proxy, expected) => {
     await using three = await EmbeddedCluster.start({ replicas: 3, progressNotifyMs: 600_000 });
-    await three.settle({ advance: 1_000 });
+    three.objects.create(resources.configMaps, { metadata: { name: "first", namespace: "shop" } });
+    await three.settle({ advance: 601_000 });
     three.objects.create(resources.configMaps, { metadata: { name: "other", namespace: "shop" } });
     let turn = 0;
     const balanced = three.transport({ replica: () => (turn += 1) % 3 });

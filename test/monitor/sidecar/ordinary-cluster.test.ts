@@ -105,12 +105,21 @@ describe("a quiet, healthy cluster", () => {
     await pass(120);
     requests = [];
     await pass(360);
-    const ofJobs = requests.filter(({ path }) => path.startsWith("/apis/batch/v1/jobs"));
-    expect(ofJobs.length).toBeLessThanOrEqual(2 * 4 + 1);
+    const ofJobs = requests.filter(({ path, connection }) => connection && path.startsWith("/apis/batch/v1/jobs"));
+    expect(ofJobs.length).toBeLessThanOrEqual(2 * 4);
     const selectors = requests.filter(isProbe).map(({ path }) => new URL(path, "http://x").search);
     expect(new Set(selectors.map(decodeURIComponent))).toEqual(
       new Set(["?limit=1&fieldSelector=metadata.name=stalewatch-test,metadata.namespace=default"]),
     );
+  });
+
+  it("probes a type that rejects the selectors in one namespace, and tries them once", async () => {
+    cluster.faults.failRequests({ match: { verb: "list", resource: "jobs" }, status: 400, times: 1 });
+    await using sidecar = await start(balanced());
+    await pass(200);
+    expect((await jobsCache(sidecar))?.state).toMatch(/^(fresh|following)$/);
+    const paths = requests.filter(isProbe).flatMap(({ path }) => (path.includes("/jobs") ? path : []));
+    expect(new Set(paths.slice(1))).toEqual(new Set(["/apis/batch/v1/namespaces/default/jobs?limit=1"]));
   });
 
   it("has upper bounds behind a TCP load balancer, which a fixed interval keeps within the budget", async () => {

@@ -127,7 +127,8 @@ function refusing(inner: Transport): Transport {
     close: () => inner.close(),
     async exchange(request) {
       const [replica] = cluster.replicas;
-      if (!request.path.endsWith("?limit=1") || !replica?.lagMs) return inner.exchange(request);
+      const isConsistentProbe = request.path.includes("?limit=1&") && !request.path.includes("resourceVersion");
+      if (!isConsistentProbe || !replica?.lagMs) return inner.exchange(request);
       const message = `Timeout: Too large resource version: ${cluster.currentVersion()}, current: ${replica.horizon}`;
       cluster.faults.failRequests({ match: { verb: "list" }, status: 429, message, retryAfter: 1, times: 1 });
       return inner.exchange(request);
@@ -177,8 +178,7 @@ describe("a watch cache of the API server that is 60 s behind", () => {
 
     run.replica.lagMs = 0;
     expect(await statesDuring(run.sidecar, 60, run.write)).not.toContain("kcm lagging");
-    const states = (await cachesOf(run.sidecar)).map(({ resource, state }) => (resource === "pods" ? state : "other"));
-    expect(new Set(states)).toEqual(new Set(["fresh", "other"]));
+    expect((await podsOf(run.sidecar, "kcm"))?.state).toBe("fresh");
     expect((await cachesOf(run.sidecar)).filter(({ state }) => !/fresh|following/.test(state))).toEqual([]);
     expect((await run.sidecar.get("metrics", "/metrics")).body).not.toContain(series);
   });

@@ -26,7 +26,7 @@ function ownersOf(rig: Rig): (string | undefined)[] {
 
 /** Number of consistent reads of Jobs since the last call. */
 function reads(rig: Rig): number {
-  return rig.takeRequests().filter((request) => /^GET .*\/jobs\?limit=1$/.test(request)).length;
+  return rig.takeRequests().filter((request) => /^GET .*\/jobs\?limit=1&/.test(request)).length;
 }
 
 async function children(owners: number, featureGates: string): Promise<Rig> {
