@@ -8,13 +8,15 @@ import { sampleOf, samplesOf, Sidecar } from "../test/real/harness/sidecar.ts";
 import { missingLine, missingTools, type Tool } from "../test/real/harness/suites.ts";
 import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
 import { buildCommand } from "./load/built-sidecar.ts";
-import { ChangingPods, type Outcome } from "./load/changing-pods.ts";
+import { ChangingPods, type Outcome, RUNNING, UNSCHEDULED } from "./load/changing-pods.ts";
 import { PEER, startPeer } from "./load/kube-state-metrics.ts";
 
 const CHANGES_PER_SECOND = 50;
 const WINDOW_SECONDS = 30;
 const RATE_TOLERANCE = 1.1;
 const GOAL = 1.1;
+/** A target that caches all pods needs a second watch of them. */
+const GOAL_WITH_TARGET = 1.5;
 /** The types that the sidecar watches by default in a cluster without custom resources. */
 const TYPES = ["jobs", "cronjobs", "pods", "leases", "deployments", "statefulsets", "daemonsets"];
 const TOOLS: readonly Tool[] = ["openssl", "etcd", "kube-apiserver", "kube-controller-manager", PEER];
@@ -47,7 +49,8 @@ export const apiBytes: Benchmark = {
     stack.defer(() => rmSync(folder, { recursive: true }));
     const bin = buildCommand(folder);
     const cluster = stack.use(await RealCluster.start());
-    const pods = await ChangingPods.create(cluster.raw);
+    const pods = await ChangingPods.create(cluster.raw, RUNNING);
+    const unscheduledPods = await ChangingPods.create(cluster.raw, UNSCHEDULED);
     const [first, renewed, withTarget, peerFirst, peerRenewed] = [
       await sidecarClient(stack, cluster, bin, []),
       await sidecarClient(stack, cluster, bin, []),
@@ -60,24 +63,32 @@ export const apiBytes: Benchmark = {
     for (const { proxy } of [renewed, peerRenewed]) proxy.cut();
     await untilSeen(clients, await pods.change(CHANGES_PER_SECOND, 1));
 
-    const { perEvent, msPerChange } = await bytesPerEvent(clients, pods);
-    const figure = (name: string, ours: Client, peer: Client): Comparison =>
-      compare({ name, unit: "bytes", ours: perEvent(ours), peer: PEER, peerValue: perEvent(peer), goal: GOAL });
+    const running = await bytesPerEvent(clients, pods);
+    const unscheduled = await bytesPerEvent(clients, unscheduledPods);
+    const msPerChange = Math.max(running.msPerChange, unscheduled.msPerChange);
     return [
-      figure("from the API server per event, first watch", first, peerFirst),
-      figure("from the API server per event, later watches", renewed, peerRenewed),
-      figure("from the API server per event, first watch, with a target", withTarget, peerFirst),
+      figure("first watch", running, first, peerFirst),
+      figure("later watches", running, renewed, peerRenewed),
+      figure("first watch, pods without a node", unscheduled, first, peerFirst),
+      figure("first watch, with a target", running, withTarget, peerFirst, GOAL_WITH_TARGET),
       // At a lower rate, probes and discovery have a larger share of the bytes.
       limit("time between two changes of pods", "ms", msPerChange, (1_000 / CHANGES_PER_SECOND) * RATE_TOLERANCE),
     ];
   },
 };
 
+interface Count {
+  readonly perEvent: (client: Client) => number;
+  readonly msPerChange: number;
+}
+
+function figure(when: string, { perEvent }: Count, ours: Client, peer: Client, goal = GOAL): Comparison {
+  const name = `from the API server per event, ${when}`;
+  return compare({ name, unit: "bytes", ours: perEvent(ours), peer: PEER, peerValue: perEvent(peer), goal });
+}
+
 /** Throws unless each client has received all changes in one watch. */
-async function bytesPerEvent(
-  clients: readonly Client[],
-  pods: ChangingPods,
-): Promise<{ readonly perEvent: (client: Client) => number; readonly msPerChange: number }> {
+async function bytesPerEvent(clients: readonly Client[], pods: ChangingPods): Promise<Count> {
   const interruptions = await Promise.all(clients.map((client) => client.interruptions()));
   const before = new Map(clients.map((client) => [client, client.proxy.received]));
   const outcome = await pods.change(CHANGES_PER_SECOND, WINDOW_SECONDS);
@@ -124,10 +135,10 @@ async function peerClient(stack: AsyncDisposableStack, cluster: RealCluster): Pr
   return {
     name: PEER,
     proxy,
-    async hasSeen({ readyAt }) {
-      const lines = (await textOf(page)).split("\n").filter((line) => line.startsWith("kube_pod_status_ready_time"));
+    async hasSeen({ stage: { peerMetric }, usualAt }) {
+      const lines = (await textOf(page)).split("\n").filter((line) => line.startsWith(peerMetric));
       const text = lines.join("\n");
-      return readyAt.entries().every(([pod, at]) => sampleOf(text, "kube_pod_status_ready_time", { pod }) === at);
+      return usualAt.entries().every(([pod, at]) => sampleOf(text, peerMetric, { pod }) === at);
     },
     interruptions: async () =>
       sampleOf(await textOf(telemetryPage), "kube_state_metrics_watch_total", {

@@ -8,8 +8,8 @@ const JOBS = 10;
 const PODS_PER_JOB = 10;
 /** Number of concurrent requests. The API server of a busy machine ends the watches that cannot follow a larger burst. */
 const WRITERS = 5;
-const PODS_PATH = "/api/v1/namespaces/bench/pods";
-const JOBS_PATH = "/apis/batch/v1/namespaces/bench/jobs";
+const podsPath = ({ name }: Stage): string => `/api/v1/namespaces/${name}/pods`;
+const jobsPath = ({ name }: Stage): string => `/apis/batch/v1/namespaces/${name}/jobs`;
 /** The API server adds such a volume to each pod with a ServiceAccount. */
 const TOKEN_VOLUME = {
   name: "kube-api-access-x7k2p",
@@ -22,6 +22,36 @@ const TOKEN_VOLUME = {
   },
 };
 
+/** A stage in the life of a pod, in which its status alternates between a usual form and another one. */
+export interface Stage {
+  /** Also that of the namespace. */
+  readonly name: string;
+  readonly hasNode: boolean;
+  /** The field manager of the status. */
+  readonly manager: string;
+  /** The metric of kube-state-metrics with the time at which the usual status was written. */
+  readonly peerMetric: string;
+  statusOf(pod: Json, index: number, isUsual: boolean, now: string): object;
+}
+
+/** The readiness changes. */
+export const RUNNING: Stage = {
+  name: "running",
+  hasNode: true,
+  manager: "kubelet",
+  peerMetric: "kube_pod_status_ready_time",
+  statusOf: runningStatus,
+};
+
+/** The reason why no node fits changes. */
+export const UNSCHEDULED: Stage = {
+  name: "unscheduled",
+  hasNode: false,
+  manager: "kube-scheduler",
+  peerMetric: "kube_pod_status_unscheduled_time",
+  statusOf: unscheduledStatus,
+};
+
 /** What a client knows after it has received all changes. */
 export interface Outcome {
   /** Number of changes of pods, and of the changes of Jobs that followed from them. */
@@ -30,63 +60,67 @@ export interface Outcome {
   readonly msPerChange: number;
   /** The resourceVersion of the last change of a pod. */
   readonly version: number;
-  /** When each pod last became ready, in seconds since the epoch, by its name. */
-  readonly readyAt: ReadonlyMap<string, number>;
+  readonly stage: Stage;
+  /** When each pod last got its usual status, in seconds since the epoch, by its name. */
+  readonly usualAt: ReadonlyMap<string, number>;
 }
 
-/** Running pods that the real Job controller has created. Their status is that of a kubelet, and their readiness changes. */
+/** Pods that the real Job controller has created, and whose status changes. */
 export class ChangingPods {
   readonly #raw: RawClient;
+  readonly #stage: Stage;
   readonly #pods: readonly Json[];
-  readonly #readyAt: Map<string, number> = new Map();
+  readonly #usualAt: Map<string, number> = new Map();
   #version = 0;
 
-  private constructor(raw: RawClient, pods: readonly Json[]) {
+  private constructor(raw: RawClient, stage: Stage, pods: readonly Json[]) {
+    this.#stage = stage;
     this.#raw = raw;
     this.#pods = pods;
   }
 
-  static async create(raw: RawClient): Promise<ChangingPods> {
-    await raw.post("/api/v1/namespaces", { metadata: { name: "bench" } });
+  static async create(raw: RawClient, stage: Stage): Promise<ChangingPods> {
+    await raw.post("/api/v1/namespaces", { metadata: { name: stage.name } });
     for (let index = 0; index < JOBS; index += 1) {
-      const name = `export-${index}`;
+      const name = `${stage.name}-${index}`;
       const base = podOf(name, 0, "", { status: {} })["spec"] as { volumes: readonly object[] };
-      const spec = { ...base, volumes: [...base.volumes, TOKEN_VOLUME] };
+      const spec = { ...base, volumes: [...base.volumes, TOKEN_VOLUME], ...(!stage.hasNode && { nodeName: "" }) };
       const template = { metadata: { labels: { "app.kubernetes.io/name": "export" } }, spec };
-      await raw.post(JOBS_PATH, {
+      await raw.post(jobsPath(stage), {
         metadata: { name },
         spec: { parallelism: PODS_PER_JOB, completions: PODS_PER_JOB, template },
       });
     }
     const pods = await eventually("the Job controller has created all pods", async () => {
-      const { items = [] } = await raw.get(PODS_PATH);
+      const { items = [] } = await raw.get(podsPath(stage));
       return items.length === JOBS * PODS_PER_JOB && items;
     });
-    const changing = new ChangingPods(raw, pods);
+    const changing = new ChangingPods(raw, stage, pods);
     for (const pod of pods) await changing.#report(pod, true);
     return changing;
   }
 
-  /** Makes one pod after the other unready, and then ready again. All pods are ready at the end. */
+  /** Gives one pod after the other the other status, and then the usual one again. All pods have the usual one at the end. */
   async change(perSecond: number, seconds: number): Promise<Outcome> {
     const stop = new AbortController();
-    const { resourceVersion } = (await this.#raw.get(`${JOBS_PATH}?limit=1`)).metadata;
+    const jobs = jobsPath(this.#stage);
+    const { resourceVersion } = (await this.#raw.get(`${jobs}?limit=1`)).metadata;
     let changes = 0;
     let changesOfJobs = 0;
     const counting = (async (): Promise<void> => {
-      for await (const _ of this.#raw.lines(`${JOBS_PATH}?watch=true&resourceVersion=${resourceVersion}`, stop.signal))
+      for await (const _ of this.#raw.lines(`${jobs}?watch=true&resourceVersion=${resourceVersion}`, stop.signal))
         changesOfJobs += 1;
     })().catch((thrown: unknown) => {
       if (!stop.signal.aborted) throw thrown;
     });
     const start = performance.now();
-    const unready = new Set<Json>();
+    const unusual = new Set<Json>();
     const toggle = async (pod: Json): Promise<void> => {
       const due = start + (changes++ * 1_000) / perSecond;
-      const isReady = unready.delete(pod);
-      if (!isReady) unready.add(pod);
+      const isUsual = unusual.delete(pod);
+      if (!isUsual) unusual.add(pod);
       await sleep(Math.max(0, due - performance.now()));
-      await this.#report(pod, isReady);
+      await this.#report(pod, isUsual);
     };
     const toggleAll = async (): Promise<void> => {
       await inParallel(async () => {
@@ -94,28 +128,46 @@ export class ChangingPods {
           await toggle(this.#pods[changes % this.#pods.length] as Json);
       });
       await inParallel(async () => {
-        for (const pod of unready) await toggle(pod);
+        for (const pod of unusual) await toggle(pod);
       });
     };
     await Promise.race([counting, toggleAll()]).finally(() => stop.abort());
     const msPerChange = (performance.now() - start) / changes;
     await counting;
-    return { events: changes + changesOfJobs, msPerChange, version: this.#version, readyAt: this.#readyAt };
+    return {
+      events: changes + changesOfJobs,
+      msPerChange,
+      version: this.#version,
+      stage: this.#stage,
+      usualAt: this.#usualAt,
+    };
   }
 
-  async #report(pod: Json, isReady: boolean): Promise<void> {
+  async #report(pod: Json, isUsual: boolean): Promise<void> {
     const { name } = pod.metadata;
     const seconds = Math.floor(Date.now() / 1_000);
-    const status = runningStatus(pod, this.#pods.indexOf(pod), isReady, new Date(seconds * 1_000).toISOString());
-    const path = `${PODS_PATH}/${name}/status?fieldManager=kubelet`;
+    const status = this.#stage.statusOf(pod, this.#pods.indexOf(pod), isUsual, new Date(seconds * 1_000).toISOString());
+    const path = `${podsPath(this.#stage)}/${name}/status?fieldManager=${this.#stage.manager}`;
     const { metadata } = await this.#raw.patch(path, { status }, "strategic-merge");
     this.#version = Math.max(this.#version, Number(metadata.resourceVersion));
-    if (isReady) this.#readyAt.set(name, seconds);
+    if (isUsual) this.#usualAt.set(name, seconds);
   }
 }
 
 async function inParallel(writer: () => Promise<void>): Promise<void> {
   await Promise.all(Array.from({ length: WRITERS }, writer));
+}
+
+function unscheduledStatus(_pod: Json, _index: number, isUsual: boolean, now: string): object {
+  const message = `0/10 nodes are available: 10 Insufficient ${isUsual ? "cpu" : "memory"}.`;
+  const condition = {
+    type: "PodScheduled",
+    status: "False",
+    reason: "Unschedulable",
+    message,
+    lastTransitionTime: now,
+  };
+  return { conditions: [{ ...condition, observedGeneration: 1 }] };
 }
 
 function runningStatus(pod: Json, index: number, ready: boolean, now: string): object {
