@@ -8,6 +8,8 @@ const filesOf = (names: readonly string[]): string[] => names.map((name) => `tes
 const idle = filesOf([
   "first-alert",
   "no-false-alarm",
+  "oldest-version",
+  "ordinary-cluster",
   "healthy-load",
   "stuck-jobs",
   "scheduler",

@@ -1,7 +1,8 @@
+import { join } from "node:path";
 import type { ClusterAccess } from "./cluster-access.ts";
 import { Daemon, freePort } from "./daemon.ts";
 import { RawClient } from "./raw-client.ts";
-import { requireTool } from "./suites.ts";
+import { buildCache, requireTool } from "./suites.ts";
 
 export interface ControllerManagerOptions {
   /** Value of --controllers. Defaults to the standard controllers. */
@@ -10,6 +11,10 @@ export interface ControllerManagerOptions {
   server?: string;
   /** If true, a restart after a kill has to wait 15 s for the lease. */
   leaderElect?: boolean;
+  /** Duration of the lease. A leader exits if it cannot renew it for two thirds of this time, which a busy machine can cause. */
+  leaseSeconds?: number;
+  /** If true, ignores KUBEBUILDER_ASSETS. Only new versions export the versions of their caches. */
+  newest?: boolean;
   /** Port of the metrics. Defaults to a free one. */
   port?: number;
 }
@@ -29,12 +34,12 @@ export class ControllerManager implements AsyncDisposable {
   /** Resolves when the process is healthy. Its caches may not have synced yet. */
   static async start(access: ClusterAccess, options: ControllerManagerOptions = {}): Promise<ControllerManager> {
     const { controllers = ["*"], server = access.server, leaderElect = false } = options;
-    const { port = await freePort() } = options;
+    const { port = await freePort(), leaseSeconds = 15, newest = false } = options;
     const kubeconfig = access.kubeconfig({ server });
     const { certFile, keyFile } = access.authority.issue("kube-controller-manager");
     const daemon = new Daemon({
       name: "kube-controller-manager",
-      command: requireTool("kube-controller-manager"),
+      command: newest ? join(buildCache, "bin/kube-controller-manager") : requireTool("kube-controller-manager"),
       directory: access.directory,
       args: [
         `--kubeconfig=${kubeconfig}`,
@@ -46,6 +51,8 @@ export class ControllerManager implements AsyncDisposable {
         `--tls-cert-file=${certFile}`,
         `--tls-private-key-file=${keyFile}`,
         `--leader-elect=${leaderElect}`,
+        `--leader-elect-lease-duration=${leaseSeconds}s`,
+        `--leader-elect-renew-deadline=${(leaseSeconds * 2) / 3}s`,
         "--kube-api-qps=500",
         "--kube-api-burst=1000",
         `--root-ca-file=${access.authority.ca.certFile}`,
@@ -54,7 +61,7 @@ export class ControllerManager implements AsyncDisposable {
     });
     const client = new RawClient(`https://127.0.0.1:${port}`, access.authority.ca.cert, access.admin);
     const manager = new ControllerManager(daemon, client);
-    await daemon.whenReady(async () => (await client.exchange("GET", "/healthz")).status === 200);
+    await daemon.whenReady(async () => (await client.exchange("GET", "/healthz")).status === 200, 180_000);
     return manager;
   }
 

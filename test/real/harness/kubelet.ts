@@ -57,9 +57,8 @@ export class Kubelet implements AsyncDisposable {
   async #run(): Promise<void> {
     const { signal } = this.#stopping;
     const working = new Set<Promise<void>>();
-    const path =
-      `/api/v1/namespaces/${this.#options.namespace}/pods?watch=true&sendInitialEvents=true` +
-      "&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+    // Without a resourceVersion, a watch begins with the existing pods.
+    const path = `/api/v1/namespaces/${this.#options.namespace}/pods?watch=true`;
     while (!signal.aborted) {
       try {
         for await (const { type, object } of this.#access.raw.lines(path, signal)) {
@@ -134,7 +133,7 @@ export class Kubelet implements AsyncDisposable {
         await call();
         return true;
       } catch (thrown) {
-        const refused = /: 4\d\d /.exec(String(thrown))?.[0];
+        const refused = /: 4(?!29)\d\d /.exec(String(thrown))?.[0];
         if (refused === ": 409 ") return true; // already bound
         if (refused === ": 404 ") return false;
         if (refused !== undefined) this.#refusal ??= thrown;

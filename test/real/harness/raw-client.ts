@@ -2,6 +2,7 @@ import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
 import { createInterface } from "node:readline";
+import { eventually } from "./daemon.ts";
 
 export interface Credentials {
   cert?: string;
@@ -32,6 +33,17 @@ interface JsonMeta {
   deletionTimestamp?: string;
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
+}
+
+/** Repeats a write that fails, for example because an API server restarts. An object that exists is the work of an earlier attempt. */
+export async function persistently(write: () => Promise<unknown>): Promise<void> {
+  const attempt = async (): Promise<true> => {
+    await write().catch((thrown: unknown) => {
+      if (!String(thrown).includes("AlreadyExists")) throw thrown;
+    });
+    return true;
+  };
+  await eventually("a write succeeds", attempt, { timeoutMs: 120_000, everyMs: 500 });
 }
 
 /** A client for the API server without code from src/, so that tests can verify what that code reports. Keeps its connections open. */

@@ -3,11 +3,12 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ApiServer, type ApiServerOptions } from "./api-server.ts";
 import { Authority } from "./authority.ts";
-import { ClusterAccess, type ClusterAddress, tokenIssuer } from "./cluster-access.ts";
+import { Balancer } from "./balancer.ts";
+import { ClusterAccess, type ClusterAddress } from "./cluster-access.ts";
 import { ControllerManager } from "./controller-manager.ts";
 import { Daemon, eventually, freePort } from "./daemon.ts";
-import { EtcdProxy } from "./etcd-proxy.ts";
 import { requireTool } from "./suites.ts";
 
 /** The controllers for Jobs, pods, owners and namespaces. Excludes those that delete pods without a node. */
@@ -20,15 +21,11 @@ const controllers = [
   "ttl-after-finished-controller",
 ];
 
-export interface RealClusterOptions {
+export interface RealClusterOptions extends ApiServerOptions {
   /** If false, only etcd and the API server start. */
   controllerManager?: boolean;
-  /** If true, the API server rejects pods without a ServiceAccount. A new namespace has none for a moment. */
-  checksServiceAccounts?: boolean;
-  /** If true, the API server reaches etcd through a proxy, which `delayWatchCache` needs. */
-  proxiesEtcd?: boolean;
-  /** Feature gates to turn on in the API server. */
-  featureGates?: readonly string[];
+  /** Defaults to 1. Several are behind a load balancer, which is then the `server` of the cluster. */
+  apiServers?: number;
 }
 
 /**
@@ -36,35 +33,38 @@ export interface RealClusterOptions {
  * All processes end with `stop`, or with the test process.
  */
 export class RealCluster extends ClusterAccess implements AsyncDisposable {
+  readonly apiServers: readonly ApiServer[];
   readonly #ports: Ports;
-  readonly #checksServiceAccounts: boolean;
-  readonly #featureGates: readonly string[];
   #etcd: Daemon | undefined;
-  #etcdProxy: EtcdProxy | undefined;
-  #apiServer: Daemon | undefined;
+  #balancer: Balancer | undefined;
   #controllerManager: ControllerManager | undefined;
 
   private constructor(address: ClusterAddress, ports: Ports, options: RealClusterOptions) {
     super(address);
     this.#ports = ports;
-    this.#checksServiceAccounts = options.checksServiceAccounts ?? false;
-    this.#featureGates = options.featureGates ?? [];
+    const etcd = `http://127.0.0.1:${ports.etcd}`;
+    this.apiServers = ports.apiServers.map((port, index) => {
+      const name = index === 0 ? "kube-apiserver" : `kube-apiserver-${index + 1}`;
+      return new ApiServer(this, { name, port, etcd }, options);
+    });
   }
 
   /** Takes about 6 s. */
   static async start(options: RealClusterOptions = {}): Promise<RealCluster> {
     const directory = mkdtempSync(join(tmpdir(), "stalewatch-real-"));
+    const { apiServers = 1 } = options;
+    const port = await freePort();
     const ports = {
       etcd: await freePort(),
       peer: await freePort(),
-      apiServer: await freePort(),
+      apiServers: apiServers === 1 ? [port] : await Promise.all(Array.from({ length: apiServers }, freePort)),
       controllerManager: await freePort(),
     };
     new Authority(directory).issue("server");
-    const cluster = new RealCluster({ server: `https://127.0.0.1:${ports.apiServer}`, directory }, ports, options);
+    const cluster = new RealCluster({ server: `https://127.0.0.1:${port}`, directory }, ports, options);
     try {
       await cluster.startEtcd();
-      if (options.proxiesEtcd) cluster.#etcdProxy = await EtcdProxy.start(`http://127.0.0.1:${ports.etcd}`);
+      if (apiServers > 1) cluster.#balancer = await Balancer.start(port, cluster.apiServers);
       await cluster.startApiServer();
       if (options.controllerManager !== false) await cluster.startControllerManager();
     } catch (thrown) {
@@ -78,55 +78,35 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
     return { server: this.server, directory: this.directory };
   }
 
-  /** Starts the API server on its port and waits until it is ready. */
+  get balancer(): Balancer {
+    if (!this.#balancer) throw new Error("start the cluster with several apiServers");
+    return this.#balancer;
+  }
+
+  /** Starts each API server on its port and waits until it is ready. The first one fills etcd alone. */
   async startApiServer(): Promise<void> {
-    const { keyFile, publicFile } = this.authority.tokenKey();
-    this.#apiServer = new Daemon({
-      name: "kube-apiserver",
-      command: requireTool("kube-apiserver"),
-      directory: this.directory,
-      args: [
-        `--etcd-servers=${this.#etcdProxy?.url ?? `http://127.0.0.1:${this.#ports.etcd}`}`,
-        "--bind-address=127.0.0.1",
-        "--advertise-address=127.0.0.1",
-        `--secure-port=${this.#ports.apiServer}`,
-        `--tls-cert-file=${join(this.directory, "server.crt")}`,
-        `--tls-private-key-file=${join(this.directory, "server.key")}`,
-        `--client-ca-file=${this.authority.ca.certFile}`,
-        `--requestheader-client-ca-file=${new Authority(this.directory, "front-proxy-ca").ca.certFile}`,
-        "--authorization-mode=RBAC",
-        "--endpoint-reconciler-type=none",
-        "--service-cluster-ip-range=10.0.0.0/24",
-        `--service-account-issuer=${tokenIssuer}`,
-        `--service-account-signing-key-file=${keyFile}`,
-        `--service-account-key-file=${publicFile}`,
-        // Allows pods before the namespace has its ServiceAccount.
-        ...(this.#checksServiceAccounts ? [] : ["--disable-admission-plugins=ServiceAccount"]),
-        ...this.#featureGates.map((gate) => `--feature-gates=${gate}=true`),
-        "--profiling=false",
-      ],
-    });
-    await this.#apiServer.whenReady(() => this.ready(), 120_000);
+    const [first, ...others] = this.apiServers;
+    await first?.start();
+    await Promise.all(others.map((server) => server.start()));
   }
 
-  /** Kills the API server. All connections break. */
+  /** Kills each API server. All connections break. */
   async killApiServer(): Promise<void> {
-    await this.#apiServer?.kill();
+    for (const server of this.apiServers) await server.kill();
   }
 
-  /** Stops the API server without ending it: connections stay open, but nobody answers. */
+  /** Stops each API server without ending it: connections stay open, but nobody answers. */
   freezeApiServer(): void {
-    if (this.#apiServer) process.kill(this.#apiServer.pid, "SIGSTOP");
+    for (const server of this.apiServers) server.signal("SIGSTOP");
   }
 
   thawApiServer(): void {
-    if (this.#apiServer) process.kill(this.#apiServer.pid, "SIGCONT");
+    for (const server of this.apiServers) server.signal("SIGCONT");
   }
 
-  /** Delays what etcd sends to the API server's watches. Reads and writes stay fast. `Infinity` freezes the watch cache, and 0 lets it catch up. */
+  /** Delays the watch cache of each API server. */
   delayWatchCache(delayMs: number): void {
-    if (!this.#etcdProxy) throw new Error("start the cluster with proxiesEtcd");
-    this.#etcdProxy.delayMs = delayMs;
+    for (const server of this.apiServers) server.delayWatchCache(delayMs);
   }
 
   /** The URL of kube-controller-manager, also after restarts. */
@@ -192,8 +172,8 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
   async stop(options: { keepLogs?: boolean } = {}): Promise<void> {
     this.raw.close();
     await this.#controllerManager?.kill();
-    await this.#apiServer?.kill();
-    await this.#etcdProxy?.[Symbol.asyncDispose]();
+    await this.#balancer?.[Symbol.asyncDispose]();
+    for (const server of this.apiServers) await server[Symbol.asyncDispose]();
     await this.#etcd?.kill();
     if (!options.keepLogs) rmSync(this.directory, { recursive: true, force: true });
   }
@@ -256,6 +236,6 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
 interface Ports {
   readonly etcd: number;
   readonly peer: number;
-  readonly apiServer: number;
+  readonly apiServers: readonly number[];
   readonly controllerManager: number;
 }

@@ -5,6 +5,7 @@ import {
   eventually,
   Kubelet,
   pause,
+  persistently,
   RealCluster,
   sampleOf,
   samplesOf,
@@ -185,7 +186,6 @@ function seconds(value: number): string {
 }
 
 const NAMESPACE = "default";
-const EVERY_MS = 750;
 
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "example.test/main" }] } };
 const neverDue = { suspend: true, schedule: "0 0 1 1 *", jobTemplate: { spec: { template } } };
@@ -199,9 +199,10 @@ export class JobLoad implements AsyncDisposable {
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
 
-  constructor(access: ClusterAccess) {
+  constructor(access: ClusterAccess, everyMs = 750) {
     this.#kubelet = new Kubelet(access, { namespace: NAMESPACE, plan: () => ["running", "succeeded"] });
-    this.#running = this.#run(access);
+    this.#running = this.#run(access, everyMs);
+    this.#running.catch(() => undefined); // `stop` reports the error
   }
 
   async stop(): Promise<void> {
@@ -214,14 +215,14 @@ export class JobLoad implements AsyncDisposable {
     await this.stop();
   }
 
-  async #run(access: ClusterAccess): Promise<void> {
+  async #run(access: ClusterAccess, everyMs: number): Promise<void> {
     const cronJobs = `/apis/batch/v1/namespaces/${NAMESPACE}/cronjobs`;
-    await access.raw.post(cronJobs, { metadata: { name: "load" }, spec: neverDue });
+    await persistently(() => access.raw.post(cronJobs, { metadata: { name: "load" }, spec: neverDue }));
     const spec = { parallelism: 2, completions: 2, ttlSecondsAfterFinished: 5 };
     for (let made = 0; !this.#stopping.signal.aborted; made += 1) {
-      await createJob(access, NAMESPACE, `load-${made}`, spec);
-      await access.raw.patch(`${cronJobs}/load`, { metadata: { labels: { made: String(made) } } });
-      await pause(EVERY_MS);
+      await persistently(() => createJob(access, NAMESPACE, `load-${made}`, spec));
+      await persistently(() => access.raw.patch(`${cronJobs}/load`, { metadata: { labels: { made: String(made) } } }));
+      await pause(everyMs);
     }
   }
 }

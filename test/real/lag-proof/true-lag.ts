@@ -15,7 +15,9 @@ export async function watchableTypes({ raw }: ClusterAccess): Promise<ResourceTy
   const served = groups.flatMap(({ name, versions }) => versions.map(({ version }) => ({ group: name, version })));
   const kinds = await Promise.all(
     [{ group: "", version: "v1" }, ...served].map(async ({ group, version }) => {
-      const { resources } = await raw.get<{ resources: { name: string; verbs: string[] }[] }>(path({ group, version }));
+      const { status, body } = await raw.exchange("GET", path({ group, version }));
+      if (status === 503) return []; // an aggregated API without a server
+      const { resources } = JSON.parse(body.toString()) as { resources: { name: string; verbs: string[] }[] };
       const watchable = resources.filter(({ verbs }) => verbs.includes("list") && verbs.includes("watch"));
       return watchable.map(({ name }) => ({ group, version, resource: name }));
     }),
@@ -210,6 +212,10 @@ export interface Reading extends ResourceType {
   readonly observedAt: string | null;
 }
 
+export function isHealthy({ state }: Pick<Reading, "state">): boolean {
+  return state === "fresh" || state === "following";
+}
+
 /**
  * Polls /api/v1/caches and records each reading once. After a scrape, the sidecar may narrow the range of a reading, which counts as a new
  * one.
@@ -277,7 +283,9 @@ const CUT_MS = 2;
 
 /** Requires a write after the reading. */
 export function truthOf(reading: Reading, events: EventRecord, commits: CommitTimes): Truth {
-  const missed = events.firstAbove(reading, Number(reading.storeResourceVersion));
+  const version = Number(reading.storeResourceVersion);
+  // The first revision that the watch cache of an API server lacks may be of any type.
+  const missed = reading.name === "watch-cache" ? version + 1 : events.firstAbove(reading, version);
   if (missed === undefined) return { least: 0, most: 0 };
   if (reading.observedAt === null) return { least: 0, most: Number.POSITIVE_INFINITY };
   const at = Date.parse(reading.observedAt);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { headOf, scrapeJobs, startMonitoring, textOf } from "../alerts/monitoring.ts";
 import { clusterTools, describeReal, eventually, pause, stalewatch } from "../harness/index.ts";
 import { TARGET } from "../lag-proof/proof.ts";
-import { contains, type Reading, type Truth, truthOf } from "../lag-proof/true-lag.ts";
+import { contains, type Reading, truthOf } from "../lag-proof/true-lag.ts";
 import { type Scene, startScene } from "./scene.ts";
 
 export interface LateApiServer {
@@ -61,12 +61,7 @@ export function describeLateApiServer({ name, delayMs, featureGates = [] }: Late
     test("the API server is lagging, and every range contains the true lag", () => {
       const judged = readings
         .filter(({ resource }) => resource !== "secrets")
-        .map((reading) => {
-          const truth = isServer(reading)
-            ? truthOfServer(reading, scene)
-            : truthOf(reading, scene.events, scene.commits);
-          return { reading, truth };
-        });
+        .map((reading) => ({ reading, truth: truthOf(reading, scene.events, scene.commits) }));
       const ofServer = judged.filter(({ reading }) => isServer(reading));
       const ofJobs = ofServer.filter(({ reading }) => reading.resource === "jobs");
       const rows = ofJobs.map(
@@ -130,13 +125,6 @@ export function describeLateApiServer({ name, delayMs, featureGates = [] }: Late
       expect(lag.stdout + controllers.stdout + readyz).not.toMatch(/apiserver +watch-cache|watch cache/);
     }, 180_000);
   });
-}
-
-/** The first revision that a watch cache lacks may be of any type. */
-function truthOfServer({ storeResourceVersion, observedAt }: Reading, { commits }: Scene): Truth {
-  const { from, to } = commits.of(Number(storeResourceVersion) + 1);
-  const at = Date.parse(observedAt ?? "");
-  return { least: Math.max(0, at - to) / 1_000, most: Math.max(0, at + 2 - from) / 1_000 };
 }
 
 function isHealthy({ readings: { latest } }: Scene): boolean {

@@ -78,6 +78,7 @@ async function firstRefusal(namespace: TestNamespace): Promise<string> {
 export const leftAlone: readonly Scenario[] = [
   {
     name: "manager-inactive",
+    needs: { feature: "spec.managedBy", minor: 32 },
     check: "manager-inactive",
     reason: "ManagerInactive",
     since: async (namespace) => (await namespace.job()).metadata.creationTimestamp,
@@ -196,6 +197,7 @@ export const endings: readonly Scenario[] = [
   },
   {
     name: "failure-never-written",
+    needs: { feature: "FailureTarget until the pods have ended", minor: 31 },
     check: "failure-not-recorded",
     reason: "PodsTerminating",
     since: graceEnd,
@@ -209,6 +211,7 @@ export const endings: readonly Scenario[] = [
   },
   {
     name: "success-never-written",
+    needs: { feature: "SuccessCriteriaMet without a success policy", minor: 31 },
     check: "success-not-recorded",
     reason: "UncountedPods",
     since: async (namespace) => transitionOf(await namespace.job(), "SuccessCriteriaMet"),

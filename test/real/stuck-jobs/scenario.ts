@@ -4,6 +4,8 @@ import type { Webhooks } from "./webhooks.ts";
 /** A set of objects in their own namespace, which has this name. All scenarios run each of these steps together, in this order. */
 export interface Setup {
   readonly name: string;
+  /** The Job feature that it needs, and the first minor version of Kubernetes that has it by default. */
+  readonly needs?: { readonly feature: string; readonly minor: number };
   /** Runs with all controllers. Resolves when they have reacted. */
   create?(namespace: TestNamespace, webhooks: Webhooks): Promise<void>;
   /** Runs without the Job controller. */

@@ -1,4 +1,4 @@
-import { ControllerManager, RealCluster } from "../harness/index.ts";
+import { ControllerManager, kubernetesMinor, RealCluster } from "../harness/index.ts";
 import { cronJobs } from "./cronjob-scenarios.ts";
 import { healthy } from "./healthy-scenarios.ts";
 import { endings, leftAlone, refused, stopped } from "./job-scenarios.ts";
@@ -7,14 +7,11 @@ import type { Setup, Scenario } from "./scenario.ts";
 import { LOST_WORKER, TestNamespace, timestamp, WORKER } from "./test-namespace.ts";
 import { Webhooks } from "./webhooks.ts";
 
-export const scenarios: readonly Scenario[] = [
-  ...refused,
-  ...waitingPods,
-  ...endings,
-  ...leftAlone,
-  ...stopped,
-  ...cronJobs,
-];
+const ALL: readonly Scenario[] = [...refused, ...waitingPods, ...endings, ...leftAlone, ...stopped, ...cronJobs];
+const MINOR = kubernetesMinor();
+
+/** Those that this version of Kubernetes can show. */
+export const scenarios: readonly Scenario[] = ALL.filter(({ needs }) => (needs?.minor ?? 0) <= MINOR);
 
 /** Excludes the controller that deletes finished Jobs. The Job controller runs separately, so that it can stop alone. */
 const OTHER_CONTROLLERS = [

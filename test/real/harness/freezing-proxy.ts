@@ -1,0 +1,104 @@
+import { once } from "node:events";
+import {
+  type ClientHttp2Session,
+  connect,
+  createSecureServer,
+  type Http2SecureServer,
+  type Http2ServerRequest,
+  type Http2ServerResponse,
+} from "node:http2";
+import type { AddressInfo, Socket } from "node:net";
+import type { ClusterAccess } from "./cluster-access.ts";
+
+/** Headers of HTTP/1.1 that HTTP/2 forbids, and its own. */
+const NOT_PASSED = /^(:.*|connection|host|keep-alive|transfer-encoding)$/;
+
+interface Watch {
+  readonly userAgent: string;
+  readonly resource: string;
+  freeze(): void;
+}
+
+/**
+ * A proxy for one API server with admin permissions, which can freeze single watches. Unlike with `DelayingProxy`, the requests of one
+ * connection stay on one connection, and clients can use HTTP/2.
+ */
+export class FreezingProxy implements AsyncDisposable {
+  readonly isReady = true;
+  readonly #server: Http2SecureServer;
+  readonly #connect: () => ClientHttp2Session;
+  readonly #upstreams = new WeakMap<object, ClientHttp2Session>();
+  readonly #sockets = new Set<Socket>();
+  readonly #watches = new Set<Watch>();
+
+  private constructor({ authority, admin }: ClusterAccess, server: string) {
+    this.#connect = () => connect(server, { ca: authority.ca.cert, cert: admin.cert, key: admin.key });
+    const { cert, key } = authority.issue("proxy");
+    this.#server = createSecureServer({ cert, key, allowHTTP1: true }, (incoming, outgoing) => {
+      this.#pass(incoming, outgoing);
+    });
+    this.#server.on("connection", (socket: Socket) => {
+      this.#sockets.add(socket.on("close", () => this.#sockets.delete(socket)));
+    });
+  }
+
+  static async start(access: ClusterAccess, server: string): Promise<FreezingProxy> {
+    const proxy = new FreezingProxy(access, server);
+    await once(proxy.#server.listen(0, "127.0.0.1"), "listening");
+    return proxy;
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** The open watches of a client for this plural name. A frozen watch stays connected, but receives nothing, not even its end. */
+  watchesOf(userAgent: RegExp, resource: string): Watch[] {
+    return [...this.#watches].filter((watch) => watch.resource === resource && userAgent.test(watch.userAgent));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+    await once(this.#server, "close");
+  }
+
+  #pass(incoming: Http2ServerRequest, outgoing: Http2ServerResponse): void {
+    const upstream = this.#upstreamOf(incoming);
+    if (upstream.closed || upstream.destroyed) return void outgoing.destroy();
+    const headers = { ...passed(incoming.headers), ":method": incoming.method, ":path": incoming.url };
+    const request = upstream.request(headers, { endStream: false });
+    incoming.pipe(request);
+    request.on("error", () => outgoing.destroy());
+    outgoing.on("close", () => request.destroy());
+    request.on("response", (answer) => {
+      // A client of a quiet watch waits for the headers, which HTTP/1.1 sends only with the first write.
+      outgoing.writeHead(answer[":status"] ?? 502, passed(answer)).write("");
+      request.pipe(outgoing);
+      const { pathname, searchParams } = new URL(incoming.url, "https://localhost");
+      if (!["true", "1"].includes(searchParams.get("watch") ?? "")) return;
+      const watch = {
+        userAgent: incoming.headers["user-agent"] ?? "",
+        resource: pathname.split("/").at(-1) ?? "",
+        freeze: () => void request.unpipe(outgoing).resume(),
+      };
+      this.#watches.add(watch);
+      outgoing.on("close", () => this.#watches.delete(watch));
+    });
+  }
+
+  #upstreamOf(incoming: Http2ServerRequest): ClientHttp2Session {
+    const connection = (incoming.httpVersionMajor === 2 && incoming.stream.session) || incoming.socket;
+    const known = this.#upstreams.get(connection);
+    if (known) return known;
+    const upstream = this.#connect();
+    upstream.on("error", () => connection.destroy());
+    connection.once("close", () => upstream.destroy());
+    this.#upstreams.set(connection, upstream);
+    return upstream;
+  }
+}
+
+function passed<T>(headers: Readonly<Record<string, T>>): Record<string, T> {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !NOT_PASSED.test(name)));
+}
