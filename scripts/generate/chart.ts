@@ -16,7 +16,8 @@ const chart = {
   description: "Finds stuck Jobs and stale controller caches",
   version,
   appVersion: version,
-  // Older versions do not label the pods of Jobs. "-0" allows the suffixes of managed clusters.
+  // Older versions do not label the pods of Jobs. This is below the oldest tested version, because a higher one would make upgrades of
+  // existing installations fail. "-0" allows the suffixes of managed clusters.
   kubeVersion: ">=1.27.0-0",
 };
 

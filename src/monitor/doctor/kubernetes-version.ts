@@ -2,19 +2,19 @@ import { oneLine } from "../../runtime/base/index.ts";
 
 /** The first version that labels the pods of Jobs with `batch.kubernetes.io/job-name`, which selects the pods to cache. */
 const MIN_MINOR = 27;
-/** See docs/releases.md. */
-const TESTED = { oldest: 34, newest: 37 };
+/** The supported versions. See docs/releases.md. */
+const TESTED = { oldest: 29, newest: 37 };
 
 /** Says whether Stalewatch works with this `gitVersion` of an API server. Only a version that is known to be too old fails. */
 export function examineVersion(gitVersion: string): { ok: boolean; message: string; remedy?: string } {
   const message = `Kubernetes ${oneLine(gitVersion)}`;
   const minor = Number(/^v?1\.(\d+)/.exec(gitVersion)?.[1]);
   if (minor < MIN_MINOR) {
-    const remedy = `upgrade to 1.${MIN_MINOR} or later: older versions do not label the pods of Jobs`;
+    const remedy = `upgrade to 1.${TESTED.oldest} or later: versions before 1.${MIN_MINOR} do not label the pods of Jobs`;
     return { ok: false, message, remedy };
   }
   if (Number.isNaN(minor)) {
-    return { ok: true, message: `${message} is an unknown version: Stalewatch needs 1.${MIN_MINOR} or later` };
+    return { ok: true, message: `${message} is an unknown version: Stalewatch needs 1.${TESTED.oldest} or later` };
   }
   if (minor < TESTED.oldest) {
     return { ok: true, message: `${message} is older than 1.${TESTED.oldest}, the oldest tested version` };

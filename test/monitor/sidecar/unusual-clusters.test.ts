@@ -48,12 +48,13 @@ function withoutBatch(): Connection {
 
 describe("the version of the API server", () => {
   it.each([
-    ["v1.27.0", " is older than 1.34, the oldest tested version"],
+    ["v1.27.0", " is older than 1.29, the oldest tested version"],
+    ["v1.29.0", ""],
     ["v1.34.1-eks-113cf36", ""],
     ["v1.37.0+k3s1", ""],
     ["v1.38.0-alpha.1", " is newer than 1.37, the newest tested version"],
-    ["v0.0.0-master", " is an unknown version: Stalewatch needs 1.27 or later"],
-    ["nightly", " is an unknown version: Stalewatch needs 1.27 or later"],
+    ["v0.0.0-master", " is an unknown version: Stalewatch needs 1.29 or later"],
+    ["nightly", " is an unknown version: Stalewatch needs 1.29 or later"],
   ])("doctor accepts %s", async (version, note) => {
     const found = await diagnoses(withVersion(version));
     expect(found).toContainEqual({ check: "version", ok: true, message: `Kubernetes ${version}${note}` });
@@ -65,7 +66,7 @@ describe("the version of the API server", () => {
       check: "version",
       ok: false,
       message: "Kubernetes v1.26.3",
-      remedy: "upgrade to 1.27 or later: older versions do not label the pods of Jobs",
+      remedy: "upgrade to 1.29 or later: versions before 1.27 do not label the pods of Jobs",
     });
   });
 
