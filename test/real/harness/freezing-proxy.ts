@@ -13,6 +13,9 @@ import type { ClusterAccess } from "./cluster-access.ts";
 /** Headers of HTTP/1.1 that HTTP/2 forbids, and its own. */
 const NOT_PASSED = /^(:.*|connection|host|keep-alive|transfer-encoding)$/;
 
+/** Below the limit of the API server. A client with more requests then opens another connection, instead of waiting in the proxy. */
+const SETTINGS = { maxConcurrentStreams: 90 };
+
 interface Watch {
   readonly userAgent: string;
   readonly resource: string;
@@ -34,7 +37,7 @@ export class FreezingProxy implements AsyncDisposable {
   private constructor({ authority, admin }: ClusterAccess, server: string) {
     this.#connect = () => connect(server, { ca: authority.ca.cert, cert: admin.cert, key: admin.key });
     const { cert, key } = authority.issue("proxy");
-    this.#server = createSecureServer({ cert, key, allowHTTP1: true }, (incoming, outgoing) => {
+    this.#server = createSecureServer({ cert, key, allowHTTP1: true, settings: SETTINGS }, (incoming, outgoing) => {
       this.#pass(incoming, outgoing);
     });
     this.#server.on("connection", (socket: Socket) => {
