@@ -14,7 +14,7 @@ import type { CheckedReading } from "./lag-proof/proof.ts";
 /** Default of --lag-budget. */
 const BUDGET_SECONDS = 30;
 
-const isAlarm = ({ reading }: CheckedReading): boolean => !["fresh", "unknown"].includes(reading.state);
+const isAlarm = ({ reading }: CheckedReading): boolean => !["fresh", "following", "unknown"].includes(reading.state);
 
 describeReal("Go programs without a scope", [...clusterTools, "kube-scheduler", "resync-peer", "prometheus"], () => {
   let proof: GoProof;

@@ -189,6 +189,7 @@ async function startMonitored(stack: AsyncDisposableStack, access: ClusterAccess
     `--target-ca-file=${certFile}`,
     `--target-interval=${SCRAPE_INTERVAL}`,
     `--prometheus=${prometheus.url}`,
+    "--probe-interval=15s",
   ];
   return stack.use(await Sidecar.start({ kubeconfig: access.kubeconfig(), args }));
 }

@@ -67,7 +67,7 @@ export async function prove({ late, runs }: ProofOptions): Promise<Run[]> {
   await using manager = await ControllerManager.start(cluster, managerOptions);
   await using sidecar = await Sidecar.start({
     kubeconfig: cluster.kubeconfig(),
-    args: [...targetFlags(cluster, manager), "--target-interval=1s"],
+    args: [...targetFlags(cluster, manager), "--target-interval=1s", "--probe-interval=15s"],
   });
   await using readings = new Readings(sidecar, 200);
   await using load = new JobLoad(cluster);

@@ -1,6 +1,13 @@
 import { ControllerManager, eventually, pause, RealCluster, type Rule, Sidecar } from "../harness/index.ts";
 import { targetFlags } from "../lag-proof/proof.ts";
-import { EventRecord, type ResourceType, type Reading, Readings, watchableTypes } from "../lag-proof/true-lag.ts";
+import {
+  EventRecord,
+  isHealthy,
+  type ResourceType,
+  type Reading,
+  Readings,
+  watchableTypes,
+} from "../lag-proof/true-lag.ts";
 
 /** The kube-controller-manager has caches of these resource types, but the sidecar is not allowed to watch them. */
 export const FORBIDDEN: readonly string[] = ["secrets", "limitranges"];
@@ -12,7 +19,7 @@ const WATCH = [
 ];
 
 export interface Idle {
-  /** All readings after the first time at which every cache was confirmed. */
+  /** All readings after the first time at which every cache was healthy. */
   readonly readings: readonly Reading[];
   /** Counters of watch restarts and relists that are not 0. */
   readonly restarts: readonly string[];
@@ -34,10 +41,10 @@ export async function watchIdle(seconds: number): Promise<Idle> {
   });
   await using readings = new Readings(sidecar, 1_000);
   await eventually(
-    "every cache is confirmed, except forbidden ones",
+    "every cache is healthy, except forbidden ones",
     () => {
       const { latest } = readings;
-      return latest.some(({ target }) => target !== "self") && latest.every(isFreshOrForbidden);
+      return latest.some(({ target }) => target !== "self") && latest.every(isHealthyOrForbidden);
     },
     { timeoutMs: 100_000 },
   );
@@ -52,8 +59,8 @@ export async function watchIdle(seconds: number): Promise<Idle> {
   return { readings: readings.between(from, Date.now()), restarts, changed, ready };
 }
 
-function isFreshOrForbidden({ state, resource }: Reading): boolean {
-  return state === "fresh" || FORBIDDEN.includes(resource);
+function isHealthyOrForbidden(reading: Reading): boolean {
+  return isHealthy(reading) || FORBIDDEN.includes(reading.resource);
 }
 
 /** Allows watches of all resource types except the forbidden ones. */

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal } from "../harness/index.ts";
-import type { Reading } from "../lag-proof/true-lag.ts";
+import { isHealthy, type Reading } from "../lag-proof/true-lag.ts";
 import { FORBIDDEN, type Idle, watchIdle } from "./idle.ts";
 
 /** The control plane starts beside many others, and the first confirmation of all caches may take 100 s more. */
@@ -21,10 +21,10 @@ export function noFalseAlarm(seconds: number): void {
       expect(idle.changed).toEqual(["coordination.k8s.io/v1/leases"]);
     });
 
-    test("every known cache was fresh all the time", () => {
+    test("every known cache was fresh or following all the time", () => {
       const evaluated = idle.readings.filter(({ resource }) => !FORBIDDEN.includes(resource));
       expect(new Set(evaluated.map(nameOf)).size).toBeGreaterThan(60);
-      expect(evaluated.filter(({ state }) => state !== "fresh").slice(0, 5)).toEqual([]);
+      expect(evaluated.filter((reading) => !isHealthy(reading)).slice(0, 5)).toEqual([]);
     });
 
     test("every cache was measured all the time", () => {
