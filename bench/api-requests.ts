@@ -1,46 +1,65 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ControllerManager, eventually, RealCluster, Sidecar } from "../test/real/harness/index.ts";
 import { clusterTools, missingLine, missingTools } from "../test/real/harness/suites.ts";
-import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
+import { TARGET, targetFlags } from "../test/real/lag-proof/proof.ts";
+import { type Reading, Readings } from "../test/real/lag-proof/true-lag.ts";
+import { type Benchmark, limit } from "./benchmark.ts";
 import { buildCommand } from "./load/built-sidecar.ts";
-import { buildCommit, missingCommit } from "./load/earlier-commit.ts";
-import { countIdleRequests, type IdleRequests } from "./load/idle-requests.ts";
+import { CountingProxy } from "./load/counting-proxy.ts";
 
-/** This commit sends a list and a watch for each resource type and probe. */
-const PEER = "3c911e32";
-/** On a busy machine, a few probes of either sidecar may be late. */
-const TOLERANCE_PERCENT = 3;
+const GOAL_PER_MINUTE = 110;
+/** Two rounds of probes for a type that does not change. */
+const WINDOW_MS = 190_000;
+const START_MS = 180_000;
+const LOOK_MS = 2_000;
 
-/** Compares the requests that an API server receives from the sidecar with those of an earlier commit, while nothing happens. */
+/** Counts the requests of a sidecar with default settings on an idle cluster, whose kube-controller-manager is its target. */
 export const apiRequests: Benchmark = {
   name: "api-requests",
   missing() {
     const missing = missingTools(clusterTools);
-    return missing.length > 0 ? missingLine(missing) : missingCommit(PEER);
+    return missing.length > 0 ? missingLine(missing) : undefined;
   },
   async run() {
+    await using stack = new AsyncDisposableStack();
     const folder = mkdtempSync(join(tmpdir(), "stalewatch-built-"));
-    try {
-      const bins = [buildCommand(join(folder, "ours")), buildCommit(PEER, join(folder, "peer"))];
-      const [ours, peer] = (await countIdleRequests(bins)) as [IdleRequests, IdleRequests];
-      return figures(ours, peer);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    stack.defer(() => rmSync(folder, { recursive: true }));
+    const bin = buildCommand(folder);
+    const cluster = stack.use(await RealCluster.start({ controllerManager: false }));
+    const manager = stack.use(await ControllerManager.start(cluster, { leaderElect: true }));
+    const proxy = stack.use(await CountingProxy.start(cluster));
+    const kubeconfig = cluster.kubeconfig({ server: proxy.server });
+    const sidecar = stack.use(await Sidecar.start({ bin, kubeconfig, args: targetFlags(cluster, manager) }));
+    const readings = stack.use(new Readings(sidecar, LOOK_MS));
+    const hasStarted = (): boolean => areBounded(readings.latest.filter(isMeasured));
+    await eventually("every cache of the target has an upper bound", hasStarted, { timeoutMs: START_MS });
+
+    proxy.requests = 0;
+    const from = Date.now();
+    await sleep(WINDOW_MS);
+    const to = Date.now();
+    const perMinute = (proxy.requests * 60_000) / (to - from);
+    const measured = readings.between(from, to).filter(isMeasured);
+    // Fewer requests are worthless if they leave caches unchecked.
+    const inDoubt = measured.find((cache) => !isHealthy(cache));
+    if (inDoubt) throw new Error(`a cache of the target was not healthy: ${JSON.stringify(inDoubt)}`);
+    if (!areBounded(measured)) throw new Error("a cache of the target had no upper bound");
+    return [limit("requests on an idle cluster, with a target", "per minute", perMinute, GOAL_PER_MINUTE)];
   },
 };
 
-function figures(ours: IdleRequests, peer: IdleRequests): Comparison[] {
-  const [oursInDoubt, peerInDoubt] = [100 - ours.freshPercent, 100 - peer.freshPercent];
-  // Fewer requests are worthless if they confirm fewer caches.
-  if (oursInDoubt > peerInDoubt + TOLERANCE_PERCENT) {
-    throw new Error(`${ours.freshPercent} % of the caches were fresh, but ${peer.freshPercent} % with commit ${PEER}`);
-  }
-  const name = "requests on an idle cluster, with a target";
-  return [
-    compare({ name, unit: "per minute", ours: ours.perMinute, peer: PEER, peerValue: peer.perMinute, goal: 1 / 4 }),
-    limit("caches of the target that are not fresh", "%", oursInDoubt, peerInDoubt + TOLERANCE_PERCENT),
-    limit(`caches of the target that are not fresh, ${PEER}`, "%", peerInDoubt, TOLERANCE_PERCENT),
-  ];
+/** The sidecar does not watch Secrets. */
+function isMeasured({ target, resource }: Reading): boolean {
+  return target === TARGET && resource !== "secrets";
+}
+
+function isHealthy({ state }: Reading): boolean {
+  return state === "fresh" || state === "following";
+}
+
+function areBounded(caches: readonly Reading[]): boolean {
+  return caches.length > 0 && caches.every(({ lagUpperBoundSeconds }) => lagUpperBoundSeconds !== null);
 }
