@@ -151,12 +151,17 @@ function doubtsOf(caches: readonly Reading[]): Doubt[] {
   if (caches.length === 0) return [{ what: "there are no caches", detail: "" }];
   const kinds = Map.groupBy(
     caches.filter((cache) => !isHealthy(cache)),
-    ({ target, state }) => `caches of ${target} are ${state}`,
+    ({ target, state, message = "" }) => `caches of ${target} are ${state} (${withoutDetails(message)})`,
   );
   return Array.from(kinds, ([what, all]) => {
     const { group, resource, message } = all[0] as Reading;
     return { what, detail: `${all.length}, such as ${group}/${resource}: ${message}` };
   });
+}
+
+/** Removes types, addresses and numbers, so that messages with the same reason are equal. */
+function withoutDetails(message: string): string {
+  return message.replaceAll(/\S*\d\S*/g, "…");
 }
 
 async function doubtsOfPage({ urls }: Sidecar): Promise<Doubt[]> {
