@@ -19,6 +19,8 @@ const SETTINGS = { maxConcurrentStreams: 90 };
 interface Watch {
   readonly userAgent: string;
   readonly resource: string;
+  /** False if it receives only metadata or tables. */
+  readonly isOfObjects: boolean;
   freeze(): void;
 }
 
@@ -83,6 +85,7 @@ export class FreezingProxy implements AsyncDisposable {
       const watch = {
         userAgent: incoming.headers["user-agent"] ?? "",
         resource: pathname.split("/").at(-1) ?? "",
+        isOfObjects: !incoming.headers.accept?.includes(";as="),
         freeze: () => void request.unpipe(outgoing).resume(),
       };
       this.#watches.add(watch);

@@ -1,10 +1,10 @@
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
-import { eventually, FreezingProxy, kubernetesMinor, pause } from "../harness/index.ts";
+import { eventually, FreezingProxy, kubernetesMinor } from "../harness/index.ts";
 import { createJob, jobSpec } from "../jobs.ts";
 import { TARGET } from "../lag-proof/proof.ts";
 import type { Reading } from "../lag-proof/true-lag.ts";
 import type { Answer } from "../stuck-jobs/findings.ts";
-import { cachesOf, progress } from "./health.ts";
+import { cachesOf, HealthWatch, progress } from "./health.ts";
 import { DEPLOYMENT_NAMES, DEPLOYMENTS, type Scene } from "./scene.ts";
 
 /** No fault touches a type that another one needs, so they can all happen at once. */
@@ -23,7 +23,7 @@ export interface Fault {
 const FAULTS: readonly Fault[] = [
   {
     name: "a stuck Job",
-    alert: 'alertname=~"StalewatchJobStuck|StalewatchJobsBlocked", check="service-account-missing"',
+    alert: 'alertname="StalewatchJobsBlocked", cause="serviceaccount shop/missing"',
     async inject({ cluster, sidecar }) {
       const { spec } = (jobSpec as { template: { spec: object } }).template;
       await createJob(cluster, "shop", "export", { template: { spec: { ...spec, serviceAccountName: "missing" } } });
@@ -99,8 +99,8 @@ export interface Patience {
   readonly awaitsAlerts: boolean;
 }
 
-/** Lets clients return to their usual rhythm after they have reconnected. */
-const CALM_MS = 20_000;
+/** For the clients to reconnect through the proxies. */
+const SETTLE_MS = 120_000;
 
 /** Injects all faults at once. A TCP balancer cannot freeze a single watch, so each API server first gets a proxy. */
 export async function findFaults(
@@ -114,13 +114,17 @@ export async function findFaults(
   for (const { raw } of cluster.apiServers) proxies.push(stack.use(await FreezingProxy.start(cluster, raw.server)));
   cluster.balancer.switchTo(proxies);
   stack.defer(() => cluster.balancer.switchTo(cluster.apiServers));
-  await pause(CALM_MS);
+  await new HealthWatch(scene.sidecar).settle(SETTLE_MS);
 
   const follow = async (fault: Fault): Promise<Outcome> => {
     const { name, alert, freezes } = fault;
     if (freezes) {
       const watches = () => proxies.flatMap((proxy) => proxy.watchesOf(freezes.userAgent, freezes.resource));
-      await eventually(`${name}: the watch is open`, () => watches().length > 0, { timeoutMs: 120_000 });
+      await eventually(
+        `${name}: the watch of the cache is open`,
+        () => watches().some(({ isOfObjects }) => isOfObjects),
+        { timeoutMs: 120_000 },
+      );
       for (const watch of watches()) watch.freeze();
     }
     const from = Date.now();

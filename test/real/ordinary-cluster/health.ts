@@ -65,7 +65,7 @@ export class HealthWatch {
       if (doubts[0]) [last, clearSince] = [doubts[0], Date.now()];
     }
     const seconds = Math.round((clearSince - from) / 1_000);
-    progress(last ? `last doubt of the start, after ${seconds} s: ${last.what}: ${last.detail}` : "all-clear at once");
+    progress(last ? `last doubt after ${seconds} s: ${last.what}: ${last.detail}` : "all-clear at once");
   }
 
   /** Doubts during the restart, and shortly after it, are no violations. */

@@ -52,7 +52,9 @@ const WARM_UP_MS = 90_000;
 async function prove(): Promise<Record<"byDefault" | "precise", Map<Step, CheckedReading[]>>> {
   await using ordinary = await startOrdinaryCluster({ proxiesEtcd: true });
   const { cluster } = ordinary;
-  await using events = await EventRecord.start(cluster, await watchableTypes(cluster));
+  // No process reports a cache of a custom type, and an API server rejects the first watches of one.
+  const types = (await watchableTypes(cluster)).filter(({ group }) => !group.endsWith(".example.com"));
+  await using events = await EventRecord.start(cluster, types);
   await using commits = await CommitTimes.start(cluster, { resource: "configmaps", pauseMs: 100 });
   await using proxy = await DelayingProxy.start(cluster, { resource: "jobs", delayMs: 0 });
   // The garbage collector makes it cache every type. The controllers of the cluster's own version do the work.
