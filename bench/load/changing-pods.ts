@@ -29,6 +29,8 @@ export interface Stage {
   readonly hasNode: boolean;
   /** The field manager of the status. */
   readonly manager: string;
+  /** A change also changes the status of the condition, and with it lastTransitionTime. */
+  readonly isTransition: boolean;
   /** The metric of kube-state-metrics with the time at which the usual status was written. */
   readonly peerMetric: string;
   statusOf(pod: Json, index: number, isUsual: boolean, now: string): object;
@@ -39,6 +41,7 @@ export const RUNNING: Stage = {
   name: "running",
   hasNode: true,
   manager: "kubelet",
+  isTransition: true,
   peerMetric: "kube_pod_status_ready_time",
   statusOf: runningStatus,
 };
@@ -48,6 +51,7 @@ export const UNSCHEDULED: Stage = {
   name: "unscheduled",
   hasNode: false,
   manager: "kube-scheduler",
+  isTransition: false,
   peerMetric: "kube_pod_status_unscheduled_time",
   statusOf: unscheduledStatus,
 };
@@ -130,6 +134,9 @@ export class ChangingPods {
       await inParallel(async () => {
         for (const pod of unusual) await toggle(pod);
       });
+      // Shows in the metrics of kube-state-metrics that it has received all changes.
+      changes += 1;
+      await this.#report(this.#pods.at(-1) as Json, true, true);
     };
     await Promise.race([counting, toggleAll()]).finally(() => stop.abort());
     const msPerChange = (performance.now() - start) / changes;
@@ -143,9 +150,9 @@ export class ChangingPods {
     };
   }
 
-  async #report(pod: Json, isUsual: boolean): Promise<void> {
+  async #report(pod: Json, isUsual: boolean, isTransition = this.#stage.isTransition): Promise<void> {
     const { name } = pod.metadata;
-    const seconds = Math.floor(Date.now() / 1_000);
+    const seconds = (isTransition ? undefined : this.#usualAt.get(name)) ?? Math.floor(Date.now() / 1_000);
     const status = this.#stage.statusOf(pod, this.#pods.indexOf(pod), isUsual, new Date(seconds * 1_000).toISOString());
     const path = `${podsPath(this.#stage)}/${name}/status?fieldManager=${this.#stage.manager}`;
     const { metadata } = await this.#raw.patch(path, { status }, "strategic-merge");
