@@ -9,34 +9,33 @@ export const NO_OBJECTS = "metadata.name=stalewatch-test";
 const withoutSelectors: WeakSet<Resource> = new WeakSet();
 
 /**
- * Returns the resourceVersion of a list that has next to no objects, or "" if the response is empty. Needs the same permission as a list of
- * the scope, whose selectors it ignores. Rejects like a list.
+ * Returns the resourceVersion of a list that has next to no objects, or "" if the response is empty. Rejects like a list.
  *
- * A name and a namespace make the API server read a single key. With any other selector, it may read all objects of the type to find one
- * that matches, and before Kubernetes 1.31 it reads them from etcd.
+ * It adds a name and a namespace to the scope, which make the API server read a single key. With other selectors alone, it may read all
+ * objects of the type to find one that matches, and before Kubernetes 1.31 it reads them from etcd. The selectors of the scope stay, because
+ * a permission can depend on them, as with `resourceNames`.
  */
 export async function probeVersion(
   client: Pick<ListerWatcher, "list">,
   resource: Resource,
-  { namespace }: Scope,
+  scope: Scope,
   options: Omit<ListOptions, keyof Scope | "limit">,
 ): Promise<string> {
-  const list = async (scope: Scope): Promise<string> => {
-    for await (const page of client.list(resource, { ...scope, ...options, limit: 1 })) return page.resourceVersion;
+  const list = async (narrowed: Scope): Promise<string> => {
+    const pages = client.list(resource, { ...scope, ...narrowed, ...options, limit: 1 });
+    for await (const page of pages) return page.resourceVersion;
     return "";
   };
-  const isAllNamespaces = resource.namespaced && !namespace;
-  const within = resource.namespaced ? { namespace: namespace || "default" } : {};
-  if (withoutSelectors.has(resource)) return await list(within);
+  const isAllNamespaces = resource.namespaced && !scope.namespace;
+  const oneNamespace = isAllNamespaces ? { namespace: "default" } : {};
+  if (withoutSelectors.has(resource)) return await list(oneNamespace);
+  const hasName = /(?:^|,)\s*metadata\.name\s*=/.test(scope.fieldSelector ?? "");
+  const terms = [scope.fieldSelector, !hasName && NO_OBJECTS, isAllNamespaces && "metadata.namespace=default"];
   try {
-    return await list(
-      isAllNamespaces
-        ? { fieldSelector: `${NO_OBJECTS},metadata.namespace=default` }
-        : { ...within, fieldSelector: NO_OBJECTS },
-    );
+    return await list({ fieldSelector: terms.filter(Boolean).join(",") });
   } catch (thrown) {
     if (!(thrown instanceof ApiError && thrown.status === 400)) throw thrown;
-    const version = await list(within);
+    const version = await list(oneNamespace);
     withoutSelectors.add(resource);
     return version;
   }
