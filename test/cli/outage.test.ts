@@ -112,10 +112,11 @@ describe("an outage of the API server under a sidecar", () => {
     cluster.faults.failRequests({ match: { resource: "leases" }, status: 403 });
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: MINUTE });
-    cluster.faults.breakWatches();
-    await cluster.settle();
+    cluster.faults.unreachable(true);
+    await cluster.settle({ advance: 2_000 });
     expect(await outageOf(sidecar)).toBeDefined();
-    await cluster.settle({ advance: 5_000 });
+    cluster.faults.unreachable(false);
+    await cluster.settle({ advance: 10_000 });
     const err = expect.stringMatching(/^warning: cannot list leases/);
     expect(await ask(sidecar, "jobs --exit-code")).toMatchObject({ code: 0, err });
   });

@@ -25,6 +25,8 @@ interface Failure {
   readonly group: string;
   /** Wall time. */
   readonly sinceMs: number;
+  /** More than a stream has failed, which also breaks if one of several API servers restarts. */
+  isRequest: boolean;
 }
 
 const availabilities: WeakMap<Transport, Availability> = new WeakMap();
@@ -60,7 +62,7 @@ export class Availability {
   }
 
   /** `sinceMs` is when the request was sent, or when its stream broke. */
-  failed(subject: Subject, thrown: unknown, sinceMs: number): void {
+  failed(subject: Subject, thrown: unknown, sinceMs: number, what: "request" | "stream"): void {
     const group = groupOf(subject);
     if (group === undefined || !(thrown instanceof ApiError)) return;
     this.#hasAnswered ||= thrown.status !== 0;
@@ -70,7 +72,7 @@ export class Availability {
       if (this.#failures.delete(key) && !this.#isDown()) this.#end(sinceMs);
       return;
     }
-    getOrCreate(this.#failures, key, () => ({ group, sinceMs }));
+    getOrCreate(this.#failures, key, () => ({ group, sinceMs, isRequest: false })).isRequest ||= what === "request";
     if (!this.#isDown()) return;
     const starts = Array.from(this.#failures.values(), (failure) => failure.sinceMs);
     if (this.#last && this.#last.untilMs === undefined) starts.push(this.#last.sinceMs);
@@ -93,7 +95,8 @@ export class Availability {
   }
 
   #isDown(): boolean {
-    return new Set(Array.from(this.#failures.values(), ({ group }) => group)).size > 1;
+    const requests = this.#failures.values().filter(({ isRequest }) => isRequest);
+    return new Set(requests.map(({ group }) => group)).size > 1;
   }
 
   #end(untilMs: number): void {

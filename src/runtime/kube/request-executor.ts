@@ -106,7 +106,7 @@ export class RequestExecutor {
       if (pool !== "watches") this.#availability.succeeded(subject, env.clock.now());
       return response;
     } catch (thrown) {
-      if (!signal?.aborted) this.#availability.failed(subject, thrown, sentAt);
+      if (!signal?.aborted) this.#availability.failed(subject, thrown, sentAt, "request");
       throw thrown;
     }
   }
@@ -114,7 +114,7 @@ export class RequestExecutor {
   /** Call it if the body of a response from `open` fails. Returns the error to throw. */
   streamFailed(thrown: unknown, subject: Subject, signal: AbortSignal | undefined): unknown {
     const error = requestError(thrown, subject, signal);
-    if (!signal?.aborted) this.#availability.failed(subject, error, this.#options.env.clock.now());
+    if (!signal?.aborted) this.#availability.failed(subject, error, this.#options.env.clock.now(), "stream");
     return error;
   }
 
