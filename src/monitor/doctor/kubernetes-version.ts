@@ -1,4 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
+import { minorOf } from "../../runtime/kube/index.ts";
 
 /** The first version that labels the pods of Jobs with `batch.kubernetes.io/job-name`, which selects the pods to cache. */
 const MIN_MINOR = 27;
@@ -8,7 +9,7 @@ const TESTED = { oldest: 29, newest: 37 };
 /** Says whether Stalewatch works with this `gitVersion` of an API server. Only a version that is known to be too old fails. */
 export function examineVersion(gitVersion: string): { ok: boolean; message: string; remedy?: string } {
   const message = `Kubernetes ${oneLine(gitVersion)}`;
-  const minor = Number(/^v?1\.(\d+)/.exec(gitVersion)?.[1]);
+  const minor = minorOf(gitVersion);
   if (minor < MIN_MINOR) {
     const remedy = `upgrade to 1.${TESTED.oldest} or later: versions before 1.${MIN_MINOR} do not label the pods of Jobs`;
     return { ok: false, message, remedy };

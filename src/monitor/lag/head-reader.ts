@@ -1,8 +1,10 @@
 import { type Clock, StalewatchError } from "../../runtime/base/index.ts";
 import {
   isComparableVersion,
+  type KubeClient,
   type ListerWatcher,
   type ListOptions,
+  minorOf,
   probeVersion,
   type Resource,
   resourceName,
@@ -14,8 +16,14 @@ import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cach
 /** One bookmark may get lost. If none confirms a read for this long, they do not follow reads. */
 const UNCONFIRMED_MS = 8_000;
 
+/** The first minor version that answers consistent reads from the watch cache. */
+const READS_FROM_CACHE_MINOR = 31;
+
+/** Without `serverVersion`, the API server counts as a recent one. */
+export type HeadClient = ListerWatcher & Partial<Pick<KubeClient, "serverVersion">>;
+
 interface HeadReaderOptions {
-  readonly client: ListerWatcher;
+  readonly client: HeadClient;
   readonly resource: Resource;
   readonly scope: Scope;
   readonly table: HeadTable;
@@ -78,17 +86,24 @@ export class HeadReader {
   /** Compares the watch cache with a read on the same connection. Only a read that has timed out on that cache costs a second request. */
   async compare(read: ReadResult, { connection, signal }: ReadRequest): Promise<void> {
     const { clock } = this.#options;
+    if (read.isPrompt || !(this.watchCache.isBehind || (await this.#readsFromCache(signal))))
+      return this.watchCache.observe(undefined, clock.monotonic(), connection);
     const sentAt = clock.monotonic();
-    // A watch cache that does not follow reads is always behind them, also after a read that was slow for another reason.
-    if (read.isPrompt || (read.cached === undefined && this.#isUnconfirmed))
-      return this.watchCache.observe(undefined, sentAt);
     const cached = read.cached ?? (await this.#listVersion({ resourceVersion: "0", connection, signal }));
     const receivedAt = clock.monotonic();
     const isBehind = isComparableVersion(cached) && BigInt(cached) < read.version;
-    this.watchCache.observe(isBehind ? { version: BigInt(cached), sentAt, receivedAt } : undefined, receivedAt);
+    // A refusal names the version at some time during the read.
+    const observation = { sentAt: read.cached === undefined ? sentAt : read.sentAt, receivedAt };
+    this.watchCache.observe(isBehind ? { ...observation, version: BigInt(cached) } : undefined, receivedAt, connection);
   }
 
-  /** Call it when the API server has ended a watch on the connection of this read. */
+  /** An older API server answers from etcd. A slow read then says nothing about its watch cache, which is behind almost every read. */
+  async #readsFromCache(signal: AbortSignal): Promise<boolean> {
+    const { gitVersion = "" } = (await this.#options.client.serverVersion?.(signal)) ?? {};
+    return !(minorOf(gitVersion) < READS_FROM_CACHE_MINOR);
+  }
+
+  /** Call it when the API server has ended a watch on the connection of this read, at its timeout. */
   watchEnded({ version, sentAt, isPrompt }: ReadResult): void {
     const { table, clock } = this.#options;
     if (table.position >= version) this.#unconfirmedSince = undefined;

@@ -12,7 +12,6 @@ import {
   isComparableVersion,
   isExpired,
   type KubeObject,
-  type ListerWatcher,
   type Resource,
   resourceName,
   type Scope,
@@ -20,7 +19,7 @@ import {
   type WatchEvent,
 } from "../../runtime/kube/index.ts";
 import { CacheFeed, REACH_READ_MS, SILENCE_MS, versionOf } from "./cache-feed.ts";
-import { HeadReader, invalidVersion, type ReadRequest, type ReadResult } from "./head-reader.ts";
+import { type HeadClient, HeadReader, invalidVersion, type ReadRequest, type ReadResult } from "./head-reader.ts";
 import { HeadTable } from "./head-table.ts";
 import {
   BUSY_INTERVAL_MS,
@@ -42,7 +41,7 @@ const READ_WAIT_MS = WATCH_CACHE_WAIT_MS + 1_000;
 const MIN_IDLE_MS = 40_000;
 
 export interface HeadWatchOptions {
-  readonly client: ListerWatcher;
+  readonly client: HeadClient;
   readonly resource: Resource;
   /** Defaults to all objects of the type. Must include the scope of the caches to evaluate. */
   readonly scope?: Scope;
@@ -70,6 +69,7 @@ export class HeadWatch {
   readonly feed: CacheFeed;
   readonly #options: HeadWatchOptions;
   readonly #reader: HeadReader;
+  readonly #probes: WatchProbes;
   readonly #connection: string;
   readonly #counters: HeadCounters;
   readonly #retries: Retries;
@@ -81,6 +81,8 @@ export class HeadWatch {
   #readAt = Number.NEGATIVE_INFINITY;
   /** The connections on which a read is in progress. */
   readonly #reading: Set<string> = new Set();
+  #lastProbe: Promise<unknown> = Promise.resolve();
+  #isProbeWaiting = false;
   #doubt: string | undefined = "the API server has not responded yet";
   #readFailure: string | undefined;
   #hasGap = false;
@@ -99,6 +101,14 @@ export class HeadWatch {
     this.#options = options;
     this.#reader = new HeadReader({ client, resource: this.resource, scope, table: this.table, clock });
     this.watchCache = this.#reader.watchCache;
+    this.#probes = new WatchProbes({
+      interval: probeIntervalMs,
+      clock,
+      readAt: () => this.#readAt,
+      changedAt: () => this.table.lastEvent?.arrivedAt ?? Number.NEGATIVE_INFINITY,
+      needsAttention: () => this.#needsAttention(),
+      probe: () => this.probe(),
+    });
     this.#connection = keyOf(resource, scope);
     this.#counters = headCounters(env.meter, resource);
     this.#retries = new Retries(options);
@@ -136,9 +146,16 @@ export class HeadWatch {
     this.#log.stopped(this, this.resource);
   }
 
-  /** Reads the current version now, on another connection than the watch. */
+  /** Reads the current version now, on another connection than the watch. If a probe is in progress, one more follows it. */
   probe(): void {
-    void this.#probe(`${this.#connection}\nprobes`, this.#attempt.signal);
+    const { signal } = this.#attempt;
+    this.#readAt = this.#options.env.clock.monotonic();
+    if (this.#isProbeWaiting) return;
+    this.#isProbeWaiting = true;
+    this.#lastProbe = this.#lastProbe.then(() => {
+      this.#isProbeWaiting = false;
+      return this.#probe(`${this.#connection}\nprobes`, signal);
+    });
   }
 
   /**
@@ -184,8 +201,7 @@ export class HeadWatch {
     const read = await (this.#doubt === undefined ? this.#readBeforeWatch(attempt) : this.#begin(attempt));
     const startedAt = read?.sentAt ?? clock.monotonic();
     const isFirst = !this.life.isAlive;
-    const needsAttention = this.watchCache.isBehind || this.#readFailure !== undefined;
-    const intervalMs = this.probeIntervalMs ?? (needsAttention ? BUSY_INTERVAL_MS : 0);
+    const intervalMs = this.probeIntervalMs ?? (this.#needsAttention() ? BUSY_INTERVAL_MS : 0);
     if (intervalMs > 0 || isFirst) {
       const delayMs = await this.#watch(CONFIRMING_SECONDS, read, attempt);
       if (delayMs !== undefined) return delayMs;
@@ -194,6 +210,11 @@ export class HeadWatch {
     // Many watches start together. A random first round spreads their reads, which would otherwise wait for one another.
     const timeoutSeconds = isFirst ? Math.ceil(seconds * random()) : seconds;
     return (timeoutSeconds > 0 ? await this.#watch(timeoutSeconds, read, attempt) : undefined) ?? 0;
+  }
+
+  /** Only the next read shows that the problem has ended. */
+  #needsAttention(): boolean {
+    return this.watchCache.isBehind || this.#readFailure !== undefined;
   }
 
   async #begin(signal: AbortSignal): Promise<ReadResult> {
@@ -230,13 +251,6 @@ export class HeadWatch {
     const signal = AbortSignal.any([attempt, this.feed.offer()]);
     const startedAt = env.clock.monotonic();
     const resourceVersion = String(this.table.position);
-    const probes = new WatchProbes({
-      interval: this.probeIntervalMs,
-      clock: env.clock,
-      readAt: () => this.#readAt,
-      changedAt: () => this.table.lastEvent?.arrivedAt ?? Number.NEGATIVE_INFINITY,
-      probe: () => this.probe(),
-    });
     const failed = (thrown?: unknown): void => {
       const durationMs = env.clock.monotonic() - startedAt;
       this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
@@ -250,12 +264,13 @@ export class HeadWatch {
       signal,
     };
     this.life.opened(timeoutSeconds);
+    this.#probes.start();
     try {
       for await (const events of client.watch(this.resource, options)) {
         if (signal.aborted) return 0;
         for (const event of events) this.#record(event);
         this.life.received();
-        probes.update();
+        this.#probes.update();
       }
     } catch (thrown) {
       if (signal.aborted) return 0;
@@ -265,12 +280,14 @@ export class HeadWatch {
       this.#interrupted(thrown);
       return 0;
     } finally {
-      probes.stop();
+      this.#probes.stop();
     }
     if (signal.aborted) return 0;
-    if (env.clock.monotonic() - startedAt >= Math.min(SHORT_WATCH_MS, timeoutSeconds * 500)) {
+    const durationMs = env.clock.monotonic() - startedAt;
+    if (durationMs >= Math.min(SHORT_WATCH_MS, timeoutSeconds * 500)) {
       this.life.completed();
-      if (read) this.#reader.watchEnded(read);
+      // An API server that shuts down ends its watches early, without a bookmark.
+      if (read && durationMs >= timeoutSeconds * 1_000 - SHORT_WATCH_MS) this.#reader.watchEnded(read);
       return undefined;
     }
     failed();
@@ -295,7 +312,10 @@ export class HeadWatch {
     this.#reading.add(connection);
     return await this.#read({ source: "probe", connection, signal })
       .catch((thrown: unknown) => this.#readFailed(thrown, signal))
-      .finally(() => this.#reading.delete(connection));
+      .finally(() => {
+        this.#reading.delete(connection);
+        this.#probes.update();
+      });
   }
 
   async #read(request: ReadRequest): Promise<ReadResult> {

@@ -32,27 +32,34 @@ interface WatchProbesOptions {
   readonly readAt: () => number;
   /** When the last change arrived. */
   readonly changedAt: () => number;
+  /** The last read has shown a problem. */
+  readonly needsAttention: () => boolean;
   readonly probe: () => void;
 }
 
 /**
- * Sends the reads that become due while one watch is open. With a fixed interval, that happens only if the watch is late. On demand, it
- * happens while the type changes, and once more afterwards, because changes also stop if the API server's watch cache does.
+ * Sends the reads that become due while a watch is open. With a fixed interval, that happens only if the watch is late. On demand, it
+ * happens during a problem, while the type changes, and once more afterwards, because changes also stop if the API server's watch cache does.
  */
 export class WatchProbes {
   readonly #options: WatchProbesOptions;
   #timer: Timer | undefined;
+  #isOpen = false;
 
   constructor(options: WatchProbesOptions) {
     this.#options = options;
+  }
+
+  start(): void {
+    this.#isOpen = true;
     this.update();
   }
 
-  /** Call it after new events. */
+  /** Call it after new events, and after a read. */
   update(): void {
-    const { interval, clock, readAt, changedAt, probe } = this.#options;
-    if (this.#timer || interval === 0) return;
-    if (interval === undefined && changedAt() <= readAt() - BUSY_INTERVAL_MS) return;
+    const { interval, clock, readAt, changedAt, needsAttention, probe } = this.#options;
+    if (!this.#isOpen || this.#timer || interval === 0) return;
+    if (interval === undefined && changedAt() <= readAt() - BUSY_INTERVAL_MS && !needsAttention()) return;
     const dueAt = readAt() + (interval === undefined ? BUSY_INTERVAL_MS : interval + OVERRUN_MS);
     const send = (): void => {
       this.#timer = undefined;
@@ -63,6 +70,8 @@ export class WatchProbes {
   }
 
   stop(): void {
+    this.#isOpen = false;
     this.#timer?.cancel();
+    this.#timer = undefined;
   }
 }

@@ -7,6 +7,9 @@ import { countBefore, type HeadTable } from "./head-table.ts";
 /** A consistent read waits this long for the watch cache, before it asks etcd or fails (blockTimeout in k8s.io/apiserver). */
 export const WATCH_CACHE_WAIT_MS = 3_000;
 
+/** Another connection may lead to another API server. Its reads count only if the late one has not been read again in this time. */
+const OTHER_SERVER_MS = 20_000;
+
 type Observation = Omit<CacheObservation, "scope">;
 
 /**
@@ -26,6 +29,8 @@ export class WatchCache {
   readonly #table: HeadTable;
   /** Set while it is behind the last consistent read. */
   #behind: Observation | undefined;
+  /** On which it was last observed. */
+  #connection = "";
   #caughtUpAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(table: HeadTable) {
@@ -33,9 +38,12 @@ export class WatchCache {
   }
 
   /** Call it after each consistent read, with an observation if the watch cache had not reached the version of that read. */
-  observe(behind: Observation | undefined, now: number): void {
+  observe(behind: Observation | undefined, now: number, connection: string): void {
+    if (this.#behind && !behind && connection !== this.#connection && now - this.#behind.receivedAt < OTHER_SERVER_MS)
+      return;
     if (this.#behind) this.#caughtUpAt = now;
     this.#behind = behind;
+    this.#connection = connection;
   }
 
   /** Whether it was behind at the last consistent read. */

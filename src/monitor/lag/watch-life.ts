@@ -4,8 +4,8 @@ import type { Clock } from "../../runtime/base/index.ts";
 export const END_GRACE_MS = 10_000;
 /** A gap is harmless if the watch was interrupted for at most this long, as by a restart of one of several API servers. */
 const SHORT_INTERRUPTION_MS = 30_000;
-/** By then, a progress notification of etcd (every 10 min) and a bookmark have moved every living cache beyond a gap. */
-const PASSES_GAP_MS = 900_000;
+/** By then, a progress notification of etcd (at most 22 min after an event) and a bookmark have moved every living cache beyond a gap. */
+const PASSES_GAP_MS = 1_500_000;
 
 /**
  * Knows whether a head watch would have seen a change. The API server may send no bookmarks for many minutes, but it ends every watch at
@@ -68,8 +68,9 @@ export class WatchLife {
 
   /** A watch that fails before it is overdue has worked until then. */
   failed(position: bigint): void {
+    if (!this.#isAlive) return;
     if (this.overdueMs > 0) this.#diedAt = position;
-    else if (this.#isAlive) this.#watchedUntil = this.#clock.monotonic();
+    else this.#watchedUntil = this.#clock.monotonic();
     this.#isAlive = false;
   }
 

@@ -82,6 +82,11 @@ export interface ServerVersion {
   readonly platform?: string;
 }
 
+/** Returns 31 for `v1.31.4-eks-2d5f260`, and NaN for an unknown form. */
+export function minorOf(gitVersion: string): number {
+  return Number(/^v?1\.(\d+)/.exec(gitVersion)?.[1]);
+}
+
 /** A client for one API server. It does not close the transport. */
 export class KubeClient implements LiveReader, Writer {
   readonly #executor: RequestExecutor;

@@ -2,7 +2,7 @@
 // Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
 export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
-export { type ClientOptions, KubeClient } from "./client.ts";
+export { type ClientOptions, KubeClient, minorOf } from "./client.ts";
 export { loadCluster } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";
 export {

@@ -1,4 +1,5 @@
 // Several API servers, old versions and proxies, with the default settings.
+import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ExchangeRequest, seededRandom, type Transport } from "../../../src/runtime/base/index.ts";
 import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
@@ -107,10 +108,11 @@ describe("a quiet, healthy cluster", () => {
     await pass(360);
     const ofJobs = requests.filter(({ path, connection }) => connection && path.startsWith("/apis/batch/v1/jobs"));
     expect(ofJobs.length).toBeLessThanOrEqual(2 * 4);
-    const selectors = requests.filter(isProbe).map(({ path }) => new URL(path, "http://x").search);
-    expect(new Set(selectors.map(decodeURIComponent))).toEqual(
-      new Set(["?limit=1&fieldSelector=metadata.name=stalewatch-test,metadata.namespace=default"]),
-    );
+    const queries = requests.filter(isProbe).map(({ path }) => decodeURIComponent(path));
+    expect(queries.length).toBeGreaterThan(0);
+    expect(
+      queries.filter((query) => !query.endsWith("metadata.name=stalewatch-test,metadata.namespace=default")),
+    ).toEqual([]);
   });
 
   it("probes a type that rejects the selectors in one namespace, and tries them once", async () => {
@@ -190,6 +192,71 @@ describe("a type that changes", () => {
   });
 });
 
+function withVersion(gitVersion: string, inner: Transport): Transport {
+  return routed((request) => {
+    if (request.path !== "/version") return inner.exchange(request);
+    const body = Readable.from([Buffer.from(JSON.stringify({ gitVersion }))]);
+    return Promise.resolve({ status: 200, headers: { "content-type": "application/json" }, body });
+  });
+}
+
+const isOfRound = ({ connection }: ExchangeRequest) => connection?.endsWith("probes") === false;
+
+describe("a slow or failed probe", () => {
+  it.each([
+    ["v1.29.4", false],
+    ["v1.31.4", true],
+  ])("on %s counts against a watch cache that is behind the read: %s", async (version, isBlamed) => {
+    const [reads, cache] = [cluster.transport({ replica: 0 }), cluster.transport({ replica: 1 })];
+    const route = routed((request) =>
+      (/watch=true|resourceVersion=0/.test(request.path) ? cache : reads).exchange(request),
+    );
+    await using sidecar = await start(withVersion(version, route));
+    await pass(40);
+    cluster.faults.slowRequests({ match: { verb: "list", resource: "jobs" }, ms: 3_500 });
+    const targets = new Set<string>();
+    await pass(120, async () => {
+      for (const { target } of await cachesOf(sidecar)) targets.add(target);
+    });
+    expect(targets.has("apiserver")).toBe(isBlamed);
+  });
+
+  it("is repeated after 15 s, and not only in the next round", async () => {
+    await using sidecar = await start(balanced());
+    await pass(200);
+    const fault = cluster.faults.failRequests({ match: { verb: "list", resource: "jobs" }, status: 503 });
+    create(resources.jobs);
+    await pass(40);
+    expect((await jobsCache(sidecar))?.message).toContain("consistent reads fail");
+    fault.stop();
+    await pass(20);
+    expect((await jobsCache(sidecar))?.state).toMatch(/^(fresh|following)$/);
+  });
+
+  it("keeps naming one late API server, although another connection reaches a punctual one", async () => {
+    const [late, punctual] = [cluster.transport({ replica: 0 }), cluster.transport({ replica: 1 })];
+    await using sidecar = await start(routed((request) => (isOfRound(request) ? late : punctual).exchange(request)));
+    await pass(40);
+    for (const replica of cluster.replicas.slice(0, 1)) replica.lagMs = 20_000;
+    await pass(130, () => create(resources.jobs));
+    await pass(120, async () => {
+      expect(await jobsCache(sidecar, "apiserver")).toBeDefined();
+      create(resources.jobs);
+    });
+  });
+});
+
+describe("a restart of one API server", () => {
+  it("is no outage, and leaves nothing unknown", async () => {
+    await using sidecar = await start(balanced());
+    await pass(40);
+    cluster.faults.breakWatches();
+    await cluster.settle();
+    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).outage).toBeUndefined();
+    expect(["fresh", "following"]).toEqual(expect.arrayContaining([...(await statesDuring(sidecar, 30))]));
+  });
+});
+
 describe("a dead watch", () => {
   const times = [0, 40, 70];
 
@@ -237,7 +304,7 @@ describe("a target's cache that does not move", () => {
     cluster.faults.unreachable(false);
     await pass(90);
     expect((await jobsCache(sidecar, "kcm"))?.state).toBe(state);
-    await cluster.settle({ advance: 900_000 });
+    await cluster.settle({ advance: 1_500_000 });
     expect((await jobsCache(sidecar, "kcm"))?.state).toBe("unknown");
   });
 

@@ -1,4 +1,4 @@
-import { type Log, type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
+import { type Log, type LogFields, noopLog, seededRandom } from "../../../src/runtime/base/index.ts";
 import type { ListenerUrls } from "../../../src/runtime/server/index.ts";
 import { Sidecar, type SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -42,7 +42,7 @@ export function optionsFor(
       void lines.push({ level, message, fields });
   const log = { ...noopLog, info: note("info"), warn: note("warn"), error: note("error") };
   const server = { server: "embedded", transport: cluster.transport() };
-  const env = { clock: cluster.clock, log };
+  const env = { clock: cluster.clock, log, random: seededRandom(1) };
   return { options: { cluster: server, ...freePorts, version: "1.2.3", env, ...more }, lines };
 }
 

@@ -20,7 +20,7 @@ afterEach(() => cluster[Symbol.asyncDispose]());
 
 /** Starts a sidecar that has scraped the target once. */
 async function start(): Promise<Rig> {
-  const sidecar = await startSidecar(cluster, { targets: [target.as("kcm")] });
+  const sidecar = await startSidecar(cluster, { targets: [target.as("kcm")], probeIntervalMs: 15_000 });
   await cluster.settle({ advance: 1_000 });
   return sidecar;
 }

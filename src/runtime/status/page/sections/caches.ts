@@ -170,7 +170,7 @@ function renderCaches(page: Page): Content {
     following.length > 0 &&
       folded(
         "following-caches",
-        `${pluralize(following.length, "following cache")}, with no missing change`,
+        `${pluralize(following.length, "following cache")}, with no known lag`,
         followingList(following),
       ),
     others.length > 0 &&
