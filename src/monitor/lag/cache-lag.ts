@@ -130,7 +130,7 @@ export class CacheLag {
 
   #stalledAfterMs(version: bigint, isServerBehind: boolean): number {
     const { head, noticeDelayMs = 0 } = this.#options;
-    // With a fixed interval, reads tell when a change was committed even while the head watch is dead.
+    // With a fixed interval, reads show when a change was committed even while the head watch is dead.
     if (head.probeIntervalMs === undefined && !isServerBehind && head.life?.wasDeadAfter(version))
       return STALLED_AFTER_MS / 2;
     const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === version ? SILENCE_MS : 0);

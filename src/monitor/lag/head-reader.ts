@@ -41,7 +41,7 @@ export interface ReadResult {
   readonly sentAt: number;
   /** The version before a resourceVersion regression, if this read shows one. */
   readonly rewoundFrom: bigint | undefined;
-  /** The API server has not waited for its watch cache in vain. */
+  /** The API server has answered without a timeout on its watch cache. */
   readonly isPrompt: boolean;
   /** The version of the watch cache, if the API server has named it instead of answering. */
   readonly cached?: string;

@@ -246,18 +246,28 @@ export class HeadWatch {
     attempt: AbortSignal,
   ): Promise<number | undefined> {
     if (attempt.aborted || this.feed.isFeeding) return 0;
-    const { client, env } = this.#options;
+    const { clock } = this.#options.env;
     // Reads continue when a cache takes over.
     const signal = AbortSignal.any([attempt, this.feed.offer()]);
-    const startedAt = env.clock.monotonic();
-    const resourceVersion = String(this.table.position);
-    const failed = (thrown?: unknown): void => {
-      const durationMs = env.clock.monotonic() - startedAt;
-      this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
-    };
+    const startedAt = clock.monotonic();
+    try {
+      await this.#receive(timeoutSeconds, signal);
+    } catch (thrown) {
+      return signal.aborted ? 0 : this.#broke(thrown, clock.monotonic() - startedAt);
+    }
+    if (signal.aborted) return 0;
+    const durationMs = clock.monotonic() - startedAt;
+    if (durationMs < Math.min(SHORT_WATCH_MS, timeoutSeconds * 500)) return this.#endedImmediately(durationMs);
+    this.life.completed();
+    // An API server that shuts down ends its watches early, without a bookmark.
+    if (read && durationMs >= timeoutSeconds * 1_000 - SHORT_WATCH_MS) this.#reader.watchEnded(read);
+    return undefined;
+  }
+
+  async #receive(timeoutSeconds: number, signal: AbortSignal): Promise<void> {
     const options = {
       ...this.scope,
-      resourceVersion,
+      resourceVersion: String(this.table.position),
       timeoutSeconds,
       idleTimeoutMs: Math.max(MIN_IDLE_MS, timeoutSeconds * 1_000 + END_GRACE_MS),
       ...(!this.#reading.has(this.#connection) && { connection: this.#connection }),
@@ -266,35 +276,34 @@ export class HeadWatch {
     this.life.opened(timeoutSeconds);
     this.#probes.start();
     try {
-      for await (const events of client.watch(this.resource, options)) {
-        if (signal.aborted) return 0;
+      for await (const events of this.#options.client.watch(this.resource, options)) {
+        if (signal.aborted) return;
         for (const event of events) this.#record(event);
         this.life.received();
         this.#probes.update();
       }
-    } catch (thrown) {
-      if (signal.aborted) return 0;
-      failed(thrown);
-      if (env.clock.monotonic() - startedAt < LONG_WATCH_MS || reasonOf(thrown) !== "unreachable") throw thrown;
-      // Load balancers close idle connections. If it is more than that, the next read fails.
-      this.#interrupted(thrown);
-      return 0;
     } finally {
       this.#probes.stop();
     }
-    if (signal.aborted) return 0;
-    const durationMs = env.clock.monotonic() - startedAt;
-    if (durationMs >= Math.min(SHORT_WATCH_MS, timeoutSeconds * 500)) {
-      this.life.completed();
-      // An API server that shuts down ends its watches early, without a bookmark.
-      if (read && durationMs >= timeoutSeconds * 1_000 - SHORT_WATCH_MS) this.#reader.watchEnded(read);
-      return undefined;
-    }
-    failed();
-    this.life.failed(this.table.position);
+  }
+
+  /** Returns the delay before the next round. */
+  #broke(thrown: unknown, durationMs: number): number {
+    this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
+    if (durationMs < LONG_WATCH_MS || reasonOf(thrown) !== "unreachable") return this.#failed(thrown);
+    // Load balancers close idle connections. If it is more than that, the next read fails.
+    this.#interrupted(thrown);
+    return 0;
+  }
+
+  /** Returns the delay before the next round. */
+  #endedImmediately(durationMs: number): number {
+    const { position } = this.table;
+    this.#hasGap ||= this.#stuckVersion.failed(String(position), durationMs);
+    this.life.failed(position);
     this.feed.stop();
     // The next read ends the gap.
-    if (this.#hasGap) this.#doubt = `watches from version ${resourceVersion} end immediately`;
+    if (this.#hasGap) this.#doubt = `watches from version ${position} end immediately`;
     return this.#retries.delayAfter();
   }
 

@@ -63,21 +63,24 @@ describe("stalewatch doctor", () => {
   it.each([
     ["keeps", []],
     ["ignores", [{ check: "lag", ok: true, message: expect.stringContaining("lag has no upper bound") }]],
-  ])("says once what prevents an upper bound of lag, behind a proxy that %s connections", async (proxy, expected) => {
-    await using three = await EmbeddedCluster.start({ replicas: 3, progressNotifyMs: 600_000 });
-    three.objects.create(resources.configMaps, { metadata: { name: "first", namespace: "shop" } });
-    await three.settle({ advance: 601_000 });
-    three.objects.create(resources.configMaps, { metadata: { name: "other", namespace: "shop" } });
-    let turn = 0;
-    const balanced = three.transport({ replica: () => (turn += 1) % 3 });
-    const transport: Transport = {
-      exchange: ({ connection, ...rest }) =>
-        balanced.exchange(proxy === "keeps" && connection ? { ...rest, connection } : rest),
-      close: () => balanced.close(),
-    };
-    const found = await diagnoses({ cluster: { server: "https://kube.example:6443", transport } });
-    expect(found.filter(({ check }) => check === "lag")).toEqual(expected);
-  });
+  ])(
+    "reports once what prevents an upper bound of lag, behind a proxy that %s connections",
+    async (proxy, expected) => {
+      await using three = await EmbeddedCluster.start({ replicas: 3, progressNotifyMs: 600_000 });
+      three.objects.create(resources.configMaps, { metadata: { name: "first", namespace: "shop" } });
+      await three.settle({ advance: 601_000 });
+      three.objects.create(resources.configMaps, { metadata: { name: "other", namespace: "shop" } });
+      let turn = 0;
+      const balanced = three.transport({ replica: () => (turn += 1) % 3 });
+      const transport: Transport = {
+        exchange: ({ connection, ...rest }) =>
+          balanced.exchange(proxy === "keeps" && connection ? { ...rest, connection } : rest),
+        close: () => balanced.close(),
+      };
+      const found = await diagnoses({ cluster: { server: "https://kube.example:6443", transport } });
+      expect(found.filter(({ check }) => check === "lag")).toEqual(expected);
+    },
+  );
 
   it("reports no problems in a healthy cluster", async () => {
     expect(await diagnoses({ watchResources: [{ group: "", version: "v1", resource: "configmaps" }] })).toEqual([

@@ -39,7 +39,7 @@ const ROUTES = {
   "a TCP load balancer": balanced,
   "an HTTP proxy": () => {
     const transport = balanced();
-    return routed(({ connection: _, ...request }) => transport.exchange(request));
+    return routed((request) => transport.exchange({ ...request, connection: `${(created += 1)}` }));
   },
   // Before 1.31, a consistent read does not move the cache from which watches are served.
   "an old API server": () => {
@@ -137,7 +137,7 @@ describe("a quiet, healthy cluster", () => {
   it.each([
     ["an old API server", /needs Kubernetes 1\.31 or newer/],
     ["a TCP load balancer", /^$/],
-  ] as const)("says what prevents an upper bound behind %s", async (route, message) => {
+  ] as const)("reports what prevents an upper bound behind %s", async (route, message) => {
     await using sidecar = await start(ROUTES[route]());
     await pass(200);
     const messages = new Set((await cachesOf(sidecar)).map((cache) => cache.message ?? ""));
@@ -247,7 +247,7 @@ describe("a slow or failed probe", () => {
 });
 
 describe("a restart of one API server", () => {
-  it("is no outage, and leaves nothing unknown", async () => {
+  it("is not an outage, and leaves nothing unknown", async () => {
     await using sidecar = await start(balanced());
     await pass(40);
     cluster.faults.breakWatches();
