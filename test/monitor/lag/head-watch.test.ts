@@ -192,7 +192,7 @@ describe("a head watch", () => {
     const reliable = cluster.transport();
     const stuckAt = cluster.currentVersion();
     const exchange = (request: ExchangeRequest): Promise<ExchangeResponse> => {
-      const isStuck = /watch=true.*resourceVersion=/.test(request.path) && request.path.includes(`=${stuckAt}&`);
+      const isStuck = request.path.includes("watch=true") && request.path.includes(`resourceVersion=${stuckAt}&`);
       if (!isStuck) return reliable.exchange(request);
       const body = (async function* () {})();
       return Promise.resolve({ status, headers: { "content-type": "application/json" }, body });

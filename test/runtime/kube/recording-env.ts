@@ -8,7 +8,7 @@ import {
   type LabelValues,
   type MetricDefinition,
   noopTracer,
-  systemRandom,
+  seededRandom,
   VirtualClock,
 } from "../../../src/runtime/base/index.ts";
 
@@ -44,7 +44,7 @@ export function recordingEnv(): Recorded {
   });
   const env: Env = {
     clock: clock satisfies Clock,
-    random: systemRandom,
+    random: seededRandom(1),
     log: { debug() {}, info() {}, warn: (message, fields) => void warnings.push({ message, fields }), error() {} },
     meter: { counter: family, gauge: family, histogram: family, onCollect: () => () => {} },
     tracer: noopTracer,
