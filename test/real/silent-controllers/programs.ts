@@ -61,7 +61,7 @@ export const controllerManager: Program = {
   async ask({ raw }, name, revision) {
     for (const kind of WORKLOADS) {
       if (revision === 0) await raw.post(`${APPS}/${kind}s`, workload(name));
-      else await raw.patch(`${APPS}/${kind}s/${name}`, { spec: { revisionHistoryLimit: 10 + revision } });
+      else await raw.patch(`${APPS}/${kind}s/${name}`, { spec: { minReadySeconds: revision } });
     }
   },
 };
