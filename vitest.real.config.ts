@@ -8,8 +8,6 @@ const filesOf = (names: readonly string[]): string[] => names.map((name) => `tes
 const idle = filesOf([
   "first-alert",
   "no-false-alarm",
-  "oldest-version",
-  "ordinary-cluster",
   "healthy-load",
   "stuck-jobs",
   "scheduler",
@@ -26,6 +24,9 @@ const controllers = filesOf([
   "late-api-server",
   "silent-controllers",
 ]);
+
+/** Start four API servers, so they run after the other clusters have started. They tolerate a busy machine. */
+const ordinary = filesOf(["oldest-version", "ordinary-cluster"]);
 
 /** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */
 const alerts = filesOf(["alerts", "other-prometheus"]);
@@ -68,7 +69,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "shared",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...controllers, ...alerts, ...faults, ...lag, ...packaging, ...browser],
+          exclude: [...idle, ...controllers, ...ordinary, ...alerts, ...faults, ...lag, ...packaging, ...browser],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
@@ -76,6 +77,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       {
         extends: true,
         test: { name: "controllers", include: controllers, fileParallelism: true, maxWorkers: controllers.length },
+      },
+      {
+        extends: true,
+        test: { name: "ordinary", include: ordinary, fileParallelism: true, maxWorkers: ordinary.length },
       },
       { extends: true, test: { name: "alerts", include: alerts } },
       { extends: true, test: { name: "faults", include: faults } },
