@@ -49,9 +49,10 @@ const STEPS = [HEALTHY, LATE_TARGET, ...LATE_SERVERS];
 const WARM_UP_MS = 90_000;
 
 /** Compares each reading of two sidecars with the order of events: one has default flags, and one an explicit --probe-interval. */
-async function prove(): Promise<Record<"byDefault" | "precise", Map<Step, CheckedReading[]>>> {
+async function prove(): Promise<Record<"byDefault" | "precise", Map<Step, CheckedReading[]>> & { startedAt: number }> {
   await using ordinary = await startOrdinaryCluster({ proxiesEtcd: true });
   const { cluster } = ordinary;
+  const startedAt = Number(await cluster.version("/api/v1/namespaces"));
   // No process reports a cache of a custom type, and an API server rejects the first watches of one.
   const types = (await watchableTypes(cluster)).filter(({ group }) => !group.endsWith(".example.com"));
   await using events = await EventRecord.start(cluster, types);
@@ -98,7 +99,7 @@ async function prove(): Promise<Record<"byDefault" | "precise", Map<Step, Checke
         });
     return new Map(Array.from(times, ([step, span]) => [step, during(span)]));
   };
-  return { byDefault: judge(byDefault), precise: judge(precise) };
+  return { byDefault: judge(byDefault), precise: judge(precise), startedAt };
 }
 
 function isOfTargetJobs({ reading }: CheckedReading): boolean {
@@ -124,7 +125,7 @@ export function describeOrdinaryProof(version?: string): void {
   describeReal(`lag on an ordinary cluster${version ? ` with Kubernetes ${version}` : ""}`, clusterTools, () => {
     let proof: Awaited<ReturnType<typeof prove>>;
     const during = (...steps: Step[]): CheckedReading[] =>
-      Object.values(proof).flatMap((all) => steps.flatMap((step) => all.get(step) ?? []));
+      [proof.byDefault, proof.precise].flatMap((all) => steps.flatMap((step) => all.get(step) ?? []));
 
     if (version) useKubernetes(version);
     beforeAll(async () => {
@@ -143,7 +144,7 @@ export function describeOrdinaryProof(version?: string): void {
     });
 
     test("a late target is lagging", () => {
-      for (const all of Object.values(proof)) {
+      for (const all of [proof.byDefault, proof.precise]) {
         const last = all.get(LATE_TARGET)?.findLast(isOfTargetJobs);
         expect(last?.truth.least).toBeGreaterThan(DELAY_SECONDS - 5);
         expect(last?.reading.state).toBe("lagging");
@@ -159,7 +160,15 @@ export function describeOrdinaryProof(version?: string): void {
       const healthy = kubernetesMinor() >= 31 ? ["fresh"] : ["fresh", "following"];
       const all = proof.precise.get(HEALTHY) ?? [];
       expect(new Set(all.map(({ reading }) => `${reading.group}/${reading.resource}`)).size).toBeGreaterThan(40);
-      expect(all.filter(({ reading }) => !healthy.includes(reading.state)).slice(0, 10)).toEqual([]);
+      // Before 1.31, a target can list a version from before the start of another API server, which has no history that far back.
+      const lacksHistory = ({ reading }: CheckedReading): boolean =>
+        kubernetesMinor() < 31 &&
+        reading.target === TARGET &&
+        reading.state === "unknown" &&
+        Number(reading.storeResourceVersion) < proof.startedAt;
+      const others = all.filter((one) => !lacksHistory(one));
+      expect(others.length).toBeGreaterThan(all.length / 2);
+      expect(others.filter(({ reading }) => !healthy.includes(reading.state)).slice(0, 10)).toEqual([]);
     });
   });
 }
