@@ -149,6 +149,27 @@ describe("stalewatch controllers of a cluster", () => {
     expect((await withProfile(`group: example.com, resource: widgets, acknowledges: ${path}`)).out).toMatch(row);
   });
 
+  it.each([
+    ["annotation", 50, 3],
+    ["annotation", 5_000, 2],
+    ["spec", 50, 3],
+    ["spec", 200, 2],
+  ])("checks the others beside an object whose %s has %i levels", async (where, levels, total) => {
+    cluster.register(widgets);
+    const deep = `{"a":${"[".repeat(levels)}${"]".repeat(levels)}}`;
+    const annotations = { "kopf.zalando.org/last-handled-configuration": `{"spec":${deep}}` };
+    const odd = where === "spec" ? { spec: JSON.parse(deep) as object } : {};
+    cluster.objects.create(widgets, { metadata: { name: "a", ...(where !== "spec" && { annotations }) }, ...odd });
+    for (const name of ["b", "c"]) cluster.objects.create(widgets, { metadata: { name }, spec: {} });
+    const profiles = "- {group: example.com, resource: widgets, like: kopf, lease: kube-controller-manager}";
+    const { out } = await live(["--controllers=FOLDER/profiles", "-o", "json"], { profiles });
+    const answer = JSON.parse(out) as ControllersAnswer;
+    const row = answer.controllers.find(({ name }) => name === "widget");
+    expect(row).toMatchObject({ objects: { total }, status: "critical" });
+    const named = answer.unread.filter(({ message }) => /cannot decode a: .* deeper than 100 levels/.test(message));
+    expect(named).toHaveLength(3 - total);
+  });
+
   it("names an object whose interval cannot be parsed", async () => {
     cluster.register(widgets);
     const status = { at: new Date().toISOString(), observedGeneration: 1 };

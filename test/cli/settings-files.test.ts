@@ -90,7 +90,7 @@ describe("a name in a settings file", () => {
     [...changed("owners", "runs", "runs.example.com"), 'line 2: resource "runs.example.com"'],
     [...changed("owners", "v1", "example.com/v1"), 'line 2: version "example.com/v1"'],
     [...changed("owners", "example.com", "'*.com'"), 'line 2: group "*.com"'],
-    [...changed("owners", "group: example.com", "phase: a"), "line 2 matches no custom resource"],
+    [...changed("owners", "group: example.com", "phase: status.a"), "line 2 matches no custom resource"],
     [...changed("owners", "runs", "runs\n  namespaced: no"), "line 2: namespaced counts as true"],
     [...changed("controllers", "'*'", "runs,jobs"), 'line 2: resource "runs,jobs"'],
     [...changed("controllers", "'*'", "run*"), 'line 2: resource "run*"'],

@@ -1,9 +1,10 @@
 import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import { checkProfile, frameworks, type Profile } from "../../monitor/controllers/index.ts";
+import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/objects/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";
 import { splitPaths } from "./lists.ts";
-import { warnAboutType } from "./names.ts";
+import { warnAboutFields, warnAboutType } from "./names.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const controllersFlag: Flag<readonly Profile[]> = {
@@ -16,7 +17,12 @@ export const controllersFlag: Flag<readonly Profile[]> = {
   parse(paths, { flag, warn }) {
     const entries = paths.flatMap((path) => readEntries(path, flag, KEYS));
     for (const entry of entries) warnAboutType(entry, warn, { hasPatterns: true });
-    return entries.map(profileOf);
+    const profiles = entries.map(profileOf);
+    for (const entry of entries) {
+      warnAboutFields(entry, warn, FIELDS);
+      warnAboutFields(entry.entry("schedule", SCHEDULE_KEYS), warn, SCHEDULE_FIELDS);
+    }
+    return profiles;
   },
   format: () => "",
 };
@@ -40,6 +46,24 @@ const LISTS = ["acknowledges", "reconciled", "finalizers", "paused", "failing", 
 const SWITCHES = ["releasesByFinalizer", "tested"] as const;
 /** `namespaced` lets the lines that name a type be the same as for `--owners`. The API server knows it anyway. */
 const KEYS = ["group", "resource", "namespaced", "like", ...TEXTS, ...LISTS, ...SWITCHES, "schedule"];
+const SCHEDULE_KEYS = ["name", "every", "last", "due", "unless", "provesWatch"];
+
+const FIELDS = {
+  controllerFrom: parsePath,
+  acknowledges: parsePath,
+  handledSpec: parsePath,
+  retryAt: parsePath,
+  progress: parsePath,
+  replicas: parsePath,
+  reconciled: parseTest,
+  paused: parseTest,
+  failing: parseTest,
+  foreign: parseTest,
+  finalizers: checkPattern,
+  lease: checkPattern,
+  workload: checkPattern,
+};
+const SCHEDULE_FIELDS = { every: parseInterval, last: parsePath, due: parsePath, unless: parseTest };
 
 function profileOf(entry: Entry): Profile {
   const own = Object.fromEntries([
@@ -69,7 +93,7 @@ function frameworkOf(name: string): Partial<Profile> {
 
 function scheduleOf(parent: Entry): Profile["schedule"] {
   if (parent.get("schedule") === undefined) return undefined;
-  const entry = parent.entry("schedule", ["name", "every", "last", "due", "unless", "provesWatch"]);
+  const entry = parent.entry("schedule", SCHEDULE_KEYS);
   const [every, last, due] = [entry.text("every"), entry.text("last"), entry.text("due")];
   const others = { every, last, due, unless: listOf(entry, "unless"), provesWatch: switchOf(entry, "provesWatch") };
   return { name: entry.text("name") ?? "run", ...omitUndefined(others) };

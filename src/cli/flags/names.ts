@@ -1,4 +1,6 @@
 // A name that cannot match would hide findings. These only warn, because files with such names must keep opening.
+import { messageOf } from "../../runtime/base/index.ts";
+import type { OnDoubt } from "../../monitor/objects/index.ts";
 import { type Flag, list, type ParseContext, text } from "./definition.ts";
 import type { Entry } from "./yaml.ts";
 
@@ -10,7 +12,7 @@ const NAMES = [
   ["resource", /^[a-z][-a-z\d]*$/, "one plural in lower case, without the group, such as runs"],
 ] as const;
 
-/** Warns about each name that differs from those of resource types. With `hasPatterns`, the group may contain a `*`, and the resource may be one. */
+/** Warns about each name that differs from those of resource types. With `hasPatterns`, the group may be a pattern, and the resource may be `*`. */
 export function warnAboutType(
   entry: Entry,
   warn: ParseContext["warn"],
@@ -19,8 +21,26 @@ export function warnAboutType(
   for (const [key, valid, remedy] of NAMES) {
     const name = entry.text(key);
     const isPattern = hasPatterns && (key === "group" || (key === "resource" && name === "*"));
-    if (name === undefined || valid.test(isPattern ? name.replace("*", "a") : name)) continue;
+    if (name === undefined || valid.test(isPattern ? name.replaceAll("*", "a") : name)) continue;
     warn(`${entry.where}: ${key} "${name}" probably matches nothing: use ${remedy}`);
+  }
+}
+
+/** Warns about each path, test or pattern that its parser doubts or rejects. Call it after the keys were read, and thus validated. */
+export function warnAboutFields(
+  entry: Entry,
+  warn: ParseContext["warn"],
+  parsers: Readonly<Record<string, (text: string, onDoubt: OnDoubt) => unknown>>,
+): void {
+  for (const [key, parse] of Object.entries(parsers)) {
+    for (const value of Array.isArray(entry.get(key)) ? (entry.texts(key) ?? []) : [entry.text(key)]) {
+      if (value === undefined) continue;
+      try {
+        parse(value, (advice) => warn(`${entry.where}: ${key} "${value}" probably matches nothing: ${advice}`));
+      } catch (error) {
+        warn(`${entry.where}: ${key} probably matches nothing: ${messageOf(error)}`);
+      }
+    }
   }
 }
 

@@ -1,15 +1,19 @@
 import { isRecord, omitUndefined } from "../../runtime/base/index.ts";
 import {
   captfOwners,
+  checkPattern,
   genericOwner,
   type OwnerOptions,
   type OwnerRules,
   type OwnerSchedule,
+  parseInterval,
+  parsePath,
+  parseTest,
 } from "../../monitor/objects/index.ts";
 import { isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
 import type { Flag, ParseContext } from "./definition.ts";
 import { splitPaths } from "./lists.ts";
-import { warnAboutType } from "./names.ts";
+import { warnAboutFields, warnAboutType } from "./names.ts";
 import { type Entry, readEntries } from "./yaml.ts";
 
 export const ownersFlag: Flag<OwnerOptions> = {
@@ -35,6 +39,7 @@ const KEYS = [
   "phase",
   "activeJob",
 ];
+const SCHEDULE_KEYS = ["name", "every", "enabledBy", "last", "ops"];
 
 function readOwners(sources: readonly string[], context: ParseContext): OwnerOptions {
   const rules = sources.filter((source) => source !== "generic");
@@ -56,7 +61,12 @@ function readRules(path: string, { flag, warn }: ParseContext): readonly OwnerRu
     if (!["true", "false"].includes(entry.text("namespaced") ?? "true")) {
       warn(`${entry.where}: namespaced counts as true: use true or false`);
     }
-    return rulesOf(entry);
+    const rules = rulesOf(entry);
+    warnAboutFields(entry, warn, { phase: parsePath, activeJob: parsePath, finalizers: checkPattern });
+    for (const schedule of entry.entries("schedules", SCHEDULE_KEYS)) {
+      warnAboutFields(schedule, warn, { every: parseInterval, last: parsePath, enabledBy: parseTest });
+    }
+    return rules;
   });
 }
 
@@ -91,7 +101,7 @@ function rulesOf(entry: Entry): OwnerRules {
         destroyOps: jobs.texts("destroyOps"),
       }),
     },
-    schedules: entry.entries("schedules", ["name", "every", "enabledBy", "last", "ops"]).map(scheduleOf),
+    schedules: entry.entries("schedules", SCHEDULE_KEYS).map(scheduleOf),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   hasOp,
   isRunning,
   jobsOfOwner,
+  matcherOf,
   lookupResources,
   ownerEvents,
   type OwnerObject,
@@ -66,7 +67,7 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
 }
 
 function waitsForJob(finalizer: string, { finalizers }: OwnerRules): boolean {
-  return finalizers === undefined || finalizers.some((prefix) => finalizer.startsWith(prefix));
+  return finalizers === undefined || finalizers.some((prefix) => matcherOf(`${prefix}*`)(finalizer));
 }
 
 interface Problem extends Since {

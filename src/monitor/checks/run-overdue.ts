@@ -7,12 +7,16 @@ import {
   type CronJobFacts,
   firstDue,
   hasOp,
+  invalidInterval,
   isPaused,
   isRunning,
+  JITTER,
   jobsOfOwner,
   lastMs,
   lastRun,
+  latestTimeAt,
   missedFrom,
+  nextRun,
   observedFacts,
   OVERDUE_AFTER_MS,
   overdueRun,
@@ -21,11 +25,11 @@ import {
   type OwnerObject,
   type OwnerRules,
   type OwnerSchedule,
+  ownerSchedule,
   quotaCause,
   readQuota,
   rejectedBy,
-  textAt,
-  valueAt,
+  textOf,
   waitOf,
 } from "../objects/index.ts";
 import {
@@ -42,7 +46,6 @@ import {
   runByHand,
   type Since,
   sinceIn,
-  sinceOf,
   warningAfter,
 } from "../findings/index.ts";
 
@@ -195,13 +198,13 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
       const due = dueTimes(owner, rules).find(({ sinceMs, schedule }) => {
         return sinceMs <= now && isIdle(owner, schedule, rules, cluster);
       });
-      if (!due) return undefined;
-      const { schedule, sinceMs, intervalMs, last } = due;
+      if (!due) return unreadableSchedule(owner, rules);
+      const { schedule, sinceMs, lastAt } = due;
       return {
         reason: "ScheduleOverdue",
         ...sinceIn(due),
         message: `The ${schedule.name} that was due at ${rfc3339(sinceMs)} has not run`,
-        evidence: [`${schedule.every} ${intervalMs / 1_000}, ${schedule.last} ${quoted(last)}`],
+        evidence: [scheduleLine(owner, schedule, lastAt)],
         next: [
           ownerEvents(owner, rules),
           { text: "Check its latest Jobs.", command: kubectl(owner)`get jobs --sort-by=.metadata.creationTimestamp` },
@@ -211,13 +214,34 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
   };
 }
 
-/** Controllers extend each interval by up to a tenth, so that not all objects are due at the same time. */
-const JITTER = 1.1;
+/** Without this finding, an owner whose runs cannot be checked would look healthy. */
+function unreadableSchedule(owner: DeepReadonly<OwnerObject>, rules: OwnerRules): RawFinding | undefined {
+  for (const schedule of rules.schedules) {
+    const { every, last, isOn } = ownerSchedule(schedule);
+    const lastAt = latestTimeAt(last, owner);
+    if (lastAt === undefined || !isOn(owner) || nextRun(owner, every, last) !== "invalid") continue;
+    return {
+      reason: "UnparseableSchedule",
+      sinceMs: lastAt,
+      sinceSource: schedule.last,
+      message: `Cannot determine when the ${schedule.name} is due: ${invalidInterval(schedule.every)}`,
+      evidence: [scheduleLine(owner, schedule, lastAt)],
+      next: [{ ...ownerEvents(owner, rules), text: "Correct the interval, or its path in --owners." }],
+    };
+  }
+  return undefined;
+}
+
+function scheduleLine(owner: DeepReadonly<OwnerObject>, schedule: OwnerSchedule, lastAt: number): string {
+  const { every } = ownerSchedule(schedule);
+  const value = quoted(textOf(every(owner)[0]) ?? "is a map or a list");
+  const interval = "steps" in every ? `${schedule.every} ${value}` : `every ${schedule.every}`;
+  return `${interval}, ${schedule.last} ${rfc3339(lastAt)}`;
+}
 
 interface DueTime extends Since {
   readonly schedule: OwnerSchedule;
-  readonly intervalMs: number;
-  readonly last: string;
+  readonly lastAt: number;
 }
 
 /** Returns when each schedule is or was due, the earliest first. */
@@ -226,13 +250,12 @@ function dueTimes(owner: DeepReadonly<OwnerObject>, { schedules }: OwnerRules): 
 }
 
 function dueTime(owner: DeepReadonly<OwnerObject>, schedule: OwnerSchedule): DueTime | undefined {
-  const seconds = valueAt(owner, schedule.every);
-  const last = textAt(owner, schedule.last);
-  const lastSince = sinceOf(last, `${schedule.last} + ${schedule.every} + 10%`);
-  const isOn = schedule.enabledBy === undefined || valueAt(owner, schedule.enabledBy) === true;
-  if (!isOn || !lastSince || last === undefined || typeof seconds !== "number" || !(seconds > 0)) return undefined;
-  const intervalMs = seconds * 1_000;
-  return { ...lastSince, sinceMs: lastSince.sinceMs + Math.round(intervalMs * JITTER), schedule, intervalMs, last };
+  const { every, last, isOn } = ownerSchedule(schedule);
+  const run = isOn(owner) ? nextRun(owner, every, last) : undefined;
+  if (typeof run !== "object") return undefined;
+  const { dueAt, lastAt } = run;
+  const sinceMs = Math.round(dueAt + JITTER * (dueAt - lastAt));
+  return { sinceMs, sinceSource: `${schedule.last} + ${schedule.every} + ${JITTER * 100}%`, schedule, lastAt };
 }
 
 /** Whether no Job does the work now. Returns false if the owner's Jobs are not known. */

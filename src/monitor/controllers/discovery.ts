@@ -12,7 +12,7 @@ import {
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread } from "../evaluation/index.ts";
-import { matcherOf } from "./profiles/paths.ts";
+import { matcherOf } from "../objects/index.ts";
 import type { Profile } from "./profiles/profile.ts";
 import { allProfiles, profileFor, type ServedType } from "./profiles/profiled-type.ts";
 

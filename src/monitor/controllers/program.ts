@@ -1,8 +1,8 @@
 import type { DeepReadonly, KubeObject, Lease } from "../../runtime/kube/index.ts";
 import { type Finding, type NextStep, identifier, shell } from "../findings/index.ts";
+import { matcherOf } from "../objects/index.ts";
 import type { ControllerCause } from "./answer.ts";
 import type { Digest } from "./profiles/digest.ts";
-import { matcherOf } from "./profiles/paths.ts";
 import type { Profile } from "./profiles/profile.ts";
 
 /** What else is known about the cluster. */

@@ -29,6 +29,19 @@ export {
 export { describeFailure, needsEvents } from "./job-failure.ts";
 export * from "./job.ts";
 export * from "./kueue.ts";
+export { shallow } from "./language/nesting.ts";
+export { parsePath, parseTest, type Path, type Test } from "./language/paths.ts";
+export { checkPattern, matcherOf, type OnDoubt } from "./language/patterns.ts";
+export {
+  invalidInterval,
+  JITTER,
+  latestTimeAt,
+  nextRun,
+  parseInterval,
+  timeIn,
+  timesAt,
+} from "./language/schedules.ts";
+export { textOf } from "./language/steps.ts";
 export {
   acquiredSince,
   HOLDER_GRACE_MS,
@@ -54,6 +67,7 @@ export {
 } from "./lingering-pods.ts";
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./manual-selector.ts";
 export { firstDue, longestRun, missedFrom, OVERDUE_AFTER_MS, overdueRun, type OverdueRun } from "./overdue-run.ts";
+export { ownerSchedule } from "./owners/fields.ts";
 export { isBuiltIn, MAX_DISCOVERED_TYPES, type OwnerType, ownerTypeOf, typeKey } from "./owners/owner-type.ts";
 export {
   conditionSince,
@@ -69,7 +83,6 @@ export {
   ownerResource,
   phaseOf,
   textAt,
-  valueAt,
   waitLines,
   waitOf,
 } from "./owners/owner.ts";

@@ -96,5 +96,7 @@ export {
 } from "./shape.ts";
 export { subresourceOf, type Subresources } from "./subresources.ts";
 export { JsonObjects } from "./wire/codec.ts";
+export { DecodeError } from "./wire/frames.ts";
+export { project } from "./wire/json-reader.ts";
 export { readBody } from "./responses.ts";
 export { TransportFailure } from "./transport-failure.ts";

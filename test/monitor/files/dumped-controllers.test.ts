@@ -56,6 +56,16 @@ describe("the controllers in a dump", () => {
     expect(answer).toMatchObject({ at: after(60), atSource: "newest time in the dump", notes: [], unread: [] });
   });
 
+  it("are checked beside an object whose JSON is too deep, which is named", async () => {
+    const annotations = { state: `{"seen":${"[".repeat(5_000)}${"]".repeat(5_000)}}` };
+    const objects = [deployment("a", 1), deployment("b", 1), deployment("deep", 1, { annotations }), manager];
+    const profile = { group: "apps", resource: "deployments", lease: "kube-controller-manager" };
+    const answer = await answerFor(objects, { profiles: [{ ...profile, paused: ["metadata.annotations[state].x"] }] });
+    expect(rows(answer)).toEqual(["deployment warning 2"]);
+    expect(answer.unread).toMatchObject([{ what: "deployments.apps", required: true }]);
+    expect(answer.unread[0]?.message).toMatch(/^Deployment shop\/deep in .* deeper than 100 levels/);
+  });
+
   it("are evaluated as of --at", async () => {
     const answer = await answerFor([deployment("a", 1), deployment("b", 1)], { at: Date.parse(after(51)) });
     expect(rows(answer)).toEqual(["deployment pending 2"]);

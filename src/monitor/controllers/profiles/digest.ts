@@ -1,16 +1,21 @@
 import { createHash } from "node:crypto";
-import {
-  compareText,
-  isRecord,
-  type Json,
-  omitUndefined,
-  parseDuration,
-  parseGoDuration,
-  StalewatchError,
-} from "../../../runtime/base/index.ts";
+import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../../runtime/base/index.ts";
 import type { KubeObject, ObjectMeta } from "../../../runtime/kube/index.ts";
-import { annotationNames } from "../../objects/index.ts";
-import { matcherOf, parsePath, parseTest, type Path, type Test } from "./paths.ts";
+import {
+  annotationNames,
+  invalidInterval,
+  matcherOf,
+  nextRun,
+  parseInterval,
+  parsePath,
+  parseTest,
+  type Path,
+  shallow,
+  type Test,
+  textOf,
+  timeIn,
+  timesAt,
+} from "../../objects/index.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
 
 /** All that Stalewatch keeps of an object with a profile. It contains nothing of the spec but a hash. Times are wall time in milliseconds. */
@@ -56,7 +61,7 @@ export interface Write {
 /** The keys of the labels that a digest keeps. Labels take memory, and only thresholds and selectors read them. */
 export type KeptLabels = readonly string[] | "all";
 
-/** The JSON must have `metadata`. */
+/** The JSON must have `metadata`. Throws `DecodeError` if a field of the profile is nested too deeply. */
 export type DigestReader = (json: Json, labels: KeptLabels) => Digest;
 
 /** Throws `BAD_PROFILE` or `BAD_DURATION`. */
@@ -65,7 +70,7 @@ export function digestReader(profile: Profile): DigestReader {
     pathOrNothing,
   ) as [Path, Path, Path];
   const finalizers = (profile.finalizers ?? []).map(matcherOf);
-  const progress = (profile.progress ?? []).map(parsePath);
+  const progress = (profile.progress ?? []).map((text) => parsePath(text));
   const isReconciled = anyOf(profile.reconciled);
   const stateOf = stateReader(profile);
   const acknowledgement = acknowledgementReader(profile);
@@ -85,9 +90,11 @@ export function digestReader(profile: Profile): DigestReader {
       metadata: keptMetadata(metadata, labels),
       controller: controller(json).find((name) => typeof name === "string"),
       state,
-      createdAt: timeOf(metadata["creationTimestamp"]),
-      deletedAt: timeOf(metadata["deletionTimestamp"]),
-      hasFinalizer: listOf(metadata["finalizers"]).some((name) => finalizers.some((matches) => matches(String(name)))),
+      createdAt: timeIn(metadata["creationTimestamp"]),
+      deletedAt: timeIn(metadata["deletionTimestamp"]),
+      hasFinalizer: listOf(metadata["finalizers"]).some((name) =>
+        finalizers.some((matches) => matches(textOf(name) ?? "")),
+      ),
       wanted,
       handled,
       isReconciled: handled !== undefined || state === "failing" || isReconciled(json),
@@ -114,17 +121,17 @@ function acknowledgementReader(profile: Profile): (json: Json) => readonly [Dige
   if (profile.handledSpec !== undefined) {
     const copy = parsePath(profile.handledSpec);
     // The copy of an object without a spec has none either.
-    const holder = parsePath(profile.handledSpec.replace(/\.spec$/, ""));
+    const holder = parsePath(profile.handledSpec.replace(/\.spec(?=\}?$)/, ""));
     return (json) => [hashOf(json["spec"] ?? {}), holder(json).length > 0 ? hashOf(copy(json)[0] ?? {}) : undefined];
   }
-  const paths = (profile.acknowledges ?? []).map(parsePath);
+  const paths = (profile.acknowledges ?? []).map((text) => parsePath(text));
   if (paths.length === 0) return () => [undefined, undefined];
   return (json) => {
     const { generation } = json["metadata"] as Json;
     // Flux has the default -1.
     const seen = paths
       .flatMap((path) => path(json))
-      .map((value) => Number.parseInt(String(value), 10))
+      .map((value) => Number.parseInt(textOf(value) ?? "", 10))
       .filter((number) => number > 0);
     return [typeof generation === "number" ? generation : undefined, seen.length > 0 ? Math.max(...seen) : undefined];
   };
@@ -140,28 +147,14 @@ function runReader({ name, every, last, due, unless }: ProfileSchedule): (json: 
     );
   }
   const [isExempt, dueAt, lastAt] = [anyOf(unless), pathOrNothing(due), pathOrNothing(last)];
-  const isFixed = every !== undefined && /^\d/.test(every);
-  const fixedSeconds = isFixed ? [parseDuration(every) / 1_000] : [];
-  const interval = isFixed ? (): readonly number[] => fixedSeconds : pathOrNothing(every);
+  const interval = every === undefined ? pathOrNothing(every) : parseInterval(every);
   return (json) => {
     if (isExempt(json)) return undefined;
     const [dueMs] = timesAt(dueAt, json);
     if (dueMs !== undefined) return { name, dueAt: dueMs, lastAt: undefined };
-    const [value] = interval(json);
-    const ms = value === undefined ? 0 : millisecondsOf(value);
-    if (Number.isNaN(ms)) return `${every} is not a duration such as 1h30m`;
-    const lastMs = Math.max(...timesAt(lastAt, json));
-    return ms > 0 && Number.isFinite(lastMs) ? { name, dueAt: lastMs + ms, lastAt: lastMs } : undefined;
+    const run = nextRun(json, interval, lastAt);
+    return run === "invalid" ? invalidInterval(every ?? "") : run && { name, ...run };
   };
-}
-
-/** A number is seconds. */
-function millisecondsOf(value: unknown): number {
-  try {
-    return typeof value === "number" ? value * 1_000 : parseGoDuration(String(value));
-  } catch {
-    return Number.NaN;
-  }
 }
 
 function keptMetadata(metadata: Json, keys: KeptLabels): ObjectMeta {
@@ -195,36 +188,27 @@ function ownsSpec({ fieldsV1 }: Json): boolean {
 
 function latestWrite(entries: readonly Json[]): Write | undefined {
   if (entries.length === 0) return undefined;
-  const times = entries.map(({ time }) => timeOf(time) ?? Number.POSITIVE_INFINITY);
+  const times = entries.map(({ time }) => timeIn(time) ?? Number.POSITIVE_INFINITY);
   const at = Math.max(...times);
-  const names = entries.filter((_, index) => times[index] === at).map(({ manager }) => String(manager));
+  const names = entries.filter((_, index) => times[index] === at).map(({ manager }) => textOf(manager) ?? "");
   return { managers: [...new Set(names)].join("\n"), at: Number.isFinite(at) ? at : undefined };
 }
 
 /** Ignores the order of keys. */
 function hashOf(value: unknown): string {
-  const text = JSON.stringify(value, (_, part: unknown) =>
+  const text = JSON.stringify(shallow(value, "a field of its profile"), (_, part: unknown) =>
     isRecord(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => compareText(a, b))) : part,
   );
   return createHash("sha256").update(text).digest("base64").slice(0, 10);
 }
 
 function pathOrNothing(text: string | undefined): Path {
-  return text === undefined ? () => [] : parsePath(text);
+  return text === undefined ? Object.assign(() => [], { text: "", steps: [] }) : parsePath(text);
 }
 
 function anyOf(texts: readonly string[] = []): Test {
-  const tests = texts.map(parseTest);
+  const tests = texts.map((text) => parseTest(text));
   return (json) => tests.some((test) => test(json));
-}
-
-function timesAt(path: Path, json: Json): readonly number[] {
-  return path(json).flatMap((value) => timeOf(value) ?? []);
-}
-
-function timeOf(value: unknown): number | undefined {
-  const ms = typeof value === "string" ? Date.parse(value) : Number.NaN;
-  return Number.isNaN(ms) ? undefined : ms;
 }
 
 function listOf(value: unknown): readonly unknown[] {

@@ -1,13 +1,13 @@
 /**
  * Says how the objects of a resource type show that their controller has answered. An entry of `--controllers` has the same fields
- * and docs/controllers.md prints their comments. Paths and tests are those of paths.ts. A list of tests is true if one of them is.
+ * and docs/controllers.md prints their comments. Paths and tests are those of objects/language/. A list of tests is true if one of them is.
  */
 export interface Profile {
   /** The name of the controller. Several types can have the same one. Defaults to the lower-case kind. */
   readonly controller?: string;
   /** The process that runs the controller. Its controllers share one alert. Defaults to the name of the controller. */
   readonly program?: string;
-  /** The API group, or "" for the core group. May contain a `*`. */
+  /** The API group, or "" for the core group. May be a pattern. */
   readonly group: string;
   /** The API version. Defaults to the one that the API server prefers. */
   readonly version?: string;
@@ -26,7 +26,7 @@ export interface Profile {
   readonly handledSpec?: string;
   /** Tests that a new object was reconciled, for a controller that acknowledges no changes. */
   readonly reconciled?: readonly string[];
-  /** The finalizers of the controller. Each may contain a `*`. */
+  /** The finalizers of the controller. Each may be a pattern. */
   readonly finalizers?: readonly string[];
   /** How long a deletion may take before it counts as waiting. Defaults to 0. */
   readonly deletionTakes?: string;
@@ -48,9 +48,9 @@ export interface Profile {
   /** For types that run controllers: path of the wanted number of pods. */
   readonly replicas?: string;
 
-  /** The controller's Lease, as NAME or NAMESPACE/NAME. May contain a `*`. */
+  /** The controller's Lease, as NAME or NAMESPACE/NAME. May be a pattern. */
   readonly lease?: string;
-  /** The Deployment or StatefulSet of the controller, as NAME or NAMESPACE/NAME. May contain a `*`. */
+  /** The Deployment or StatefulSet of the controller, as NAME or NAMESPACE/NAME. May be a pattern. */
   readonly workload?: string;
   /** The name of its work queue in the metrics of a target. Defaults to the lower-case kind. */
   readonly queue?: string;
@@ -62,7 +62,7 @@ export interface Profile {
 export interface ProfileSchedule {
   /** What a run is called, such as "refresh". */
   readonly name: string;
-  /** Path of a duration, or a duration. */
+  /** An interval, or its path. */
   readonly every?: string;
   /** Path of the time of the last run. The latest counts. */
   readonly last?: string;

@@ -1,8 +1,8 @@
 import { omitUndefined, parseDuration, StalewatchError } from "../../../runtime/base/index.ts";
 import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
+import { matcherOf } from "../../objects/index.ts";
 import { builtInProfiles, conventions } from "./built-in.ts";
 import { digestReader, type DigestReader } from "./digest.ts";
-import { matcherOf } from "./paths.ts";
 import type { Profile } from "./profile.ts";
 
 /** A resource type as the API server serves it. A dump does not know the plural. */
@@ -32,8 +32,23 @@ export function profileFor(
     if (!matcherOf(group)(type.group) || (type.group === "" && type.kind === "Secret")) return false;
     if (resource === "*") return true;
     if (type.resource !== undefined) return resource === type.resource;
-    return kind === undefined ? resource.startsWith(type.kind.toLowerCase().slice(0, -1)) : kind === type.kind;
+    return kind === undefined ? isPluralOf(type.kind, resource) : kind === type.kind;
   });
+}
+
+/** What a singular may lose at its end, and what the plural has instead. Some kinds are their own plural, such as Endpoints. */
+const PLURAL_ENDINGS = [
+  [/$/, ""],
+  [/$/, "s"],
+  [/(?:is)?$/, "es"],
+  [/s$/, "ses"],
+  [/y$/, "ies"],
+  [/fe?$/, "ves"],
+  [/z$/, "zzes"],
+] as const;
+
+function isPluralOf(kind: string, resource: string): boolean {
+  return PLURAL_ENDINGS.some(([ending, plural]) => kind.toLowerCase().replace(ending, plural) === resource);
 }
 
 /** Without a profile, the type follows the conventions of `observedGeneration`. Throws like `checkProfile`. */

@@ -1,3 +1,4 @@
+import { JITTER } from "../../objects/index.ts";
 import type { Digest, Run } from "../profiles/digest.ts";
 import type { ProfiledType } from "../profiles/profiled-type.ts";
 import {
@@ -49,8 +50,6 @@ interface Entry {
 const NONE: readonly Change[] = [];
 /** Later changes of an object wait as one. */
 const MAX_CHANGES = 8;
-/** Controllers add up to this share of an interval as jitter. */
-const JITTER = 0.1;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /**

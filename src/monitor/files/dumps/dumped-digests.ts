@@ -10,6 +10,7 @@ import {
   profileFor,
 } from "../../controllers/index.ts";
 import { pluralOf, type Unread } from "../../evaluation/index.ts";
+import { nameOf } from "../../findings/index.ts";
 import type { OwnerType } from "../../objects/index.ts";
 
 interface DumpedDigest {
@@ -49,7 +50,7 @@ export class DumpedDigests {
     const { type, objects, answered } = dumped;
     const result = this.#decoder.read(dumped.resource, json);
     if ("why" in result) {
-      const message = `a ${type.kind} in ${file} cannot be decoded: ${result.why}`;
+      const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${result.why}`;
       this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
       return undefined;
     }
@@ -91,6 +92,10 @@ export class DumpedDigests {
       return { type, resource: digestResource(type, "all"), ...empty };
     });
   }
+}
+
+function described(kind: string, object: Parameters<typeof nameOf>[1] | undefined): string {
+  return object ? nameOf(kind, object) : `a ${kind}`;
 }
 
 function isSelected({ profile: { fieldSelector = "" } }: ProfiledType, json: Json): boolean {

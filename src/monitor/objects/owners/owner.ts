@@ -6,12 +6,16 @@ import {
   isFinishedJob,
   type Job,
   type KubeObject,
+  project,
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
 import { annotationNames } from "../annotations.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import { type NextStep, quoted, readEvents, type Since, sinceOf } from "../../findings/index.ts";
+import { shallow } from "../language/nesting.ts";
+import { fieldOf } from "../language/paths.ts";
+import { ownerPath, pathsOf } from "./fields.ts";
 import type { OwnerRules } from "./rules.ts";
 
 /** A custom resource that controls Jobs. The cache keeps only the fields that its rules name. */
@@ -26,24 +30,22 @@ const PAUSED = "spec.paused";
 
 /** Defines the resource type of the owner, with only the fields that its rules need. */
 export function ownerResource(rules: OwnerRules): Resource<OwnerObject> {
-  const { phase, activeJob, schedules } = rules;
-  const paths = [CONDITIONS, OBSERVED_GENERATION, PAUSED, phase, activeJob];
-  const scheduled = schedules.flatMap(({ every, last, enabledBy }) => [every, last, enabledBy]);
-  const keep = [...paths, ...scheduled].filter((path) => path !== undefined);
-  return defineResource<OwnerObject>({ ...rules.resource, keep: [...new Set(keep)] });
+  const paths = [...[CONDITIONS, OBSERVED_GENERATION, PAUSED].map(ownerPath), ...pathsOf(rules)];
+  const read = (json: unknown): OwnerObject => {
+    // An object on which a path throws is undecodable, so that no path throws in a check.
+    for (const path of paths) path(json);
+    return shallow(project(json, { keep: paths.map((path) => fieldOf(path, json)) }), "it");
+  };
+  // Only tells declarations apart, so that those with other paths share no cache.
+  const keep = paths.map(({ text }) => text);
+  return { ...defineResource<OwnerObject>({ ...rules.resource, keep }), read };
 }
 
-/** Returns the value at a dotted path. */
-export function valueAt(object: DeepReadonly<OwnerObject>, path: string): unknown {
-  let value: unknown = object;
-  for (const key of path.split(".")) {
-    if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
-    value = (value as Readonly<Record<string, unknown>>)[key];
-  }
-  return value;
+function valueAt(object: DeepReadonly<OwnerObject>, path: string): unknown {
+  return ownerPath(path)(object)[0];
 }
 
-/** Returns the value at a dotted path if it is a string that is not empty. */
+/** Returns the first value at a path if it is a string that is not empty. */
 export function textAt(object: DeepReadonly<OwnerObject>, path: string | undefined): string | undefined {
   const value = path === undefined ? undefined : valueAt(object, path);
   return typeof value === "string" && value !== "" ? value : undefined;

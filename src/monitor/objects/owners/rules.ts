@@ -2,9 +2,9 @@
 export interface OwnerSchedule {
   /** Shown to users: `drift check`. */
   readonly name: string;
-  /** Path of the interval in seconds. The schedule is off if it is missing or 0. */
+  /** The interval, or its path. The schedule is off if it is missing or 0. */
   readonly every: string;
-  /** Path of a boolean that turns the schedule on. Defaults to on. */
+  /** Path of a boolean that turns the schedule on, or a test. Defaults to on. */
   readonly enabledBy?: string;
   /** Path of the time of the last run. */
   readonly last: string;
@@ -13,8 +13,8 @@ export interface OwnerSchedule {
 }
 
 /**
- * How to read the status of one type of owner: a custom resource that controls Jobs. Paths are dotted and start at the object's root:
- * `status.activeJob.name`. Checks report nothing about fields that an object does not have.
+ * How to read the status of one type of owner: a custom resource that controls Jobs. Paths are those of
+ * language/paths.ts. Checks report nothing about fields that an object does not have.
  */
 export interface OwnerRules {
   readonly resource: {
@@ -46,7 +46,7 @@ export interface OwnerRules {
     /** Operations that a deletion waits for. Without `opLabel`, words in the Job's name count. */
     readonly destroyOps: readonly string[];
   };
-  /** Prefixes of finalizers that wait for a destroy Job. Defaults to every finalizer of an owner that has Jobs. */
+  /** Patterns for the start of finalizers that wait for a destroy Job. Defaults to every finalizer of an owner that has Jobs. */
   readonly finalizers?: readonly string[];
   /** Condition reasons of an owner that waits by design, with the name of the interval after which its controller checks again. */
   readonly waits: Readonly<Record<string, string>>;

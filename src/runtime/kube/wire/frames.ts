@@ -5,7 +5,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** Thrown for a complete object that cannot be decoded. Callers outside kube/ get an `UndecodableObject` instead. */
+/** Thrown for a complete object that cannot be decoded. Also by `Resource.read`. Callers outside kube/ get an `UndecodableObject`. */
 export class DecodeError extends Error {
   override readonly name: string = "DecodeError";
 }

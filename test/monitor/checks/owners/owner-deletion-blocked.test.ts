@@ -70,6 +70,16 @@ describe("owner-deletion-blocked", () => {
     expect(findingAt(object, { jobs: [apply] }, 9 * HOUR)).toBeUndefined();
   });
 
+  it.each([
+    ["example.com/", "DestroyJobNotFound"],
+    ["*.com/*", "DestroyJobNotFound"],
+    ["*.org/*", undefined],
+  ])("with the finalizers %s reports %s", (pattern, reason) => {
+    const [rules] = captfOwners.map((usual) => ({ ...usual, finalizers: [pattern] }));
+    if (!rules) throw new Error("captfOwners is empty");
+    expect(findingAt(deleting, { rules }, HOUR)?.reason).toBe(reason);
+  });
+
   it("reports an owner without Jobs only if its rules name the finalizer", () => {
     expect(findingAt(deleting, {}, 9 * HOUR)).toBeUndefined();
     const [rules] = captfOwners;

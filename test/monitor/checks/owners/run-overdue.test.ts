@@ -58,10 +58,44 @@ describe("run-overdue for owners", () => {
     ["has never run", ownerObject({}, {}, hourly)],
     ["is paused", ownerObject(checked, { annotations: { "cluster.x-k8s.io/paused": "" } }, hourly)],
     ["is deleted", ownerObject(checked, { deletionTimestamp: time(5) }, hourly)],
-    ["has an invalid interval", ownerObject(checked, {}, { drift: { intervalSeconds: "1h" } })],
     ["has an invalid time", ownerObject({ lastDriftCheck: "soon" }, {}, hourly)],
   ])("reports nothing about a schedule that %s", (_, object) => {
     expect(findingAt(object, { rules: cluster }, 9 * HOUR)).toBeUndefined();
+  });
+
+  it.each([
+    ["spec.every", HOUR, "spec.every 3600"],
+    ["spec.every", "1h", "spec.every 1h"],
+    ["{.spec.every}", "60m0s", "{.spec.every} 60m0s"],
+    ["1h", undefined, "every 1h"],
+    ["3600", undefined, "every 3600"],
+  ])("reads the interval %s with the value %j", (every, value, evidence) => {
+    const rules = { ...cluster, schedules: [{ name: "sync", every, last: "status.lastDriftCheck", ops: [] }] };
+    const object = ownerObject(checked, {}, { every: value });
+    expect(findingAt(object, { rules }, due - 1)).toBeUndefined();
+    expect(findingAt(object, { rules }, due + 2 * MINUTE)).toMatchObject({
+      reason: "ScheduleOverdue",
+      since: time(due),
+      evidence: [`${evidence}, status.lastDriftCheck ${time(0)}`],
+    });
+  });
+
+  it.each(["often", { hours: 1 }])("gives no all-clear for the interval %j", (intervalSeconds) => {
+    const object = ownerObject(checked, {}, { drift: { intervalSeconds } });
+    expect(findingAt(object, { rules: cluster }, HOUR)).toMatchObject({
+      reason: "UnparseableSchedule",
+      severity: "warning",
+    });
+  });
+
+  it.each([
+    ["spec.mode==auto", "auto", "ScheduleOverdue"],
+    ["spec.mode==auto", "manual", undefined],
+    ["spec.mode", "true", "ScheduleOverdue"],
+    ["spec.mode", "false", undefined],
+  ])("is enabled by %s with the value %s: %s", (enabledBy, mode, reason) => {
+    const rules = { ...cluster, schedules: cluster.schedules.map((schedule) => ({ ...schedule, enabledBy })) };
+    expect(findingAt(ownerObject(checked, {}, { ...hourly, mode }), { rules }, 9 * HOUR)?.reason).toBe(reason);
   });
 
   it("reports an owner that waits as queued", () => {
