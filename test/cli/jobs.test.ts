@@ -191,14 +191,14 @@ describe("stalewatch jobs -f", () => {
   });
 
   it.each([
-    ["recordings", "incident.ndjson.gz"],
-    ["other files", "pods.log"],
-  ])("fails for a directory of %s, and warns about its contents", async (_, name) => {
+    ["empty recordings", "incident.ndjson.gz", "/incident.ndjson.gz: cannot be read completely"],
+    ["other files", "pods.log", ": contains no YAML or JSON files"],
+  ])("fails for a directory of %s, and warns about its contents", async (_, name, problem) => {
     const folder = folderOf({ [name]: "" });
     const failed = await run(["jobs", "-f", folder]);
     expect(failed).toMatchObject({ code: 1, out: "" });
     expect(failed.err.split("\n")).toEqual([
-      expect.stringContaining(`warning: ${folder}: `),
+      expect.stringContaining(`warning: ${folder}${problem}`),
       expect.stringContaining(`error: no Jobs or related objects in ${folder}`),
       "",
     ]);

@@ -106,6 +106,41 @@ describe("the controllers in a dump", () => {
     expect((await answerFor([newer, deployment("a", 1)])).controllers).toMatchObject([{ waiting: 0 }]);
   });
 
+  it("use the newest version of a pod that was bound", async () => {
+    const bound = ["a", "b"].map((name) => pod(name, 50, { nodeName: "n" }, { resourceVersion: "11" }));
+    expect((await answerFor([...bound, pod("a", 50), pod("b", 50)])).controllers).toMatchObject([{ waiting: 0 }]);
+  });
+
+  it.each([
+    ["a", []],
+    ["of-another-cluster", [{ what: "files", required: true }]],
+  ])("are incomplete only if a duplicate has another UID (%s)", async (uid, unread) => {
+    const answer = await answerFor([deployment("a", 1), deployment("a", 2, { uid, resourceVersion: "11" })]);
+    expect(answer).toMatchObject({ notes: [expect.stringContaining("is a duplicate")], unread });
+  });
+
+  it.each([
+    ["MODIFIED", "deployment critical 2"],
+    ["DELETED", "deployment idle 0"],
+  ])("follow the watch event %s, wherever it is", async (type, row) => {
+    const objects = [deployment("a", 1), deployment("b", 1)];
+    const events = objects.map((object) => ({ type, object }));
+    for (const all of [
+      [...objects, ...events],
+      [...events, ...objects],
+    ]) {
+      const stdin = Readable.from([Buffer.from(jsonList([...all, manager]))]);
+      expect(rows(await answerFor([], { stdin }))).toEqual([row]);
+    }
+  });
+
+  it("name one command for a new dump", async () => {
+    const stdin = Readable.from([Buffer.from("Name:   web\n")]);
+    await expect(answerFor([], { stdin })).rejects.toThrow(
+      /^standard input: is the output of kubectl describe: create a dump with kubectl get deployments[^:]*$/,
+    );
+  });
+
   it("are not blamed for the time between two files", async () => {
     const folder = folderOf({
       "a.json": jsonList([deployment("a", 1), deployment("b", 1), lease("kube-controller-manager", 51)]),

@@ -93,3 +93,13 @@ export function yamlList(items: readonly unknown[]): string {
     { indentSeq: false, lineWidth: 80, aliasDuplicateObjects: false },
   );
 }
+
+/** Output of `kubectl get -o kyaml`. */
+export function kyamlList(items: readonly unknown[]): string {
+  const texts = items.map((item) =>
+    JSON.stringify(item, null, 2)
+      .replaceAll(/"(\w+)":/g, "$1:")
+      .replaceAll("\n", "\n  "),
+  );
+  return `---\n{\n  apiVersion: "v1",\n  items: [${texts.join(", ")}],\n  kind: "List",\n}\n`;
+}

@@ -5,7 +5,7 @@ import { type Dump, evaluateDump, replayRecording } from "../../../src/monitor/f
 import { isRecording } from "../../../src/monitor/files/recordings/format.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { FILE_FORMS } from "../../file-forms.ts";
-import { doneJob, dumpOf, folderOf, jsonList, wireJob, wirePod, yamlList } from "./files.ts";
+import { doneJob, dumpOf, folderOf, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
 import { after, end, listed, replay, until } from "./recordings.ts";
 
 const job = wireJob("export");
@@ -141,6 +141,7 @@ describe("an object beyond a limit", () => {
   describe.each([
     ["JSON", jsonList],
     ["YAML", yamlList],
+    ["KYAML", kyamlList],
   ])("in %s", (_, list) => {
     it("is not one with 95 levels", async () => {
       expect(jobNames(await dumpOf(around(list, nested(95))))).toEqual(["a", "b", "c"]);

@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 import { type Dump, evaluateDump, readDump } from "../../../src/monitor/files/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED } from "../builders.ts";
-import { dumpOf, folderOf, jsonList, NOW, wireJob, type WireObject, yamlList } from "./files.ts";
+import { dumpOf, folderOf, jsonList, kyamlList, NOW, wireJob, type WireObject, yamlList } from "./files.ts";
 
 const two = [wireJob("a"), wireJob("b")];
 
@@ -34,6 +34,13 @@ describe("a dump", () => {
     ["JSON with Windows line ends", jsonList(two).replaceAll("\n", "\r\n")],
     ["UTF-16, as PowerShell writes it", Buffer.from(`\uFEFF${yamlList(two)}`, "utf16le")],
     ["a byte order mark", `\uFEFF${jsonList(two)}`],
+    ["the colors of a terminal", yamlList(two).replaceAll(/(\w+):(?=\s)/g, "\u001b[96m$1\u001b[0m:")],
+    ["a List in KYAML", kyamlList(two)],
+    ["KYAML with other separators", kyamlList(two).replace("  }, {", "  },\n  {").replace("\n  }],", "\n  }\n  ],")],
+    [
+      "a JobList in KYAML",
+      kyamlList(two.map(withoutKind)).replace('"v1"', '"batch/v1"').replace('"List"', '"JobList"'),
+    ],
     ["gzip", gzipSync(yamlList(two))],
     ["YAML documents", two.map((object) => `---\n${stringify(object)}`).join("")],
     ["consecutive JSON objects", two.map((object) => JSON.stringify(object)).join("\n")],
@@ -99,10 +106,10 @@ describe("a dump", () => {
     const dump = await readDump({ paths: [folder], stdin: Readable.from([]), now: NOW });
     expect(jobNames(dump)).toEqual(["a", "b"]);
     expect(dump.notes().map(({ file, message }) => `${basename(file)}: ${message}`)).toEqual([
+      expect.stringMatching(/^cut\.yaml\.gz: cannot be read completely \(unexpected end of file\)/),
       expect.stringMatching(/^damaged\.yaml\.gz: cannot be read completely /),
       "broken.json: is truncated: it ends within an object or list",
       expect.stringMatching(/^broken\.yaml: is not valid YAML: /),
-      "cut.yaml.gz: is truncated: it ends within a List, whose last object is skipped",
     ]);
   });
 
@@ -142,6 +149,13 @@ describe("a problem affects no other object:", () => {
     expect(messages(dump)).toEqual([
       expect.stringMatching(/^\d+: is truncated: it ends within a List, whose last object is skipped$/),
     ]);
+  });
+
+  it("truncated KYAML", async () => {
+    const text = kyamlList(two);
+    const dump = await dumpOf(text.slice(0, text.lastIndexOf("    status:")));
+    expect(jobNames(dump)).toEqual(["a"]);
+    expect(messages(dump)[0]).toContain("is truncated");
   });
 
   it("an invalid YAML item", async () => {
@@ -224,6 +238,17 @@ describe("a problem affects no other object:", () => {
       expect([...dump.snapshot.list(resources.jobs)].map(({ spec }) => spec?.parallelism)).toEqual([7, 1]);
       expect(messages(dump)).toEqual(["1, Job shop/a: is a duplicate: the newest version is used"]);
     }
+  });
+
+  it.each([
+    ["uid-of-a", []],
+    [
+      "of-another-cluster",
+      [{ required: true, message: expect.stringContaining("Job shop/a: is a duplicate with another UID") }],
+    ],
+  ])("a second object of one name with the UID %s", async (uid, unread) => {
+    const dump = await dumpOf(jsonList([...two, wireJob("a", { metadata: { ...two[0]?.metadata, uid } })]));
+    expect([jobNames(dump).toSorted(), dump.unread.list()]).toMatchObject([["a", "b"], unread]);
   });
 
   it("many duplicates, noted once", async () => {

@@ -1,18 +1,16 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
-import { pack } from "tar-stream";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { ZipFile } from "yazl";
 import { main } from "../../../src/cli/index.ts";
 import { type Dump, readDump } from "../../../src/monitor/files/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { trials } from "../../trials.ts";
+import { type Files, tar, zip } from "./archives.ts";
 import { doneJob, dumpOf, folderOf, jsonList, NOW, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
-
-type Files = Readonly<Record<string, string | Uint8Array>>;
 
 const job = wireJob("export-1");
 const pod = wirePod("export-1-x", job, "ImagePullBackOff");
@@ -25,20 +23,6 @@ const MUST_GATHER: Files = {
   "must-gather/shop/pods.json.gz": gzipSync(jsonList([pod])),
 };
 const xz = (): Buffer => readFileSync(join(import.meta.dirname, "fixtures/must-gather.tar.xz"));
-
-async function tar(files: Files): Promise<Buffer> {
-  const archive = pack();
-  for (const [name, content] of Object.entries(files)) archive.entry({ name }, Buffer.from(content));
-  archive.finalize();
-  return await buffer(archive as AsyncIterable<Uint8Array>);
-}
-
-async function zip(files: Files, compress = true): Promise<Buffer> {
-  const archive = new ZipFile();
-  for (const [name, content] of Object.entries(files)) archive.addBuffer(Buffer.from(content), name, { compress });
-  archive.end();
-  return await buffer(archive.outputStream);
-}
 
 function jobs(...paths: string[]): ReturnType<typeof run> {
   return run("--at=2026-01-02T03:20:05Z", ...paths.flatMap((path) => ["-f", path]));
@@ -118,6 +102,12 @@ describe("an archive", () => {
     expect(out).toMatch(STUCK);
   });
 
+  it("that ends between two files is incomplete", async () => {
+    const { out, err } = await jobs(fileOf((await tar(MUST_GATHER)).subarray(0, -1_024)));
+    expect(err).toMatch(/^warning: .*cannot be read completely \(unexpected end of file\).*\n$/);
+    expect(out).toMatch(STUCK);
+  });
+
   it("with a changed byte has a warning", async () => {
     const { err } = await jobs(fileOf(replaced(await zip(MUST_GATHER, false), "active: 1", "active: 2")));
     expect(err).toContain("jobs.yaml: cannot be read completely (wrong checksum)");
@@ -126,6 +116,7 @@ describe("an archive", () => {
 
 it.each<[string, () => string | Buffer | Promise<Buffer>]>([
   ["is a table", () => "NAMESPACE   NAME   COMPLETIONS\nshop        a      0/1\n"],
+  ["is a table", () => "NAMESPACE,NAME,COMPLETIONS\nshop,a,0/1\n"],
   ["is the output of kubectl describe", () => "Name:        a\nNamespace:   shop\n"],
   ["is a binary file", () => Buffer.from("\u007fELF\u0002\u001b[2J\0\0")],
   ["is a binary file", () => gzipSync(Buffer.alloc(4 << 20))],
@@ -157,12 +148,73 @@ describe.each<[string, (files: Files) => string | Promise<string>]>([
     ]);
   });
 
+  it.each<[string, () => Uint8Array]>([
+    ["a.tar.bz2", () => Buffer.from("BZh91AY&SY")],
+    ["bundle", xz],
+    ["a.txt.gz", () => gzipSync("text").subarray(0, 5)],
+  ])("prevents an all-clear if its content is unknown (%s)", async (name, content) => {
+    const dump = await read({ [name]: content() });
+    expect([dump.kept, dump.unread.list()]).toMatchObject([3, [{ message: expect.stringContaining(name) }]]);
+  });
+
+  it.each(["a.ndjson", "a.jsonl", "a.kyaml", "a.yaml.xz"])("is not one with the name %s", async (name) => {
+    const dump = await read({ [name]: JSON.stringify(doneJob("more")) });
+    expect([dump.kept, dump.notes()]).toEqual([4, []]);
+  });
+
   it.each([yamlList, jsonList])("prevents an all-clear if it contains objects (%#)", async (list) => {
     const dump = await read({ "jobs.txt": Buffer.from(list([job]), "utf16le") });
     expect([dump.kept, dump.unread.list()]).toMatchObject([
       3,
       [{ required: true, message: expect.stringContaining("jobs.txt: contains objects, but is skipped") }],
     ]);
+  });
+});
+
+it.each([
+  ["must-gather/shop/jobs.yaml", 0],
+  ["../jobs.yaml", 1],
+  ["/no/such/jobs.yaml", 1],
+])("a link to %s makes %i parts unread", async (target, parts) => {
+  const folder = folderOf(MUST_GATHER);
+  symlinkSync(target, join(folder, "link.yaml"));
+  for (const path of [folder, fileOf(await tar(MUST_GATHER, { "link.yaml": target }))]) {
+    const dump = await readDump({ paths: [path], stdin: Readable.from([]), now: NOW });
+    expect([dump.kept, dump.unread.list().length]).toEqual([3, parts]);
+  }
+});
+
+it("names a compression that it cannot read", async () => {
+  expect((await jobs(fileOf("BZh91AY&SY"))).err).toContain("is compressed with bzip2: unpack it first");
+});
+
+describe("a compressed file that is cut", () => {
+  const documents = ["a", "b", "c"].map((name) => `---\n${stringify(doneJob(name))}`).join("");
+
+  it.each<[string, () => Buffer | Promise<Buffer>]>([
+    ["a.yaml.gz", () => gzipSync(documents)],
+    ["a.json.gz", () => gzipSync(`${JSON.stringify(job)}\n${JSON.stringify(pod)}\n`)],
+    ["a.tar.gz", async () => gzipSync(await tar(MUST_GATHER))],
+    ["a.tar.xz", xz],
+    ["a.zip", () => zip(MUST_GATHER)],
+  ])("at any byte never gives a complete answer (%s)", async (name, content) => {
+    const whole = await content();
+    const isComplete = async (length: number): Promise<boolean> => {
+      const paths = [folderOf({ [name]: whole.subarray(0, length) })];
+      return (await readDump({ paths, stdin: Readable.from([]), now: NOW })).unread.list().length === 0;
+    };
+    expect(await isComplete(whole.length)).toBe(true);
+    const examples = [0, 1, 2, 3, 5, 6, whole.length - 8, whole.length - 1].map((length): [number] => [length]);
+    await fc.assert(
+      fc.asyncProperty(fc.nat(whole.length - 1), async (length) => !(await isComplete(length))),
+      { numRuns: trials({ quick: 40, full: 2_000 }), examples },
+    );
+  });
+
+  it("keeps the whole objects before the cut", async () => {
+    const names = Array.from({ length: 1_000 }, (_, index) => `job-${index}`);
+    expect((await dumpOf(gzipSync(JSON.stringify(names.map(doneJob))).subarray(0, -8))).kept).toBe(1_000);
+    expect((await dumpOf(gzipSync(documents).subarray(0, -8))).kept).toBe(2);
   });
 });
 

@@ -3,12 +3,14 @@ import { crc32 } from "node:zlib";
 import { StalewatchError } from "../../../runtime/base/index.ts";
 import type { Bytes } from "./bytes.ts";
 
-/** A regular file in an archive. It can be read until the next one is requested. Nothing is written to disk. */
+/** A regular file or a symbolic link in an archive. It can be read until the next one is requested. Nothing is written to disk. */
 export interface ArchivedFile {
   /** Untrusted: it may be absolute, or contain "..". */
   readonly path: string;
   /** Wall time in milliseconds. Undefined if it is invalid or was left out. */
   readonly modifiedMs: number | undefined;
+  /** The target of a symbolic link, which is untrusted too. */
+  readonly link?: string;
   open(): Bytes;
 }
 
@@ -18,6 +20,9 @@ export function archiveFormat(start: string): "tar" | "zip" | undefined {
   return start.startsWith("ustar", 257) && start.includes("\0") ? "tar" : undefined;
 }
 
+/** Two blocks of zeros end a tar archive. Some programs write only one. */
+const TAR_END: Buffer = Buffer.alloc(512);
+
 /** Throws where the archive is damaged, after the files before that. */
 export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void, void> {
   const { extract } = await import("tar-stream");
@@ -26,7 +31,12 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
   let failure: Error | undefined;
   async function* untilFailure(): Bytes {
     try {
-      yield* bytes;
+      let last = Buffer.alloc(0);
+      for await (const chunk of bytes) {
+        last = Buffer.concat([last, chunk.subarray(-TAR_END.length)]).subarray(-TAR_END.length);
+        yield chunk;
+      }
+      if (!last.equals(TAR_END)) failure = new Error("unexpected end of file");
     } catch (error) {
       failure = error as Error;
     }
@@ -34,12 +44,13 @@ export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void
   // The iteration throws the errors of the archive.
   pipeline(Readable.from(untilFailure()), entries as unknown as NodeJS.WritableStream, () => {});
   for await (const entry of entries) {
-    const { name, type, mtime } = entry.header;
+    const { name, type, mtime, linkname } = entry.header;
     if (type === "directory") continue; // has no content, whatever its size says
     const chunks = entry[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
     // Without `return`: a reader that stops early would destroy the whole archive.
     const content: Bytes = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
     if (type === "file") yield { path: name, modifiedMs: mtime.getTime() || undefined, open: () => content };
+    if (type === "symlink") yield { path: name, modifiedMs: undefined, link: linkname ?? "", open: () => content };
     for await (const _ of content); // the next file comes after the rest of this one
   }
   if (failure) throw failure;

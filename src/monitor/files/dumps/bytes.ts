@@ -1,4 +1,4 @@
-import { pipeline, Readable } from "node:stream";
+import { pipeline } from "node:stream";
 import { constants, createGunzip } from "node:zlib";
 
 export type Bytes = AsyncIterable<Uint8Array>;
@@ -17,17 +17,44 @@ interface Peeked {
   readonly close: () => Promise<void>;
   /** The decoder of xz reads one stream at a time, so it is busy until `close`. */
   readonly usesXz?: boolean;
+  readonly isCompressed?: boolean;
 }
 
-/** Decompresses gzip and xz, whatever the file is named. Yields everything before the end of a truncated file. */
+/** Decompresses gzip and xz, whatever the file is named. Of a truncated file, it yields all that is there, and then throws. */
 export async function decompressed(source: Bytes, { xz = true }: { readonly xz?: boolean } = {}): Promise<Peeked> {
   const file = await peek(source);
-  if (file.start.startsWith("\u001f\u008b")) {
-    const gunzip = createGunzip({ finishFlush: constants.Z_SYNC_FLUSH, chunkSize: CHUNK_BYTES });
-    // The iteration throws the errors of both streams.
-    return await peek(pipeline(Readable.from(file.bytes), gunzip, () => {}));
+  if (file.start.startsWith("\u001f\u008b")) return { ...(await peek(fromGzip(file.bytes))), isCompressed: true };
+  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), isCompressed: true, usesXz: true } : file;
+}
+
+async function* fromGzip(bytes: Bytes): Bytes {
+  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
+  async function* flushed(): Bytes {
+    yield* bytes;
+    // Otherwise the error about an early end replaces the output of the last chunk.
+    await new Promise<void>((resolve) => gunzip.flush(constants.Z_SYNC_FLUSH, resolve));
   }
-  return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), usesXz: true } : file;
+  try {
+    // The iteration throws the errors of both.
+    yield* pipeline(flushed(), gunzip, () => {});
+  } catch (error) {
+    // It ends without what the stream has buffered.
+    const rest = gunzip.read() as Buffer | null;
+    if (rest) yield rest;
+    throw error;
+  }
+}
+
+const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
+  [/^BZh[1-9]1AY&SY/, "bzip2"],
+  [/^\(\u00b5\/\u00fd/, "zstd"],
+  [/^7z\u00bc\u00af/, "7-Zip"],
+  [/^Rar!\W/, "RAR"],
+];
+
+/** Returns the name of a compression that `decompressed` cannot read. */
+export function unsupportedCompression(start: string): string | undefined {
+  return UNSUPPORTED.find(([pattern]) => pattern.test(start))?.[1];
 }
 
 export function isXz(start: string): boolean {
@@ -48,14 +75,22 @@ async function peek(source: Bytes): Promise<Peeked> {
   const chunks = source[Symbol.asyncIterator]();
   const close = async (): Promise<void> => void (await chunks.return?.());
   let first = Buffer.alloc(0);
-  while (first.length < START_BYTES) {
-    const next = await chunks.next();
-    if (next.done) break;
-    first = Buffer.concat([first, next.value]);
+  /** Thrown after the bytes before it. */
+  let failure: Error | undefined;
+  try {
+    while (first.length < START_BYTES) {
+      const next = await chunks.next();
+      if (next.done) break;
+      first = Buffer.concat([first, next.value]);
+    }
+  } catch (error) {
+    if (first.length === 0) throw error;
+    failure = error as Error;
   }
   async function* all(): Bytes {
     try {
       yield first;
+      if (failure) throw failure;
       for (let next = await chunks.next(); !next.done; next = await chunks.next()) yield next.value;
     } finally {
       await close();

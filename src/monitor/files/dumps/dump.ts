@@ -1,7 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { isRecord, type Json, messageOf, omitUndefined, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import {
-  compareVersions,
   type DeepReadonly,
   groupVersionOf,
   JsonObjects,
@@ -20,7 +19,8 @@ import {
   typeKey,
 } from "../../objects/index.ts";
 import { DumpTimes } from "./dump-times.ts";
-import { type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
+import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
+import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
 import { keptFields } from "./kept-fields.ts";
 import { OwnerCandidates } from "./owner-candidates.ts";
 
@@ -48,8 +48,19 @@ export function describeNote({ file, line, object, message, times, files }: Note
 export interface DumpSettings extends Partial<OwnerOptions> {
   /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
   readonly at?: number;
-  /** Receives the objects of all types. Returns a note about the object, if any. */
-  readonly onObject?: (file: string, type: OwnerType, json: Json) => string | undefined;
+  /** Receives the objects of all types. */
+  readonly onObject?: (origin: Origin, type: OwnerType, json: Json) => ObjectProblem | undefined;
+  /** How to create a dump with the types that the command needs. Defaults to those for Jobs. */
+  readonly remedy?: string;
+}
+
+/** Where an object was found. */
+export interface Origin {
+  readonly file: string;
+  /** It is in a watch event. */
+  readonly isEvent: boolean;
+  /** This or an earlier watch event has deleted it. */
+  readonly isDeleted: boolean;
 }
 
 /** A file on disk or in an archive, or standard input. */
@@ -95,6 +106,8 @@ export class Dump {
   readonly times: DumpTimes;
   /** The problems that may have cost an object. */
   readonly unread: UnreadParts;
+  /** For a file that is not a dump. */
+  readonly remedy: string;
   readonly #types: TypeIndex;
   readonly #now: number;
   readonly #onObject: DumpSettings["onObject"];
@@ -118,7 +131,11 @@ export class Dump {
   #isInNamedFile = false;
 
   /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
-  constructor(now: number, { at, ownerRules = [], discoverOwners = false, onObject }: DumpSettings = {}) {
+  constructor(
+    now: number,
+    { at, ownerRules = [], discoverOwners = false, onObject, remedy = CREATE_DUMP }: DumpSettings = {},
+  ) {
+    this.remedy = remedy;
     const types = recordedTypes({ ownerRules, discoverOwners });
     this.#types = new TypeIndex(types);
     this.#now = at ?? now;
@@ -243,9 +260,11 @@ export class Dump {
   #addObject(position: Position, { apiVersion, kind }: { apiVersion: string; kind: string }, json: Json): void {
     this.times.addWrites(position.file, json);
     const type = this.#types.find(apiVersion, kind);
-    const note = this.#onObject?.(position.file, { ...groupVersionOf(apiVersion), kind }, json);
+    const { file, isEvent = false } = position;
+    const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
+    const problem = this.#onObject?.({ file, isEvent, isDeleted }, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.
-    if (note !== undefined && !type) this.#noteAt(position, note, oneLine(`${kind} ${nameIn(json)}`));
+    if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${nameIn(json)}`));
     if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);
     const { resource } = type;
     if (type.isOtherVersion) {
@@ -283,7 +302,7 @@ export class Dump {
     }
     const { object } = result;
     if (!object.metadata.uid) {
-      return this.#noteAt(position, "is skipped: it has no UID, so it is a manifest", describe(resource, object));
+      return this.#noteObject(position, MANIFEST, describe(resource, object));
     }
     this.#kept += 1;
     const known = this.snapshot.find(resource, object.metadata);
@@ -292,11 +311,9 @@ export class Dump {
       if (known?.metadata.uid === object.metadata.uid) this.snapshot.delete(resource, object.metadata);
       return;
     }
-    if (known) {
-      if (!position.isEvent)
-        this.#noteAt(position, "is a duplicate: the newest version is used", describe(resource, object));
-      if (compareVersions(object.metadata.resourceVersion, known.metadata.resourceVersion) === -1) return;
-    }
+    const { isOlder, problem } = compareWithKnown(object.metadata, known?.metadata, position.isEvent === true);
+    if (problem) this.#noteObject(position, problem, describe(resource, object));
+    if (isOlder) return;
     this.snapshot.set(resource, object);
     this.times.addObject(position.file, resource, object);
   }
@@ -322,8 +339,13 @@ export class Dump {
     else this.note(file, line, message);
   }
 
-  #noteAt({ file, line }: Position, message: string, object?: string): void {
+  #noteObject({ file, line }: Position, { message, hidesObject }: ObjectProblem, object: string): void {
     this.note(file, line, message, object);
+    if (hidesObject) this.unread.addFile(describeNote({ file, line, object, message, times: 1, files: 1 }));
+  }
+
+  #noteAt({ file, line }: Position, message: string): void {
+    this.note(file, line, message);
   }
 }
 

@@ -40,7 +40,7 @@ const CREATE_DUMP =
 export async function controllersInDump(options: ControllersInFilesOptions): Promise<ControllersInFiles> {
   const { paths, namespaces } = options;
   const digests = new DumpedDigests(options.profiles);
-  const dump = await readDump({ ...options, onObject: (file, type, json) => digests.add(file, type, json) });
+  const dump = await readDump({ ...options, remedy: CREATE_DUMP, onObject: (...found) => digests.add(...found) });
   const { types, unread } = digests.list();
   const jobs = jobSources(dump, namespaces);
   const problems = dump.notes().map(describeNote);
@@ -49,6 +49,7 @@ export async function controllersInDump(options: ControllersInFilesOptions): Pro
   if (!types.some(isSelected) && !jobs.objects.job && !jobs.objects.cronjob) {
     const where = namespaces.length > 0 ? ` in namespace ${namespaces.join(", ")}` : "";
     const [why] = [...problems, ...unread.map(({ message }) => message)];
+    if (why?.endsWith(CREATE_DUMP)) throw new StalewatchError("NO_OBJECTS", why);
     const message = `${paths.map(dumpName).join(", ")} has no objects of a known controller${where}`;
     throw new StalewatchError("NO_OBJECTS", why === undefined ? message : `${message} (${why})`, CREATE_DUMP);
   }
@@ -119,9 +120,11 @@ function timesOf({ objects, answered }: DumpedType, timeOf: (file: string) => nu
 
 function addType(
   controllers: Controllers,
-  { type, objects, answered }: DumpedType,
+  { type, objects, known, answered }: DumpedType,
   timeOf: (file: string) => number,
 ): void {
+  // Watch events have deleted all its objects.
+  if (known.size === 0) controllers.addType(type);
   for (const { object, file } of objects.values()) {
     controllers.set(type, object, { at: timeOf(file), isLive: false });
   }

@@ -1,5 +1,5 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
-import { compareVersions, JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
+import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
 import {
   allProfiles,
   type Digest,
@@ -12,6 +12,8 @@ import {
 import { pluralOf, type Unread } from "../../evaluation/index.ts";
 import { nameOf } from "../../findings/index.ts";
 import type { OwnerType } from "../../objects/index.ts";
+import type { Origin } from "./dump.ts";
+import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 
 interface DumpedDigest {
   readonly object: Digest;
@@ -24,6 +26,8 @@ export interface DumpedType {
   readonly resource: Resource<Digest>;
   /** By namespace and name. */
   readonly objects: Map<string, DumpedDigest>;
+  /** By namespace and name, including the objects that have left the profile's `fieldSelector`. */
+  readonly known: Map<string, Identity>;
   /** Of the objects that have left the profile's `fieldSelector`, the newest one of each controller. */
   readonly answered: Map<string | undefined, DumpedDigest>;
   /** Those of all its objects. "" represents none. */
@@ -43,11 +47,10 @@ export class DumpedDigests {
     this.#profiles = allProfiles(profiles);
   }
 
-  /** Returns why the object is skipped, if that is worth a note. */
-  add(file: string, kind: OwnerType, json: Json): string | undefined {
+  add({ file, isEvent, isDeleted }: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
     const dumped = this.#typeOf(kind, json);
     if (!dumped) return undefined;
-    const { type, objects, answered } = dumped;
+    const { type, objects, known } = dumped;
     const result = this.#decoder.read(dumped.resource, json);
     if ("why" in result) {
       const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${result.why}`;
@@ -57,16 +60,17 @@ export class DumpedDigests {
     // The copy does not keep the text of the file in memory.
     const object = structuredClone(result.object) as Digest;
     const { metadata } = object;
-    if (!metadata.uid) return "is skipped: it has no UID, so it is a manifest";
+    if (!metadata.uid) return MANIFEST;
     dumped.hasStatus ||= json["status"] !== undefined;
     dumped.namespaces.add(metadata.namespace ?? "");
-    const known = objects.get(keyOf(metadata))?.object;
-    if (known && compareVersions(metadata.resourceVersion, known.metadata.resourceVersion) === -1) return undefined;
-    if (isSelected(type, json)) return void objects.set(keyOf(metadata), { object, file });
-    objects.delete(keyOf(metadata));
-    const newest = answered.get(object.controller)?.object.createdAt ?? 0;
-    if ((object.createdAt ?? 0) > newest && !wasCreatedOnNode(json)) answered.set(object.controller, { object, file });
-    return undefined;
+    const key = keyOf(metadata);
+    if (isDeleted) {
+      if (known.get(key)?.uid === metadata.uid) for (const map of [known, objects]) map.delete(key);
+      return undefined;
+    }
+    const { isOlder, problem } = compareWithKnown(metadata, known.get(key), isEvent);
+    if (!isOlder) keep(dumped, { object, file }, json);
+    return problem;
   }
 
   /** A wildcard also matches types that no controller answers. Only discovery can tell them from those that it has never answered. */
@@ -88,7 +92,13 @@ export class DumpedDigests {
       const resource = profile.resource === "*" ? kind.toLowerCase() : profile.resource;
       const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
       const type = profiledType({ group, version, kind, resource, namespaced }, profile);
-      const empty = { objects: new Map(), answered: new Map(), namespaces: new Set<string>(), hasStatus: false };
+      const empty = {
+        objects: new Map(),
+        known: new Map(),
+        answered: new Map(),
+        namespaces: new Set<string>(),
+        hasStatus: false,
+      };
       return { type, resource: digestResource(type, "all"), ...empty };
     });
   }
@@ -96,6 +106,16 @@ export class DumpedDigests {
 
 function described(kind: string, object: Parameters<typeof nameOf>[1] | undefined): string {
   return object ? nameOf(kind, object) : `a ${kind}`;
+}
+
+function keep({ type, objects, known, answered }: DumpedType, digest: DumpedDigest, json: Json): void {
+  const { metadata, controller, createdAt = 0 } = digest.object;
+  const key = keyOf(metadata);
+  known.set(key, { uid: metadata.uid, resourceVersion: metadata.resourceVersion });
+  if (isSelected(type, json)) return void objects.set(key, digest);
+  objects.delete(key);
+  const newest = answered.get(controller)?.object.createdAt ?? 0;
+  if (createdAt > newest && !wasCreatedOnNode(json)) answered.set(controller, digest);
 }
 
 function isSelected({ profile: { fieldSelector = "" } }: ProfiledType, json: Json): boolean {

@@ -1,17 +1,18 @@
-import { decodeText, oneLine, pluralize } from "../../../runtime/base/index.ts";
-import { type Bytes, decompressed } from "./bytes.ts";
+import { decodeText, fileProblem, oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { archiveFormat } from "./archives.ts";
+import { type Bytes, decompressed, isXz, unsupportedCompression } from "./bytes.ts";
 import type { Dump } from "./dump.ts";
 
-const DUMP = /\.(?:ya?ml|json)(?:\.gz)?$/i;
+const DUMP = /\.(?:k?ya?ml|json|jsonl|ndjson)(?:\.[gx]z)?$/i;
 const ARCHIVE = /\.(?:zip|tgz|txz|tar(?:\.gz|\.xz)?)$/i;
 /** A must-gather writes into this file when it starts and ends. */
 export const TIMESTAMP: RegExp = /(?:^|[\\/])timestamp$/;
-/** The extension in the examples of `stalewatch record`. */
-const RECORDING = /\.ndjson(?:\.gz)?$/i;
+/** These are zip archives too. */
+const DOCUMENT = /\.(?:docx|xlsx|pptx|od[tsp]|jar)$/i;
 /** macOS adds such a file for the attributes of each file in an archive. */
 const ATTRIBUTES = /(?:^|[\\/])\._/;
 /** Logs, of which a must-gather has thousands, hidden files, and the directories of a zip archive. */
-const NEVER_A_DUMP = /(?:\.log|logs\.txt)(?:\.[\d-]+)?(?:\.gz)?$|(?:^|[\\/])\.[^./\\]|\/$/i;
+const NEVER_A_DUMP = /(?:\.log|logs\.txt)(?:\.[\d-]+)?(?:\.(?:[gx]z|bz2|zst))?$|(?:^|[\\/])\.[^./\\]|\/$/i;
 const OBJECT = /^[\s-]*apiVersion: \S|"apiVersion": *"/m;
 const MAX_NAMED = 5;
 
@@ -22,7 +23,6 @@ export class FolderFiles {
   readonly #named: string[] = [];
   #skipped = 0;
   #hasDumps = false;
-  #hasRecordings = false;
 
   constructor(name: string, dump: Dump) {
     this.#name = name;
@@ -36,14 +36,9 @@ export class FolderFiles {
       return true;
     }
     if (NEVER_A_DUMP.test(path)) return false;
-    if (RECORDING.test(path)) this.#hasRecordings = true;
-    else if (await startsWithObject(open())) {
-      const problem =
-        "contains objects, but is skipped because of its name: add .yaml or .json to it, or remove the file";
-      this.#dump.noteUnread(name, undefined, problem);
-      return false;
-    }
-    this.skip(path);
+    const problem = DOCUMENT.test(path) ? undefined : await problemOfSkipping(open());
+    if (problem === undefined) this.#skip(path);
+    else this.#dump.noteUnread(name, undefined, problem);
     return false;
   }
 
@@ -52,9 +47,15 @@ export class FolderFiles {
     this.#hasDumps = true;
   }
 
-  /** Notes a file that is not read, whatever it contains. */
-  skip(path: string): void {
-    if (NEVER_A_DUMP.test(path)) return;
+  /** Notes a link, a pipe or a device. `isCovered`: it is a link to a file that has its own turn. */
+  skipSpecial(path: string, name: string, isCovered: boolean): void {
+    if (isCovered || NEVER_A_DUMP.test(path)) return;
+    const problem =
+      "is skipped, because it is a link to another place or not a regular file: pass it with -f, or remove it";
+    this.#dump.noteUnread(name, undefined, problem);
+  }
+
+  #skip(path: string): void {
     this.#skipped += 1;
     if (this.#named.length < MAX_NAMED) this.#named.push(oneLine(path));
   }
@@ -64,24 +65,25 @@ export class FolderFiles {
     const more = this.#skipped - this.#named.length;
     const names = `${this.#named.join(", ")}${more > 0 ? ` and ${pluralize(more, "other file")}` : ""}`;
     if (isNamed && !this.#hasDumps) {
-      const hint = this.#hasRecordings ? ": use stalewatch replay for its recordings" : "";
-      this.#dump.noteUnread(this.#name, undefined, `contains no YAML or JSON files${hint}`);
+      this.#dump.noteUnread(this.#name, undefined, "contains no YAML or JSON files");
     } else if (this.#skipped > 0) {
-      this.#dump.note(
-        this.#name,
-        undefined,
-        `has links or files other than YAML and JSON, which are skipped: ${names}`,
-      );
+      this.#dump.note(this.#name, undefined, `has files other than YAML and JSON, which are skipped: ${names}`);
     }
   }
 }
 
-async function startsWithObject(bytes: Bytes): Promise<boolean> {
+/** Returns undefined if the file does not seem to contain objects. */
+async function problemOfSkipping(bytes: Bytes): Promise<string | undefined> {
   try {
+    // The decoder of xz must read each stream to its end.
     const { start, close } = await decompressed(bytes, { xz: false });
     await close();
-    return OBJECT.test(decodeText(Buffer.from(start, "latin1")));
-  } catch {
-    return false; // the file is named as skipped
+    if (isXz(start) || archiveFormat(start) || unsupportedCompression(start)) {
+      return "may contain objects, but is skipped: unpack it, or remove the file";
+    }
+    if (!OBJECT.test(decodeText(Buffer.from(start, "latin1")))) return undefined;
+    return "contains objects, but is skipped because of its name: add .yaml or .json to it, or remove the file";
+  } catch (error) {
+    return `cannot be read (${oneLine(fileProblem(error))}): copy it again, or remove the file`;
   }
 }

@@ -1,12 +1,11 @@
 import { createReadStream, type Stats } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
-import { join, relative, resolve } from "node:path";
+import { lstat, readdir, realpath, stat } from "node:fs/promises";
+import { join, posix, relative, resolve } from "node:path";
 import { fileProblem, oneLine, parseTime, StalewatchError } from "../../../runtime/base/index.ts";
 import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives.ts";
-import { type Bytes, decompressed, isXz } from "./bytes.ts";
+import { type Bytes, decompressed, isXz, unsupportedCompression } from "./bytes.ts";
 import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
 import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
-import { CREATE_DUMP } from "./format.ts";
 import { Sections } from "./sections.ts";
 import { textPieces } from "./text.ts";
 
@@ -77,7 +76,8 @@ async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions):
     const names: string[] = [];
     for (const name of [...regular.keys()].toSorted()) {
       if (named.has(resolve(name))) folder.addNamed();
-      else if (!regular.get(name)) folder.skip(relative(path, name));
+      else if (!regular.get(name))
+        folder.skipSpecial(relative(path, name), oneLine(name), await leadsInto(name, paths));
       else if (await folder.includes(relative(path, name), oneLine(name), () => createReadStream(name)))
         names.push(name);
     }
@@ -87,6 +87,13 @@ async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions):
     const message = `cannot read ${oneLine(path)}: ${fileProblem(error)}`;
     throw new StalewatchError("FILE_UNREADABLE", message, "", { cause: error });
   }
+}
+
+/** Whether it is a link to one of these files, or into one of these directories. */
+async function leadsInto(link: string, paths: readonly string[]): Promise<boolean> {
+  const [target, ...roots] = await Promise.all([link, ...paths].map((path) => realpath(path).catch(() => undefined)));
+  if (target === undefined || !(await lstat(link)).isSymbolicLink()) return false;
+  return roots.some((root) => root !== undefined && !OUTSIDE_ROOT.test(`${relative(root, target)}/`));
 }
 
 function fileAt(path: string, { size, mtimeMs }: Stats): Input {
@@ -103,13 +110,21 @@ interface Reading {
   readonly seen: { files: number };
 }
 
+/** A file that ends within its magic number shows its format only by its name. */
+const MAGIC_BYTES = 6;
+const PACKED = /\.(?:t?[gx]z|zip|tar)$/i;
+
 async function readInput(file: Input, reading: Reading): Promise<void> {
   const { dump, signal, archives, isInXz } = reading;
   try {
-    const { start, bytes, close, usesXz = false } = await decompressed(file.open(), { xz: !isInXz });
+    const { start, bytes, close, usesXz = false, isCompressed } = await decompressed(file.open(), { xz: !isInXz });
     try {
+      if (!isCompressed && start.length < MAGIC_BYTES && PACKED.test(file.name))
+        throw new Error("unexpected end of file");
       const format = archiveFormat(start);
-      if (format === undefined && !isXz(start)) await readFile(file, bytes, dump);
+      const compression = unsupportedCompression(start);
+      if (compression) dump.noteUnread(file.name, undefined, `is compressed with ${compression}: unpack it first`);
+      else if (format === undefined && !isXz(start)) await readFile(file, bytes, dump);
       else if (format === undefined || archives >= MAX_ARCHIVE_DEPTH) {
         const where = format === undefined ? "is xz within xz" : `is within ${archives} other archives`;
         dump.noteUnread(file.name, undefined, `is skipped, because it ${where}: unpack the outer archive`);
@@ -133,6 +148,11 @@ async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, r
     // A slice alone would keep the whole path in memory.
     const path = structuredClone(file.path.slice(-MAX_PATH_LENGTH));
     const name = `${archive.name}/${oneLine(path)}`;
+    if (file.link !== undefined) {
+      const leaves = posix.isAbsolute(file.link) || OUTSIDE_ROOT.test(posix.join(path, "..", file.link, "/"));
+      folder.skipSpecial(path, name, !leaves);
+      continue;
+    }
     if (!(await folder.includes(path, name, () => file.open()))) continue;
     seen.files += 1;
     if (seen.files > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
@@ -161,7 +181,7 @@ function noteDamage(file: string, error: unknown, dump: Dump, signal: AbortSigna
   return dump.noteUnread(
     file,
     undefined,
-    `cannot be read completely (${oneLine(fileProblem(error))}): copy it again, or ${CREATE_DUMP}`,
+    `cannot be read completely (${oneLine(fileProblem(error))}): copy it again, or ${dump.remedy}`,
   );
 }
 
@@ -175,10 +195,11 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void>
   try {
     const { start, pieces } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
-    if (BINARY.test(start)) return dump.noteUnread(name, undefined, `is a binary file: ${CREATE_DUMP}`);
+    if (BINARY.test(start)) return dump.noteUnread(name, undefined, `is a binary file: ${dump.remedy}`);
     const sections = new Sections(
       (parsed) => dump.add(name, parsed),
       (problem) => dump.noteUnread(name, undefined, problem),
+      dump.remedy,
     );
     for await (const batch of pieces) for (const piece of batch) sections.add(piece);
     sections.end();

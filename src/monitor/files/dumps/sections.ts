@@ -1,5 +1,5 @@
 import { PasteFilter } from "../../../runtime/base/index.ts";
-import { CREATE_DUMP, type ObjectParser, type Parsed } from "./format.ts";
+import { type ObjectParser, type Parsed } from "./format.ts";
 import { JsonParser } from "./json.ts";
 import { YamlParser } from "./yaml.ts";
 
@@ -13,10 +13,14 @@ const UTF_16 = /\0[^\0]\0|^\0\n$/;
 const KUBECTL_ERROR =
   /^(?:Error from server\b|error: (?:the server|You must) |Unable to connect to the server|The connection to the server )/;
 
+/** yq, jq and kubecolor write these to a terminal. Neither YAML nor JSON may contain the first character. */
+// oxlint-disable-next-line no-control-regex -- the escape character
+const COLOR = /\u001b\[[\d;]*m/g;
+
 /** What users pass by mistake, by its first line. */
 const NOT_A_DUMP: readonly (readonly [RegExp, string])[] = [
   [/^Name: {2,}\S/, "is the output of kubectl describe"],
-  [/^(?:NAMESPACE|NAME|LAST SEEN) {2,}[A-Z]/, "is a table"],
+  [/^(?:NAMESPACE|NAME|LAST SEEN)(?: {2,}|[,\t])[A-Z]/, "is a table"],
 ];
 
 const SKIPPING: ObjectParser = { endsBefore: (line) => /^(?:apiVersion:|\{)/.test(line), add: () => {}, end: () => {} };
@@ -28,6 +32,7 @@ const SKIPPING: ObjectParser = { endsBefore: (line) => /^(?:apiVersion:|\{)/.tes
 export class Sections {
   readonly #onParsed: (parsed: Parsed) => void;
   readonly #onProblem: (problem: string) => void;
+  readonly #remedy: string;
   readonly #paste: PasteFilter = new PasteFilter();
   /** Undefined between sections. */
   #parser: ObjectParser | undefined;
@@ -39,13 +44,15 @@ export class Sections {
   #hasOtherEncoding = false;
 
   /** `onProblem` receives problems without a line. Each continues a sentence that starts with the name of the file. */
-  constructor(onParsed: (parsed: Parsed) => void, onProblem: (problem: string) => void) {
+  constructor(onParsed: (parsed: Parsed) => void, onProblem: (problem: string) => void, remedy: string) {
+    this.#remedy = remedy;
     this.#onParsed = onParsed;
     this.#onProblem = onProblem;
   }
 
   /** Adds a line including its "\n", or part of a line. */
-  add(piece: string): void {
+  add(text: string): void {
+    const piece = text.includes("\u001b") ? text.replaceAll(COLOR, "") : text;
     const isLineStart = this.#isLineStart;
     this.#isLineStart = piece.endsWith("\n");
     if (isLineStart) this.#line += 1;
@@ -59,8 +66,8 @@ export class Sections {
 
   end(): void {
     this.#endSection();
-    if (this.#hasOtherEncoding) this.#onProblem(`has lines in another encoding, which are skipped: ${CREATE_DUMP}`);
-    if (this.#isInLog) this.#onProblem(`is truncated within the log of a container: ${CREATE_DUMP}`);
+    if (this.#hasOtherEncoding) this.#onProblem(`has lines in another encoding, which are skipped: ${this.#remedy}`);
+    if (this.#isInLog) this.#onProblem(`is truncated within the log of a container: ${this.#remedy}`);
   }
 
   #startLine(piece: string): void {
@@ -93,7 +100,7 @@ export class Sections {
   #parserFor(start: string): ObjectParser {
     const [, mistake] = NOT_A_DUMP.find(([pattern]) => pattern.test(start)) ?? [];
     if (mistake === undefined) return new (/^[[{]/.test(start) ? JsonParser : YamlParser)(this.#line, this.#onParsed);
-    const problem = `${mistake}: ${CREATE_DUMP}`;
+    const problem = `${mistake}: ${this.#remedy}`;
     if (this.#line === 1) this.#onProblem(problem);
     else this.#onParsed({ line: this.#line, problem });
     return SKIPPING;

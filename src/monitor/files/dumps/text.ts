@@ -9,16 +9,22 @@ const MAX_PIECE_LENGTH = 1 << 16;
 export async function* textPieces(bytes: Bytes): AsyncGenerator<readonly string[], void, void> {
   const decoder = new FileDecoder();
   let rest = "";
-  for await (const chunk of bytes) {
-    const pieces: string[] = [];
-    rest = splitLines(rest + decoder.add(chunk), pieces);
-    if (rest.length > MAX_PIECE_LENGTH) {
-      pieces.push(rest);
-      rest = "";
+  try {
+    for await (const chunk of bytes) {
+      const pieces: string[] = [];
+      rest = splitLines(rest + decoder.add(chunk), pieces);
+      if (rest.length > MAX_PIECE_LENGTH) {
+        pieces.push(rest);
+        rest = "";
+      }
+      yield pieces;
+      // If more data has already arrived, `for await` alone does not let the event loop run.
+      await setImmediate();
     }
-    yield pieces;
-    // If more data has already arrived, `for await` alone does not let the event loop run.
-    await setImmediate();
+  } catch (error) {
+    // The line before the damage may contain whole objects.
+    if (rest !== "") yield [rest];
+    throw error;
   }
   const pieces: string[] = [];
   rest = splitLines(rest + decoder.end(), pieces);

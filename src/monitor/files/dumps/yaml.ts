@@ -4,6 +4,10 @@ import { ItemParser, parseYaml } from "./yaml-parse.ts";
 
 /** `items:` of a List in block style, as kubectl writes it. */
 const ITEMS = /^items:\s*(?:#.*)?\n?$/;
+/** The lines around the items of a List, as `kubectl get -o kyaml` writes them. It indents their contents further. */
+const FLOW_ITEMS = /^ {2}items: \[\{\s*$/;
+const NEXT_FLOW_ITEM = /^ {2}\}, \{\s*$/;
+const FLOW_ITEMS_END = /^ {2}(\}?\]),?\s*$/;
 const DASH = /^( *)-(?:\s|$)/;
 const EMPTY = /^\s*(?:#.*)?\n?$/;
 /** Every object has these keys once. */
@@ -29,6 +33,7 @@ export class YamlParser implements ObjectParser {
   #items: ItemParser = new ItemParser();
   /** Column of the items' dashes. Undefined outside of `items:`, "first" before the first item. */
   #dashColumn: number | "first" | undefined;
+  #isInFlowItems = false;
   #isList = false;
   /** The document consists of its items. */
   #isArray = false;
@@ -79,6 +84,14 @@ export class YamlParser implements ObjectParser {
 
   #addLine(line: string): void {
     if (SEPARATOR.test(line)) return this.#endDocument();
+    if (this.#isInFlowItems) return this.#addFlowLine(line);
+    if (this.#document.isEmpty || this.#document.isBlock || !FLOW_ITEMS.test(line)) return this.#addBlockLine(line);
+    this.#list = {};
+    this.#isList = true;
+    return this.#startFlowItem();
+  }
+
+  #addBlockLine(line: string): void {
     if (!this.#isList && !this.#isArray && this.#document.isEmpty && DASH.test(line)) {
       this.#isArray = true;
       this.#dashColumn = "first";
@@ -93,6 +106,26 @@ export class YamlParser implements ObjectParser {
       return;
     }
     this.#document.add(line);
+  }
+
+  /** An item is parsed as an array, which has several items if they are separated in another way. */
+  #startFlowItem(): void {
+    this.#isInFlowItems = true;
+    this.#item = new Part(this.#line);
+    this.#item.add("[{\n");
+  }
+
+  #addFlowLine(line: string): void {
+    const isNext = NEXT_FLOW_ITEM.test(line);
+    const end = isNext ? "}]" : FLOW_ITEMS_END.exec(line)?.[1];
+    this.#item?.add(end ?? line);
+    if (end === undefined) return;
+    const parsed = this.#item?.parse();
+    this.#item = undefined;
+    this.#isInFlowItems = false;
+    if (!parsed || "problem" in parsed) this.#push(parsed);
+    else for (const json of [parsed.json].flat()) this.#push({ json, line: parsed.line, list: this.#list });
+    if (isNext) this.#startFlowItem();
   }
 
   /** Returns false if the items end before this line. */
@@ -133,6 +166,7 @@ export class YamlParser implements ObjectParser {
     if (!this.#isList || (document && "problem" in document)) this.#push(document);
     this.#document = new Part(nextLine);
     this.#dashColumn = undefined;
+    this.#isInFlowItems = false;
     this.#isList = false;
     this.#isArray = false;
     this.#items = new ItemParser();
