@@ -1,31 +1,65 @@
 import { omitUndefined, StalewatchError, systemClock } from "../runtime/base/index.ts";
-import { CREATE_DUMP, describeNote, type Dump, dumpName, type DumpProgress, readDump } from "../monitor/files/index.ts";
+import {
+  CREATE_DUMP,
+  describeNote,
+  type Dump,
+  dumpName,
+  type DumpProgress,
+  cronJobsInDump,
+  cronJobsInRecording,
+  evaluateDump,
+  jobsInRecording,
+  readDumpOrRecording,
+} from "../monitor/files/index.ts";
+import type { CheckOptions, Selection } from "../monitor/evaluation/index.ts";
 import type { OwnerOptions } from "../monitor/objects/index.ts";
-import type { JobsAnswer } from "../monitor/status/index.ts";
+import type { CronJobsAnswer, JobsAnswer } from "../monitor/status/index.ts";
 import { type Resource, resources } from "../runtime/kube/index.ts";
 import type { Context } from "./commands/definition.ts";
 import type { FileSettings } from "./flags/files.ts";
 import { showProgress, warn } from "./terminal.ts";
 
-export function timesOf({ times }: Dump): Pick<JobsAnswer, "at" | "oldestAt" | "atSource"> {
+function timesOf({ times }: Dump): Pick<JobsAnswer, "at" | "oldestAt" | "atSource"> {
   const [oldestAt, at] = times.range().map((ms) => new Date(ms).toISOString()) as [string, string];
   return { at, ...omitUndefined({ oldestAt, atSource: times.source }) };
 }
 
-/** Reads the files of a command. Each note is one problem. Rejects with `NO_OBJECTS` if they contain nothing to evaluate. */
+type Query = CheckOptions & Selection & { readonly namespaces: readonly string[] };
+
+/** The answers of a dump or a recording. Each of their notes is one problem. */
+interface Files {
+  /** `omitted` counts the pending findings that only `all` lists. */
+  jobs(query: Query & { readonly all: boolean }): JobsAnswer & { readonly omitted: number };
+  cronJobs(query: Query): CronJobsAnswer;
+}
+
+/** Reads the files of a command. Rejects with `NO_OBJECTS` if they contain nothing to evaluate. */
 export async function readFiles(
-  { files: paths, at, ...owners }: FileSettings & Partial<OwnerOptions>,
+  { files: paths, at, ...checks }: FileSettings & Partial<OwnerOptions> & CheckOptions,
   { terminal, signal }: Context,
-): Promise<{ readonly dump: Dump; readonly notes: readonly string[] }> {
-  const dump = await readDump({
+): Promise<Files> {
+  const { dump, recording } = await readDumpOrRecording({
     paths,
     stdin: terminal.stdin,
-    ...owners,
+    ...checks,
     now: systemClock.now(),
     onProgress: progressOf(terminal),
     ...omitUndefined({ signal, at }),
   });
   showProgress(terminal, "");
+  if (recording) {
+    const rest = {
+      ...(at === undefined && { atSource: "end of the recording" }),
+      notes: dump.notes().map(describeNote),
+    };
+    return {
+      jobs: ({ all, namespaces, selector, name }) => ({
+        ...jobsInRecording(recording, { all, namespaces, selector, name }),
+        ...rest,
+      }),
+      cronJobs: (query) => ({ ...cronJobsInRecording(recording, query), ...rest }),
+    };
+  }
   const names = paths.map(dumpName).join(", ");
   noteProblems(dump, names);
   const notes = dump.notes().map(describeNote);
@@ -36,7 +70,10 @@ export async function readFiles(
     for (const note of notes) warn(terminal, note);
     throw new StalewatchError("NO_OBJECTS", `no Jobs or related objects in ${names}`, CREATE_DUMP);
   }
-  return { dump, notes };
+  return {
+    jobs: (query) => ({ ...timesOf(dump), ...evaluateDump(dump, query), notes }),
+    cronJobs: (query) => ({ ...timesOf(dump), ...cronJobsInDump(dump, query), notes }),
+  };
 }
 
 /** Says as of when a dump was evaluated. Collecting a dump may take hours. */

@@ -190,15 +190,18 @@ describe("stalewatch jobs -f", () => {
     expect(failed.err).toContain(err);
   });
 
-  it.each([
-    ["empty recordings", "incident.ndjson.gz", "/incident.ndjson.gz: cannot be read completely"],
-    ["other files", "pods.log", ": contains no YAML or JSON files"],
-  ])("fails for a directory of %s, and warns about its contents", async (_, name, problem) => {
-    const folder = folderOf({ [name]: "" });
+  it("fails for a directory with an empty gzip file, and names it", async () => {
+    const failed = await run(["jobs", "-f", folderOf({ "incident.ndjson.gz": "" })]);
+    expect(failed).toMatchObject({ code: 1, out: "" });
+    expect(failed.err).toMatch(/^error: \S+incident\.ndjson\.gz: cannot be read completely .*\n$/);
+  });
+
+  it("fails for a directory of other files, and warns about its contents", async () => {
+    const folder = folderOf({ "pods.log": "" });
     const failed = await run(["jobs", "-f", folder]);
     expect(failed).toMatchObject({ code: 1, out: "" });
     expect(failed.err.split("\n")).toEqual([
-      expect.stringContaining(`warning: ${folder}${problem}`),
+      expect.stringContaining(`warning: ${folder}: `),
       expect.stringContaining(`error: no Jobs or related objects in ${folder}`),
       "",
     ]);

@@ -2,7 +2,6 @@ import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import { cronJobsIn, selectCronJobs } from "../../monitor/cronjobs/index.ts";
 import { listCluster, UnreadParts } from "../../monitor/evaluation/index.ts";
-import { cronJobsInDump } from "../../monitor/files/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { cronJobsListing } from "../tables/cronjobs.ts";
@@ -32,7 +31,7 @@ import { inAllowedNamespaces } from "../own-namespace.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 import { fileFlags, type FileSettings } from "../flags/files.ts";
-import { readFiles, renderTime, timesOf } from "../read-files.ts";
+import { readFiles, renderTime } from "../read-files.ts";
 
 /** The types that the command lists. */
 const types = [resources.cronJobs, resources.jobs] as const;
@@ -107,13 +106,12 @@ async function findCronJobs(settings: CronJobsSettings, context: Context): Promi
     return { ...sent, unread: unreadBySidecar(sent, namespacesOf(settings)) };
   }
   if (files.length > 0) {
-    const { dump, notes } = await readFiles(settings, context);
-    const list = cronJobsInDump(dump, {
+    const read = await readFiles(settings, context);
+    return read.cronJobs({
       cronTimeZone: settings.cronTimeZone,
       selector,
       namespaces: namespacesOf(settings),
     });
-    return { ...timesOf(dump), ...list, notes };
   }
   if (at !== undefined) throw new UsageError("--at requires --filename");
   return await fromCluster(settings, context);

@@ -1,6 +1,5 @@
 import { omitUndefined, pluralize, systemClock, version } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
-import { evaluateDump } from "../../monitor/files/index.ts";
 import { evaluateCluster, isNarrow, type Selection } from "../../monitor/evaluation/index.ts";
 import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
@@ -36,7 +35,7 @@ import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
 import { openCluster } from "../open-cluster.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
-import { readFiles, renderTime, timesOf } from "../read-files.ts";
+import { readFiles, renderTime } from "../read-files.ts";
 import { note } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 
@@ -210,8 +209,8 @@ function pathOf(request: Request): string {
 
 async function fromFiles(settings: Request, context: Context): Promise<JobsAnswer> {
   const { all, thresholds, cronTimeZone, selector, name } = settings;
-  const { dump, notes } = await readFiles({ ...settings, ...settings.owners }, context);
-  const { omitted, ...result } = evaluateDump(dump, {
+  const files = await readFiles({ ...settings, ...settings.owners }, context);
+  const { omitted, ...result } = files.jobs({
     thresholds,
     cronTimeZone,
     all,
@@ -223,5 +222,5 @@ async function fromFiles(settings: Request, context: Context): Promise<JobsAnswe
   if (omitted > 0 && result.findings.length === 0) {
     note(context.terminal, `add --all to see ${pluralize(omitted, "young problem")}`);
   }
-  return { ...timesOf(dump), ...result, notes };
+  return result;
 }

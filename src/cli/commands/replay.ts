@@ -1,7 +1,7 @@
-import { oneLine } from "../../runtime/base/index.ts";
+import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
 import { targetCacheView } from "../../monitor/status/index.ts";
-import { DEFAULT_STEP_MS, type ReplayAnswer, replayRecording } from "../../monitor/files/index.ts";
+import { DEFAULT_STEP_MS, dumpName, readDumpOrRecording, type ReplayAnswer } from "../../monitor/files/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { checkFlags, type CheckSettings } from "../flags/common.ts";
@@ -27,9 +27,17 @@ export const command: Command<ReplaySettings> = {
   examples: ["stalewatch replay incident.ndjson.gz"],
   async run(settings, { terminal, argument: path = "" }) {
     const { until, owners } = settings;
-    const { answer, failure, startedAt } = await replayRecording(path, { ...settings, ...owners });
+    const files = { paths: [path], stdin: terminal.stdin, now: systemClock.now(), expectsRecording: true };
+    const { dump, recording } = await readDumpOrRecording({ ...settings, ...owners, ...files, remedy: "record again" });
+    if (!recording) {
+      const [problem] = dump.unread.list();
+      if (problem) throw new StalewatchError("BAD_RECORDING", problem.message);
+      const message = `${dumpName(path)} contains no recording`;
+      throw new StalewatchError("BAD_RECORDING", message, "use stalewatch jobs -f for files with objects");
+    }
+    const { name, answer, failure, startedAt } = recording;
     if (until !== undefined && until < startedAt) {
-      warn(terminal, `${oneLine(path)} starts at ${new Date(startedAt).toISOString()}, after --until`);
+      warn(terminal, `${name} starts at ${new Date(startedAt).toISOString()}, after --until`);
     }
     const result = { ...answer, caches: answer.caches.map(targetCacheView) };
     printRemarks(terminal, { unread: answer.unread.filter(({ message }) => message !== failure?.message) });

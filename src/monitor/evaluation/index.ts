@@ -12,7 +12,7 @@ export { asCacheOf, handleEvents, skipUndecodable } from "./followed-caches.ts";
 export { LookupReader } from "./lookups.ts";
 export { jobsMetrics, stuckSince } from "./metrics.ts";
 export type { ObservedState } from "./observed-states.ts";
-export { type AnswerOptions, type Change, OfflineEvaluation } from "./offline.ts";
+export { type AnswerOptions, type Change, OfflineEvaluation, pauseAfter } from "./offline.ts";
 export { causeLabel, Findings, messageLabel } from "./open-findings.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { SavedStates } from "./saved-states.ts";

@@ -65,6 +65,11 @@ function postpone(ms: number, length: number): number | undefined {
   return Math.ceil(ms / intervalMs) * intervalMs;
 }
 
+/** How many milliseconds to wait after reading a list of this length, so that the cost per time is limited. */
+export function pauseAfter(length: number): number {
+  return length < MIN_LONG_LIST ? 0 : length * PAUSE_PER_ITEM_MS;
+}
+
 /**
  * Evaluates a dump or recording. Does for a snapshot what `EvaluationControllers` do for a live cluster, but immediately and by the clock
  * of the caller. `now` is wall time in milliseconds and must not decrease.

@@ -1,33 +1,35 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
+import { describeNote } from "./dumps/dump.ts";
 import {
   controllersInDump,
   type ControllersInFiles,
   type ControllersInFilesOptions,
+  CREATE_CONTROLLERS_DUMP,
 } from "./dumps/dumped-controllers.ts";
-import { dumpName } from "./dumps/read-dump.ts";
-import { isRecording } from "./recordings/format.ts";
-import { DEFAULT_STEP_MS, replayRecording } from "./recordings/replay.ts";
+import { DumpedDigests } from "./dumps/dumped-digests.ts";
+import { readDumpOrRecording } from "./read-files.ts";
 
-/** Evaluates dumps, or one recording. Rejects with `NO_OBJECTS` if there is nothing to evaluate, or like the readers of the files. */
+/** Evaluates dumps, or one recording. Rejects with `NO_OBJECTS` if there is nothing to evaluate, or like `readDumpOrRecording`. */
 export async function controllersInFiles(options: ControllersInFilesOptions): Promise<ControllersInFiles> {
-  const { paths, at } = options;
-  const areRecordings = await Promise.all(paths.map(isRecording));
-  const path = paths.find((_, index) => areRecordings[index]);
-  if (path === undefined) return await controllersInDump(options);
-  const name = dumpName(path);
-  if (paths.length > 1) {
-    throw new StalewatchError("BAD_RECORDING", `${name} is a recording`, "pass it without other files");
-  }
-  const { answer, startedAt } = await replayRecording(path, { ...options, stepMs: DEFAULT_STEP_MS, until: at });
-  if (at !== undefined && at < startedAt) {
-    throw new StalewatchError(
-      "NO_OBJECTS",
-      `${name} starts at ${new Date(startedAt).toISOString()}`,
-      "set a later --at",
-    );
-  }
+  const digests = new DumpedDigests(options.profiles);
+  const { dump, recording } = await readDumpOrRecording({
+    ...options,
+    remedy: CREATE_CONTROLLERS_DUMP,
+    onObject: (...found) => digests.add(...found),
+  });
+  if (!recording) return controllersInDump(dump, digests, options);
+  const { name, answer, failure } = recording;
   const { final } = answer.controllers;
-  if (final.controllers.length > 0 || options.selector !== undefined) return final;
-  const message = `${name} has no objects of a known controller`;
-  throw new StalewatchError("NO_OBJECTS", message, "create a recording with stalewatch record");
+  if (final.controllers.length === 0 && options.selector === undefined) {
+    const message = `${name} has no objects of a known controller`;
+    throw failure ?? new StalewatchError("NO_OBJECTS", message, "create a recording with stalewatch record");
+  }
+  const message =
+    "--controllers does not apply to a recording, which has its own profiles: pass it to stalewatch record";
+  const ignored = options.profiles.length > 0 ? [{ what: "profiles", namespace: null, required: false, message }] : [];
+  return {
+    ...final,
+    notes: [...dump.notes().map(describeNote), ...final.notes],
+    unread: [...final.unread, ...ignored],
+  };
 }

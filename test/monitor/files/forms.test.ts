@@ -1,8 +1,8 @@
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { type Dump, evaluateDump, replayRecording } from "../../../src/monitor/files/index.ts";
-import { isRecording } from "../../../src/monitor/files/recordings/format.ts";
+import { type Dump, evaluateDump, readDumpOrRecording } from "../../../src/monitor/files/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { FILE_FORMS } from "../../file-forms.ts";
 import { doneJob, dumpOf, folderOf, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
@@ -39,8 +39,8 @@ describe.each(FILE_FORMS)("with %s", (_, save) => {
 
   it("a recording gives the same answer", async () => {
     const path = join(folderOf({ recording: save(linesOf([listed(0, objects), end(20)])) }), "recording");
-    expect(await isRecording(path)).toBe(true);
-    expect(await replayRecording(path, { stepMs: 60_000 })).toMatchObject({
+    const { recording } = await readDumpOrRecording({ paths: [path], stdin: Readable.from([]), now: 0 });
+    expect(recording).toMatchObject({
       failure: undefined,
       answer: { final: [{ check: "image-pull" }], unread: [] },
     });
@@ -168,6 +168,20 @@ describe("an object beyond a limit", () => {
     const dump = await dumpOf(around(jsonList, `"${"\\n".repeat(2_200_000)}"`));
     expect(jobNames(dump)).toEqual(["a"]);
     expect(problemsOf(dump)).toEqual([expect.stringContaining("is skipped from here on: it has a text")]);
+  });
+
+  it.each([
+    ["more than a million values", () => `[${"{},".repeat(1_000_000)}0]`],
+    ["more than a million values", () => `{"items":[${`[${"0,".repeat(900_000)}0],`.repeat(2)}0]}`],
+    ["an object larger than 16 MiB", () => `{"items":[{"a":"${"x".repeat(17 << 20)}"}]}`],
+  ])("ends a recording at a line with %s (%#)", async (problem, value) => {
+    const { failure } = await replay([listed(0, objects), lineWith(value())]);
+    expect(failure?.message).toContain(`line 2: it has ${problem}`);
+  });
+
+  it("is not a list in a recording whose items together exceed it", async () => {
+    const item = `[${'"0123456789",'.repeat(700_000)}0]`;
+    expect((await replay([listed(0, objects), lineWith(`{"items":[${item},${item}]}`)])).failure).toBeUndefined();
   });
 
   it("ends a recording at its line, unless the brackets are text", async () => {

@@ -177,8 +177,50 @@ describe("the controllers in a recording", () => {
   const type = { ...widgets, namespaced: true, profile };
   const profiles = { at: after(0), type: "PROFILES", types: [type], namespaces: [], unread: [] };
 
+  /** All objects wait from the start. */
+  function silent(count: number, minutes: number, more: readonly object[] = []): readonly Line[] {
+    const items = Array.from({ length: count }, (_, index) => {
+      const metadata = { name: `w-${index}`, namespace: "shop", uid: `u-${index}`, resourceVersion: "1" };
+      return { metadata, state: "active", hasFinalizer: false, isReconciled: true, wanted: 2, handled: 1 };
+    });
+    const list = { type: "DIGESTS", resource: "widgets.v1.example.com", object: { items: [...more, ...items] } };
+    return [profiles, { at: after(0), ...list }, end(minutes)];
+  }
+
+  it("are not hidden by an invalid digest", async () => {
+    const { controllers, unread } = await answerAt(fileOf(silent(2, 10, [{ metadata: { uid: "bad" } }])));
+    expect(controllers).toMatchObject([{ name: "widget", waiting: 2 }]);
+    expect(unread).toMatchObject([{ what: "widgets.example.com", required: true }]);
+  });
+
+  it("say that the profiles of the user do not apply", async () => {
+    const options = { paths: [fileOf(silent(2, 10))], stdin: Readable.from([]), now: 0, namespaces: [], limit: 1 };
+    const { unread } = await controllersInFiles({ ...options, profiles: [profile] });
+    expect(unread).toMatchObject([{ required: false, message: expect.stringContaining("--controllers") }]);
+  });
+
+  async function workFor(count: number): Promise<number> {
+    let reads = 0;
+    // The thresholds are read for each waiting object at each look.
+    const thresholds = new Proxy([], {
+      get(target, key): unknown {
+        reads += 1;
+        return Reflect.get(target, key);
+      },
+    });
+    const { answer: result } = await replay(silent(count, count / 512), { stepMs: 1_000, thresholds });
+    expect(result.controllers.final.controllers).toMatchObject([{ waiting: count }]);
+    return reads;
+  }
+
+  it("cost at most 12 times the work for ten times the waiting objects and time", async () => {
+    const small = await workFor(512);
+    expect(small).toBeGreaterThanOrEqual(512);
+    expect((await workFor(5_120)) / small).toBeLessThanOrEqual(12);
+  });
+
   it.each([
-    [{ type: "DIGEST", resource: "widgets.v1.example.com", object: { metadata: { uid: "a" } } }, '"state" of a digest'],
+    [{ type: "DIGEST", resource: "widgets.v1.example.com", object: { metadata: {} } }, '"uid" of the metadata'],
     [{ type: "DIGESTS", resource: "other", object: { items: [] } }, "no earlier line has the profile"],
     [{ ...profiles, types: [{ ...type, profile: { ...profile, paused: ["?"] } }] }, "profile of widgets is invalid"],
   ])("stop at the invalid line %j", async (line, message) => {

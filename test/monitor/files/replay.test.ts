@@ -112,6 +112,7 @@ describe("a replay", () => {
         ],
         controllers: expect.objectContaining({ transitions: [] }) as object,
       },
+      state: expect.objectContaining({ now: Date.parse(after(3)) }) as object,
       failure: undefined,
       startedAt: Date.parse(CREATED),
     });
@@ -212,6 +213,16 @@ describe("a replay", () => {
     });
   });
 
+  it("loses only an object that cannot be decoded", async () => {
+    const bad = wireJob("bad", { spec: { parallelism: "1" } });
+    const replayed = await replay([listed(0, [bad, job, pulling]), event(1, "MODIFIED", bad), end(12)]);
+    expect(changesIn(replayed)).toEqual(["raised image-pull warning 10"]);
+    expect(replayed).toMatchObject({
+      failure: undefined,
+      answer: { unread: [{ required: true, message: expect.stringContaining("Job shop/bad cannot be decoded") }] },
+    });
+  });
+
   it("reads compressed files", async () => {
     const text = [listed(0, [job, pulling]), end(12)].map((line) => JSON.stringify(line)).join("\n");
     const folder = folderOf({ "r.ndjson.gz": gzipSync(text) });
@@ -227,11 +238,6 @@ describe("a replay", () => {
     ["an invalid time", { at: "soon", type: "END" }, '"at" is not a time'],
     ["no object", { at: after(11), type: "ADDED" }, '"object" is missing'],
     ["an object without a kind", event(11, "ADDED", { metadata: {} } as WireObject), "no apiVersion or no kind"],
-    [
-      "an object that cannot be decoded",
-      event(11, "ADDED", wireJob("a", { spec: { parallelism: "1" } })),
-      "parallelism",
-    ],
     ["a time before the previous line", listed(-1, []), "older than the previous line"],
     [
       "samples without a value",

@@ -128,6 +128,7 @@ export class Dump {
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
   #others = 0;
+  #hasObjects = false;
   #isInNamedFile = false;
 
   /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
@@ -149,6 +150,11 @@ export class Dump {
   /** Number of objects that are relevant for Jobs. */
   get kept(): number {
     return this.#kept;
+  }
+
+  /** Whether the files have an object of any type. */
+  get hasObjects(): boolean {
+    return this.#hasObjects;
   }
 
   /** Custom resources that control Jobs: the given types and, after `end`, the discovered ones. */
@@ -258,6 +264,7 @@ export class Dump {
   }
 
   #addObject(position: Position, { apiVersion, kind }: { apiVersion: string; kind: string }, json: Json): void {
+    this.#hasObjects = true;
     this.times.addWrites(position.file, json);
     const type = this.#types.find(apiVersion, kind);
     const { file, isEvent = false } = position;

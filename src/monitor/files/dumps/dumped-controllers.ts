@@ -11,10 +11,10 @@ import {
 } from "../../controllers/index.ts";
 import { type CheckOptions, pluralOf, type Unread, unreadOfCronJobs } from "../../evaluation/index.ts";
 import { describeNote, type Dump } from "./dump.ts";
-import { DumpedDigests, type DumpedType } from "./dumped-digests.ts";
+import { type DumpedDigests, type DumpedType } from "./dumped-digests.ts";
 import type { Bound } from "./dump-times.ts";
 import { evaluateAsOf } from "./evaluate-dump.ts";
-import { dumpName, type DumpOptions, readDump } from "./read-dump.ts";
+import { dumpName, type DumpOptions } from "./read-dump.ts";
 
 export interface ControllersInFilesOptions extends DumpOptions, CheckOptions {
   /** The user's profiles. A recording contains those that it was made with. */
@@ -33,14 +33,16 @@ export interface ControllersInFiles extends ControllersAnswer {
   readonly atSource?: string;
 }
 
-const CREATE_DUMP =
+export const CREATE_CONTROLLERS_DUMP =
   "create a dump with kubectl get deployments,statefulsets,daemonsets,pods,jobs,cronjobs,leases -A -o yaml --show-managed-fields, and add the types of your controllers";
 
-/** Rejects with `NO_OBJECTS` if there is nothing to evaluate, or like `readDump`. */
-export async function controllersInDump(options: ControllersInFilesOptions): Promise<ControllersInFiles> {
+/** Throws `NO_OBJECTS` if there is nothing to evaluate. */
+export function controllersInDump(
+  dump: Dump,
+  digests: DumpedDigests,
+  options: ControllersInFilesOptions,
+): ControllersInFiles {
   const { paths, namespaces } = options;
-  const digests = new DumpedDigests(options.profiles);
-  const dump = await readDump({ ...options, remedy: CREATE_DUMP, onObject: (...found) => digests.add(...found) });
   const { types, unread } = digests.list();
   const jobs = jobSources(dump, namespaces);
   const problems = dump.notes().map(describeNote);
@@ -49,9 +51,13 @@ export async function controllersInDump(options: ControllersInFilesOptions): Pro
   if (!types.some(isSelected) && !jobs.objects.job && !jobs.objects.cronjob) {
     const where = namespaces.length > 0 ? ` in namespace ${namespaces.join(", ")}` : "";
     const [why] = [...problems, ...unread.map(({ message }) => message)];
-    if (why?.endsWith(CREATE_DUMP)) throw new StalewatchError("NO_OBJECTS", why);
+    if (why?.endsWith(CREATE_CONTROLLERS_DUMP)) throw new StalewatchError("NO_OBJECTS", why);
     const message = `${paths.map(dumpName).join(", ")} has no objects of a known controller${where}`;
-    throw new StalewatchError("NO_OBJECTS", why === undefined ? message : `${message} (${why})`, CREATE_DUMP);
+    throw new StalewatchError(
+      "NO_OBJECTS",
+      why === undefined ? message : `${message} (${why})`,
+      CREATE_CONTROLLERS_DUMP,
+    );
   }
   const dumped = { dump, types, unread, jobs };
   const { oldest, now, ...answer } = answerAsOf("earliest", dumped, options);

@@ -1,5 +1,6 @@
-import { isRecord } from "../../../runtime/base/index.ts";
+import { decodeText, isRecord, withoutPaste } from "../../../runtime/base/index.ts";
 import { apiVersionOf, groupVersionOf, type Resource, withFallbacks } from "../../../runtime/kube/index.ts";
+import type { Bytes } from "./bytes.ts";
 
 /** An object in a file, as parsed JSON or YAML. */
 export interface FileObject {
@@ -32,6 +33,20 @@ export const TOO_DEEP: string = `contains an object nested deeper than ${MAX_DEP
 
 /** The remedy for a file that is not a dump. */
 export const CREATE_DUMP = "create a dump with kubectl get jobs,pods,cronjobs,events,leases -A -o yaml";
+
+/** A recording on disk, in an archive or on standard input. */
+export interface Recording {
+  /** How messages refer to it. */
+  readonly name: string;
+  readonly bytes: Bytes;
+  /** Only a file on disk can be read again. */
+  readonly reopen?: (() => Bytes) | undefined;
+}
+
+/** `start` has the first bytes of a file, one character each. */
+export function isRecording(start: string): boolean {
+  return /^\s*\{[ \t]*"at"\s*:/.test(withoutPaste(decodeText(Buffer.from(start, "latin1"))));
+}
 
 /** Parses one section of a file, and passes on each object as soon as it is complete. */
 export interface ObjectParser {

@@ -6,6 +6,7 @@ import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives
 import { type Bytes, decompressed, isXz, unsupportedCompression } from "./bytes.ts";
 import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
 import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
+import { isRecording, type Recording } from "./format.ts";
 import { Sections } from "./sections.ts";
 import { textPieces } from "./text.ts";
 
@@ -18,6 +19,10 @@ export interface DumpOptions extends DumpSettings {
   /** Called after each chunk. */
   readonly onProgress?: (progress: DumpProgress) => void;
   readonly signal?: AbortSignal;
+  /** Receives the files that are recordings. Each can be read until the call resolves. */
+  readonly onRecording?: (recording: Recording, isNamed: boolean) => Promise<void>;
+  /** Each file in `paths` is a recording or an archive, however it starts. */
+  readonly expectsRecording?: boolean;
 }
 
 export interface DumpProgress {
@@ -44,11 +49,11 @@ interface Input extends DumpFile {
  * Rejects with `FILE_UNREADABLE` if a path cannot be read.
  */
 export async function readDump(options: DumpOptions): Promise<Dump> {
-  const { paths, now, signal } = options;
+  const { paths, now, signal, onRecording, expectsRecording = false } = options;
   const dump = new Dump(now, options);
   const files = await Promise.all(paths.map(async (path) => await filesIn(path, dump, options)));
   for (const file of files.flat()) {
-    const reading = { dump, signal, archives: 0, isInXz: false, seen: { files: 0 } };
+    const reading = { dump, signal, onRecording, expectsRecording, archives: 0, isInXz: false, seen: { files: 0 } };
     await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
   }
   dump.end(paths.map(dumpName).join(", "));
@@ -104,6 +109,8 @@ function fileAt(path: string, { size, mtimeMs }: Stats): Input {
 interface Reading {
   readonly dump: Dump;
   readonly signal: AbortSignal | undefined;
+  readonly onRecording: DumpOptions["onRecording"];
+  readonly expectsRecording: boolean;
   /** Number of archives around the current file. */
   readonly archives: number;
   readonly isInXz: boolean;
@@ -124,7 +131,7 @@ async function readInput(file: Input, reading: Reading): Promise<void> {
       const format = archiveFormat(start);
       const compression = unsupportedCompression(start);
       if (compression) dump.noteUnread(file.name, undefined, `is compressed with ${compression}: unpack it first`);
-      else if (format === undefined && !isXz(start)) await readFile(file, bytes, dump);
+      else if (format === undefined && !isXz(start)) await readContent(file, start, bytes, reading);
       else if (format === undefined || archives >= MAX_ARCHIVE_DEPTH) {
         const where = format === undefined ? "is xz within xz" : `is within ${archives} other archives`;
         dump.noteUnread(file.name, undefined, `is skipped, because it ${where}: unpack the outer archive`);
@@ -138,6 +145,15 @@ async function readInput(file: Input, reading: Reading): Promise<void> {
   } catch (error) {
     noteDamage(file.name, error, dump, signal);
   }
+}
+
+async function readContent(file: Input, start: string, bytes: Bytes, reading: Reading): Promise<void> {
+  const { dump, onRecording, expectsRecording } = reading;
+  const { name, path, size, isNamed = false } = file;
+  if (!onRecording || !((expectsRecording && isNamed) || isRecording(start))) return await readFile(file, bytes, dump);
+  // A pipe has no size.
+  const reopen = path !== undefined && size ? () => file.open() : undefined;
+  return await onRecording({ name, bytes, reopen }, isNamed);
 }
 
 async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, reading: Reading): Promise<void> {

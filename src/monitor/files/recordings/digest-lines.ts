@@ -41,19 +41,21 @@ export function parseDigestLine(json: Json): DigestLine | undefined {
   if (type === "DIGEST_WATCH") return { type, resource, namespace, problem };
   check(object, '"object"', {});
   if (type === "DIGESTS") {
-    const items = listIn(object, "items").map(digestIn);
-    return { type, resource, namespace, items, undecodable: Array.isArray(undecodable) ? undecodable.length : 0 };
+    const all = listIn(object, "items");
+    const items = all.flatMap((item) => validDigest(item) ?? []);
+    const skipped = (Array.isArray(undecodable) ? undecodable.length : 0) + all.length - items.length;
+    return { type, resource, namespace, items, undecodable: skipped };
   }
   const { metadata } = object;
   check(metadata, "the metadata", { uid: "string" });
-  const digest = undecodable === undefined ? { digest: digestIn(object) } : {};
+  const digest = undecodable === undefined ? validDigest(object) : undefined;
   return {
     type,
     resource,
     namespace,
     isDeleted: json["change"] === "DELETED",
     uid: String(metadata["uid"]),
-    ...digest,
+    ...(digest && { digest }),
   };
 }
 
@@ -78,6 +80,15 @@ function typeIn(json: unknown): ProfiledType {
     return profiledType(json as unknown as ProfiledType, profile as Profile | undefined);
   } catch (cause) {
     throw new Error(`the profile of ${String(json["resource"])} is invalid: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** An invalid digest counts as undecodable, so that it hides no other object. */
+function validDigest(json: unknown): Digest | undefined {
+  try {
+    return digestIn(json);
+  } catch {
+    return undefined;
   }
 }
 

@@ -1,23 +1,12 @@
 import { once } from "node:events";
-import { createReadStream } from "node:fs";
-import { open, stat } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import type { Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
-import {
-  type Clock,
-  codesOf,
-  decodeText,
-  fileProblem,
-  isRecord,
-  type Json,
-  oneLine,
-  StalewatchError,
-  withoutPaste,
-} from "../../../runtime/base/index.ts";
-import { decompressed } from "../dumps/bytes.ts";
+import { type Clock, fileProblem, isRecord, type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import type { Recording } from "../dumps/format.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
-import { LineLimitError, linesOf } from "./lines.ts";
+import { linesOf } from "./lines.ts";
 
 /**
  * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
@@ -156,18 +145,21 @@ function unwritable(path: string, error: unknown): StalewatchError {
  * it.
  */
 export async function* readRecording(
-  path: string,
+  { name, bytes }: Recording,
   onUnknown?: (type: string) => void,
 ): AsyncGenerator<RecordedLine, void, void> {
   let line = 0;
+  /** The error comes from the next line. */
+  let isReading = true;
   let lastAt = Number.NEGATIVE_INFINITY;
   try {
-    for await (const text of linesOf(createReadStream(path))) {
+    for await (const text of linesOf(bytes)) {
       line += 1;
       if (text.trim() === "") continue;
+      isReading = false;
       const json = JSON.parse(text) as unknown;
       if (!isRecord(json)) throw new Error("it is not a JSON object");
-      checkVersion(json, path);
+      checkVersion(json, name);
       const at = Date.parse(textIn(json, "at"));
       if (Number.isNaN(at)) throw new Error('"at" is not a time');
       const read = parseLine(json, at, line);
@@ -175,38 +167,24 @@ export async function* readRecording(
       lastAt = at;
       if (read) yield read;
       else onUnknown?.(textIn(json, "type"));
+      isReading = true;
     }
   } catch (error) {
     if (error instanceof StalewatchError) throw error;
-    if (error instanceof LineLimitError) line += 1;
-    const where = line === 0 ? oneLine(path) : `${oneLine(path)} line ${line}`;
-    const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && (line > 0 || codesOf(error).includes("EISDIR"));
+    const where = `${name} line ${isReading ? line + 1 : line}`;
+    const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && !isReading;
     const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
     throw new StalewatchError("BAD_RECORDING", `cannot read ${where}: ${fileProblem(error)}`, remedy, { cause: error });
   }
 }
 
-/** False for what can be read only once, and for what cannot be read: the reader of dumps reports that. */
-export async function isRecording(path: string): Promise<boolean> {
-  try {
-    if (path === "-" || !(await stat(path)).isFile()) return false;
-    // The decoder of xz must read each stream to its end.
-    const { start, close } = await decompressed(createReadStream(path), { xz: false });
-    await close();
-    const text = withoutPaste(decodeText(Buffer.from(start, "latin1")));
-    return /^\s*\{\s*"at"\s*:/.test(text) || path.endsWith(".ndjson.xz");
-  } catch {
-    return false;
-  }
-}
-
 /** Any line may have a version, because a file may be joined from several recordings. */
-function checkVersion({ formatVersion: version = FORMAT_VERSION }: Json, path: string): void {
+function checkVersion({ formatVersion: version = FORMAT_VERSION }: Json, name: string): void {
   if (typeof version !== "number" || !Number.isInteger(version) || version < 1) {
     throw new Error('"formatVersion" is not a positive integer');
   }
   if (version <= FORMAT_VERSION) return;
-  const message = `${oneLine(path)} has format version ${version}, but this Stalewatch reads only versions up to ${FORMAT_VERSION}`;
+  const message = `${name} has format version ${version}, but this Stalewatch reads only versions up to ${FORMAT_VERSION}`;
   throw new StalewatchError("RECORDING_TOO_NEW", message, "upgrade Stalewatch");
 }
 

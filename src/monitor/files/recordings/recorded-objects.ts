@@ -7,7 +7,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { itemTypeOf, TypeIndex } from "../dumps/format.ts";
+import { itemTypeOf, type Recording, TypeIndex } from "../dumps/format.ts";
 import { OwnerCandidates } from "../dumps/owner-candidates.ts";
 import type { Change, UnreadParts } from "../../evaluation/index.ts";
 import type { OwnerRules, Snapshot } from "../../objects/index.ts";
@@ -17,6 +17,12 @@ import { type RecordedLine, readRecording } from "./format.ts";
 const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthorized"]);
 
 const ONLY_METADATA = "the recording has only its metadata";
+
+/** Of an object that cannot be decoded, `change` has only the metadata. */
+interface Decoded {
+  readonly change: Change;
+  readonly isUndecodable: boolean;
+}
 
 /** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
 export class RecordedObjects {
@@ -43,7 +49,7 @@ export class RecordedObjects {
       case "MODIFIED":
         return this.#set(this.#decode(line.object), line.isUndecodable);
       case "DELETED":
-        return this.#delete(this.#decode(line.object));
+        return this.#delete(this.#decode(line.object)?.change);
       case "WATCH_ENDED":
         this.#noteEnd(line);
         return [];
@@ -84,16 +90,16 @@ export class RecordedObjects {
     if (listed) uids.set(listed, new Set());
     if (listed && named.length < undecodable.length)
       this.#unread.addObject(listed, { object: undefined, why: "the recording lacks it" });
-    for (const change of [...objects, ...named]) {
-      if (!change) continue;
-      const [resource, { metadata }] = change;
+    for (const decoded of [...objects, ...named]) {
+      if (!decoded) continue;
+      const [resource, { metadata }] = decoded.change;
       uids.set(resource, (uids.get(resource) ?? new Set()).add(metadata.uid));
     }
     const missing = [...uids].flatMap(([resource, known]) => this.#missing(resource, known, namespace));
     return [
       ...(named.length === undecodable.length ? missing.flatMap((change) => this.#delete(change)) : []),
-      ...objects.flatMap((change) => this.#set(change, false)),
-      ...named.flatMap((change) => this.#set(change, true)),
+      ...objects.flatMap((decoded) => this.#set(decoded, false)),
+      ...named.flatMap((decoded) => this.#set(decoded, true)),
     ];
   }
 
@@ -106,12 +112,13 @@ export class RecordedObjects {
     });
   }
 
-  #set(change: Change | undefined, isUndecodable: boolean): readonly Change[] {
-    if (!change) return [];
+  #set(decoded: Decoded | undefined, hasOnlyMetadata: boolean): readonly Change[] {
+    if (!decoded) return [];
+    const { change, isUndecodable } = decoded;
     const [resource, object] = change;
     const before = this.#snapshot.find(resource, object.metadata);
-    if (isUndecodable) this.#unread.addObject(resource, { object, why: ONLY_METADATA });
-    this.#snapshot.set(resource, object, isUndecodable);
+    if (hasOnlyMetadata) this.#unread.addObject(resource, { object, why: ONLY_METADATA });
+    this.#snapshot.set(resource, object, hasOnlyMetadata || isUndecodable);
     return before ? [[resource, before], change] : [change];
   }
 
@@ -121,8 +128,8 @@ export class RecordedObjects {
     return [change];
   }
 
-  /** Returns undefined for other types. */
-  #decode(json: Json): Change | undefined {
+  /** Returns undefined for other types, and for an object without a name. */
+  #decode(json: Json): Decoded | undefined {
     const { apiVersion, kind } = json;
     if (typeof apiVersion !== "string" || typeof kind !== "string") {
       throw new Error("an object has no apiVersion or no kind");
@@ -130,13 +137,16 @@ export class RecordedObjects {
     const resource = this.#types.find(apiVersion, kind)?.resource;
     if (!resource) return undefined;
     const result = this.#objects.read(resource, json);
-    if ("why" in result) throw new Error(`${resource.kind} cannot be decoded: ${result.why}`);
-    return [resource, result.object];
+    if ("why" in result) this.#unread.addObject(resource, result);
+    return result.object && { change: [resource, result.object], isUndecodable: "why" in result };
   }
 }
 
 /** Custom resources in a recording that control Jobs, except `known` ones. Reads the file up to its first invalid line. */
-export async function recordedOwners(path: string, known: readonly OwnerRules[]): Promise<readonly OwnerRules[]> {
+export async function recordedOwners(
+  recording: Recording,
+  known: readonly OwnerRules[],
+): Promise<readonly OwnerRules[]> {
   const candidates = new OwnerCandidates<never>(known.map(({ resource }) => resource));
   const decoder = new JsonObjects();
   const { jobs } = resources;
@@ -153,7 +163,7 @@ export async function recordedOwners(path: string, known: readonly OwnerRules[])
     candidates.resourceOf({ ...groupVersionOf(apiVersion), kind }, isNamespaced);
   };
   try {
-    for await (const line of readRecording(path)) {
+    for await (const line of readRecording(recording)) {
       if (line.type === "ADDED" || line.type === "MODIFIED") observe(line.object);
       if (line.type !== "LISTED" || !Array.isArray(line.object["items"])) continue;
       for (const item of line.object["items"] as unknown[]) observe(item, itemTypeOf(line.object));

@@ -1,3 +1,4 @@
+import { createReadStream } from "node:fs";
 import { messageOf, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { ControllersAnswer, Surroundings } from "../../controllers/index.ts";
@@ -5,6 +6,8 @@ import type { TargetCacheStatus } from "../../targets/index.ts";
 import { evaluatedTypes, OfflineEvaluation, recordedTypes, type Unread, UnreadParts } from "../../evaluation/index.ts";
 import type { Finding } from "../../findings/index.ts";
 import { type OwnerOptions, Snapshot } from "../../objects/index.ts";
+import type { Bytes } from "../dumps/bytes.ts";
+import type { Recording } from "../dumps/format.ts";
 import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedObjects, recordedOwners } from "./recorded-objects.ts";
 import { type RecordedLine, readRecording } from "./format.ts";
@@ -14,6 +17,7 @@ import {
   type ReplayedControllersOptions,
 } from "./replayed-controllers.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
+import { twice } from "./twice.ts";
 
 export const DEFAULT_STEP_MS = 10_000;
 /** A recorder writes a line every few minutes. After a longer gap, further steps would only take time. */
@@ -39,8 +43,18 @@ export interface ReplayAnswer {
   readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersAnswer };
 }
 
+/** The objects and findings at the end of a replay. */
+interface ReplayState {
+  /** Wall time in milliseconds. */
+  readonly now: number;
+  readonly snapshot: Snapshot;
+  readonly evaluation: OfflineEvaluation;
+  readonly unread: UnreadParts;
+}
+
 export interface Replayed {
   readonly answer: ReplayAnswer;
+  readonly state: ReplayState;
   /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The answer then covers the lines before it. */
   readonly failure: StalewatchError | undefined;
   /** Wall time in milliseconds of the first line. */
@@ -51,9 +65,11 @@ export interface Replayed {
  * Evaluates a recording, or several joined ones in turn. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if its first line cannot be
  * used.
  */
-export async function replayRecording(path: string, options: ReplayOptions): Promise<Replayed> {
+export async function replayRecording(source: string | Recording, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
-  const found = discoverOwners ? await recordedOwners(path, ownerRules) : [];
+  const given = typeof source === "string" ? recordingAt(source) : source;
+  const [first, recording] = discoverOwners ? await twice(given) : [undefined, given];
+  const found = first ? await recordedOwners(first, ownerRules) : [];
   const unread = new UnreadParts(ownerRules);
   const replay = new JoinedReplays({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
   let startedAt: number | undefined;
@@ -63,14 +79,19 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
     );
   };
   try {
-    for await (const line of readRecording(path, onUnknown)) {
+    for await (const line of readRecording(recording, onUnknown)) {
       if (until !== undefined && line.at > until) {
-        return { answer: replay.end({ isCut: true }), failure: undefined, startedAt: startedAt ?? line.at };
+        return {
+          answer: replay.end({ isCut: true }),
+          state: replay.state,
+          failure: undefined,
+          startedAt: startedAt ?? line.at,
+        };
       }
       try {
         replay.apply(line);
       } catch (error) {
-        const message = `cannot use ${oneLine(path)} line ${line.line}: ${messageOf(error)}`;
+        const message = `cannot use ${recording.name} line ${line.line}: ${messageOf(error)}`;
         throw new StalewatchError("BAD_RECORDING", message, "", { cause: error });
       }
       startedAt ??= line.at;
@@ -78,10 +99,15 @@ export async function replayRecording(path: string, options: ReplayOptions): Pro
   } catch (error) {
     if (!(error instanceof StalewatchError) || startedAt === undefined) throw error;
     unread.addFile(error.message);
-    return { answer: replay.end(), failure: error, startedAt };
+    return { answer: replay.end(), state: replay.state, failure: error, startedAt };
   }
-  if (startedAt === undefined) throw new StalewatchError("BAD_RECORDING", `${oneLine(path)} is empty`);
-  return { answer: replay.end(), failure: undefined, startedAt };
+  if (startedAt === undefined) throw new StalewatchError("BAD_RECORDING", `${recording.name} is empty`);
+  return { answer: replay.end(), state: replay.state, failure: undefined, startedAt };
+}
+
+function recordingAt(path: string): Recording {
+  const reopen = (): Bytes => createReadStream(path);
+  return { name: oneLine(path), bytes: reopen(), reopen };
 }
 
 /** Nothing is known about the time between two recordings, so each one is evaluated on its own. */
@@ -96,6 +122,10 @@ class JoinedReplays {
     this.#options = options;
     this.#unread = unread;
     this.#replay = new Replay(options, unread);
+  }
+
+  get state(): ReplayState {
+    return this.#replay.state;
   }
 
   apply(line: RecordedLine): void {
@@ -155,6 +185,10 @@ class Replay {
         if (transition) this.#transitions.push(transition);
       },
     });
+  }
+
+  get state(): ReplayState {
+    return { now: this.#now, snapshot: this.#snapshot, evaluation: this.#evaluation, unread: this.#unread };
   }
 
   /** Throws an error that says in a few words why the line cannot be used. */
@@ -227,7 +261,7 @@ class Replay {
     const until = Math.min(at, this.#now + MAX_GAP_MS);
     for (; this.#controllers.isActive && this.#lookAt < until; this.#lookAt += stepMs) {
       if (this.#startedAt !== undefined) this.#advanceTo(this.#lookAt);
-      this.#controllers.look(this.#lookAt);
+      this.#controllers.step(this.#lookAt);
     }
     this.#lookAt += Math.max(0, Math.ceil((at - this.#lookAt) / stepMs)) * stepMs;
     return this.#controllers;

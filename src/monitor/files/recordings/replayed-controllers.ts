@@ -12,6 +12,7 @@ import {
   type Change,
   type CheckOptions,
   pluralOf,
+  pauseAfter,
   type Unread,
   unreadIn,
   unreadOfCronJobs,
@@ -58,6 +59,8 @@ export class ReplayedControllers {
   readonly #delays: Delays;
   /** The controllers that had a finding at the last look, by name. */
   #open: ReadonlyMap<string, ControllerView> = new Map();
+  /** No step looks before this time. */
+  #pausedUntil: number = Number.NEGATIVE_INFINITY;
 
   constructor(startedAt: number, sources: Sources, options: ReplayedControllersOptions) {
     const env = resolveEnv();
@@ -88,10 +91,18 @@ export class ReplayedControllers {
     }
   }
 
+  /** Like `look`, which reads all waiting objects. So that the cost stays linear, it looks less often the more of them wait. */
+  step(now: number): void {
+    if (now >= this.#pausedUntil) this.look(now);
+  }
+
   /** Notes what has changed since the last look. The findings of the Job and CronJob controllers have their own transitions. */
   look(now: number): void {
     if (this.#open.size === 0 && this.#controllers.isQuiet(now)) return;
-    const views = this.#views(now).controllers.filter(({ finding }) => finding !== null);
+    const { controllers } = this.#views(now);
+    const waiting = controllers.reduce((sum, controller) => sum + controller.waiting, 0);
+    this.#pausedUntil = now + pauseAfter(waiting);
+    const views = controllers.filter(({ finding }) => finding !== null);
     const open = new Map(views.map((view) => [view.name, view]));
     const at = new Date(now).toISOString();
     for (const [name, controller] of this.#open) {

@@ -1,0 +1,99 @@
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { gzipSync } from "node:zlib";
+import { describe, expect, it } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { type Files, tar, zip } from "./archives.ts";
+import { doneJob, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
+import { after, end, event, type Line, listed } from "./recordings.ts";
+
+const job = wireJob("export");
+const pod = wirePod("export-x", job, "ImagePullBackOff");
+const cronJob = {
+  ...wireJob("nightly"),
+  kind: "CronJob",
+  spec: { schedule: "0 0 * * *", jobTemplate: { spec: {} } },
+  status: {},
+};
+const objects = [job, pod, cronJob];
+
+const textOf = (lines: readonly Line[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+const recording = textOf([listed(0, objects), end(20)]);
+const fileOf = (content: string | Uint8Array): string => join(folderOf({ file: content }), "file");
+
+async function run(
+  argv: readonly string[],
+  input: string | Uint8Array = "",
+): Promise<{ code: number; out: string; err: string }> {
+  const terminal = memoryTerminal();
+  const code = await main([...argv], { terminal: { ...terminal, stdin: Readable.from([Buffer.from(input)]) } });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+describe.each([
+  [["jobs", "-f"], /Job\/export .* image-pull /],
+  [["jobs", "--owners", "generic", "-f"], /Job\/export .* image-pull /],
+  [["cronjobs", "-f"], /nightly/],
+  [["controllers", "-f"], /^job /m],
+  [["replay"], /Job\/export +raised /],
+])("stalewatch %j", (command, row) => {
+  const files: Files = { "incident/r.ndjson.gz": gzipSync(recording) };
+
+  it("reads a recording from a file, a folder, an archive and standard input", async () => {
+    const expected = await run([...command, fileOf(recording)]);
+    expect(expected).toMatchObject({ code: 0, out: expect.stringMatching(row) });
+    expect(expected.err).not.toContain("warning");
+    const archives = [await zip(files), gzipSync(await tar(files))];
+    for (const path of [folderOf(files), ...archives.map(fileOf)])
+      expect(await run([...command, path])).toEqual(expected);
+    for (const input of [recording, ...archives]) expect(await run([...command, "-"], input)).toEqual(expected);
+  });
+
+  it("names the damage of a recording, and of the archive around it", async () => {
+    for (const whole of [gzipSync(recording), gzipSync(await tar(files))]) {
+      const { out, err } = await run([...command, "-"], whole.subarray(0, -4));
+      expect(out).toMatch(row);
+      expect(err).toMatch(/^(?:warning|error): .*unexpected end of file/m);
+    }
+  });
+
+  it("refuses several recordings", async () => {
+    const { code, err } = await run([...command, folderOf({ ...files, "other.ndjson": recording })]);
+    expect([code, err]).toEqual([1, expect.stringContaining("has several recordings")]);
+  });
+});
+
+const jobs = (...argv: string[]): ReturnType<typeof run> => run(["jobs", "--exit-code", ...argv]);
+
+describe("the Jobs in a recording", () => {
+  const healthy = [listed(0, [doneJob("a"), { ...wirePod("a-x", doneJob("a"), ""), status: { phase: "Succeeded" } }])];
+
+  it("are those at its end, or at --at", async () => {
+    const path = fileOf(textOf([listed(0, objects), event(30, "DELETED", job), event(30, "DELETED", pod), end(31)]));
+    expect(await jobs("-f", path)).toMatchObject({ code: 0, out: expect.stringContaining("(end of the recording)") });
+    expect((await jobs("-f", path, "--at", after(20))).code).toBe(10);
+    expect(await jobs("-f", path, "--at", after(-1))).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("starts at"),
+    });
+  });
+
+  it("are no all-clear for a type or a namespace that it lacks", async () => {
+    const scope = { at: after(0), type: "PROFILES", types: [], namespaces: ["shop"], unread: [] };
+    const path = fileOf(textOf([...healthy, scope, end(1)]));
+    expect((await jobs("-f", path, "-n", "shop")).code).toBe(0);
+    expect(await jobs("-f", path, "-n", "other")).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("lacks namespace other"),
+    });
+    expect((await jobs("-f", fileOf(textOf([end(1)])))).code).toBe(1);
+  });
+
+  it("make the answer for a dump next to it incomplete", async () => {
+    const dump = { "a.json": jsonList([doneJob("a")]) };
+    expect((await jobs("-f", folderOf(dump))).code).toBe(0);
+    const { code, err } = await jobs("-f", folderOf({ ...dump, "r.ndjson": recording }));
+    expect([code, err]).toEqual([1, expect.stringContaining("r.ndjson: is a recording, which is skipped")]);
+  });
+});
