@@ -157,12 +157,13 @@ export function describeOrdinaryProof(version?: string): void {
     });
 
     test("with --probe-interval, healthy caches are fresh since Kubernetes 1.31, and at least following before", () => {
-      const healthy = kubernetesMinor() >= 31 ? ["fresh"] : ["fresh", "following"];
+      const isOld = kubernetesMinor() < 31;
+      const healthy = isOld ? ["fresh", "following"] : ["fresh"];
       const all = proof.precise.get(HEALTHY) ?? [];
       expect(new Set(all.map(({ reading }) => `${reading.group}/${reading.resource}`)).size).toBeGreaterThan(40);
       // Before 1.31, a target can list a version from before the start of another API server, which has no history that far back.
       const lacksHistory = ({ reading }: CheckedReading): boolean =>
-        kubernetesMinor() < 31 &&
+        isOld &&
         reading.target === TARGET &&
         reading.state === "unknown" &&
         Number(reading.storeResourceVersion) < proof.startedAt;
