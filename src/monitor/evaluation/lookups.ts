@@ -40,6 +40,7 @@ import { describeUndecodable, pluralOf, type UnreadParts } from "./unread.ts";
 import { byLabel, byName, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
 import type { CacheReader } from "./cached-objects.ts";
+import { cachedScope } from "./types.ts";
 
 /** Receives changed answers. */
 export interface LookupUser {
@@ -369,8 +370,11 @@ export class ObjectsWithLookups implements ObjectReader {
   ): DeepReadonly<T> | null | undefined {
     const before = gaps.length;
     const cached = this.#cached.find(resource, ref, gaps);
+    // Only the pods of Jobs are listed, so another pod may exist, such as the holder of a lease.
+    const isKnown =
+      cached === null ? cachedScope(resource, ref.namespace).labelSelector === undefined : cached !== undefined;
     // With a new gap, the object is cached but cannot be decoded.
-    if (cached !== undefined || gaps.length > before) return cached;
+    if (isKnown || gaps.length > before) return cached;
     const found = this.#lookups.read<T>({ resource, namespace: ref.namespace, by: "name", value: ref.name }, gaps);
     return found && (found[0] ?? null);
   }
