@@ -187,22 +187,30 @@ async function fromCluster(settings: Request, { terminal, signal }: Context): Pr
   return settings.logs ? await withLogs(answer, { transport: cluster.transport, timeoutMs, signal }) : answer;
 }
 
-async function fromSidecar(settings: Request, { signal }: Context): Promise<JobsAnswer> {
+async function fromSidecar(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
   const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(pathOf(settings), "findings", settings, signal);
   if (settings.name !== undefined) requireApplied(sent.jobs, "a Job by its name");
   if (settings.selector !== undefined) requireApplied(sent.selector, "by labels");
   const namespaces = namespacesOf(settings);
   const unread = unreadBySidecar(sent, namespaces);
   const answer = { ...sent, ...countsBySidecar(sent, unread), unread };
-  if (namespaces.length === 0) return answer;
+  if (namespaces.length === 0 || isNarrow(settings)) return answer;
+  const { selector: applied, ...selected } = answer;
+  if (applied !== undefined) return selected;
+  if (answer.namespaces?.every((name) => namespaces.includes(name)) !== true) {
+    note(terminal, "the sidecar counts the Jobs of all its namespaces: upgrade it, or omit --sidecar");
+  }
   const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
   return { ...answer, findings, groups: groupsOf(findings) };
 }
 
 function pathOf(request: Request): string {
-  const { all, selector, name } = request;
+  const { all, name } = request;
+  const namespaces = namespacesOf(request);
+  // The API applies namespaces only together with a name or a selector, and an empty selector matches everything.
+  const selector = isNarrow(request) || namespaces.length === 0 ? request.selector : "";
   const selection = new URLSearchParams(omitUndefined({ selector, name }));
-  if (isNarrow(request)) for (const namespace of namespacesOf(request)) selection.append("namespace", namespace);
+  for (const namespace of namespaces) selection.append("namespace", namespace);
   const query = [all ? "all" : "", selection.toString()].filter(Boolean).join("&");
   return query === "" ? "jobs" : `jobs?${query}`;
 }

@@ -61,7 +61,7 @@ function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): strin
   const summary = `${renderCounts(answer)}.${notRead(unread)}\n`;
   if (findings.length > 0) return summary;
   if (mayHideFindings(unread) || counts.unknown > 0) {
-    // The counts of a sidecar cover all its namespaces, and are not about one that it does not watch.
+    // The counts of a sidecar are not about a namespace that it does not watch.
     const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
     return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
   }
