@@ -18,6 +18,7 @@ export { OwnerDiscovery } from "./owner-discovery.ts";
 export { SavedStates } from "./saved-states.ts";
 export { type EvaluationAnswer, isNarrow, type JobView, selectedAnswer, type Selection } from "./selection.ts";
 export {
+  cachedScope,
   type EvaluatedType,
   evaluatedTypes,
   lookupTypes,

@@ -13,7 +13,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../targets/index.ts";
 import { annotationNames, isBuiltIn, type OwnerOptions, ownerResource, type OwnerRules } from "../../objects/index.ts";
-import { OwnerDiscovery, recordedTypes } from "../../evaluation/index.ts";
+import { cachedScope, OwnerDiscovery, recordedTypes } from "../../evaluation/index.ts";
 import { RecordingFile } from "./format.ts";
 import { type DigestOptions, recordDigests } from "./record-digests.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
@@ -26,7 +26,7 @@ export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<TypeOpt
 }
 
 /**
- * Writes the lists and watch events that a sidecar would receive, and the caches of targets, until the signal aborts. Resolves when the
+ * Writes the lists and watch events of what the checks can read, and the caches of targets, until the signal aborts. Resolves when the
  * file is complete. Skips forbidden types. Rejects with `FILE_UNWRITABLE`.
  */
 export async function record(options: RecordOptions, signal: AbortSignal): Promise<void> {
@@ -36,7 +36,9 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
   const startType = (resource: Resource, namespace: string | undefined, onObject?: TypeOptions["onObject"]): void => {
     const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
     const lines = objectLines(file, resource, scope);
-    parts.start((stop) => recordType({ ...options, resource, scope, lines, onObject }, stop));
+    // A replay cannot look up the pod that holds a lease, so it needs more than the pods of Jobs.
+    const watched = resource === resources.pods ? scope : cachedScope(resource, namespace);
+    parts.start((stop) => recordType({ ...options, resource, scope: watched, lines, onObject }, stop));
   };
   parts.start((stop) => options.discovery.run({ signal: stop }));
   const owners = options.ownerRules.map(ownerResource).filter(({ group }) => !isBuiltIn(group));
