@@ -1,0 +1,53 @@
+import { statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import { record } from "../../../src/monitor/files/index.ts";
+import { resolveEnv } from "../../../src/runtime/base/index.ts";
+import { apiVersionOf, Discovery, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { folderOf, jsonList } from "../../monitor/files/files.ts";
+import { memoryTerminal } from "../memory-terminal.ts";
+
+/** Starts a recorder. The returned function ends it, and resolves with the path of its file. */
+export async function startRecorder(cluster: EmbeddedCluster): Promise<() => Promise<string>> {
+  const path = join(folderOf({}), "recording.ndjson");
+  const env = resolveEnv({ clock: cluster.clock });
+  const connection = { transport: cluster.transport(), env };
+  const clients = { client: new KubeClient(connection), discovery: new Discovery(connection) };
+  const options = { namespaces: [], targets: [], targetIntervalMs: 60_000, ownerRules: [], discoverOwners: false };
+  const stop = new AbortController();
+  const recording = record({ ...clients, ...options, path, env, onProblem: expect.unreachable }, stop.signal);
+  await expect.poll(() => statSync(path).size, { interval: 1 }).toBeGreaterThan(0);
+  return async () => {
+    stop.abort();
+    await cluster.settle();
+    await recording;
+    return path;
+  };
+}
+
+const { jobs, cronJobs, pods, events, leases, deployments } = resources;
+
+/** Returns the path of a file with the output of `kubectl get -A -o json --show-managed-fields`. */
+export function dump(cluster: EmbeddedCluster): string {
+  const items = [jobs, cronJobs, pods, events, leases, deployments].flatMap((type: Resource) =>
+    cluster.objects.list(type).map((object) => ({ ...object, apiVersion: apiVersionOf(type), kind: type.kind })),
+  );
+  const path = join(folderOf({}), "dump.json");
+  writeFileSync(path, jsonList(items));
+  return path;
+}
+
+/** Returns the first answer of a command. */
+export async function answerOf(argv: readonly string[]): Promise<unknown> {
+  const terminal = memoryTerminal();
+  const stop = new AbortController();
+  const out = (text: string): void => {
+    terminal.out(text);
+    stop.abort();
+  };
+  const code = await main([...argv, "-o", "json"], { terminal: { ...terminal, out }, signal: stop.signal });
+  expect(code, `${argv.join(" ")}: ${terminal.stderr()}`).toBe(0);
+  return JSON.parse(terminal.stdout());
+}
