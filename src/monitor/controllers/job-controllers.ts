@@ -1,4 +1,4 @@
-import { controllerOf, type DeepReadonly, type Job } from "../../runtime/kube/index.ts";
+import { controllerOf, type DeepReadonly, type Job, keyOf } from "../../runtime/kube/index.ts";
 import { noAnswer } from "../checks/index.ts";
 import { controllerCause, type Finding, needsAttention } from "../findings/index.ts";
 import type { ControllerView, WaitingObject } from "./answer.ts";
@@ -51,7 +51,7 @@ export function jobControllerViews(sources: JobSources, options: ViewOptions): r
     if (objects === undefined) return [];
     const waiting = options.around.findings
       .filter(({ cause }) => cause === CAUSES[name])
-      .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0));
+      .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || keyOf(a.object).localeCompare(keyOf(b.object)));
     const lastAnswerAt = sources.activity.lastAnswerAt(name);
     const lateness = name === "cronjob" ? durationsView(sources.delays?.cronjob_schedule) : null;
     const view: ControllerView = {
