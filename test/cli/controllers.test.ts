@@ -154,7 +154,7 @@ describe("stalewatch controllers of a cluster", () => {
     ["annotation", 5_000, 2],
     ["spec", 50, 3],
     ["spec", 200, 2],
-  ])("checks the others beside an object whose %s has %i levels", async (where, levels, total) => {
+  ])("checks the others next to an object whose %s has %i levels", async (where, levels, total) => {
     cluster.register(widgets);
     const deep = `{"a":${"[".repeat(levels)}${"]".repeat(levels)}}`;
     const annotations = { "kopf.zalando.org/last-handled-configuration": `{"spec":${deep}}` };

@@ -56,7 +56,7 @@ describe("the controllers in a dump", () => {
     expect(answer).toMatchObject({ at: after(60), atSource: "newest time in the dump", notes: [], unread: [] });
   });
 
-  it("are checked beside an object whose JSON is too deep, which is named", async () => {
+  it("are checked next to an object whose JSON is too deep, which is named", async () => {
     const annotations = { state: `{"seen":${"[".repeat(5_000)}${"]".repeat(5_000)}}` };
     const objects = [deployment("a", 1), deployment("b", 1), deployment("deep", 1, { annotations }), manager];
     const profile = { group: "apps", resource: "deployments", lease: "kube-controller-manager" };

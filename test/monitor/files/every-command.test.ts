@@ -79,7 +79,7 @@ describe("the Jobs in a recording", () => {
     });
   });
 
-  it("are no all-clear for a type or a namespace that it lacks", async () => {
+  it("give no all-clear for a type or a namespace that it lacks", async () => {
     const scope = { at: after(0), type: "PROFILES", types: [], namespaces: ["shop"], unread: [] };
     const path = fileOf(textOf([...healthy, scope, end(1)]));
     expect((await jobs("-f", path, "-n", "shop")).code).toBe(0);

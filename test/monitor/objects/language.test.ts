@@ -63,7 +63,7 @@ describe("a test", () => {
     [String.raw`metadata.annotations.example\.com/state.job=%`, "j1", "j2"],
     ["metadata.annotations[*.com/*%]", "ld", "lt"],
     ["metadata.finalizers[*.%.com/*]", "example", "other"],
-  ])("%s passes with %s, but not with %s", (text, right, wrong) => {
+  ])("%s is true with %s, but not with %s", (text, right, wrong) => {
     expect(parseTest(text.replace("%", right))(object)).toBe(true);
     expect(parseTest(text.replace("%", wrong))(object)).toBe(false);
     expect(warningsOf(controllersFlag, { paused: text.replace("%", right) })).toEqual([]);

@@ -54,7 +54,7 @@ export function keyStep(key: string): Step {
   return isPattern ? { read } : { key, read };
 }
 
-/** Selects the items of a list whose field passes, or the entry of a map that does. */
+/** Selects the items of a list whose field matches, or the entry of a map that does. */
 function filterStep(field: string, passes: (value: unknown) => boolean): Step {
   const own = keyStep(field);
   const nested = field.split(".").map(keyStep);
