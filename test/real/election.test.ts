@@ -63,6 +63,25 @@ class Trial implements AsyncDisposable {
     return this.#old;
   }
 
+  /** Pauses it between two writes. No elector can stop a write that has passed its check and only waits to be sent. */
+  async pauseLeader(): Promise<void> {
+    const { leader, witness } = this;
+    const lastWriteHasArrived = (): boolean => {
+      const sentAt = leader.reports("write").at(-1)?.at ?? 0;
+      // A write contains the time at which it began, which is after the write before it was sent.
+      const before = leader.reports("write").at(-2)?.at ?? 0;
+      const began = Number(witness.versions("target").at(-1)?.object["data"]?.at);
+      return began > before && began <= sentAt;
+    };
+    await eventually("the leader is paused between two writes", async () => {
+      leader.signal("SIGSTOP");
+      await pause(1_000);
+      if (lastWriteHasArrived()) return true;
+      leader.signal("SIGCONT");
+      return false;
+    });
+  }
+
   cutOff(candidate: Candidate): void {
     this.#cables[this.candidates.indexOf(candidate)]?.disconnect();
   }
@@ -104,9 +123,9 @@ describeReal("three candidates on a real API server", clusterTools, () => {
     test("is paused for 20 s, it sends nothing after it resumes, and exits", async () => {
       await using trial = await Trial.start(access, "paused");
       const { leader } = trial;
-      leader.signal("SIGSTOP");
+      await trial.pauseLeader();
       const stoppedAt = Date.now();
-      await pause(20_000);
+      await pause(19_000);
       leader.signal("SIGCONT");
       const wokenAt = Date.now();
       await eventually("the old leader exits", () => !leader.running, { timeoutMs: 5_000, everyMs: 20 });
