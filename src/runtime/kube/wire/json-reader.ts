@@ -1,6 +1,5 @@
 import { isRecord, type Json } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
-import type { Resource } from "../resource.ts";
 import { DecodeError } from "./frames.ts";
 import { EMPTY, type ObjectBuilder, type Plan, type PlannedField } from "./object-builder.ts";
 
@@ -119,8 +118,14 @@ export class JsonReader {
   }
 }
 
+/** Not derived from `Resource`, whose published declaration lacks the internal `read`. */
+interface Projection {
+  readonly keep?: readonly string[];
+  readonly read?: (json: Record<string, unknown>) => KubeObject;
+}
+
 /** Projects an object without a shape: keeps its metadata and the paths in `keep`. Without `keep`, keeps all but managedFields. */
-export function project(raw: unknown, { keep, read }: Pick<Resource, "keep" | "read">): KubeObject {
+export function project(raw: unknown, { keep, read }: Projection): KubeObject {
   if (!isRecord(raw) || !isRecord(raw["metadata"])) throw new DecodeError("metadata is missing");
   if (read) return read(raw);
   const { apiVersion: _apiVersion, kind: _kind, ...rest } = raw;
