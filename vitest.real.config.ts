@@ -25,7 +25,7 @@ const controllers = filesOf([
   "silent-controllers",
 ]);
 
-/** Start four API servers, so they run after the other clusters have started. They tolerate a busy machine. */
+/** Start four API servers, so they run after the other clusters. */
 const ordinary = filesOf(["oldest-version", "ordinary-cluster"]);
 
 /** Mostly wait too, but their alerts would fire if other clusters took all CPU time. */

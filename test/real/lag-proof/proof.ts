@@ -63,7 +63,7 @@ export async function prove({ late, runs }: ProofOptions): Promise<Run[]> {
   await using proxy = await DelayingProxy.start(cluster, { resource: late, delayMs: 0 });
   await using events = await EventRecord.start(cluster, await watchableTypes(cluster));
   await using commits = await CommitTimes.start(cluster);
-  const managerOptions = { server: proxy.server, controllers: CONTROLLERS, leaderElect: true };
+  const managerOptions = { server: proxy.server, controllers: CONTROLLERS, leaderElect: true, leaseSeconds: 90 };
   await using manager = await ControllerManager.start(cluster, managerOptions);
   await using sidecar = await Sidecar.start({
     kubeconfig: cluster.kubeconfig(),
