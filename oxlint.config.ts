@@ -104,6 +104,18 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         "import/no-default-export": "off",
       },
     },
+    {
+      files: ["test/**", "bench/**"],
+      rules: {
+        "no-restricted-properties": [
+          "error",
+          ...["prototype", "__proto__", "getPrototypeOf", "setPrototypeOf"].map((property) => ({
+            property,
+            message: "Patch no prototype: pass a transport, a clock or a log, and observe that.",
+          })),
+        ],
+      },
+    },
   ],
 });
 

@@ -5,8 +5,12 @@ import { trials } from "./test/trials.ts";
 
 export const sourceConditions: string[] = ["stalewatch-source", "node"];
 
-/** They measure the heap or handle signals of the process, so each needs its own. The others share workers, which halves the total time. */
-const ISOLATED = ["test/monitor/lag/head-table.test.ts", "test/runtime/controller/stop-on-signals.test.ts"];
+/** They measure the heap, count the steps or handle the signals of the process, so each needs its own. The others share workers, which halves the total time. */
+const ISOLATED = [
+  "test/monitor/files/linear-cost.test.ts",
+  "test/monitor/lag/head-table.test.ts",
+  "test/runtime/controller/stop-on-signals.test.ts",
+];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   resolve: { conditions: sourceConditions },

@@ -6,13 +6,14 @@ import { beforeAll, expect, test } from "vitest";
 import config from "../oxlint.config.ts";
 
 const RESTRICTED = "eslint(no-restricted-imports)";
+const PROTOTYPE = "eslint(no-restricted-properties)";
 const CIRCLE = "import(no-cycle)";
 
 const value = (path: string): string => `export { value } from "${path}";`;
 const type = (path: string): string => `import type { Value } from "${path}";\nexport type Values = Value[];`;
 const lazy = (path: string): string => `export const value = import("${path}");`;
 
-/** Files with one import each, and the rule that rejects it. */
+/** Files with one import or one patch each, and the rule that rejects it. */
 const cases: readonly (readonly [what: string, file: string, source: string, rule?: string])[] = [
   ["the library imports a lower layer", "src/runtime/manager/a.ts", value("../cache/index.ts")],
   ["the library imports a higher layer", "src/runtime/kube/a.ts", value("../cache/index.ts"), RESTRICTED],
@@ -32,6 +33,11 @@ const cases: readonly (readonly [what: string, file: string, source: string, rul
   ["a circle ends", "src/runtime/base/c.ts", value("./b.ts"), CIRCLE],
   ["a circle of types starts", "src/runtime/base/d.ts", type("./e.ts"), CIRCLE],
   ["a circle of types ends", "src/runtime/base/e.ts", type("./d.ts"), CIRCLE],
+  ["a test spies on an object", "test/a.ts", 'vi.spyOn(client, "watch");'],
+  ["a test spies on a prototype", "test/b.ts", 'vi.spyOn(KubeClient.prototype, "watch");', PROTOTYPE],
+  ["a test assigns to a prototype", "test/c.ts", "KubeClient.prototype.watch = watch;", PROTOTYPE],
+  ["a test takes a prototype", "test/d.ts", "export const { prototype } = KubeClient;", PROTOTYPE],
+  ["a test asks for a prototype", "test/e.ts", "Object.getPrototypeOf(client).watch = watch;", PROTOTYPE],
 ];
 
 let diagnostics: readonly { readonly filename: string; readonly code: string }[];
@@ -44,7 +50,7 @@ beforeAll(() => {
   }
   writeFileSync(join(cwd, ".oxlintrc.json"), JSON.stringify({ ...config, options: { typeAware: false } }));
   const oxlint = join(import.meta.dirname, "../node_modules/oxlint/bin/oxlint");
-  const { stdout } = spawnSync(process.execPath, [oxlint, "--format=json", "src"], { cwd, encoding: "utf8" });
+  const { stdout } = spawnSync(process.execPath, [oxlint, "--format=json", "src", "test"], { cwd, encoding: "utf8" });
   ({ diagnostics } = JSON.parse(stdout) as { diagnostics: typeof diagnostics });
   return () => rmSync(cwd, { recursive: true });
 });

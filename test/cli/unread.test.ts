@@ -2,11 +2,12 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
-import { KubeClient, type Resource, resources } from "../../src/runtime/kube/index.ts";
+import { type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { breakLabelledObjects } from "../monitor/broken-watches.ts";
 import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
 import { addJob, addPod } from "../monitor/evaluation/rig.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
@@ -180,27 +181,18 @@ describe("what a sidecar has not read", () => {
     [resources.jobs, "a", "1 of 2 Jobs healthy, 1 unknown. Not read: jobs.batch."],
     [resources.cronJobs, "c", "2 of 2 Jobs healthy. Not read: cronjobs.batch."],
   ])("undecodable $1, until it is repaired", async (type, name, summary) => {
-    const { watch } = KubeClient.prototype;
-    using spy = vi.spyOn(KubeClient.prototype, "watch");
-    spy.mockImplementation(async function* (this: KubeClient, resource, options) {
-      for await (const events of watch.call(this, resource, options)) {
-        yield events.map((event) => {
-          if (event.type !== "MODIFIED" || event.object.metadata.labels?.["broken"] !== "yes") return event;
-          return { type: "UNDECODABLE", change: "MODIFIED", object: { metadata: event.object.metadata }, why: "bad" };
-        }) as never;
-      }
-    });
     await using cluster = await EmbeddedCluster.start();
     addRunningJobs(cluster);
     const spec = { schedule: "0 0 1 6 *", jobTemplate: { spec: {} } };
     cluster.objects.create(resources.cronJobs, { metadata: { name: "c" }, spec });
-    await using sidecar = await startSidecar(cluster);
+    const transport = breakLabelledObjects(cluster.transport());
+    await using sidecar = await startSidecar(cluster, { cluster: { server: "embedded", transport } });
     const ask = async (broken: string): Promise<Result> => {
       cluster.objects.patch(type, name, { metadata: { labels: { broken } } });
       await cluster.settle({ advance: 180_000 });
       return await jobs("--sidecar", `${sidecar.urls.status}`);
     };
-    const err = `warning: ${type.kind} default/${name} cannot be decoded: bad\n`;
+    const err = `warning: ${type.kind} default/${name} cannot be decoded: field spec is not an object\n`;
     expect(await ask("yes")).toEqual({ code: 1, out: `${UNKNOWN}: ${summary}\n`, err });
     expect((await sidecar.get("status", "/")).body).toContain("The state of the cluster is unknown");
     expect(await ask("no")).toEqual({ code: 0, out: `${HEALTHY}\n`, err: "" });

@@ -1,8 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { evaluateObject } from "../../../src/monitor/evaluation/index.ts";
 import { jobOrder } from "../../../src/monitor/checks/index.ts";
-import { type DeepReadonly, type Job, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { type DeepReadonly, type Job, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
+import { breakLabelledObjects } from "../broken-watches.ts";
 import { TestCluster } from "../test-cluster.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 
@@ -97,23 +98,13 @@ describe("a Job", () => {
   });
 
   it("keeps its finding while it cannot be decoded", async () => {
-    const { watch } = KubeClient.prototype;
-    using spy = vi.spyOn(KubeClient.prototype, "watch");
-    spy.mockImplementation(async function* (this: KubeClient, resource, options) {
-      for await (const events of watch.call(this, resource, options)) {
-        yield events.map((event) => {
-          const isBroken = event.type === "MODIFIED" && event.object.metadata.labels?.["broken"] !== undefined;
-          if (!isBroken) return event;
-          const { metadata } = event.object;
-          return { type: "UNDECODABLE", change: "MODIFIED", object: { metadata }, why: "status is a number" };
-        }) as never;
-      }
-    });
-    await using other = await LiveEvaluation.start(cluster);
+    await using other = await LiveEvaluation.start(cluster, { transport: breakLabelledObjects(cluster.transport()) });
     addJob(cluster, "untouched");
     await cluster.settle({ advance: 60_000 });
-    cluster.objects.patch(resources.jobs, "untouched", { metadata: { labels: { broken: "yes" } } });
+    const status = { conditions: [{ type: "Complete", status: "True" }] };
+    cluster.objects.patch(resources.jobs, "untouched", { metadata: { labels: { broken: "yes" } }, status });
     await cluster.settle({ advance: 60_000 });
+    expect(live.states()).toEqual([]);
     expect(other.states()).toEqual(["untouched job-ignored stuck critical"]);
     expect(other.waiting()).toEqual([]);
   });

@@ -1,4 +1,4 @@
-import { type Log, noopLog, noopMeter, resolveEnv } from "../../../src/runtime/base/index.ts";
+import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
 import { ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
 import {
   EvaluationControllers,
@@ -29,6 +29,8 @@ export interface PodDraft {
 
 export interface LiveEvaluationOptions extends Pick<ControllerGroupOptions, "syncPeriod"> {
   ownerRules?: readonly OwnerRules[];
+  /** For caches and lookups. Defaults to a new one of the cluster. */
+  transport?: Transport;
 }
 
 /** A stuck object, its new finding, and when that was reported. No finding means that it is no longer stuck. */
@@ -52,7 +54,8 @@ export class LiveEvaluation implements AsyncDisposable {
   readonly #running: Promise<unknown>;
   readonly #log: FindingLog;
 
-  private constructor(cluster: EmbeddedCluster, { syncPeriod = 0, ownerRules = [] }: LiveEvaluationOptions) {
+  private constructor(cluster: EmbeddedCluster, options: LiveEvaluationOptions) {
+    const { syncPeriod = 0, ownerRules = [], transport = cluster.transport() } = options;
     this.cluster = cluster;
     const note =
       (level: string): Log["info"] =>
@@ -60,7 +63,6 @@ export class LiveEvaluation implements AsyncDisposable {
         this.#lines.push([level, message, kind, check, severity].filter(Boolean).join(" "));
       };
     const env = { clock: cluster.clock, log: { ...noopLog, info: note("info"), warn: note("warn") } };
-    const transport = cluster.transport();
     const client = new KubeClient({ transport, env });
     const recording: typeof transport = {
       exchange: (request) => {

@@ -1,46 +1,39 @@
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { type GrowingInput, growingInputs, MOST_GROWTH } from "../../../bench/load/growing-inputs.ts";
 import { main } from "../../../src/cli/index.ts";
-import { Snapshot } from "../../../src/monitor/objects/index.ts";
-import { getOrCreate } from "../../../src/runtime/base/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { folderOf, wireJob, wirePod } from "./files.ts";
 import { after, end, event, listed, replay } from "./recordings.ts";
+import { StepCounter } from "./steps.ts";
 
-/** Counts how often the checks read an item of a list of pods, Jobs or events. */
-function countReads(): { reads: number } {
-  const counter = { reads: 0 };
-  const counted = new WeakMap<object, object>();
-  const get = (list: object, key: string | symbol): unknown => {
-    if (typeof key === "string" && key < "A") counter.reads += 1;
-    return Reflect.get(list, key);
-  };
-  for (const name of ["podsOf", "jobsOf", "eventsAbout", "eventsOfRun"] as const) {
-    const original = Snapshot.prototype[name] as (this: Snapshot, of: unknown) => object | undefined;
-    const spy = vi.spyOn(Snapshot.prototype, name).mockImplementation(function (this: Snapshot, of: unknown) {
-      const list = original.call(this, of);
-      return (list && getOrCreate(counted, list, () => new Proxy(list, { get }))) as never;
-    });
-    onTestFinished(() => spy.mockRestore());
-  }
-  return counter;
+let counter: StepCounter;
+beforeAll(async () => {
+  counter = await StepCounter.start();
+  return () => counter[Symbol.dispose]();
+});
+
+function workFor({ command, textOf }: GrowingInput, size: number): Promise<number> {
+  const file = join(folderOf({ input: textOf(size) }), "input");
+  return counter.busiestDuring(async () => {
+    expect(await main([...command, file], { terminal: memoryTerminal() })).toBe(0);
+  });
 }
 
-async function run(input: GrowingInput, size: number): Promise<void> {
-  const file = join(folderOf({ input: input.textOf(size) }), "input");
-  expect(await main([...input.command, file], { terminal: memoryTerminal() })).toBe(0);
+/**
+ * In a recording, the work per object rises until a list is long enough for evaluations to be postponed, and until the first runs of a
+ * CronJob have passed their thresholds.
+ */
+function smallSizeOf({ name, command }: GrowingInput): number {
+  if (!command.includes("replay")) return 100;
+  return name.includes("CronJob") ? 1_000 : 250;
 }
 
 it.each(growingInputs)("the work for $name grows with its size", async (input) => {
-  const counter = countReads();
-  // In a recording, the work per object rises until a list is long enough for evaluations to be postponed.
-  const size = input.command.includes("replay") ? 250 : 30;
-  await run(input, size);
-  const small = counter.reads;
-  await run(input, 10 * size);
-  expect(small).toBeGreaterThanOrEqual(size / 2);
-  expect((counter.reads - small) / small).toBeLessThanOrEqual(MOST_GROWTH);
+  const size = smallSizeOf(input);
+  const small = await workFor(input, size);
+  expect(small).toBeGreaterThanOrEqual(size);
+  expect((await workFor(input, 10 * size)) / small).toBeLessThanOrEqual(MOST_GROWTH);
 });
 
 describe("a replay postpones the evaluation of a Job with many pods", () => {

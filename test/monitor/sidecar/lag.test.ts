@@ -1,10 +1,10 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Clock } from "../../../src/runtime/base/index.ts";
 import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
-import { LocalCaches } from "../../../src/monitor/lag/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
-import { type Rig, startSidecar } from "./rig.ts";
+import { optionsFor, type Rig, startSidecar } from "./rig.ts";
 
 let cluster: EmbeddedCluster;
 let delayMs: number;
@@ -57,19 +57,28 @@ describe("the lag of the sidecar's own caches", () => {
     expect(await jobsCache(sidecar)).toMatchObject({ state: "fresh", lagLowerBoundSeconds: 0, eventsBehind: 0 });
   });
 
-  it("is computed once per cache for a readiness check", async () => {
-    using status = vi.spyOn(LocalCaches.prototype, "status");
-    const watchResources = ["events", "namespaces", "nodes"].map((resource) => ({
-      group: "",
-      version: "v1",
-      resource,
-    }));
-    await using sidecar = await start({ watchResources });
-    status.mockClear();
-    expect((await sidecar.get("health", "/readyz")).status).toBe(200);
-    expect(status.mock.calls.length).toBeGreaterThan(0);
-    const informers = status.mock.calls.map(([informer]) => informer);
-    expect(new Set(informers).size).toBe(informers.length);
+  it("costs a readiness check the same for each cache, however many there are", async () => {
+    // Each computation of a lag reads the clock.
+    let reads = 0;
+    const clock: Clock = {
+      now: () => cluster.clock.now(),
+      monotonic: () => {
+        reads += 1;
+        return cluster.clock.monotonic();
+      },
+      setTimer: (run, delayMs) => cluster.clock.setTimer(run, delayMs),
+    };
+    const readsWith = async (...types: readonly string[]): Promise<number> => {
+      const watchResources = types.map((resource) => ({ group: "", version: "v1", resource }));
+      await using sidecar = await start({ watchResources, env: { ...optionsFor(cluster).options.env, clock } });
+      reads = 0;
+      expect((await sidecar.get("health", "/readyz")).status).toBe(200);
+      return reads;
+    };
+    const base = await readsWith();
+    const perCache = (await readsWith("events")) - base;
+    expect(perCache).toBeGreaterThan(0);
+    expect(await readsWith("events", "namespaces", "nodes")).toBe(base + 3 * perCache);
   });
 
   it.each([

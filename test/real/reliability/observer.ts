@@ -5,25 +5,17 @@ import { registerHooks } from "node:module";
 import { setImmediate } from "node:timers/promises";
 import type { Informer } from "../../../src/runtime/cache/index.ts";
 
-const informers = new Set<Informer>();
+/** Weak, so that a stopped informer does not count as memory in use. */
+const informers: WeakRef<Informer>[] = [];
 
-function observe({ prototype }: typeof Informer): void {
-  // oxlint-disable-next-line typescript/unbound-method -- called with the informer below
-  const { run } = prototype;
-  prototype.run = function observed(this: Informer, options) {
-    informers.add(this);
-    return run.call(this, options).finally(() => informers.delete(this));
-  };
-}
-
-// The bundle does not export the class, so its file gets one more line. If none does, the tests find no caches and fail.
-Object.assign(globalThis, { observe });
+// The bundle does not export the class, so it gets a field that announces each instance. If none does, the tests find no caches and fail.
+Object.assign(globalThis, { announce: (informer: Informer) => informers.push(new WeakRef(informer)) });
 registerHooks({
   load(url, context, next) {
     const loaded = next(url, context);
-    const { source } = loaded;
-    const isDefinition = typeof source === "string" && /^(var Informer = class|class Informer) /m.test(source);
-    return isDefinition ? { ...loaded, source: `${source}\nobserve(Informer);` } : loaded;
+    if (typeof loaded.source !== "string") return loaded;
+    const definition = /^(?:var Informer = class|class Informer) \{/m;
+    return { ...loaded, source: loaded.source.replace(definition, "$& #announced = announce(this);") };
   },
 });
 
@@ -38,7 +30,14 @@ const server = createServer((request, response) => {
     const aheadMs = Number(searchParams.get("ahead"));
     Date.now = () => now() + aheadMs;
   }
-  response.end(JSON.stringify(Array.from(informers, contents)));
+  response.end(
+    JSON.stringify(
+      informers
+        .flatMap((ref) => ref.deref() ?? [])
+        .filter(isRunning)
+        .map(contents),
+    ),
+  );
 });
 server.listen(Number(process.env["STALEWATCH_TEST_OBSERVER"]), "127.0.0.1").unref();
 
@@ -47,6 +46,10 @@ async function memoryInUse(): Promise<NodeJS.MemoryUsage> {
   await setImmediate(); // Buffers are freed after the collection.
   globalThis.gc?.();
   return process.memoryUsage();
+}
+
+function isRunning(informer: Informer): boolean {
+  return !["starting", "stopped"].includes(informer.status().state);
 }
 
 function contents({ resource: { group, version, resource }, scope, lister }: Informer): object {
