@@ -1,9 +1,10 @@
-// Each folder of reports/ has a dump that was constructed after a public report, and the right answer, which is model-labelled. Most also
-// have a healthy dump that differs in the one thing that matters.
+// Each folder of reports/ has a dump that was constructed after a public report, and the right findings, which are model-labelled. Most also
+// have a healthy dump that differs in the one thing that matters. Three have the whole table.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
+import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 
 const folder = join(import.meta.dirname, "reports");
@@ -21,20 +22,33 @@ async function run(command: string, file: string, ...more: readonly string[]): P
   return terminal.stdout();
 }
 
+/** An answer that lacks required data has no right to be quiet. */
+async function findingsIn(file: string): Promise<JobsAnswer["findings"]> {
+  const { findings, unread } = JSON.parse(await run("jobs", file, "-o", "json")) as JobsAnswer;
+  expect(unread.filter(({ required }) => required)).toEqual([]);
+  return findings;
+}
+
+function namesWith(file: string): readonly string[] {
+  return names.filter((name) => existsSync(join(folder, name, file)));
+}
+
 describe("public reports", () => {
-  it.each(names)("%s gets its answer", async (name) => {
-    const out = await run("jobs", `${name}/dump.yaml`);
-    expect(out).toBe(readFileSync(join(folder, name, "answer.txt"), "utf8"));
+  it.each(names)("%s gets its findings", async (name) => {
+    const lines = (await findingsIn(`${name}/dump.yaml`)).map(({ check, reason, object, severity }) => {
+      return `${check} ${reason} ${object.kind} ${object.namespace}/${object.name} ${severity}\n`;
+    });
+    expect(lines.toSorted().join("")).toBe(readFileSync(join(folder, name, "findings.txt"), "utf8"));
   });
 
-  it.each(names.filter((name) => existsSync(join(folder, name, "healthy.yaml"))))(
-    "%s is quiet when healthy",
-    async (name) => {
-      const out = await run("jobs", `${name}/healthy.yaml`, "-o", "json");
-      const { findings } = JSON.parse(out) as { findings: { severity: string }[] };
-      expect(findings.filter(({ severity }) => severity !== "info")).toEqual([]);
-    },
-  );
+  it.each(namesWith("table.txt"))("%s gets its table", async (name) => {
+    expect(await run("jobs", `${name}/dump.yaml`)).toBe(readFileSync(join(folder, name, "table.txt"), "utf8"));
+  });
+
+  it.each(namesWith("healthy.yaml"))("%s is quiet when healthy", async (name) => {
+    const findings = await findingsIn(`${name}/healthy.yaml`);
+    expect(findings.filter(({ severity }) => severity !== "info")).toEqual([]);
+  });
 
   it.each([
     ["failures-deleted", { state: "failed" }],
