@@ -79,5 +79,5 @@ head -n 1 test/field/recordings/owner-ignores-failure.ndjson | jq .case.owners >
 stalewatch replay test/field/recordings/owner-ignores-failure.ndjson --owners owners.yaml
 \`\`\`
 
-\`test/field/reports\` has constructed dumps for more reports, each with the exact output of \`stalewatch jobs\`.
+\`test/field/reports\` has constructed dumps for more reports, each with the check, reason, object and severity of its findings.
 `;

@@ -18,9 +18,7 @@ async function compile(files: ReadonlyMap<string, string>): Promise<string[]> {
       isolatedDeclarations: false,
       noUnusedLocals: false,
     };
-    // Only the sources need the declaration of json-merge-patch. The published types do not.
-    const include = ["**/*.ts", join(root, "src/testing/api/json-merge-patch.d.ts")];
-    const settings = { extends: join(root, "tsconfig.json"), compilerOptions, include };
+    const settings = { extends: join(root, "tsconfig.json"), compilerOptions, include: ["**/*.ts"] };
     await writeFile(join(project, "tsconfig.json"), JSON.stringify(settings));
     await writeFile(join(project, "package.json"), '{ "type": "module" }');
     for (const [name, text] of files) {

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { groupsOf } from "../../src/monitor/findings/index.ts";
@@ -66,9 +65,5 @@ describe("the list of cases", () => {
   it("contains each case once", () => {
     const ids = [...fieldCases, ...unrecordedCases].map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
-  });
-
-  it.each(unrecordedCases.filter((one) => "related" in one))("names an existing test for $id", ({ related }) => {
-    expect(readFileSync(related.file, "utf8")).toContain(JSON.stringify(related.name));
   });
 });

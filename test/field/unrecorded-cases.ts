@@ -7,7 +7,7 @@ export type UnrecordedCase = { readonly id: string; readonly url: string; readon
 /** A test of the behavior that prevents or shows the problem. It does not reproduce the report. */
 interface RelatedTest {
   readonly file: string;
-  /** Of the test, its group or its case. */
+  /** Part of the name of the test or of its group. */
   readonly name: string;
 }
 
@@ -66,7 +66,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "skips-need-alert",
     url: kubernetes("pull/137210"),
     problem: "Reconciles with a stale cache are skipped and counted. An alert needs a rate and a duration.",
-    related: { file: "test/monitor/mixin/cases/controllers.ts", name: "the skips end after 5 minutes" },
+    related: { file: "test/monitor/mixin/rules.test.ts", name: "the skips end after 5 minutes" },
   },
   {
     id: "skipped-write-not-retried",
@@ -210,7 +210,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "reconcile-hangs",
     url: "https://github.com/fluxcd/kustomize-controller/issues/1624",
     problem: "A reconcile hangs. Nothing makes progress, and nothing fails.",
-    related: { file: "test/monitor/mixin/cases/controllers.ts", name: "StalewatchControllerStopped" },
+    related: { file: "test/monitor/mixin/rules.test.ts", name: "StalewatchControllerStopped" },
   },
   {
     id: "slow-reconciles-poll",
