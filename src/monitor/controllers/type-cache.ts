@@ -1,6 +1,7 @@
 import { type Env, messageOf, Supervisor } from "../../runtime/base/index.ts";
 import { type HandlerRegistration, Informer, type InformerEvent } from "../../runtime/cache/index.ts";
 import {
+  isUndecodable,
   JOB_NAME_LABEL,
   type KubeClient,
   type ListOptions,
@@ -210,7 +211,7 @@ export class TypeCache {
   #holderOf({ metadata }: Digest): Pick<Informer, "relist"> | undefined {
     const { own, borrowed } = this.#caches.get(metadata.namespace) ?? this.#caches.get(undefined) ?? {};
     const [digest, pod] = [own?.lister.get(metadata), borrowed?.cache.lister.get(metadata)];
-    if (digest?.metadata.uid === metadata.uid && digest.state !== undefined) return own;
+    if (digest?.metadata.uid === metadata.uid && !isUndecodable(digest)) return own;
     return pod?.metadata.uid === metadata.uid && this.#options.jobPods?.isUnscheduled(pod)
       ? borrowed?.cache
       : undefined;
@@ -219,8 +220,7 @@ export class TypeCache {
   #onEvent(event: InformerEvent<Digest>): void {
     const object = event.object as Digest;
     const isLive = event.cause === "watch";
-    // An undecodable object has only metadata.
-    const isReadable = object.state !== undefined;
+    const isReadable = !isUndecodable(object);
     const old = event.type === "update" ? (event.old as Digest) : undefined;
     if (old && (old.metadata.uid !== object.metadata.uid || !isReadable)) this.#remove(old, false);
     if (event.type === "delete") this.#remove(object, isLive);

@@ -3,6 +3,7 @@ import type { Informer } from "../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
+  isUndecodable,
   type Job,
   type KubeObject,
   type ObjectRef,
@@ -11,7 +12,6 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import { type Gap, type LabelRef, type ObjectReader, typeKey } from "../objects/index.ts";
-import { isUndecodable } from "./unread.ts";
 import { typeOfOwner } from "./dependencies.ts";
 
 /** Events are never cached. */

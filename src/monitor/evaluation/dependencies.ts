@@ -5,6 +5,7 @@ import {
   type Event,
   groupVersionOf,
   isFinishedJob,
+  isUndecodable,
   type Job,
   keyOf,
   type KubeObject,
@@ -16,7 +17,6 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import { isRunningNormally, type LabelRef, seriesOf, stemOfEvent, typeKey } from "../objects/index.ts";
-import { isUndecodable } from "./unread.ts";
 
 /**
  * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.

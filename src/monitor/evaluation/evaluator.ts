@@ -3,6 +3,7 @@ import {
   type DeepReadonly,
   type Event,
   isFinishedJob,
+  isUndecodable,
   type Job,
   keyOf,
   type KubeObject,
@@ -28,7 +29,6 @@ import {
 import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
 import { type Finding, OBSERVED, observedAt, type Since, type ThresholdRules } from "../findings/index.ts";
 import type { Findings, TypeFindings } from "./open-findings.ts";
-import { isUndecodable } from "./unread.ts";
 import {
   byLabel,
   byName,

@@ -1,7 +1,6 @@
 import { type Clock, pause } from "../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer, InformerEvent } from "../../runtime/cache/index.ts";
-import { type KubeObject, type Resource, resourceName } from "../../runtime/kube/index.ts";
-import { isUndecodable } from "./unread.ts";
+import { isUndecodable, type KubeObject, type Resource, resourceName } from "../../runtime/kube/index.ts";
 
 /** Interval at which new caches are found. */
 const POLL_MS = 5_000;

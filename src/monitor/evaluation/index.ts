@@ -26,4 +26,4 @@ export {
   recordedTypes,
   requiredTypes,
 } from "./types.ts";
-export { isUndecodable, lacksPods, pluralOf, type Unread, unreadIn, unreadOfCronJobs, UnreadParts } from "./unread.ts";
+export { lacksPods, pluralOf, type Unread, unreadIn, unreadOfCronJobs, UnreadParts } from "./unread.ts";

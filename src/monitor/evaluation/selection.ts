@@ -2,6 +2,7 @@ import { omitUndefined } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
+  isUndecodable,
   type Job,
   type KubeObject,
   parseLabelSelector,
@@ -19,7 +20,6 @@ import {
 } from "../findings/index.ts";
 import { conditionOf } from "../objects/index.ts";
 import { timelineOf } from "./evaluate-object.ts";
-import { isUndecodable } from "./unread.ts";
 
 /** The objects that an answer is about. All others are evaluated too, because a check compares an object with them. */
 export interface Selection {

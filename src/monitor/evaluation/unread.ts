@@ -3,6 +3,7 @@ import {
   controllerOf,
   type DeepReadonly,
   isFinishedJob,
+  isUndecodable,
   type Job,
   keyOf,
   type KubeObject,
@@ -136,11 +137,6 @@ export class UnreadParts {
 
 export function describeUndecodable({ kind }: Pick<Resource, "kind">, { object, why }: UndecodableObject): string {
   return oneLine(`${kind} ${object ? keyOf(object.metadata) : "without a name"} cannot be decoded: ${why}`);
-}
-
-/** An undecodable Job, CronJob or pod has only metadata. Every other one has a status, even if it is empty. */
-export function isUndecodable(object: DeepReadonly<KubeObject>): boolean {
-  return !("status" in object);
 }
 
 /** Whether the status of a Job counts more pods than were read. */

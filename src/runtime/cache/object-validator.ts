@@ -1,5 +1,6 @@
 import { type Log, type LogFields, messageOf, StalewatchError } from "../base/index.ts";
 import {
+  asUndecodable,
   type DeepReadonly,
   isComparableVersion,
   keyOf,
@@ -45,14 +46,16 @@ export class ObjectValidator<T extends KubeObject> {
     }
     if (!event.object || (event.type === "UNDECODABLE" && !event.change)) return undefined;
     this.#checkVersion(event.object.metadata.resourceVersion);
-    if (event.type === "UNDECODABLE" || !this.#options.transform) return event;
+    // A client that a user wrote does not mark the object.
+    if (event.type === "UNDECODABLE") return { ...event, object: asUndecodable(event.object) };
+    if (!this.#options.transform) return event;
     try {
       return { type: event.type, object: transformed(event.object, this.#options.transform) };
     } catch (thrown) {
       const { metadata } = event.object;
       const [key, why] = [keyOf(metadata), messageOf(thrown)];
       this.#report("transform_error", key, "Cache transform failed, keeping only metadata", { key, error: why });
-      return { type: "UNDECODABLE", change: event.type, object: { metadata }, why };
+      return { type: "UNDECODABLE", change: event.type, object: asUndecodable({ metadata }), why };
     }
   }
 

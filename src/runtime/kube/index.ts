@@ -95,6 +95,7 @@ export {
   time,
 } from "./shape.ts";
 export { subresourceOf, type Subresources } from "./subresources.ts";
+export { asUndecodable, isUndecodable } from "./undecodable.ts";
 export { JsonObjects } from "./wire/codec.ts";
 export { DecodeError } from "./wire/frames.ts";
 export { project } from "./wire/json-reader.ts";

@@ -3,13 +3,13 @@ import {
   controllerOf,
   type DeepReadonly,
   isFinishedPod,
+  isUndecodable,
   type Job,
   type Pod,
   type Time,
 } from "../../../runtime/kube/index.ts";
 import { annotationNames, endOf } from "../../objects/index.ts";
 import { latestOf } from "../../findings/index.ts";
-import { isUndecodable } from "../../evaluation/index.ts";
 import type { DelayBounds } from "./delay-account.ts";
 
 export type JobDelay = "job_start" | "job_completion" | "cronjob_schedule";

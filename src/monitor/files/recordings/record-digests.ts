@@ -1,5 +1,5 @@
 import { omitUndefined, type Supervisor } from "../../../runtime/base/index.ts";
-import { type Discovery, type Resource, resourceName, type Scope } from "../../../runtime/kube/index.ts";
+import { type Discovery, isUndecodable, type Resource, resourceName, type Scope } from "../../../runtime/kube/index.ts";
 import {
   digestResource,
   findProfiledTypes,
@@ -76,7 +76,7 @@ function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Sco
   const scope = { resource: resourceName(type), ...omitUndefined({ namespace }) };
   return {
     // An undecodable object is not a digest, and has all its annotations.
-    recorded: (object) => ("state" in object ? object : { metadata: { uid: object.metadata.uid } }),
+    recorded: (object) => (isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : object),
     list: ({ undecodable }, pages) => file.writeList("DIGESTS", { ...scope, undecodable, object: {} }, pages),
     event: (change, fields) => file.write("DIGEST", { ...scope, change, ...fields }),
     bookmark: () => file.write("DIGEST_WATCH", scope),

@@ -1,6 +1,7 @@
 import { isRecord, type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import {
   apiVersionOf,
+  asUndecodable,
   groupVersionOf,
   JsonObjects,
   type Resource,
@@ -115,11 +116,12 @@ export class RecordedObjects {
   #set(decoded: Decoded | undefined, hasOnlyMetadata: boolean): readonly Change[] {
     if (!decoded) return [];
     const { change, isUndecodable } = decoded;
-    const [resource, object] = change;
+    const [resource, read] = change;
+    const object = hasOnlyMetadata ? asUndecodable({ metadata: read.metadata }) : read;
     const before = this.#snapshot.find(resource, object.metadata);
     if (hasOnlyMetadata) this.#unread.addObject(resource, { object, why: ONLY_METADATA });
     this.#snapshot.set(resource, object, hasOnlyMetadata || isUndecodable);
-    return before ? [[resource, before], change] : [change];
+    return (before ? [before, object] : [object]).map((state) => [resource, state]);
   }
 
   #delete(change: Change | undefined): readonly Change[] {

@@ -4,6 +4,7 @@ import type { Status, StatusDetails } from "../errors.ts";
 import type { DeepReadonly, KubeObject } from "../objects.ts";
 import { metadataShape, type Resource } from "../resource.ts";
 import { int, message, messages, type Shape, shape, string, time } from "../shape.ts";
+import { asUndecodable } from "../undecodable.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
 import { JsonReader, project } from "./json-reader.ts";
 import { compileShape, ObjectBuilder, type Plan } from "./object-builder.ts";
@@ -85,9 +86,9 @@ export class Codec {
     return (resource.versionsOnly ? versioned(object) : named(object)) as unknown as DeepReadonly<T>;
   }
 
-  /** Returns only the metadata of an object, or undefined if that cannot be decoded either. */
+  /** Returns only the metadata of an undecodable object, or undefined if that cannot be decoded either. */
   identity(raw: Raw): DeepReadonly<KubeObject> | undefined {
-    return tryDecode(() => named(this.#read(this.#identity, raw)));
+    return tryDecode(() => asUndecodable(named(this.#read(this.#identity, raw))));
   }
 
   /** Returns the metadata of a bookmark. Throws `DecodeError`. */
