@@ -14,9 +14,8 @@ export interface Remarks {
 export function printRemarks(terminal: Terminal, { notes = [], unread, outage }: Remarks): void {
   if (outage) return warn(terminal, outage.message);
   for (const line of notes) warn(terminal, line);
-  for (const [message, { required }] of new Map(unread.map((part) => [part.message, part]))) {
-    const problem = message.replace(/ \(and \d+ more\)$/, "");
-    if (!notes.some((line) => line.includes(problem))) (required ? warn : note)(terminal, message);
+  for (const [message, { required, firstProblem = message }] of new Map(unread.map((part) => [part.message, part]))) {
+    if (!notes.some((line) => line.includes(firstProblem))) (required ? warn : note)(terminal, message);
   }
 }
 
@@ -40,6 +39,7 @@ export function unreadBySidecar(
   namespaces: readonly string[],
 ): readonly Unread[] {
   const more = new UnreadParts();
+  // A sidecar of release 1b75fa5 has no `unread`. Only the text of its notes names the types that it cannot list.
   for (const line of unread ? [] : notes) {
     const [, resource, group = ""] = /^cannot list ([^.\s]+)\.v[^.:\s]+(?:\.(\S+))?: /.exec(line) ?? [];
     if (resource !== undefined) more.addType({ group, resource }, undefined, line);

@@ -221,6 +221,15 @@ describe("what a sidecar has not read", () => {
   });
 });
 
+describe("a part with several problems", () => {
+  it("is not printed after the notes that name them", async () => {
+    const broken = ["x", "y"].map((name) => ({ ...pod, metadata: { name, namespace: "shop", uid: name }, spec: 7 }));
+    const folder = folderOf({ "all.json": jsonList([job, pod, ...broken]) });
+    const { err } = await jobs("-f", folder, "--at", "2026-01-03T00:00:00Z");
+    expect(err.match(/cannot be decoded/g)).toHaveLength(2);
+  });
+});
+
 describe("what was not read in a dump", () => {
   const [jobsFile, podsFile] = [jsonList([job, doneJob("b")]), jsonList([pod])];
   const ONE_UNKNOWN = `${UNKNOWN}: 1 of 2 Jobs healthy, 1 unknown.`;

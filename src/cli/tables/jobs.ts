@@ -1,6 +1,5 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
-import { silenceMistakes } from "../../monitor/evaluation/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, type Paint, renderTable } from "../output.ts";
@@ -110,7 +109,7 @@ function rowKeyOf(finding: Finding): string {
 }
 
 function sharesRow(finding: Finding): boolean {
-  return finding.state !== "pending" && finding.silencedUntil === undefined && silenceMistakes(finding).length === 0;
+  return finding.state !== "pending" && finding.silencedUntil === undefined && !finding.silenceMistakes;
 }
 
 function rowOf(findings: readonly Finding[]): readonly string[] {
@@ -144,7 +143,7 @@ function wideRowOf(finding: Finding): readonly string[] {
 }
 
 export function whyOf(finding: Finding): string {
-  return [causeOf(finding), ...silenceMistakes(finding)].join("; ");
+  return [causeOf(finding), ...(finding.silenceMistakes ?? [])].join("; ");
 }
 
 function causeOf({ message, terminationMessage, causedBy }: Finding): string {

@@ -10,6 +10,7 @@ import {
   type Resource,
   resourceName,
   type Scope,
+  whyFailed,
 } from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread, unreadIn } from "../evaluation/index.ts";
 import type { Coverage } from "./controller-view.ts";
@@ -103,7 +104,7 @@ export class TypeCache {
         signal.throwIfAborted();
       } catch (error) {
         if (signal.aborted) return;
-        const problem = `cannot ${messageOf(error)}`; // which starts with the verb and the type
+        const problem = `cannot list ${resourceName(this.type)}: ${whyFailed(error)}`;
         if (!this.#denied.has(namespace))
           env.log.warn("Cannot watch controller", { resource: resourceName(this.type), error: messageOf(error) });
         this.#denied.set(namespace, problem);

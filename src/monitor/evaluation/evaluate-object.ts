@@ -154,10 +154,18 @@ function findingOf<T extends KubeObject>(
       ...raw.evidence,
       ...(success ? [`${nameOf("Job", success)}, a later run, has succeeded`] : []),
       ...silence.remarks,
+      ...silence.mistakes,
     ],
     next: raw.next,
     ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
-    ...(silence.untilMs === undefined ? {} : { silencedUntil: rfc3339(silence.untilMs) }),
+    ...silenceFields(silence),
+  };
+}
+
+function silenceFields({ untilMs, mistakes }: Silence): Pick<Finding, "silencedUntil" | "silenceMistakes"> {
+  return {
+    ...(untilMs !== undefined && { silencedUntil: rfc3339(untilMs) }),
+    ...(mistakes.length > 0 && { silenceMistakes: mistakes }),
   };
 }
 
@@ -196,20 +204,18 @@ const SILENCE_ENTRY = /^([\w-]+) *=(.*)$/;
 
 const SILENCE_MISTAKE = `annotation ${annotationNames.silence}: `;
 
-/** Returns the lines of evidence that say why an entry of the object's annotation silences nothing. */
-export function silenceMistakes({ evidence }: Pick<Finding, "evidence">): readonly string[] {
-  return evidence.filter((line) => line.startsWith(SILENCE_MISTAKE));
-}
-
 interface Silence {
   /** Until when the annotation silences the check, wall time in milliseconds. Undefined if it does not. */
   readonly untilMs: number | undefined;
-  /** One sentence per entry that is invalid, or that silences the check with a deprecated id. */
+  /** One sentence per invalid entry. */
+  readonly mistakes: readonly string[];
+  /** One sentence per entry that silences the check with a deprecated id. */
   readonly remarks: readonly string[];
 }
 
 /** A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
 export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
+  const mistakes: string[] = [];
   const remarks: string[] = [];
   let untilMs: number | undefined;
   for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {
@@ -217,16 +223,16 @@ export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: strin
     const id = renamedCheck(typed) ?? typed;
     const end = endOfSilence(entry.trim(), until.trim());
     if (typeof end === "string") {
-      remarks.push(SILENCE_MISTAKE + oneLine(end));
+      mistakes.push(SILENCE_MISTAKE + oneLine(end));
     } else if (!allChecks.some((check) => check.id === id)) {
-      remarks.push(`${SILENCE_MISTAKE}there is no check "${id}"`);
+      mistakes.push(`${SILENCE_MISTAKE}there is no check "${id}"`);
     } else if (id === checkId && end > now) {
       untilMs = Math.max(end, untilMs ?? 0);
       if (id !== typed)
         remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is deprecated: use ${id}`);
     }
   }
-  return { untilMs, remarks };
+  return { untilMs, mistakes, remarks };
 }
 
 /** Returns wall time in milliseconds, or the mistake in the entry. */

@@ -5,7 +5,7 @@ export { EvaluationControllers } from "./controllers.ts";
 export { affectsOthers } from "./dependencies.ts";
 export { renamedCheck } from "./deprecated.ts";
 export { evaluateCluster, listCluster, type ListClusterOptions, timeoutError } from "./evaluate-cluster.ts";
-export { evaluateObject, type Evaluation, silenceMistakes, silenceOf } from "./evaluate-object.ts";
+export { evaluateObject, type Evaluation, silenceOf } from "./evaluate-object.ts";
 export type { CheckOptions } from "./evaluator.ts";
 export { FindingLog } from "./finding-log.ts";
 export { asCacheOf, handleEvents, skipUndecodable } from "./followed-caches.ts";

@@ -23,6 +23,8 @@ export interface Unread {
   readonly required: boolean;
   /** The first problem, and how many more there are. */
   readonly message: string;
+  /** Only if there are more: the first problem alone. */
+  readonly firstProblem?: string;
 }
 
 type Type = Pick<Resource, "group" | "resource">;
@@ -129,7 +131,9 @@ export class UnreadParts {
 
   list(namespaces: readonly string[] = []): readonly Unread[] {
     const parts = Array.from(this.#parts.values(), ({ first, messages: { size } }) => {
-      return size > 1 ? { ...first, message: `${first.message} (and ${size - 1} more)` } : first;
+      return size > 1
+        ? { ...first, message: `${first.message} (and ${size - 1} more)`, firstProblem: first.message }
+        : first;
     });
     return unreadIn(parts, namespaces);
   }

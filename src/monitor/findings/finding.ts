@@ -85,6 +85,8 @@ export interface Finding {
   };
   /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
   readonly silencedUntil?: string;
+  /** Why entries of that annotation silence nothing. `evidence` has these lines too. */
+  readonly silenceMistakes?: readonly string[];
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
   /** Where the log of a failed container is. Only `stalewatch jobs --logs` reads its last `lines`. */

@@ -76,6 +76,22 @@ export interface Subject {
   readonly namespace?: string | undefined;
 }
 
+/** The message and remedy of errors that start with their request, without that start. */
+const details: WeakMap<object, string> = new WeakMap();
+
+function errorAbout({ verb, name }: Subject, options: Omit<ApiErrorOptions, "resource">): ApiError {
+  const { message, remedy } = options;
+  const error = new ApiError({ ...options, message: `${verb} ${name}: ${message}`, resource: name });
+  details.set(error, remedy ? `${message}: ${remedy}` : message);
+  return error;
+}
+
+/** Like `messageOf`, for a caller that names the request itself. */
+export function whyFailed(thrown: unknown): string {
+  if (!(thrown instanceof ApiError)) return messageOf(thrown);
+  return messageOf(new Error(details.get(thrown) ?? thrown.message, { cause: thrown.cause }));
+}
+
 /** The fields of a metav1.Status that errors use. */
 export interface Status {
   message?: string;
@@ -120,12 +136,11 @@ export function statusError(
   const reason = reasonOf(status, code);
   const seconds = status.details?.retryAfterSeconds;
   const text = oneLine(status.message || reason).slice(0, MAX_MESSAGE_LENGTH);
-  return new ApiError({
+  return errorAbout(subject, {
     status: code,
     reason,
-    message: `${subject.verb} ${subject.name}: ${text} (${code} ${reason})`,
+    message: `${text} (${code} ${reason})`,
     remedy: remedyFor(reason, subject),
-    resource: subject.name,
     retryAfterMs: seconds ? seconds * 1_000 : response.retryAfterMs,
   });
 }
@@ -167,8 +182,7 @@ function remedyFor(reason: string, { verb, name, resource, namespace }: Subject)
 
 /** The error for a 2xx response with unusable content. */
 export function invalidResponse(subject: Subject, what: string, remedy = ""): ApiError {
-  const message = `${subject.verb} ${subject.name}: invalid response: ${what}`;
-  return new ApiError({ status: 0, reason: "InvalidResponse", message, remedy, resource: subject.name });
+  return errorAbout(subject, { status: 0, reason: "InvalidResponse", message: `invalid response: ${what}`, remedy });
 }
 
 /** Converts the failure of a request or of its response body into an `ApiError`. Returns the signal's reason after an abort. */
@@ -176,12 +190,11 @@ export function requestError(thrown: unknown, subject: Subject, signal: AbortSig
   if (thrown instanceof StalewatchError) return thrown;
   if (isAbort(thrown, signal)) return signal?.reason ?? thrown;
   const failure = thrown instanceof TransportFailure ? thrown : undefined;
-  return new ApiError({
+  return errorAbout(subject, {
     status: 0,
     reason: failure?.reason ?? "Unreachable",
-    message: `${subject.verb} ${subject.name}: ${messageOf(failure?.message ?? thrown)}`,
+    message: messageOf(failure?.message ?? thrown),
     remedy: failure?.remedy ?? "check that the API server is running and reachable",
-    resource: subject.name,
     cause: thrown,
   });
 }

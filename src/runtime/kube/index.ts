@@ -19,6 +19,7 @@ export {
   isUnauthorized,
   isVersionTooLarge,
   statusError,
+  whyFailed,
 } from "./errors.ts";
 export { withFallbacks } from "./fallback.ts";
 export { invalidObjectsTotal, kubeMetrics, requestDurationSeconds, requestsTotal } from "./metrics.ts";

@@ -26,6 +26,7 @@ describe("the annotation stalewatch.dev/silence", () => {
 
   it.each(["2026-02-01T11:00:00.000Z", "2026-02-01 11:00:00 UTC", "2026-02-01T13:00+0200"])("accepts %s", (until) => {
     expect(silenced(`job-ignored=${until}`, 600).finding?.silencedUntil).toBe("2026-02-01T11:00:00Z");
+    expect(silenced(`job-ignored=${until}`, 600).finding).not.toHaveProperty("silenceMistakes");
   });
 
   it.each([
@@ -36,6 +37,7 @@ describe("the annotation stalewatch.dev/silence", () => {
     const { finding } = silenced(`job-ignored=${until}`, 600);
     expect(finding).not.toHaveProperty("silencedUntil");
     expect(finding?.evidence.at(-1)).toBe(`annotation stalewatch.dev/silence: "${until}" ${mistake}`);
+    expect(finding?.silenceMistakes).toEqual(finding?.evidence.slice(-1));
   });
 
   it("reports an unknown check", () => {
