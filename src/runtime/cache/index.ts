@@ -1,5 +1,5 @@
 // cache/: informers. Each keeps a local copy of one resource type.
-// Follow a watch event: reflector.ts, delta-queue.ts, store.ts, event-handlers.ts. informer.ts connects them.
+// Follow a watch event: reflector.ts, sink.ts, delta-queue.ts, store.ts, event-handlers.ts. informer.ts connects them.
 export type {
   HandlerRegistration,
   InformerEvent,
@@ -23,6 +23,8 @@ export {
   listFailures,
   reasonOf,
 } from "./metrics.ts";
+export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";
+export type { Draft, Sink } from "./sink.ts";
 export { StuckVersion } from "./stuck-version.ts";
 export { type WatchFailure, WatchLog } from "./watch-log.ts";

@@ -39,9 +39,9 @@ import {
   informerProcessingLatencySeconds,
   publishGauges,
 } from "./metrics.ts";
-import { ObjectValidator } from "./object-validator.ts";
 import { Reflector } from "./reflector.ts";
 import { resyncPeriodically } from "./resync.ts";
+import { cacheSink } from "./sink.ts";
 import { Store } from "./store.ts";
 
 export interface InformerOptions<T extends KubeObject> {
@@ -96,7 +96,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   #running: Promise<void> | undefined;
 
   constructor(options: InformerOptions<T>) {
-    const { resource, scope = {}, name = "stalewatch", resyncPeriodMs = 0, transform, backoff = {} } = options;
+    const { resource, scope = {}, name = "stalewatch", resyncPeriodMs = 0 } = options;
     requireSelection("cache", resource, scope);
     const env = resolveEnv(options.env);
     const counters = cacheCounters(env.meter, resource);
@@ -116,9 +116,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       latency: env.meter.histogram(informerProcessingLatencySeconds).labels(cacheLabels(name, resource)),
       clock: env.clock,
     });
-    const validator = new ObjectValidator({ resource, transform, counters, log: env.log });
-    const deltas = this.#deltas;
-    this.#reflector = new Reflector({ ...options, scope, env, backoff, validator, counters, store, deltas });
+    this.#reflector = new Reflector({ ...options, scope, env, sink: cacheSink(store, this.#deltas) });
   }
 
   get lister(): Lister<T> {

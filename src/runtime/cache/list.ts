@@ -1,7 +1,6 @@
 import type { Clock, Env, Timer } from "../base/index.ts";
 import {
   ApiError,
-  type DeepReadonly,
   type KubeObject,
   type ListerWatcher,
   metadataOf,
@@ -12,7 +11,7 @@ import {
   type WatchEvent,
 } from "../kube/index.ts";
 import type { ObjectValidator } from "./object-validator.ts";
-import type { Store } from "./store.ts";
+import type { Draft, Sink } from "./sink.ts";
 
 /** If initial events stop for this long, a proxy may have dropped their end bookmark. */
 const MAX_IDLE_MS = 10_000;
@@ -22,12 +21,12 @@ export interface ListSource<T extends KubeObject> {
   readonly resource: Resource<T>;
   readonly scope: Scope;
   readonly validator: ObjectValidator<T>;
-  readonly store: Store<T>;
+  readonly sink: Sink<T>;
   readonly env: Env;
 }
 
 export interface CompleteList<T extends KubeObject> {
-  readonly draft: Store<T>;
+  readonly draft: Draft<T>;
   readonly version: string;
   /** Continues with the changes after the list. */
   readonly watch?: AsyncIterableIterator<readonly WatchEvent<T>[]>;
@@ -39,14 +38,17 @@ export async function listPages<T extends KubeObject>(
   signal: AbortSignal,
   onPage: () => void,
 ): Promise<CompleteList<T>> {
-  const draft = source.store.draft();
+  const draft = source.sink.draft();
   let version = "";
   const pages = source.client.list(source.resource, { ...source.scope, signal });
   for await (const { items, opaque = [], undecodable = opaque, resourceVersion } of pages) {
     onPage();
     version = resourceVersion;
-    for (const object of items) apply(source, { type: "ADDED", object }, draft);
-    for (const object of undecodable) apply(source, { type: "UNDECODABLE", change: "ADDED", ...object }, draft);
+    const events = [
+      ...items.map((object): WatchEvent<T> => ({ type: "ADDED", object })),
+      ...undecodable.map((object): WatchEvent<T> => ({ type: "UNDECODABLE", change: "ADDED", ...object })),
+    ];
+    draft.add(events.map((event) => source.validator.validate(event) ?? event));
   }
   return { draft, version: requireVersion(version, source.resource) };
 }
@@ -58,7 +60,7 @@ export async function listByWatch<T extends KubeObject>(
   signal: AbortSignal,
 ): Promise<CompleteList<T>> {
   const { resource, env } = source;
-  const draft = source.store.draft();
+  const draft = source.sink.draft();
   const idle = new AbortController();
   const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => idle.abort(idleTimeout(resource)));
   const stream = open(AbortSignal.any([signal, idle.signal]))[Symbol.asyncIterator]();
@@ -68,10 +70,11 @@ export async function listByWatch<T extends KubeObject>(
       if (done) throw listError(resource, "Unreachable", "the watch ended before all initial events had arrived");
       timer.reset();
       const end = events.findIndex((event) => event.type === "BOOKMARK" && event.initialEventsEnd);
-      const initial = end < 0 ? events : events.slice(0, end);
+      const initial = (end < 0 ? events : events.slice(0, end)).map((event) => source.validator.validate(event));
       // A paged list distinguishes an undecodable object from a damaged response; a watch does not.
-      if (!initial.every((event) => apply(source, event, draft)))
+      if (!initial.every((event) => event !== undefined))
         throw listError(resource, "InvalidResponse", "an initial event does not identify an object");
+      draft.add(initial);
       const bookmark = events[end];
       if (bookmark?.type !== "BOOKMARK") continue;
       const version = requireVersion(bookmark.resourceVersion, resource);
@@ -91,19 +94,6 @@ export async function readVersion<T extends KubeObject>(
   signal: AbortSignal,
 ): Promise<string> {
   return requireVersion(await probeVersion(client, metadataOf(resource), scope, { signal }), resource);
-}
-
-/** Applies an event to the draft. Returns false if it does not identify an object. */
-function apply<T extends KubeObject>({ validator }: ListSource<T>, event: WatchEvent<T>, draft: Store<T>): boolean {
-  const valid = validator.validate(event);
-  if (!valid) return false;
-  if (valid.type === "BOOKMARK" || !valid.object) return true;
-  const { metadata } = valid.object;
-  // The initial events of a WatchList may include changes that happen meanwhile.
-  const isDeleted = valid.type === "DELETED" || (valid.type === "UNDECODABLE" && valid.change === "DELETED");
-  if (isDeleted) draft.remove(metadata, metadata.resourceVersion);
-  else draft.put(valid.object as DeepReadonly<T>, valid.type === "UNDECODABLE" ? valid.why : undefined);
-  return true;
 }
 
 /** Unlike a generator, the result closes `stream` even before the first read. */

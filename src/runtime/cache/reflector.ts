@@ -1,20 +1,29 @@
-import { type BackoffOptions, messageOf } from "../base/index.ts";
-import { ApiError, compareVersions, isTooManyRequests, type KubeObject, type WatchEvent } from "../kube/index.ts";
+import { messageOf } from "../base/index.ts";
+import {
+  ApiError,
+  compareVersions,
+  isTooManyRequests,
+  type KubeObject,
+  type Resource,
+  resourceName,
+  type WatchEvent,
+} from "../kube/index.ts";
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
-import type { DeltaQueue } from "./delta-queue.ts";
 import { type CompleteList, IdleTimer, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
-import { type CacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
-import { requestedDelay, Retries } from "./retries.ts";
+import { type CacheCounters, cacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
+import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
+import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import { WatchLog } from "./watch-log.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
 /** The API server sends about one bookmark per minute. After three missing ones, the connection is considered dead. */
 const MAX_IDLE_MS = 200_000;
 
-export interface ReflectorOptions<T extends KubeObject> extends ListSource<T> {
-  readonly backoff: Partial<BackoffOptions>;
-  readonly counters: CacheCounters;
-  readonly deltas: DeltaQueue<T>;
+export interface ReflectorOptions<T extends KubeObject>
+  extends Omit<ListSource<T>, "validator">, Pick<RetriesOptions, "backoff" | "refusedDelayMs"> {
+  readonly transform?: ObjectValidatorOptions<T>["transform"];
+  /** False for a sink that cannot merge the changes among the initial events of a WatchList. Defaults to true. */
+  readonly usesWatchList?: boolean;
 }
 
 /** What the reflector is doing. In each state, `version` is the last resourceVersion received. */
@@ -62,20 +71,20 @@ interface Progress {
 }
 
 /**
- * Lists and watches one resource type until the signal aborts, and pushes every change to the delta queue.
+ * Lists and watches one resource type until the signal aborts, and passes every list and change to its sink: a cache or a file.
  *
  * A broken watch resumes from the last resourceVersion. These reasons lead to a list instead:
  *
  * - `expired`: the API server no longer has that version (`WatchRestarts`).
  * - `watch_failed`: watches from this version keep failing, or end immediately (`WatchRestarts`).
  * - `rewind`: the API server returned an older version, for example after a restore of etcd (`#check`, `relist`).
- * - `decode_error`: the watch skipped a damaged event (`#push`).
+ * - `decode_error`: the watch skipped a damaged event (`#accept`).
  * - `verification`: a caller suspects that the cache is stale (`relist`).
  */
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly observers: Set<WatchObserver> = new Set();
-  readonly #options: ReflectorOptions<T>;
+  readonly #options: ListSource<T> & { readonly counters: CacheCounters };
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
   readonly #log: WatchLog;
@@ -90,14 +99,17 @@ export class Reflector<T extends KubeObject> {
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
   // Facts about the API server, which hold in every state.
-  #supportsWatchList = true;
+  #supportsWatchList: boolean;
   #sendsBookmarks = false;
   /** The version after which an event did not identify its object. */
   #damagedAt: string | undefined;
 
   constructor(options: ReflectorOptions<T>) {
-    const { env } = options;
-    this.#options = options;
+    const { resource, transform, usesWatchList = true, env } = options;
+    const counters = cacheCounters(env.meter, resource);
+    const validator = new ObjectValidator({ resource, transform, counters, log: env.log });
+    this.#options = { ...options, counters, validator };
+    this.#supportsWatchList = usesWatchList;
     this.#retries = new Retries(options);
     this.#restarts = new WatchRestarts(this.#retries, env);
     this.#log = WatchLog.of(options.client, env);
@@ -193,7 +205,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   #replace({ draft, version }: CompleteList<T>, { version: from, reason }: Listing): Promise<void> {
-    const { counters, deltas, resource } = this.#options;
+    const { counters, resource } = this.#options;
     const rewind = compareVersions(version, from) === -1;
     // A caller has reported the regression while this list was in progress.
     if (rewind && this.#request === "rewind") this.#request = undefined;
@@ -204,8 +216,7 @@ export class Reflector<T extends KubeObject> {
     }
     this.#restarts.listed();
     this.#succeeded();
-    deltas.push([{ type: "REPLACED", draft, version, rewind }]);
-    return deltas.drained();
+    return draft.commit(version, rewind);
   }
 
   async #check({ version }: Checking): Promise<State<T>> {
@@ -243,7 +254,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   async #watch({ version, stream, hasSkipped = false }: Watching<T>): Promise<State<T>> {
-    const { counters, deltas, env } = this.#options;
+    const { counters, sink, resource, env } = this.#options;
     const { signal } = this.#attempt;
     const watch = stream ?? this.#openWatch(version);
     const progress: Progress = { version, hasSkipped };
@@ -254,7 +265,9 @@ export class Reflector<T extends KubeObject> {
     let failure: unknown;
     const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => {
       isIdle = this.#sendsBookmarks;
-      if (isIdle) this.#attempt.abort();
+      if (!isIdle) return;
+      this.#attempt.abort();
+      sink.interrupted?.(idleTimeout(resource));
     });
     try {
       for await (const chunk of watch) {
@@ -264,11 +277,13 @@ export class Reflector<T extends KubeObject> {
           this.#restarts.receivedEvents();
           this.#succeeded();
         }
-        if (!this.#push(chunk, progress)) {
+        const { events, isComplete } = this.#accept(chunk, progress);
+        const applied = sink.push(events);
+        if (applied) await applied;
+        if (!isComplete) {
           counters.restarts.decode_error.inc();
           return { name: "watching", ...progress };
         }
-        if (deltas.size > 0) await deltas.drained();
       }
     } catch (thrown) {
       if (!signal.aborted) {
@@ -279,6 +294,7 @@ export class Reflector<T extends KubeObject> {
     } finally {
       timer.stop();
       for (const observer of this.observers) observer.ended(this.#opened, failure);
+      if (!signal.aborted) sink.interrupted?.(failure);
     }
     if (isIdle) return this.#restart(progress, { reason: "idle_timeout" }, true);
     if (!signal.aborted) {
@@ -297,10 +313,10 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * Pushes events to the delta queue. Returns false if an event does not identify an object: the next watch requests it again. If
+   * Returns the events for the sink. They are not complete if one does not identify an object: the next watch requests it again. If
    * it is still damaged, it is skipped so that it does not block the other events, and a relist follows the watch.
    */
-  #push(events: readonly WatchEvent<T>[], progress: Progress): boolean {
+  #accept(events: readonly WatchEvent<T>[], progress: Progress): { events: WatchEvent<T>[]; isComplete: boolean } {
     const after = progress.version;
     const valid: WatchEvent<T>[] = [];
     let isComplete = true;
@@ -321,14 +337,14 @@ export class Reflector<T extends KubeObject> {
     // After a skipped event, the watch no longer shows all changes.
     if (valid.length > 0 && !progress.hasSkipped)
       for (const observer of this.observers) observer.received(this.#opened, after, valid);
-    this.#options.deltas.push(valid);
-    return isComplete;
+    return { events: valid, isComplete };
   }
 
   #countListFailure(thrown: unknown): void {
     const reason = reasonOf(thrown);
     this.#options.counters.listFailures[reason].inc();
     this.#failed(thrown);
+    this.#options.sink.interrupted?.(thrown);
   }
 
   #failed(thrown: unknown): void {
@@ -346,6 +362,12 @@ export class Reflector<T extends KubeObject> {
 
 function delayed(next: Listing | Checking, delayMs: number): Listing | Checking | BackingOff {
   return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
+}
+
+function idleTimeout(type: Resource): ApiError {
+  const resource = resourceName(type);
+  const message = `watch ${resource}: no event or bookmark for ${MAX_IDLE_MS / 1_000}s`;
+  return new ApiError({ status: 0, reason: "IdleTimeout", message, resource });
 }
 
 /** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */

@@ -1,5 +1,5 @@
 import { Backoff, type BackoffOptions, type Env, getOrCreate, pause, type Timer } from "../base/index.ts";
-import { ApiError, type ListerWatcher } from "../kube/index.ts";
+import { ApiError, isForbidden, isNotFound, type ListerWatcher } from "../kube/index.ts";
 
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
 const BACKOFF: BackoffOptions = { baseMs: 800, maxMs: 12_000, factor: 2, jitter: 1, resetAfterMs: 120_000 };
@@ -13,7 +13,9 @@ const MAX_RETRY_AFTER_MS = 10_000;
 export interface RetriesOptions {
   readonly client: ListerWatcher;
   readonly env: Env;
-  readonly backoff?: Partial<BackoffOptions>;
+  readonly backoff?: Partial<BackoffOptions> | undefined;
+  /** Replaces the backoff while the type is forbidden or not served. */
+  readonly refusedDelayMs?: number;
 }
 
 /**
@@ -26,9 +28,11 @@ export class Retries {
   readonly #env: Env;
   readonly #backoff: Backoff;
   readonly #turns: Turns;
+  readonly #refusedDelayMs: number | undefined;
   #hasTurn = false;
 
-  constructor({ client, env, backoff }: RetriesOptions) {
+  constructor({ client, env, backoff, refusedDelayMs }: RetriesOptions) {
+    this.#refusedDelayMs = refusedDelayMs;
     this.#env = env;
     this.#backoff = new Backoff({ ...BACKOFF, ...backoff }, env);
     this.#turns = getOrCreate(turns, client, () => new Turns(env));
@@ -36,6 +40,7 @@ export class Retries {
 
   /** Returns the delay after a failure in milliseconds. Infinity means until its turn. */
   delayAfter(thrown?: unknown): number {
+    if (this.#refusedDelayMs !== undefined && (isForbidden(thrown) || isNotFound(thrown))) return this.#refusedDelayMs;
     const retryAfterMs = requestedDelay(thrown);
     return retryAfterMs > MAX_RETRY_AFTER_MS ? Number.POSITIVE_INFINITY : Math.max(this.#backoff.next(), retryAfterMs);
   }

@@ -1,14 +1,120 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { RecordOptions } from "../../../src/monitor/files/index.ts";
+import { pause } from "../../../src/runtime/base/index.ts";
+import { ApiError } from "../../../src/runtime/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "./files.ts";
 import { type JobsOnly, recordingOf, silence } from "./recorder.ts";
+import type { Line } from "./recordings.ts";
 
 const metadata = { name: "a", namespace: "shop", uid: "uid-of-a", resourceVersion: "10" };
 const object = { metadata };
+
+function bookmark(resourceVersion: string): object {
+  return { type: "BOOKMARK", resourceVersion, initialEventsEnd: false };
+}
+
+/** What the lines say about Jobs. */
+function storyOf(lines: readonly Line[]): readonly string[] {
+  return lines.flatMap(({ type, kind, reason, object: written }) => {
+    const { kind: inner, metadata: own } = (written ?? {}) as { kind?: string; metadata?: typeof metadata };
+    if (kind === "Job") return `${String(type)} ${String(reason)}`;
+    return inner?.startsWith("Job") === true ? `${String(type)} ${own?.resourceVersion}` : [];
+  });
+}
+
+describe("the recorder", () => {
+  it.each([
+    ["replaces a silent watch", 300_000, ["WATCH_ENDED IdleTimeout"]],
+    ["keeps a watch that sends bookmarks", 60_000, ["BOOKMARK 11"]],
+  ])("%s", async (_, gapMs, story) => {
+    const [stop, clock] = [new AbortController(), new VirtualClock()];
+    let watches = 0;
+    const jobs: JobsOnly = {
+      async *list() {
+        yield { items: [], resourceVersion: "11", last: true };
+      },
+      async *watch(signal) {
+        watches += 1;
+        if (watches === 1) yield [bookmark("11")];
+        if (watches === 1 && !(await pause(clock, gapMs, signal))) return;
+        if (watches === 1) yield [bookmark("11")];
+        if (watches === 1 && !(await pause(clock, 190_000, signal))) return;
+        yield [{ type: "ADDED", object: { metadata: { ...metadata, resourceVersion: "12" } } }];
+        stop.abort();
+      },
+    };
+    const written = recordingOf(jobs, clock, stop.signal);
+    while (!stop.signal.aborted) await clock.advance(10_000);
+    expect(storyOf(await written)).toEqual(["LISTED 11", "BOOKMARK 11", ...story, "ADDED 12"]);
+  });
+
+  it.each([
+    ["lists again after a restore of etcd", "7", ["LISTED 7"]],
+    ["resumes after an outage", "12", []],
+  ])("%s", async (_, versionAfter, story) => {
+    const [stop, clock] = [new AbortController(), new VirtualClock()];
+    let version = "10";
+    const jobs: JobsOnly = {
+      async *list() {
+        yield { items: [], resourceVersion: version, last: true };
+      },
+      async *watch() {
+        if (version === versionAfter) return stop.abort();
+        yield [bookmark("11")];
+        version = versionAfter;
+        throw new ApiError({ status: 0, reason: "Unreachable", message: "the connection was reset" });
+      },
+    };
+    const written = recordingOf(jobs, clock, stop.signal);
+    while (!stop.signal.aborted) await clock.advance(400);
+    expect(storyOf(await written)).toEqual(["LISTED 10", "BOOKMARK 11", "WATCH_ENDED Unreachable", ...story]);
+  });
+
+  it.each([
+    [403, "Forbidden", 600_000, ["jobs.v1.batch: no"]],
+    [404, "NotFound", 600_000, []],
+    [500, "InternalError", 800, ["jobs.v1.batch: no"]],
+  ])("tries again after status %d %s and %d ms", async (status, reason, delayMs, expected) => {
+    const [stop, clock] = [new AbortController(), new VirtualClock()];
+    const listedAt: number[] = [];
+    const problems: string[] = [];
+    const jobs: JobsOnly = {
+      async *list() {
+        if (listedAt.push(clock.monotonic()) === 1) throw new ApiError({ status, reason, message: "no" });
+        yield { items: [], resourceVersion: "10", last: true };
+        stop.abort();
+      },
+      watch: silence,
+    };
+    const written = recordingOf(jobs, clock, stop.signal, { onProblem: (problem) => void problems.push(problem) });
+    while (!stop.signal.aborted) await clock.advance(delayMs / 2);
+    expect(storyOf(await written)).toEqual([`WATCH_ENDED ${reason}`, "LISTED 10"]);
+    expect([(listedAt[1] ?? 0) - (listedAt[0] ?? 0), problems]).toEqual([delayMs, expected]);
+  });
+
+  it("reads no more events until the file has room", async () => {
+    const stop = new AbortController();
+    const path = join(folderOf({}), "r.ndjson");
+    const labels = { long: "x".repeat(1 << 20) };
+    let size = 0;
+    const jobs: JobsOnly = {
+      async *list() {
+        yield { items: [], resourceVersion: "9", last: true };
+      },
+      async *watch() {
+        yield [{ type: "ADDED", object: { metadata: { ...metadata, labels } } }];
+        ({ size } = statSync(path));
+        stop.abort();
+      },
+    };
+    await recordingOf(jobs, new VirtualClock(), stop.signal, { path });
+    expect(size).toBeGreaterThan(1 << 20);
+  });
+});
 
 describe("a recording", () => {
   it("contains the metadata of undecodable objects, and why they are", async () => {
@@ -89,15 +195,15 @@ describe("a recording", () => {
       },
       async *watch() {
         openedAt.push(clock.monotonic());
-        if (openedAt.length === 3) stop.abort();
-        yield [];
+        if (openedAt.length === 4) stop.abort();
+        yield [bookmark(String(10 + openedAt.length))];
       },
     };
     const written = recordingOf(jobs, clock, stop.signal);
     while (!stop.signal.aborted) await clock.advance(400);
-    const [first = 0, second = 0, third = 0] = openedAt;
+    const [, second = 0, third = 0, fourth = 0] = openedAt;
     expect((await written).filter(({ type }) => type === "WATCH_ENDED").length).toBeGreaterThan(1);
-    expect([second - first, third - second]).toEqual([800, 1_600]);
+    expect([third - second, fourth - third]).toEqual([800, 1_600]);
   });
 
   it("is complete up to an internal error, and closes its targets", async () => {

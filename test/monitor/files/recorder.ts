@@ -14,7 +14,7 @@ export interface JobsOnly {
   readonly watch: (signal: AbortSignal) => AsyncIterable<unknown>;
 }
 
-export type More = Partial<Pick<RecordOptions, "namespaces" | "targets" | "path">>;
+export type More = Partial<Pick<RecordOptions, "namespaces" | "targets" | "path" | "onProblem">>;
 
 /** Records until `stop` aborts, and returns the lines. */
 export async function recordingOf(
@@ -23,7 +23,7 @@ export async function recordingOf(
   stop: AbortSignal,
   more: More = {},
 ): Promise<readonly Line[]> {
-  const path = join(folderOf({}), "r.ndjson");
+  const path = more.path ?? join(folderOf({}), "r.ndjson");
   const client = {
     list: (resource: Resource) => (isJobs(resource) ? jobs.list() : nothing()),
     watch: (resource: Resource, { signal }: { signal: AbortSignal }) => {

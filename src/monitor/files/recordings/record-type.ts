@@ -1,23 +1,18 @@
-import { Backoff, type Env, isAbort, pause } from "../../../runtime/base/index.ts";
+import { type Env, resolveEnv, Supervisor } from "../../../runtime/base/index.ts";
+import { type Draft, Reflector, type Sink } from "../../../runtime/cache/index.ts";
 import {
   ApiError,
   type DeepReadonly,
   isExpired,
-  isForbidden,
   isNotFound,
   type KubeObject,
   type ListerWatcher,
   type Resource,
   resourceName,
   type Scope,
+  type WatchEvent,
 } from "../../../runtime/kube/index.ts";
 
-/** As the reflector of an informer. */
-const BACKOFF = { baseMs: 800, maxMs: 30_000, jitter: 1, resetAfterMs: 120_000 };
-/** The API server ends a watch after this time. */
-const WATCH_SECONDS = 300;
-/** A watch that ends sooner did not end because of its timeout. */
-const SHORT_WATCH_MS = 1_000;
 /** Time until a forbidden or missing type is tried again. */
 const RETRY_MS = 10 * 60_000;
 
@@ -50,78 +45,58 @@ export interface TypeOptions {
   readonly env: Pick<Env, "clock" | "random">;
 }
 
-/** Records one type. Resumes a broken watch if possible, or else lists again. Rejects only with errors of the file. */
+/** Writes what a reflector reads of one type. Rejects with errors of the file, and with any other that is not the API server's. */
 export async function recordType(options: TypeOptions, signal: AbortSignal): Promise<void> {
-  const { resource, lines, env, onProblem } = options;
-  const backoff = new Backoff(BACKOFF, env);
-  let resourceVersion: string | undefined;
-  while (!signal.aborted) {
-    let delayMs = 0;
-    let reason = "closed";
-    let problem: string | undefined;
-    try {
-      resourceVersion ??= await recordList(options, signal);
-      const startedAt = env.clock.monotonic();
-      for await (const version of recordWatch(options, resourceVersion, signal)) resourceVersion = version;
-      if (env.clock.monotonic() - startedAt < SHORT_WATCH_MS) delayMs = backoff.next();
-    } catch (error) {
-      if (isAbort(error, signal)) return;
-      if (!(error instanceof ApiError)) throw error;
-      const { message } = error;
-      reason = error.reason;
-      problem = message;
-      if (isExpired(error)) resourceVersion = undefined;
-      else if (!isNotFound(error)) onProblem(`${resourceName(resource)}: ${message}`);
-      delayMs = isForbidden(error) || isNotFound(error) ? RETRY_MS : backoff.next();
-    }
-    await lines.end(reason, problem);
-    if (delayMs > 0) await pause(env.clock, delayMs, signal);
-  }
+  const { client, resource, scope, lines, onProblem, env } = options;
+  const tasks = new Supervisor(signal);
+  const sink: Sink<KubeObject> = {
+    draft: () => listLine(options),
+    async push(events) {
+      await Promise.all(events.flatMap((event) => writeEvent(options, event) ?? []));
+    },
+    interrupted: (thrown) =>
+      tasks.start(async () => {
+        if (thrown === undefined) return lines.end("closed", undefined);
+        if (!(thrown instanceof ApiError)) throw thrown as Error;
+        const { reason, message } = thrown;
+        if (!isExpired(thrown) && !isNotFound(thrown)) onProblem(`${resourceName(resource)}: ${message}`);
+        return lines.end(reason, message);
+      }),
+  };
+  const source = { client, resource, scope, usesWatchList: false, refusedDelayMs: RETRY_MS };
+  tasks.start((stop) => new Reflector({ ...source, sink, env: resolveEnv(env) }).run(stop));
+  await tasks.ended();
 }
 
-/** Writes all pages as one line. Returns the resourceVersion of the list. */
-async function recordList(
-  { client, resource, scope, lines, onObject, env }: TypeOptions,
-  signal: AbortSignal,
-): Promise<string> {
+/** Collects the pages of a list as text, and writes them as one line. */
+function listLine({ lines, onObject, env }: TypeOptions): Draft<KubeObject> {
   const pages: string[] = [];
   const undecodable: object[] = [];
   const sentAt = new Date(env.clock.now()).toISOString();
-  let resourceVersion = "";
-  for await (const page of client.list(resource, { ...scope, signal })) {
-    // Serializing a whole list at once would block the event loop.
-    if (page.items.length > 0) pages.push(JSON.stringify(page.items.map((item) => lines.recorded(item))));
-    for (const { object, why } of page.undecodable ?? []) {
-      undecodable.push({ why, ...(object && { object: lines.recorded(object) }) });
-    }
-    if (onObject) page.items.forEach(onObject);
-    ({ resourceVersion } = page);
-  }
-  await lines.list({ sentAt, resourceVersion, undecodable: undecodable.length > 0 ? undecodable : undefined }, pages);
-  return resourceVersion;
+  return {
+    add(events) {
+      const items: object[] = [];
+      for (const event of events) {
+        if (event.type === "UNDECODABLE") {
+          undecodable.push({ why: event.why, ...(event.object && { object: lines.recorded(event.object) }) });
+        } else if (event.type === "ADDED") {
+          items.push(lines.recorded(event.object));
+          onObject?.(event.object);
+        }
+      }
+      // Serializing a whole list at once would block the event loop.
+      if (items.length > 0) pages.push(JSON.stringify(items));
+    },
+    commit: (resourceVersion) =>
+      lines.list({ sentAt, resourceVersion, undecodable: undecodable.length > 0 ? undecodable : undefined }, pages),
+  };
 }
 
-/** Yields the resourceVersion from which to resume. */
-async function* recordWatch(
-  { client, resource, scope, lines, onObject }: TypeOptions,
-  resourceVersion: string,
-  signal: AbortSignal,
-): AsyncGenerator<string, void, void> {
-  const options = { ...scope, resourceVersion, timeoutSeconds: WATCH_SECONDS, signal };
-  for await (const events of client.watch(resource, options)) {
-    for (const event of events) {
-      if (event.type === "BOOKMARK") {
-        await lines.bookmark(event.resourceVersion);
-        yield event.resourceVersion;
-        continue;
-      }
-      if (event.type !== "UNDECODABLE") {
-        await lines.event(event.type, { object: lines.recorded(event.object) });
-      } else if (event.change && event.object) {
-        await lines.event(event.change, { undecodable: event.why, object: lines.recorded(event.object) });
-      }
-      if (event.object) onObject?.(event.object);
-      if (event.object) yield event.object.metadata.resourceVersion;
-    }
-  }
+function writeEvent({ lines, onObject }: TypeOptions, event: WatchEvent<KubeObject>): Promise<void> | undefined {
+  if (event.type === "BOOKMARK") return lines.bookmark(event.resourceVersion);
+  if (!event.object) return undefined;
+  onObject?.(event.object);
+  const object = lines.recorded(event.object);
+  if (event.type !== "UNDECODABLE") return lines.event(event.type, { object });
+  return event.change && lines.event(event.change, { undecodable: event.why, object });
 }

@@ -1,0 +1,51 @@
+import type { DeepReadonly, KubeObject, WatchEvent } from "../kube/index.ts";
+import type { DeltaQueue } from "./delta-queue.ts";
+import type { Store } from "./store.ts";
+
+/** Receives what a reflector reads. The reflector keeps no objects, and reads no more until each promise has resolved (backpressure). */
+export interface Sink<T extends KubeObject> {
+  /** Called right before each list. One that fails is never committed. */
+  draft(): Draft<T>;
+  /** Receives the changes and bookmarks after a list. Each change has an object. */
+  push(events: readonly WatchEvent<T>[]): Promise<void> | undefined;
+  /** A watch has ended, or a request has failed with `thrown`. Not called after an abort. Must not throw. */
+  interrupted?(thrown?: unknown): void;
+}
+
+/** A list in progress. */
+export interface Draft<T extends KubeObject> {
+  /** A page has only additions, of which undecodable ones may lack their object. A WatchList may also have changes and bookmarks. */
+  add(events: readonly WatchEvent<T>[]): void;
+  /** The list is complete. `rewind`: it is older than what came before. */
+  commit(version: string, rewind: boolean): Promise<void>;
+}
+
+/** Returns the sink that fills a cache. */
+export function cacheSink<T extends KubeObject>(store: Store<T>, deltas: DeltaQueue<T>): Sink<T> {
+  return {
+    draft() {
+      const draft = store.draft();
+      return {
+        add(events) {
+          for (const event of events) apply(event, draft);
+        },
+        commit(version, rewind) {
+          deltas.push([{ type: "REPLACED", draft, version, rewind }]);
+          return deltas.drained();
+        },
+      };
+    },
+    push(events) {
+      deltas.push(events);
+      return deltas.size > 0 ? deltas.drained() : undefined;
+    },
+  };
+}
+
+function apply<T extends KubeObject>(event: WatchEvent<T>, draft: Store<T>): void {
+  if (event.type === "BOOKMARK" || !event.object) return;
+  const { metadata } = event.object;
+  const isDeleted = event.type === "DELETED" || (event.type === "UNDECODABLE" && event.change === "DELETED");
+  if (isDeleted) draft.remove(metadata, metadata.resourceVersion);
+  else draft.put(event.object as DeepReadonly<T>, event.type === "UNDECODABLE" ? event.why : undefined);
+}
