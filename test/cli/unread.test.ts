@@ -275,7 +275,10 @@ describe("what was not read in a recording", () => {
       "Cannot determine whether Jobs were stuck. Not read: pods.\n",
     ],
   ])("pods: %#", async (pods, out) => {
-    const lines = [list("Job", "batch/v1", [job]), pods].map((line) => ({ at: "2026-01-03T00:00:00.000Z", ...line }));
+    const lines = [list("Job", "batch/v1", [job]), pods, { type: "END" }].map((line) => ({
+      at: "2026-01-03T00:00:00.000Z",
+      ...line,
+    }));
     const path = fileOf(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
     expect(await run("replay", path, "--until", "2026-01-04T00:00:00Z")).toMatchObject({ code: 0, out });
   });

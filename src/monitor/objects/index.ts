@@ -29,7 +29,7 @@ export {
 export { describeFailure, needsEvents } from "./job-failure.ts";
 export * from "./job.ts";
 export * from "./kueue.ts";
-export { shallow } from "./language/nesting.ts";
+export { MAX_DEPTH, shallow } from "./language/nesting.ts";
 export { parsePath, parseTest, type Path, type Test } from "./language/paths.ts";
 export { checkPattern, matcherOf, type OnDoubt } from "./language/patterns.ts";
 export {

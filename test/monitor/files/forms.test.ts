@@ -173,21 +173,48 @@ describe("an object beyond a limit", () => {
   it.each([
     ["more than a million values", () => `[${"{},".repeat(1_000_000)}0]`],
     ["more than a million values", () => `{"items":[${`[${"0,".repeat(900_000)}0],`.repeat(2)}0]}`],
+    ["an object nested deeper than 100 levels", () => nested(200)],
     ["an object larger than 16 MiB", () => `{"items":[{"a":"${"x".repeat(17 << 20)}"}]}`],
-  ])("ends a recording at a line with %s (%#)", async (problem, value) => {
-    const { failure } = await replay([listed(0, objects), lineWith(value())]);
-    expect(failure?.message).toContain(`line 2: it has ${problem}`);
+  ])("is skipped in a recording at a line with %s (%#)", async (problem, value) => {
+    const { answer, failure } = await replay([listed(0, []), lineWith(value()), listed(2, objects), end(60)]);
+    expect([failure, answer.final.length]).toEqual([undefined, 1]);
+    const message = expect.stringContaining(`line 2 is skipped: it has ${problem}`) as string;
+    expect(answer.unread).toMatchObject([{ what: "files", required: true, message }]);
   });
 
   it("is not a list in a recording whose items together exceed it", async () => {
     const item = `[${'"0123456789",'.repeat(700_000)}0]`;
-    expect((await replay([listed(0, objects), lineWith(`{"items":[${item},${item}]}`)])).failure).toBeUndefined();
+    const { answer } = await replay([listed(0, objects), lineWith(`{"items":[${item},${item}]}`)]);
+    expect(answer.unread.some(({ required }) => required)).toBe(false);
   });
 
-  it("ends a recording at its line, unless the brackets are text", async () => {
-    expect((await replay([listed(0, objects), lineWith(`"\\"${nested(200)}"`)])).failure).toBeUndefined();
-    const { failure } = await replay([listed(0, objects), lineWith(nested(200))]);
-    expect(failure?.message).toMatch(/line 2: it is nested deeper than 100 levels$/);
+  it("is not a line of a recording whose brackets are text", async () => {
+    const { answer } = await replay([listed(0, objects), lineWith(`"\\"${nested(200)}"`)]);
+    expect(answer.unread.some(({ required }) => required)).toBe(false);
+  });
+
+  it.each([
+    [90, []],
+    [200, [expect.stringMatching(/^a part of .* line 1 is skipped: it has an object nested deeper than 100 levels$/)]],
+  ])("hides no other item of a recorded list (%d levels)", async (levels, messages) => {
+    const line = JSON.stringify(listed(0, [{ ...doneJob("deep"), extra: "HERE" }, job, pod]));
+    const { answer } = await replay([line.replace('"HERE"', nested(levels)), end(60)]);
+    expect(answer.final).toMatchObject([{ check: "image-pull" }]);
+    expect(answer.unread.filter(({ required }) => required).map(({ message }) => message)).toEqual(messages);
+  });
+
+  it("is named if a recording has nothing else", async () => {
+    await expect(replay([lineWith(nested(200))])).rejects.toThrow(/line 1 is skipped: it has an object nested/);
+  });
+});
+
+describe("a recording without its END line", () => {
+  it("has a remark, unless the replay ends before", async () => {
+    const lines = [listed(0, objects), listed(5, objects)];
+    const message = expect.stringMatching(`has no END line, .* nothing after ${after(5)}$`) as string;
+    expect((await replay(lines)).answer.unread).toMatchObject([{ what: "files", required: false, message }]);
+    expect((await replay([...lines, end(5)])).answer.unread).toEqual([]);
+    expect((await replay(lines, { until: Date.parse(after(4)) })).answer.unread).toEqual([]);
   });
 });
 

@@ -1,5 +1,6 @@
 import { decodeText, isRecord, withoutPaste } from "../../../runtime/base/index.ts";
 import { apiVersionOf, groupVersionOf, type Resource, withFallbacks } from "../../../runtime/kube/index.ts";
+import { MAX_DEPTH } from "../../objects/index.ts";
 import type { Bytes } from "./bytes.ts";
 
 /** An object in a file, as parsed JSON or YAML. */
@@ -24,8 +25,6 @@ export type Parsed = FileObject | ParseProblem;
 export const MAX_OBJECT_LENGTH: number = 16 << 20;
 /** A short value, such as `{}`, needs twenty times more memory than its text. */
 export const MAX_VALUES = 1_000_000;
-/** The schemas in CustomResourceDefinitions are the deepest objects, with a few dozen levels. */
-export const MAX_DEPTH = 100;
 
 export const TOO_LONG: string = `contains an object larger than ${MAX_OBJECT_LENGTH >> 20} MiB, which is skipped`;
 export const TOO_MANY_VALUES = "contains an object with more than a million values, which is skipped";

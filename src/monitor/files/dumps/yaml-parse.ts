@@ -15,7 +15,8 @@ import {
   type YAMLException,
 } from "js-yaml";
 import { yamlProblem } from "../../../runtime/base/index.ts";
-import { MAX_DEPTH, MAX_OBJECT_LENGTH, type Parsed, TOO_DEEP } from "./format.ts";
+import { MAX_DEPTH } from "../../objects/index.ts";
+import { MAX_OBJECT_LENGTH, type Parsed, TOO_DEEP } from "./format.ts";
 
 /**
  * Reads `yes`, `on`, `010`, `<<` and times as kubectl does, which differs from both YAML 1.1 and 1.2. The exceptions are `y` and `n`: they

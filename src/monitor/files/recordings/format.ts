@@ -6,7 +6,7 @@ import { createGzip } from "node:zlib";
 import { type Clock, fileProblem, isRecord, type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import type { Recording } from "../dumps/format.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
-import { linesOf } from "./lines.ts";
+import { type Line, linesOf } from "./lines.ts";
 
 /**
  * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
@@ -139,43 +139,92 @@ function unwritable(path: string, error: unknown): StalewatchError {
   return new StalewatchError("FILE_UNWRITABLE", message, remedy, { cause: error });
 }
 
+/** Receives what a recording lacks, as `UnreadParts` does. */
+interface Gaps {
+  addFile(message: string): void;
+  addRemark(message: string): void;
+}
+
+const IGNORED: Gaps = { addFile: () => {}, addRemark: () => {} };
+
 /**
- * Yields the lines of a recording in order of time. Later versions may write other types of lines, which go to `onUnknown`. Throws
- * `BAD_RECORDING` with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines before
- * it.
+ * Yields the lines of a recording in order of time. Skips what is beyond a limit, and the types of lines that later versions may write.
+ * Throws `BAD_RECORDING` with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines
+ * before it.
  */
 export async function* readRecording(
   { name, bytes }: Recording,
-  onUnknown?: (type: string) => void,
+  gaps: Gaps = IGNORED,
 ): AsyncGenerator<RecordedLine, void, void> {
   let line = 0;
   /** The error comes from the next line. */
   let isReading = true;
   let lastAt = Number.NEGATIVE_INFINITY;
+  let lastType: string | undefined;
+  let skipped: string | undefined;
+  const skip = (message: string): void => {
+    skipped ??= message;
+    gaps.addFile(message);
+  };
   try {
-    for await (const text of linesOf(bytes)) {
+    for await (const next of linesOf(bytes)) {
       line += 1;
-      if (text.trim() === "") continue;
       isReading = false;
-      const json = JSON.parse(text) as unknown;
-      if (!isRecord(json)) throw new Error("it is not a JSON object");
-      checkVersion(json, name);
-      const at = Date.parse(textIn(json, "at"));
-      if (Number.isNaN(at)) throw new Error('"at" is not a time');
-      const read = parseLine(json, at, line);
-      if (at < lastAt) throw new Error("it is older than the previous line");
-      lastAt = at;
-      if (read) yield read;
-      else onUnknown?.(textIn(json, "type"));
+      const json = jsonOf(next, `${name} line ${line}`, skip);
+      if (json) {
+        checkVersion(json, name);
+        const at = timeIn(json);
+        const read = parseLine(json, at, line);
+        if (at < lastAt) throw new Error("it is older than the previous line");
+        lastAt = at;
+        lastType = read?.type ?? lastType;
+        if (read) yield read;
+        else gaps.addRemark(describeUnknown(textIn(json, "type")));
+      }
       isReading = true;
     }
   } catch (error) {
     if (error instanceof StalewatchError) throw error;
-    const where = `${name} line ${isReading ? line + 1 : line}`;
-    const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && !isReading;
-    const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
-    throw new StalewatchError("BAD_RECORDING", `cannot read ${where}: ${fileProblem(error)}`, remedy, { cause: error });
+    throw unreadable(
+      `${name} line ${isReading ? line + 1 : line}`,
+      error,
+      lastAt === Number.NEGATIVE_INFINITY && !isReading,
+    );
   }
+  if (lastType === undefined) {
+    if (skipped !== undefined) throw new StalewatchError("BAD_RECORDING", skipped);
+  } else if (lastType !== "END") gaps.addRemark(describeOpenEnd(name, lastAt));
+}
+
+function unreadable(where: string, cause: unknown, mayBeDump: boolean): StalewatchError {
+  const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
+  return new StalewatchError("BAD_RECORDING", `cannot read ${where}: ${fileProblem(cause)}`, remedy, { cause });
+}
+
+function describeUnknown(type: string): string {
+  return `lines of the unknown type "${oneLine(type.slice(0, 40))}" are skipped: a later Stalewatch may read them`;
+}
+
+/** Every release ends a recording with END. The file of a recorder that still runs lacks it too, and nothing before it. */
+function describeOpenEnd(name: string, lastAt: number): string {
+  const at = new Date(lastAt).toISOString();
+  return `${name} has no END line, so it is truncated or still being written: it shows nothing after ${at}`;
+}
+
+/** Returns undefined for a line that is empty or skipped. A list loses only its items that are beyond a limit, which count as undecodable. */
+function jsonOf({ text, excess }: Line, where: string, skip: (message: string) => void): Json | undefined {
+  const json = text.trim() === "" ? undefined : (JSON.parse(text) as unknown);
+  if (json !== undefined && !isRecord(json)) throw new Error("it is not a JSON object");
+  if (excess === undefined) return json;
+  if (json?.["type"] !== "LISTED" && json?.["type"] !== "DIGESTS") {
+    skip(`${where} is skipped: it has ${excess}`);
+    return undefined;
+  }
+  skip(`a part of ${where} is skipped: it has ${excess}`);
+  const object = objectIn(json);
+  const items = Array.isArray(object["items"]) ? object["items"].filter((item) => item !== null) : [];
+  const undecodable = [...undecodableIn(json).map((each) => ({ object: each })), {}];
+  return { ...json, object: { ...object, items }, undecodable };
 }
 
 /** Any line may have a version, because a file may be joined from several recordings. */
@@ -225,6 +274,12 @@ function textIn(json: Json, key: string): string {
   const text = json[key];
   if (typeof text !== "string") throw new Error(`"${key}" is missing`);
   return text;
+}
+
+function timeIn(json: Json): number {
+  const at = Date.parse(textIn(json, "at"));
+  if (Number.isNaN(at)) throw new Error('"at" is not a time');
+  return at;
 }
 
 function objectIn({ object }: Json): Json {

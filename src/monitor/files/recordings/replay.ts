@@ -73,13 +73,8 @@ export async function replayRecording(source: string | Recording, options: Repla
   const unread = new UnreadParts(ownerRules);
   const replay = new JoinedReplays({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
   let startedAt: number | undefined;
-  const onUnknown = (type: string): void => {
-    unread.addRemark(
-      `lines of the unknown type "${oneLine(type.slice(0, 40))}" are skipped: a later Stalewatch may read them`,
-    );
-  };
   try {
-    for await (const line of readRecording(recording, onUnknown)) {
+    for await (const line of readRecording(recording, unread)) {
       if (until !== undefined && line.at > until) {
         return {
           answer: replay.end({ isCut: true }),

@@ -2,8 +2,8 @@
 import { parseJson } from "../../../runtime/base/index.ts";
 import { DecodeError } from "../../../runtime/kube/index.ts";
 
-/** Hashes, copies and recordings of a value recurse. */
-const MAX_DEPTH = 100;
+/** Parsers, hashes and copies recurse. The schemas in CustomResourceDefinitions are the deepest objects, with a few dozen levels. */
+export const MAX_DEPTH = 100;
 /** More than etcd stores by default for a whole object. */
 const MAX_JSON_LENGTH = 2 << 20;
 
