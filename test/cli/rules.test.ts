@@ -83,6 +83,8 @@ describe("stalewatch rules", () => {
     ["a=1,2, b=", { a: "1,2", b: "" }],
     [`a=${RANGE},c=${PRINT}`, { a: RANGE, c: PRINT }],
     [`a=${NEWER}`, { a: NEWER }],
+    ["a={{ $value | functionOfTomorrow }}", { a: "{{ $value | functionOfTomorrow }}" }],
+    ["a={{- /* it's {{ */ -}} }} {", { a: "{{- /* it's {{ */ -}} }} {" }],
   ])("reads --label %s", async (label, labels) => {
     const { groups } = parse((await run("rules", "--label", label)).out) as RuleFile;
     const { severity: _, ...own } = groups[0]?.rules.find(({ alert }) => alert)?.labels ?? {};
@@ -107,7 +109,10 @@ describe("stalewatch rules", () => {
     ["label: [severity=page]", "use --severity"],
     ["label: {a: {b: c}}", "use a single value for each name"],
     ["label: {team: '{{ oops'}", "Go template: {{ has no }}"],
-    ["label: {team: '{{ $labels.team | lower }}'}", "unknown function lower"],
+    ["label: {team: '{{ $value }} {{ $value }'}", "Go template: {{ has no }}"],
+    ["label: {team: '{{ $value {{ $value }}'}", "Go template: {{ has no }}"],
+    [`label: {team: '{{ print "}}"'}`, "Go template: {{ has no }}"],
+    ["label: {team: '{{/* }} */'}", "Go template: {{ has no }}"],
     ["label: {__name__: a}", "Prometheus reserves"],
     ["for: {StalewatchDown: 3000000h}", "below 292 years"],
     ["cluster-label: k8s.cluster", "use a label name"],

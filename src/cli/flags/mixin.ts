@@ -121,7 +121,12 @@ export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
   ...mixinFlags,
   grafanaUrl: flag("--grafana-url URL", "address of Grafana, for the annotation dashboard_url", address),
   runbookUrl: flag("--runbook-url URL", "address of a copy of docs/runbooks, for the annotation runbook_url", address),
-  labels: list("--label NAME=VALUE", "label for every alert", { parse: parseLabel }, { split: splitPairs }),
+  labels: list(
+    "--label NAME=VALUE",
+    "label for every alert; if it is a template, check the output with promtool check rules",
+    { parse: parseLabel },
+    { split: splitPairs },
+  ),
   severities: list(
     "--severity ALERT=SEVERITY",
     "severity of an alert: critical, warning or info; off omits the alert",
