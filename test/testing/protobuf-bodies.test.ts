@@ -44,6 +44,8 @@ describe("protobuf bodies", () => {
   test.each([
     [CONFIG_MAPS, resources.configMaps, { data: { a: "1", b: "" } }],
     [LEASES, resources.leases, { spec: { renewTime: "2026-01-01T00:00:00.123456Z", leaseTransitions: 0 } }],
+    [LEASES, resources.leases, { spec: { renewTime: "1969-12-31T23:59:59.000001Z", leaseTransitions: 300 } }],
+    [LEASES, resources.leases, { spec: { renewTime: "2200-01-01T00:00:00.000000Z", leaseTransitions: 2 ** 31 - 1 } }],
   ] as const)("change nothing if an object is written back as received: %s", async (path, resource, content) => {
     await using cluster = await EmbeddedCluster.start();
     const metadata = { name: "a", labels: { l: "x" }, finalizers: ["contract.test/one", "contract.test/two"] };
@@ -76,6 +78,16 @@ describe("protobuf bodies", () => {
   ])("return 400 if the body is %s", async (_, body) => {
     await using cluster = await EmbeddedCluster.start();
     expect((await exchange(cluster, "POST", CONFIG_MAPS, body)).status).toBe(400);
+  });
+
+  test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])("return 400 if a number is cut off after %i bytes", async (length) => {
+    await using cluster = await EmbeddedCluster.start();
+    const created = async (...end: number[]): Promise<number> => {
+      const generation = Buffer.of(7 * 8, ...Buffer.alloc(length, 0x81), ...end);
+      const body = envelope("v1", "ConfigMap", field(1, field(1, "made"), generation));
+      return (await exchange(cluster, "POST", CONFIG_MAPS, body)).status;
+    };
+    expect([await created(), await created(0)]).toEqual([400, 201]);
   });
 
   test("can contain an access review", async () => {

@@ -1,9 +1,12 @@
+import protobuf, { type Reader } from "protobufjs/minimal.js";
 import { type Fields } from "../storage/values.ts";
 import { type Field, objectMetaShape, type Shape } from "../../runtime/kube/index.ts";
 import { MANAGED_FIELDS } from "./shapes.ts";
 
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
+/** Set in each byte of a varint except the last. */
+const CONTINUES = 0x80;
 
 /** The body contains a field that the shape does not have. Storing the rest would lose data. */
 export class UnknownFieldError extends Error {}
@@ -11,13 +14,13 @@ export class UnknownFieldError extends Error {}
 /** One encoded field of a message. */
 interface Raw {
   readonly number: number;
-  readonly integer: bigint;
+  readonly integer: number;
   readonly bytes: Uint8Array;
 }
 
 /**
  * Decodes a request body: `k8s\0` and an Unknown message with an object. Throws `UnknownFieldError` if a field is set that the shape does
- * not have, and RangeError if the body is not valid protobuf.
+ * not have, and another error if the body is not valid protobuf.
  */
 export function readProtobuf(body: Uint8Array, shape: Shape<unknown>): Fields {
   if (Buffer.from(body.subarray(0, 4)).toString("latin1") !== "k8s\0") throw new RangeError("no k8s prefix");
@@ -36,7 +39,7 @@ function readFields(bytes: Uint8Array, shape: Shape<unknown>): Fields {
     if (shape === objectMetaShape && raw.number === MANAGED_FIELDS) continue;
     const field = shape.fields.find(({ number }) => number === raw.number);
     if (field) readInto(object, field, raw);
-    else if (raw.bytes.length > 0 || raw.integer !== 0n) throw new UnknownFieldError(`unknown field ${raw.number}`);
+    else if (raw.bytes.length > 0 || raw.integer !== 0) throw new UnknownFieldError(`unknown field ${raw.number}`);
   }
   return object;
 }
@@ -62,9 +65,9 @@ function valueOf(field: Field, { integer, bytes }: Raw): unknown {
     case "string":
       return text(bytes);
     case "int":
-      return Number(BigInt.asIntN(64, integer));
+      return integer;
     case "bool":
-      return integer !== 0n;
+      return integer !== 0;
     case "message":
       return readFields(bytes, field.shape as Shape<unknown>);
     default:
@@ -74,9 +77,7 @@ function valueOf(field: Field, { integer, bytes }: Raw): unknown {
 
 function timeIn(bytes: Uint8Array, digits: number): string | undefined {
   if (bytes.length === 0) return undefined;
-  const parts = new Map(
-    [...fieldsIn(bytes)].map(({ number, integer }) => [number, Number(BigInt.asIntN(64, integer))]),
-  );
+  const parts = new Map([...fieldsIn(bytes)].map(({ number, integer }) => [number, integer]));
   const second = new Date((parts.get(1) ?? 0) * 1_000).toISOString().slice(0, 19);
   const fraction = String(parts.get(2) ?? 0)
     .padStart(9, "0")
@@ -89,26 +90,19 @@ function text(bytes: Uint8Array): string {
 }
 
 function* fieldsIn(bytes: Uint8Array): Iterable<Raw> {
-  let at = 0;
-  const varint = (): bigint => {
-    let value = 0n;
-    for (let shift = 0n; ; shift += 7n) {
-      const byte = bytes[at];
-      if (byte === undefined || shift > 63n) throw new RangeError("truncated number");
-      at += 1;
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return value;
-    }
-  };
-  while (at < bytes.length) {
-    const tag = Number(varint());
-    const number = Math.floor(tag / 8);
-    if (tag % 8 === VARINT) yield { number, integer: varint(), bytes: new Uint8Array() };
-    else if (tag % 8 === LENGTH_DELIMITED) {
-      const end = Number(varint()) + at;
-      if (end > bytes.length) throw new RangeError("truncated field");
-      yield { number, integer: 0n, bytes: bytes.subarray(at, end) };
-      at = end;
-    } else throw new RangeError(`unknown wire type ${tag % 8}`);
+  const reader = protobuf.Reader.create(bytes);
+  while (reader.pos < reader.len) {
+    const tag = reader.uint32();
+    const [number, type] = [tag >>> 3, tag & 7];
+    if (type === VARINT) yield { number, integer: integerIn(reader), bytes: new Uint8Array() };
+    else if (type === LENGTH_DELIMITED) yield { number, integer: 0, bytes: reader.bytes() };
+    else throw new RangeError(`unknown wire type ${type}`);
   }
+}
+
+function integerIn(reader: Reader): number {
+  const integer = Number(reader.int64());
+  // protobufjs accepts a number that is cut off after three or four bytes.
+  if ((reader.buf[reader.pos - 1] ?? CONTINUES) >= CONTINUES) throw new RangeError("truncated number");
+  return integer;
 }
