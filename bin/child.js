@@ -1,8 +1,22 @@
-// Runs a program in place of this process, as far as that is possible without exec, which Node 20 lacks.
+// Runs other programs, for a machine whose Node is not supported. Must work with Node 20.
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
+import { isatty } from "node:tty";
 
 const FORWARDED = ["SIGINT", "SIGTERM", "SIGHUP"];
+
+/**
+ * Runs a program in place of this process. Before Node 22.15, which cannot do that, runs it as a child and exits as it does.
+ *
+ * @param {string} path
+ * @param {readonly string[]} args
+ * @returns {Promise<never>}
+ */
+export async function replaceProcess(path, args) {
+  process.execve?.(path, [path, ...args], process.env);
+  const { code, signal } = await runChild(path, args, { stdio: "inherit" });
+  return signal ? exitWithSignal(signal) : process.exit(code);
+}
 
 /**
  * Runs a program and forwards signals to it. Rejects if it does not start.
@@ -19,25 +33,17 @@ export function runChild(command, args, options) {
     if (child.pid === undefined) return;
     let stdout = "";
     let received;
-    let witness = startWitness(child.pid);
-    let forwarded = Promise.resolve();
-    const sentToGroup = new Set();
     const forward = (signal) => {
       received = signal;
-      if (options.killSignal) child.kill(options.killSignal);
-      const stopped = witness.stop();
-      witness = startWitness(child.pid);
       // Ctrl-C already reaches the child, and a second signal would end it without a graceful shutdown.
-      forwarded = forwarded.then(async () => {
-        sentToGroup.add(await stopped); // Node may report two signals in any order
-        if (!sentToGroup.delete(signal)) child.kill(signal);
-      });
+      const isFromTerminal = signal === "SIGINT" && [0, 1, 2].some((descriptor) => isatty(descriptor));
+      if (options.killSignal || !isFromTerminal) child.kill(options.killSignal ?? signal);
     };
     for (const name of FORWARDED) process.on(name, forward);
     child.stdout?.on("data", (text) => (stdout += text));
     child.on("close", (code, signal) => {
       for (const name of FORWARDED) process.off(name, forward);
-      void witness.stop().then(() => resolve({ code, signal, received, stdout }));
+      resolve({ code, signal, received, stdout });
     });
   });
 }
@@ -51,25 +57,4 @@ export function runChild(command, args, options) {
 export function exitWithSignal(signal) {
   process.kill(process.pid, signal);
   return process.exit(128 + constants.signals[signal]); // Node ignores some signals
-}
-
-/**
- * Starts a shell that only waits. If a signal ends it, that signal went to the whole process group. If this process is killed, the shell
- * kills the child.
- *
- * @param {number} pid
- * @returns {{ stop(): Promise<string | null> }} `stop` resolves with the signal that had ended the shell.
- */
-function startWitness(pid) {
-  const shell = spawn("/bin/sh", ["-c", `read -r line || kill -KILL ${pid}`], { stdio: ["pipe", "ignore", "ignore"] });
-  const ended = new Promise((resolve) => {
-    shell.on("exit", (_, signal) => resolve(signal)).on("error", () => resolve(null));
-  });
-  shell.stdin.on("error", () => {}); // the shell has already ended
-  return {
-    stop() {
-      shell.stdin.end("\n");
-      return ended;
-    },
-  };
 }

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { exitWithSignal, runChild } from "./child.js";
+import { exitWithSignal, replaceProcess, runChild } from "./child.js";
 
 /** @typedef {{ name: string, version: string, integrity: string }} Pin */
 
@@ -25,10 +25,7 @@ export async function runWithPinnedNode() {
     `note: Node ${process.versions.node} is not supported, so Stalewatch uses Node ${pin.version} from npm (STALEWATCH_DOWNLOAD_NODE=false turns this off)`,
   );
   try {
-    const args = [...process.execArgv, ...process.argv.slice(1)];
-    const { code, signal } = await runChild(await findOrDownload(pin), args, { stdio: "inherit" });
-    if (signal) exitWithSignal(signal);
-    process.exit(code);
+    await replaceProcess(await findOrDownload(pin), [...process.execArgv, ...process.argv.slice(1)]);
   } catch (error) {
     console.error(`note: cannot get ${pin.name}@${pin.version}: ${error.message}`);
   }

@@ -75,9 +75,8 @@ describe("with Node 20", () => {
   test.each([
     ["SIGTERM", "the launcher", { code: 0, signal: null }],
     ["SIGINT", "the launcher", { code: 0, signal: null }],
-    ["SIGINT", "the process group", { code: 0, signal: null }],
     ["SIGHUP", "the launcher", { code: null, signal: "SIGHUP" }],
-    ["SIGKILL", "the launcher", { code: null, signal: "SIGKILL" }],
+    ["SIGKILL", "the process group", { code: null, signal: "SIGKILL" }],
   ])("%s to %s ends the demo with %j", async (signal, receiver, end) => {
     const demo = shell.with({ TMPDIR: machine.emptyFolder() }).start("stalewatch", "demo");
     await demo.printed("A stuck Job");
@@ -86,25 +85,28 @@ describe("with Node 20", () => {
   });
 
   test("Ctrl-C reaches the command only once", async () => {
+    // The operating system would merge two signals that arrive together, so the launcher is stopped until the first has arrived.
     const command = `
-      process.on("SIGINT", () => console.log("SIGINT")).on("SIGTERM", () => process.stdin.destroy());
-      process.stdin.resume();
+      process.on("SIGINT", () => {
+        console.log("got SIGINT");
+        process.kill(process.ppid, "SIGCONT");
+        setTimeout(() => process.kill(process.ppid, "SIGTERM"), 500).unref();
+      });
+      process.on("SIGTERM", () => process.stdin.destroy()).stdin.resume();
+      process.kill(process.ppid, "SIGSTOP");
       console.log("ready");`;
-    const script = `
-      import { runChild } from "./node_modules/stalewatch/bin/child.js";
-      const ended = runChild("node", ["-e", process.argv[1]], { stdio: "inherit" });
-      console.log("forwarding");
-      await ended;`;
-    const launcher = shell.start("node", "--input-type=module", "-e", script, command);
-    await launcher.printed("forwarding");
-    await launcher.printed("ready");
-    // The operating system would merge two signals that arrive together.
-    process.kill(launcher.pid, "SIGSTOP");
-    process.kill(-launcher.pid, "SIGINT");
-    await launcher.printed("SIGINT");
-    process.kill(launcher.pid, "SIGCONT");
-    process.kill(launcher.pid, "SIGTERM");
-    expect((await launcher.result).stdout.match(/SIGINT/g)).toEqual(["SIGINT"]);
+    const launcher = `
+      import { replaceProcess } from "./node_modules/stalewatch/bin/child.js";
+      await replaceProcess(process.execPath, ["-e", process.env.COMMAND]);`;
+    // script provides the terminal. It would stop together with its child, so a shell is in between.
+    const line = 'trap : INT; node --input-type=module -e "$LAUNCHER"; exit $?';
+    const terminal = shell
+      .with({ COMMAND: command, LAUNCHER: launcher, SHELL: "/bin/sh" })
+      .start("script", "-qec", line, "/dev/null");
+    await terminal.printed("ready");
+    terminal.child.stdin.write("\x03");
+    const { code, stdout } = await terminal.result;
+    expect([code, stdout.match(/got SIGINT/g)]).toEqual([0, ["got SIGINT"]]);
   });
 
   test("STALEWATCH_DOWNLOAD_NODE=false makes the commands refuse", async () => {
@@ -136,6 +138,34 @@ describe("with Node 20", () => {
     process.kill(-started.pid, "SIGINT");
     expect(await started.result).toMatchObject({ signal: "SIGINT", stderr: NOTE });
     expect(readdirSync(join(cache, "stalewatch/node"))).toEqual([]);
+  });
+});
+
+describe("with Node 22.18, which can replace its process", () => {
+  let shell: Shell;
+
+  beforeAll(async () => {
+    const { project } = packedProduct();
+    const node = await machine.installNode("22.18.0");
+    shell = machine.shell(project).withPath(join(project, "node_modules/.bin")).withPath(node);
+  });
+
+  test("a command gets its arguments and variables, and returns its exit code", async () => {
+    expect(await shell.output("stalewatch", "version")).toContain(`Node ${pin.version},`);
+    const result = await shell.with({ STALEWATCH_SYNC_PERIOD: "soon" }).run("stalewatch", "run");
+    const stderr = expect.stringMatching(/^note: Node 22.18.0 .*\nerror: invalid STALEWATCH_SYNC_PERIOD .*\n$/);
+    expect(result).toMatchObject({ code: 2, stderr });
+  });
+
+  test.each([
+    ["SIGTERM", "the process group", { code: 0, signal: null }],
+    ["SIGINT", "the process group", { code: 0, signal: null }],
+    ["SIGKILL", "the process", { code: null, signal: "SIGKILL" }],
+  ])("%s to %s ends the demo with %j", async (signal, receiver, end) => {
+    const demo = shell.with({ TMPDIR: machine.emptyFolder() }).start("stalewatch", "demo");
+    await demo.printed("A stuck Job");
+    process.kill(receiver === "the process" ? demo.pid : -demo.pid, signal);
+    expect(await demo.result).toMatchObject(end);
   });
 });
 
