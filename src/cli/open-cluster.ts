@@ -1,5 +1,5 @@
 import { type Log, messageOf, noopLog, oneLine, systemClock } from "../runtime/base/index.ts";
-import { type Cluster, loadClusterWithoutSecrets } from "../runtime/kube/index.ts";
+import { type Cluster, intercepted, loadClusterWithoutSecrets } from "../runtime/kube/index.ts";
 import type { ClusterSettings, SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 
@@ -32,26 +32,25 @@ export async function openCluster(
 /** Loads the cluster that the flags select. Does not get its credentials yet. */
 export async function loadCommandCluster(settings: ClusterSettings, log: Log): Promise<Cluster> {
   const cluster = await loadClusterWithoutSecrets({ ...settings, overrides: settings, env: { log } });
-  if ((settings.verbosity ?? 0) >= REQUESTS_LEVEL) logRequests(cluster, log);
-  return cluster;
+  return (settings.verbosity ?? 0) >= REQUESTS_LEVEL ? withRequestLog(cluster, log) : cluster;
 }
 
 /** Logs no headers and no bodies at any level, because they may contain tokens. */
-function logRequests({ server, transport }: Cluster, log: Log): void {
-  const exchange = transport.exchange.bind(transport);
-  transport.exchange = async (request) => {
+function withRequestLog(cluster: Cluster, log: Log): Cluster {
+  const { server, transport } = cluster;
+  return intercepted(cluster, async (request) => {
     const startedAt = systemClock.monotonic();
     const report = (result: string): void => {
       const ms = Math.round(systemClock.monotonic() - startedAt);
       log.info(`${request.method} ${server}${request.path} ${result} after ${ms}ms`);
     };
     try {
-      const response = await exchange(request);
+      const response = await transport.exchange(request);
       report(String(response.status));
       return response;
     } catch (thrown) {
       report(`failed (${messageOf(thrown)})`);
       throw thrown;
     }
-  };
+  });
 }

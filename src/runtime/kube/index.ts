@@ -22,6 +22,7 @@ export {
   whyFailed,
 } from "./errors.ts";
 export { withFallbacks } from "./fallback.ts";
+export { intercepted } from "./intercept.ts";
 export { invalidObjectsTotal, kubeMetrics, requestDurationSeconds, requestsTotal } from "./metrics.ts";
 export {
   compareVersions,

@@ -2,6 +2,7 @@ import { posix } from "node:path";
 import type { Cluster, LoadClusterOptions } from "./api.ts";
 import { loadCluster } from "./cluster.ts";
 import { ApiError } from "./errors.ts";
+import { intercepted } from "./intercept.ts";
 import { collectionPath } from "./requests.ts";
 import type { Resource } from "./resource.ts";
 
@@ -30,11 +31,8 @@ export function isSecret(type: Pick<Resource, "group" | "version" | "resource">)
  */
 export async function loadClusterWithoutSecrets(options: LoadClusterOptions): Promise<Cluster> {
   const cluster = await loadCluster(options);
-  const { transport } = cluster;
-  const exchange = transport.exchange.bind(transport);
-  transport.exchange = async (request) => {
-    if (!readsSecrets(request.path)) return await exchange(request);
+  return intercepted(cluster, async (request) => {
+    if (!readsSecrets(request.path)) return await cluster.transport.exchange(request);
     throw new ApiError({ status: 403, reason: "Forbidden", message: NEVER_READS_SECRETS });
-  };
-  return cluster;
+  });
 }
