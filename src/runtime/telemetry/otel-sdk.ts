@@ -23,18 +23,22 @@ import {
   type PushMetricExporter,
 } from "@opentelemetry/sdk-metrics";
 import { NodeSDK } from "@opentelemetry/sdk-node";
-import type { Clock } from "../base/index.ts";
+import { ConsoleSpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace";
+import { type Clock, omitUndefined } from "../base/index.ts";
 import { registeredTracer } from "./otel-api.ts";
 import { Deltas } from "./otel-deltas.ts";
 import { ScrapeProducer } from "./otel-metrics.ts";
+import {
+  type ExporterOptions,
+  exporterOptions,
+  inBatches,
+  selectedPropagator,
+  selectedSampler,
+} from "./otel-options.ts";
 import type { OtlpSettings } from "./otel-settings.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
 
 type Protocol = OtlpSettings["protocol"];
-
-interface ExporterOptions {
-  readonly timeoutMillis?: number;
-}
 
 const traceExporters: Readonly<Record<Protocol, new (options: ExporterOptions) => GrpcTraceExporter>> = {
   "http/protobuf": ProtobufTraceExporter,
@@ -59,14 +63,20 @@ interface ExportOptions extends OtlpSettings {
   readonly failed: (error: unknown) => void;
 }
 
-/** Registers a global tracer provider. The SDK reads headers, sampler and limits from the environment. */
-export function exportTraces({ protocol, resource, failed, toConsole }: ExportOptions): Exporting {
-  // Without an exporter, the SDK creates those in OTEL_TRACES_EXPORTER.
-  const exporter = toConsole
-    ? {}
-    : { traceExporter: reporting(new traceExporters[protocol](timeoutOf("TRACES")), failed) };
-  const unused = { metricReaders: [], logRecordProcessors: [] };
-  const sdk = new NodeSDK({ resource, autoDetectResources: false, ...exporter, ...unused });
+/** Registers a global tracer provider. The SDK reads headers and limits from the environment. */
+export function exportTraces({ protocol, resource, failed, toCollector, toConsole }: ExportOptions): Exporting {
+  const sdk = new NodeSDK({
+    resource,
+    autoDetectResources: false,
+    spanProcessors: [
+      ...(toCollector ? [inBatches(reporting(new traceExporters[protocol](exporterOptions("TRACES")), failed))] : []),
+      ...(toConsole ? [new SimpleSpanProcessor({ exporter: new ConsoleSpanExporter() })] : []),
+    ],
+    ...omitUndefined({ sampler: selectedSampler() }),
+    textMapPropagator: selectedPropagator(),
+    metricReaders: [],
+    logRecordProcessors: [],
+  });
   sdk.start();
   // If the API has refused the SDK, everything that is registered belongs to the application.
   const registered = registeredTracer() ? [trace, context, propagation, logs] : [];
@@ -85,7 +95,7 @@ const MAX_POINTS = 10_000;
 export function exportMetrics(options: ExportOptions, meter: PrometheusMeter, clock: Clock): Exporting {
   const { protocol, resource, failed } = options;
   const intervalMs = exportInterval();
-  const exporter = new metricExporters[protocol](timeoutOf("METRICS"));
+  const exporter = new metricExporters[protocol](exporterOptions("METRICS"));
   // The exporter reads OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE, but the SDK applies it only to its own instruments.
   const wantsDeltas = exporter.selectAggregationTemporality?.(InstrumentType.COUNTER) === AggregationTemporality.DELTA;
   const reader = new PeriodicExportingMetricReader({
@@ -98,14 +108,6 @@ export function exportMetrics(options: ExportOptions, meter: PrometheusMeter, cl
   return new MeterProvider({ resource, readers: [reader] });
 }
 
-/**
- * An exporter retries until its timeout, and keeps the process alive that long. The default of 10 s is longer than a shutdown may take.
- */
-function timeoutOf(signal: string): ExporterOptions {
-  const variables = [`OTEL_EXPORTER_OTLP_${signal}_TIMEOUT`, "OTEL_EXPORTER_OTLP_TIMEOUT"];
-  return variables.some((variable) => process.env[variable]) ? {} : { timeoutMillis: 5_000 };
-}
-
 /** The SDK reads this variable only for readers that it creates itself, which cannot have other sources. */
 function exportInterval(): number {
   const text = process.env["OTEL_METRIC_EXPORT_INTERVAL"]?.trim() || "60000";
@@ -113,19 +115,6 @@ function exportInterval(): number {
   if (intervalMs > 0 && intervalMs < 2 ** 31) return intervalMs;
   diag.warn("OTEL_METRIC_EXPORT_INTERVAL is not a number of milliseconds. Using 60000.");
   return 60_000;
-}
-
-const ENUM_VARIABLE = /^OTEL_(TRACES_SAMPLER|TRACES_EXPORTER|PROPAGATORS|EXPORTER_OTLP_\w*(PROTOCOL|COMPRESSION))$/;
-
-/** The specification ignores the case of these values, and the SDK does not. It reads them while `start` runs. */
-export function withLowerCaseEnums<T>(start: () => T): T {
-  const enums = Object.entries(process.env).filter(([name]) => ENUM_VARIABLE.test(name));
-  for (const [name, value = ""] of enums) process.env[name] = value.toLowerCase();
-  try {
-    return start();
-  } finally {
-    Object.assign(process.env, Object.fromEntries(enums));
-  }
 }
 
 /** Describes this process. Leaves out its arguments and its user, which the SDK would add: arguments can contain tokens. */

@@ -12,7 +12,8 @@ export interface OtlpSettings {
   readonly endpoint: string;
   /** The variable that sets the endpoint. */
   readonly variable: string;
-  /** Prints spans to standard output, instead or as well. */
+  readonly toCollector: boolean;
+  /** Prints spans to standard output. */
   readonly toConsole: boolean;
 }
 
@@ -45,7 +46,13 @@ export function otlpSettings(
   const isOtlp = exporters.has("otlp");
   const toConsole = exporters.has("console");
   if (toConsole && !isOtlp) {
-    return { protocol: "http/protobuf", endpoint: "standard output", variable: exporterVariable, toConsole };
+    return {
+      protocol: "http/protobuf",
+      endpoint: "standard output",
+      variable: exporterVariable,
+      toCollector: false,
+      toConsole,
+    };
   }
   const variable = variableOf("ENDPOINT");
   // /metrics already serves the metrics. The endpoint for all signals does not export them a second time.
@@ -65,7 +72,8 @@ export function otlpSettings(
   const endpoint = originOf(valueOf(variable), protocol);
   if (!endpoint)
     invalid({ problem: `${variable} is not a URL`, remedy: "set it to a URL such as http://127.0.0.1:4318" });
-  return endpoint === undefined ? undefined : { protocol: protocol ?? "http/protobuf", endpoint, variable, toConsole };
+  if (endpoint === undefined) return undefined;
+  return { protocol: protocol ?? "http/protobuf", endpoint, variable, toCollector: true, toConsole };
 }
 
 /** The exporter `prometheus` is what /metrics does anyway. */

@@ -96,7 +96,7 @@ async function startExports(
   const stops: OpenTelemetry["stop"][] = [];
   const start = (signal: Signal, settings: OtlpSettings, begin: typeof sdk.exportTraces): void => {
     const failed = failureLog(signal, settings, warn);
-    const running = sdk.withLowerCaseEnums(() => begin({ ...settings, resource, failed }));
+    const running = begin({ ...settings, resource, failed });
     stops.push(async (timeoutMs) => {
       const ended = await endsWithin(running.shutdown().catch(failed), timeoutMs, clock);
       if (!ended) failed(new Error("timed out at shutdown"));

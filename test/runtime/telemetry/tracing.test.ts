@@ -180,7 +180,9 @@ describe("OTEL_TRACES_EXPORTER", () => {
     await using _receiver = receiver;
     receiver.status = 400;
     tracing.tracer.startSpan("reconcile jobs").end();
-    await expect.poll(() => warnings).toEqual([["OpenTelemetry problem", { problem: "Bad Request" }]]);
+    await expect
+      .poll(() => warnings)
+      .toMatchObject([["OTLP export failed", { endpoint: receiver.url, problem: "HTTP 400 Bad Request" }]]);
     await tracing.stop(5_000);
   });
 });
@@ -197,13 +199,40 @@ describe("the case of a value is ignored", () => {
     tracing.tracer.startSpan("reconcile jobs").end();
     await tracing.stop(5_000);
     expect(receiver.headers).toMatchObject([{ "content-type": "application/json", "content-encoding": "gzip" }]);
-    expect(process.env["OTEL_EXPORTER_OTLP_PROTOCOL"]).toBe("HTTP/JSON");
+  });
+
+  it("without a change to the variables of the process", async () => {
+    vi.stubEnv("OTEL_TRACES_SAMPLER", "SOMETIMES");
+    const whileStarting: unknown[] = [];
+    const log = { ...noopLog, warn: () => void whileStarting.push(process.env["OTEL_TRACES_SAMPLER"]) };
+    const { receiver, tracing } = await traced({ log });
+    await using _receiver = receiver;
+    await tracing.stop(5_000);
+    expect(whileStarting).toEqual(["SOMETIMES"]);
+  });
+
+  it.each([
+    ["", ["traceparent", "tracestate", "baggage"]],
+    ["B3,Baggage", ["b3", "baggage"]],
+    ["B3,None", []],
+  ])("in the propagators %j", async (propagators, headers) => {
+    vi.stubEnv("OTEL_PROPAGATORS", propagators);
+    const { receiver, tracing } = await traced();
+    await using _receiver = receiver;
+    const fields = propagation.fields();
+    await tracing.stop(5_000);
+    expect(fields).toEqual(headers);
   });
 
   it.each([
     ["ALWAYS_ON", 1],
     ["ALWAYS_OFF", 0],
+    ["ParentBased_Always_On", 1],
+    ["ParentBased_Always_Off", 0],
+    ["TraceIdRatio", 0],
+    ["ParentBased_TraceIdRatio", 0],
   ])("in the sampler %s", async (sampler, exported) => {
+    vi.stubEnv("OTEL_TRACES_SAMPLER_ARG", "0");
     vi.stubEnv("OTEL_TRACES_SAMPLER", sampler);
     const { receiver, tracing } = await traced();
     await using _receiver = receiver;
@@ -354,6 +383,8 @@ describe("invalid OTEL_* variables", () => {
 
   it.each([
     ["OTEL_TRACES_SAMPLER", "sometimes"],
+    ["OTEL_PROPAGATORS", "b3,pigeon"],
+    ["OTEL_BSP_MAX_QUEUE_SIZE", "0"],
     ["OTEL_METRIC_EXPORT_INTERVAL", "1m"],
   ])("are logged if the SDK reads them: %s=%s", async (variable, value) => {
     await using receiver = await OtlpReceiver.start();
