@@ -220,10 +220,10 @@ describe("stalewatch run ends immediately with", () => {
 
   it("an unknown key in the configuration file", async () => {
     const path = join(folder, "config.yaml");
-    writeFileSync(path, "concurency: 4\n");
+    writeFileSync(path, "max-serie: 4\n");
     const { code, err } = await runFails("--config", path);
     expect(code).toBe(2);
-    expect(err).toBe(`error: ${path}: unknown key concurency: did you mean concurrency?\n`);
+    expect(err).toBe(`error: ${path}: unknown key max-serie: did you mean max-series?\n`);
   });
 });
 

@@ -13,6 +13,8 @@ const CHECKS = OLD_CHECKS.flatMap(([, name, id]) => (name === id || !name.includ
 const OLD_NAME = new RegExp(
   [
     String.raw`(--|-l )(${FLAGS})(?![\w-])`,
+    // These have no effect in the sidecar.
+    String.raw`(--|-l )(concurrency|feature-gates)\b|STALEWATCH_(CONCURRENCY|FEATURE_GATES)`,
     // Other commands have kubectl's flag with this name.
     String.raw`stalewatch (run|lag|doctor)\b.* --watch(?![\w-])`,
     String.raw`STALEWATCH_(LIMITS|PARENTS|WATCH|SERVER|OUTPUT|HEARTBEAT\w*|LEADER\w*)\b`,
@@ -48,6 +50,8 @@ describe("deprecated names are missing", () => {
     "run --limit",
     "run --parent",
     "run --leader-elec",
+    "run --concurency",
+    "run --feature-gate",
     "demo --status-bind-addres",
     "explain S133",
     "explain pile-upp",
@@ -62,7 +66,7 @@ describe("deprecated names are missing", () => {
   it("from the suggestions for keys", async () => {
     const { err } = await stalewatch(["run", "--config", join(folderOf({ config: "limit: x" }), "config")]);
     expect(err).toMatch(/unknown key limit: use kubeconfig, /);
-    expect(err).not.toMatch(/limits|parents|leader|heartbeat/);
+    expect(err).not.toMatch(/limits|parents|leader|heartbeat|concurrency|feature-gates/);
   });
 
   it("from the docs, except for the upgrade steps", async () => {

@@ -46,7 +46,7 @@ export const command: Command<object> = {
 
 async function wordsOf({ name, load }: CommandEntry): Promise<Words> {
   const { flags } = (await load()).command as { flags: FlagTable };
-  const offered = Object.values(flags).filter(({ only }) => only !== "file");
+  const offered = Object.values(flags).filter(({ only, hidden }) => only !== "file" && !hidden);
   const [, formats] = /^output format: (.*)/.exec(offered.find((flag) => nameOf(flag) === "output")?.help ?? "") ?? [];
   return {
     name,

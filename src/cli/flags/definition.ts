@@ -28,7 +28,7 @@ export interface Flag<T> {
   readonly only?: "flag" | "file";
   /** Names of flags that users cannot combine with this one. */
   readonly conflicts?: readonly string[];
-  /** Help and suggestions omit it. */
+  /** Help, completion, suggestions and docs omit it. */
   readonly hidden?: boolean;
   /** Users can set it only with its variable or in the file. */
   readonly withoutFlag?: boolean;

@@ -100,9 +100,12 @@ export const runFlags: Flags<RunSettings> = {
     default: defaults.lagBudgetMs,
   }),
   strictReadiness: toggle("--strict-readiness", "fail /readyz while a cache is stale"),
-  concurrency: flag("--concurrency N", "number of Jobs that are evaluated concurrently", integer(1, 1_000), {
-    default: defaults.concurrency,
-  }),
+  concurrency: {
+    ...flag("--concurrency N", "no effect, because evaluation is synchronous", integer(1, 1_000), {
+      default: defaults.concurrency,
+    }),
+    hidden: true,
+  },
   qps: flag(
     "--kube-api-qps N",
     "maximum requests per second to the API server; watches and discovery do not count",
@@ -123,7 +126,8 @@ export const runFlags: Flags<RunSettings> = {
     default: defaults.maxSeries,
   }),
   featureGates: {
-    ...flag("--feature-gates NAME=BOOL", "feature gates, such as StaleControllerConsistencyJob=false", text),
+    ...flag("--feature-gates NAME=BOOL", "no effect, because the sidecar never writes", text),
+    hidden: true,
     repeatable: true,
     parse: (gates) => gates.join(","),
   },

@@ -90,13 +90,14 @@ function splitLists({ repeatable, only, split }: Flag<unknown>, { texts, isMap }
 async function readConfigFile(
   path: string,
   flags: FlagTable,
-  { aliases = [], deprecatedKeys }: Sources,
+  { aliases = [], deprecatedKeys = [] }: Sources,
 ): Promise<ReadonlyMap<string, UserValue>> {
   // Only users of the file need a YAML parser.
   const { readMap } = await import("./yaml.ts");
   const current = Object.values(flags);
   const deprecated = aliases.map(({ flag }) => flag);
-  const { entry, spelled } = readMap(path, "--config", current.map(nameOf), deprecatedKeys);
+  const offered = current.filter(({ hidden }) => !hidden).map(nameOf);
+  const { entry, spelled } = readMap(path, "--config", offered, [...current.map(nameOf), ...deprecatedKeys]);
   const given = [...current, ...deprecated].filter((flag) => entry.keys().includes(nameOf(flag)));
   return new Map(
     given.map((flag) => {
