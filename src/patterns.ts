@@ -11,10 +11,12 @@ export {
 export { isFinishedJob, isFinishedPod } from "./runtime/kube/index.ts";
 export {
   confirmRunLease,
+  type ConfirmRunLeaseOptions,
   ConvergingMembershipRefresh,
   DriftCheck,
   type DueRun,
   Expectations,
+  type ExpectationsOptions,
   type GuardedCleanup,
   HealthCheck,
   IdentityReRead,
@@ -31,11 +33,15 @@ export {
   PendingHealthRefresh,
   RefreshAfterApply,
   RetryPolicy,
+  type RetryPolicyOptions,
   type RunLeaseRules,
   runLeaseState,
   type RunLeaseState,
   RunSchedule,
+  type RunScheduleInput,
+  type RunScheduleOptions,
   standardIntervals,
   standardSchedules,
+  type StandardSchedules,
   StuckJobAge,
 } from "./runtime/patterns/index.ts";

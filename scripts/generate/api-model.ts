@@ -35,7 +35,7 @@ export interface ApiModel {
   readonly items: readonly ApiItem[];
 }
 
-const DEPRECATED_EXPORTS = /^export \* from "\.\/deprecated\b.*$/m;
+const DEPRECATED_EXPORTS = /^export \* from "\.\/(?:runtime\/)?deprecated\b.*$/m;
 
 let models: ReadonlyMap<EntryPoint, ApiModel> | undefined;
 

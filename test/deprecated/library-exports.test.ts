@@ -32,8 +32,21 @@ test("the list has all 252 exports of d025546", () => {
   expect(Object.values(released).flatMap(({ values, types }) => [...values, ...types])).toHaveLength(252);
 });
 
+test("no deprecated export is replaced by a type that users have to compute", () => {
+  expect(read("src/runtime/deprecated/index.ts").match(/@deprecated.*(Parameters|ReturnType)<.*/g)).toBeNull();
+});
+
+test.each([
+  ["stalewatch", "JobSpec"],
+  ["stalewatch", "Counter"],
+  ["stalewatch", "ExchangeRequest"],
+  ["patterns", "RetryPolicyOptions"],
+])("the reference of %s has %s", (page, name) => {
+  expect(read(`docs/reference/${page}.md`)).toMatch(new RegExp(`^## \\w+ ${name}$`, "m"));
+});
+
 describe.each([
-  { entry: "stalewatch", module: library, removed: REMOVED, page: "stalewatch", deprecated: "Pass" },
+  { entry: "stalewatch", module: library, removed: REMOVED, page: "stalewatch", deprecated: "(Pass|keyOf|RetryBase)" },
   { entry: "stalewatch/testing", module: testing, removed: [], page: "testing", deprecated: "PodFate" },
 ] as const)("$entry", ({ entry, module, removed, page, deprecated }) => {
   test("has every export of d025546, except those of removed features", () => {

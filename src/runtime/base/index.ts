@@ -37,6 +37,7 @@ export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
 export { Supervisor } from "./supervisor.ts";
 export {
   type Attributes,
+  type AttributeValue,
   type Counter,
   type Family,
   FieldsLog,

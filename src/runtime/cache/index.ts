@@ -6,6 +6,7 @@ export type {
   InformerStatus,
   Lister,
   ObservedWatch,
+  RelistRequest,
   VersionedStore,
   WatchObserver,
 } from "./api.ts";

@@ -5,16 +5,18 @@ export {
   type ApplyOptions,
   type CreateOptions,
   defineWatch,
+  type MergePatch,
   type OwnedChange,
   type ReconcileContext,
   type ReconcileWriter,
   type Source,
   type SourceOptions,
+  type StatusPatch,
   type SweepContext,
   TerminalError,
   type Watch,
 } from "./api.ts";
-export { ConsistencyError, ConsistencyStore } from "./consistency/own-writes.ts";
+export { ConsistencyError, ConsistencyStore, type ConsistencyStoreOptions } from "./consistency/own-writes.ts";
 export { Controller, type ManagedController } from "./controller.ts";
 export {
   type BaseManagerOptions,
@@ -23,15 +25,24 @@ export {
   type ControllerGroupStatus,
 } from "./controller-group.ts";
 export { withAskedAt, withKind } from "./deprecated.ts";
-export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from "./election/leader-elector.ts";
+export { type Lead, LeaderElector, type LeaderElectorOptions, LeadershipLostError } from "./election/leader-elector.ts";
 export type { LeaderElectionOptions } from "./election/leadership.ts";
+export type { EventType } from "./event-correlator.ts";
 export { EventRecorder, type EventRecorderOptions } from "./event-recorder.ts";
 export { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
-export { addFinalizer, controllerRef, hasFinalizer, removeFinalizer, resolveController, setOwner } from "./metadata.ts";
+export {
+  addFinalizer,
+  type ControllerCache,
+  controllerRef,
+  hasFinalizer,
+  removeFinalizer,
+  resolveController,
+  setOwner,
+} from "./metadata.ts";
 export { controllerMetrics, writeMetrics } from "./metrics.ts";
 export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";
 export { workqueueMetrics } from "./queue/metrics.ts";
-export { LOW_PRIORITY, PriorityQueue } from "./queue/priority-queue.ts";
+export { type AddOptions, LOW_PRIORITY, PriorityQueue, type PriorityQueueOptions } from "./queue/priority-queue.ts";
 export type { RateLimiterOptions } from "./queue/rate-limiter.ts";
 export { type DelayedAdd, MAX_TRIGGERS, type QueueEntry, type Trigger, type TriggerType } from "./queue/triggers.ts";
 export {

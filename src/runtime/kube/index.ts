@@ -2,11 +2,12 @@
 // Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
 export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
-export { type ClientOptions, KubeClient, minorOf } from "./client.ts";
+export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";
 export { loadCluster } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";
 export {
   ApiError,
+  type ApiErrorOptions,
   ignoreNotFound,
   isAlreadyExists,
   isConflict,
@@ -40,7 +41,7 @@ export {
   type Time,
   versionToMetric,
 } from "./objects.ts";
-export { deniedVerbs, describeMissingPermission, type Permission, ruleToAdd } from "./permissions.ts";
+export { type Access, deniedVerbs, describeMissingPermission, type Permission, ruleToAdd } from "./permissions.ts";
 export { NO_OBJECTS, probeVersion } from "./probe.ts";
 export {
   apiVersionOf,
@@ -56,11 +57,11 @@ export {
 } from "./resource.ts";
 export { type ConfigMap, isFinishedJob, isFinishedPod, resources } from "./built-in/resources.ts";
 export type { Namespace, Node, PersistentVolumeClaim, Service, ServiceAccount } from "./built-in/core.ts";
-export type { CronJob, ObjectReference } from "./built-in/cronjob.ts";
-export type { Event } from "./built-in/event.ts";
-export { type Job, JOB_NAME_LABEL, type JobStatus } from "./built-in/job.ts";
+export type { CronJob, CronJobSpec, CronJobStatus, ObjectReference } from "./built-in/cronjob.ts";
+export type { Event, EventSeries } from "./built-in/event.ts";
+export { type Job, JOB_NAME_LABEL, type JobSpec, type JobStatus } from "./built-in/job.ts";
 export type { Lease, LeaseSpec } from "./built-in/lease.ts";
-export type { ContainerStatus, Pod, PodStatus } from "./built-in/pod.ts";
+export type { ContainerState, ContainerStatus, Pod, PodContainer, PodSpec, PodStatus } from "./built-in/pod.ts";
 export * from "./built-in/workloads.ts";
 export { Availability, type Outage, outageOf } from "./outage.ts";
 export { isGone } from "./requests.ts";
