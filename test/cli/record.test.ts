@@ -13,7 +13,7 @@ import { memoryTerminal } from "./memory-terminal.ts";
 let cluster: EmbeddedCluster;
 let folder: string;
 beforeEach(async () => {
-  cluster = await EmbeddedCluster.start({ http: true });
+  cluster = await EmbeddedCluster.start({ http: true, garbageCollector: false });
   folder = folderOf({ kubeconfig: cluster.kubeconfig() });
 });
 afterEach(() => cluster[Symbol.asyncDispose]());
@@ -59,6 +59,14 @@ function whenHas(path: string, wanted: (line: Line) => boolean): Promise<void> {
   return expect.poll(() => linesIn(path).some(wanted)).toBe(true);
 }
 
+async function recordedItems(kind: string, ...argv: string[]): Promise<object[] | undefined> {
+  const isList = ({ object }: Line): boolean => object?.kind === kind;
+  const { path } = await record("r.ndjson", (file) => whenHas(file, isList), ...argv);
+  return linesIn(path).find(isList)?.object?.items;
+}
+
+const OWNER = { name: "a", uid: "1", controller: true };
+
 function conditionOf(type: string): object {
   return { type, status: "True", lastTransitionTime: "2026-01-02T03:04:05Z" };
 }
@@ -82,6 +90,62 @@ describe("stalewatch record", () => {
     expect(jobs?.object).toMatchObject({ apiVersion: "batch/v1", metadata: { resourceVersion: /^\d+$/ } });
     expect(jobs?.object?.items).toMatchObject([{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "before" } }]);
     expect(readFileSync(path, "utf8")).not.toContain("secret");
+  });
+
+  it.each([
+    ["with the label of a Job", { labels: { "batch.kubernetes.io/job-name": "a" } }, true],
+    ["with the finalizer of a Job", { finalizers: ["batch.kubernetes.io/job-tracking"] }, true],
+    ["that a Job controls", { ownerReferences: [{ ...OWNER, apiVersion: "batch/v1", kind: "Job" }] }, true],
+    [
+      "that a ReplicaSet controls",
+      { ownerReferences: [{ ...OWNER, apiVersion: "apps/v1", kind: "ReplicaSet" }] },
+      false,
+    ],
+  ])("saves the details of a pod only if a check reads them: %s", async (_, metadata, isRead) => {
+    const spec = { containers: [{ name: "main", image: "private-image" }] };
+    cluster.objects.create(resources.pods, { metadata: { name: "p", namespace: "shop", ...metadata }, spec });
+    const items = await recordedItems("PodList");
+    expect(items).toMatchObject([{ metadata: { name: "p" } }]);
+    expect(JSON.stringify(items).includes("private-image")).toBe(isRead);
+  });
+
+  it.each([
+    ["batch/v1", "Job", [], true],
+    ["apps/v1", "Deployment", ["--owners", "generic"], false],
+    ["example.com/v1", "Run", [], false],
+    ["example.com/v1", "Run", ["--owners", "generic"], true],
+  ])("saves the message of an Event only if a check reads it: %s %s %j", async (apiVersion, kind, flags, isRead) => {
+    const event = { involvedObject: { apiVersion, kind, name: "a", uid: "1" }, message: "private text" };
+    cluster.objects.create(resources.events, { metadata: { name: "a.1", namespace: "shop" }, ...event });
+    const items = await recordedItems("EventList", ...flags);
+    expect(items).toMatchObject([{ metadata: { name: "a.1" } }]);
+    expect(JSON.stringify(items).includes("private text")).toBe(isRead);
+  });
+
+  it("saves of a node only whether it is ready", async () => {
+    const status = { conditions: [conditionOf("DiskPressure"), conditionOf("Ready")] };
+    cluster.objects.create(resources.nodes, { metadata: { name: "n", labels: { pool: "private" } }, status });
+    const items = await recordedItems("NodeList");
+    expect(items).toMatchObject([{ metadata: { name: "n" }, status: { conditions: [conditionOf("Ready")] } }]);
+    expect(JSON.stringify(items)).not.toContain("private");
+  });
+
+  it.each([
+    ["Succeeded", [{ reason: "HolderFinished", since: "2026-01-02T05:00:00Z" }]],
+    ["Running", []],
+  ])("saves enough of a %s pod that holds a lock", async (phase, findings) => {
+    const state = { terminated: { exitCode: 0, finishedAt: "2026-01-02T05:00:00Z" } };
+    const status = { phase, startTime: "2026-01-02T03:00:00Z", containerStatuses: [{ name: "main", state }] };
+    cluster.objects.create(resources.pods, { metadata: { name: "holder", namespace: "shop" }, status });
+    const spec = { holderIdentity: "holder", acquireTime: "2026-01-02T04:00:00.000000Z" };
+    cluster.objects.create(resources.leases, { metadata: { name: "lock", namespace: "shop" }, spec });
+    const { path } = await record("r.ndjson", async (file) => {
+      for (const kind of ["JobList", "PodList", "LeaseList"])
+        await whenHas(file, ({ object }) => object?.kind === kind);
+    });
+    const terminal = memoryTerminal();
+    await main(["replay", path, "-o", "json"], { terminal });
+    expect(JSON.parse(terminal.stdout())).toMatchObject({ final: findings });
   });
 
   it("writes a recording that replay can evaluate", async () => {

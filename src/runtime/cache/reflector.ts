@@ -71,7 +71,7 @@ interface Progress {
 }
 
 /**
- * Lists and watches one resource type until the signal aborts, and passes every list and change to its sink: a cache or a file.
+ * Lists and watches one resource type until the signal aborts, and sends every list and change to its sink: a cache or a file.
  *
  * A broken watch resumes from the last resourceVersion. These reasons lead to a list instead:
  *

@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { RecordOptions } from "../../../src/monitor/files/index.ts";
 import { pause } from "../../../src/runtime/base/index.ts";
-import { ApiError } from "../../../src/runtime/kube/index.ts";
+import { ApiError, apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "./files.ts";
 import { type JobsOnly, recordingOf, silence } from "./recorder.ts";
@@ -117,39 +117,43 @@ describe("the recorder", () => {
 });
 
 describe("a recording", () => {
-  it("contains the metadata of undecodable objects, and why they are", async () => {
-    const stop = new AbortController();
-    const lines = await recordingOf(
-      {
-        async *list() {
-          yield {
-            items: [],
-            undecodable: [
-              { object, why: "no number" },
-              { object: undefined, why: "no name" },
-            ],
-            resourceVersion: "10",
-            last: true,
-          };
+  it.each([resources.jobs, resources.pods])(
+    "contains the metadata of undecodable $resource, and why they are",
+    async (resource) => {
+      const stop = new AbortController();
+      const lines = await recordingOf(
+        {
+          resource,
+          async *list() {
+            yield {
+              items: [],
+              undecodable: [
+                { object, why: "no number" },
+                { object: undefined, why: "no name" },
+              ],
+              resourceVersion: "10",
+              last: true,
+            };
+          },
+          async *watch(signal) {
+            yield [{ type: "UNDECODABLE", change: "MODIFIED", object, why: "no number" }];
+            stop.abort();
+            yield* silence(signal);
+          },
         },
-        async *watch(signal) {
-          yield [{ type: "UNDECODABLE", change: "MODIFIED", object, why: "no number" }];
-          stop.abort();
-          yield* silence(signal);
-        },
-      },
-      new VirtualClock(),
-      stop.signal,
-    );
-    const wire = { apiVersion: "batch/v1", kind: "Job", metadata };
-    const [list, event] = lines.filter((line) => "undecodable" in line);
-    expect(list).toMatchObject({
-      type: "LISTED",
-      object: { kind: "JobList", items: [] },
-      undecodable: [{ object: wire, why: "no number" }, { why: "no name" }],
-    });
-    expect(event).toMatchObject({ type: "MODIFIED", object: wire, undecodable: "no number" });
-  });
+        new VirtualClock(),
+        stop.signal,
+      );
+      const wire = { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata };
+      const [list, event] = lines.filter((line) => "undecodable" in line);
+      expect(list).toMatchObject({
+        type: "LISTED",
+        object: { kind: `${resource.kind}List`, items: [] },
+        undecodable: [{ object: wire, why: "no number" }, { why: "no name" }],
+      });
+      expect(event).toMatchObject({ type: "MODIFIED", object: wire, undecodable: "no number" });
+    },
+  );
 
   it("contains all pages of a list in one line, even if many types are written at the same time", async () => {
     const warnings: string[] = [];

@@ -10,6 +10,8 @@ import type { Line } from "./recordings.ts";
 
 /** Answers of an API server that has only Jobs. */
 export interface JobsOnly {
+  /** Has this type in place of Jobs. */
+  readonly resource?: Resource;
   readonly list: () => AsyncIterable<unknown>;
   readonly watch: (signal: AbortSignal) => AsyncIterable<unknown>;
 }
@@ -24,6 +26,7 @@ export async function recordingOf(
   more: More = {},
 ): Promise<readonly Line[]> {
   const path = more.path ?? join(folderOf({}), "r.ndjson");
+  const isJobs = ({ resource }: Resource): boolean => resource === (jobs.resource ?? resources.jobs).resource;
   const client = {
     list: (resource: Resource) => (isJobs(resource) ? jobs.list() : nothing()),
     watch: (resource: Resource, { signal }: { signal: AbortSignal }) => {
@@ -42,10 +45,6 @@ export async function recordingOf(
 export async function* silence(signal: AbortSignal): AsyncGenerator<readonly object[]> {
   await whenAborted(signal);
   yield [];
-}
-
-function isJobs({ resource }: Resource): boolean {
-  return resource === resources.jobs.resource;
 }
 
 async function* nothing(): AsyncGenerator<object> {

@@ -1,8 +1,15 @@
 import { type Log, messageOf, noopLog, pause, Supervisor, whenAborted } from "../../../runtime/base/index.ts";
 import {
   apiVersionOf,
+  type ContainerStatus,
+  controllerOf,
   type DeepReadonly,
+  type Event,
+  groupVersionOf,
+  isFinishedPod,
+  isUndecodable,
   type Job,
+  JOB_NAME_LABEL,
   type KubeClient,
   type KubeObject,
   type ListerWatcher,
@@ -12,7 +19,16 @@ import {
   type Scope,
 } from "../../../runtime/kube/index.ts";
 import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../targets/index.ts";
-import { annotationNames, isBuiltIn, type OwnerOptions, ownerResource, type OwnerRules } from "../../objects/index.ts";
+import {
+  annotationNames,
+  isBuiltIn,
+  isTracked,
+  lookupResources,
+  type Node,
+  type OwnerOptions,
+  ownerResource,
+  type OwnerRules,
+} from "../../objects/index.ts";
 import { cachedScope, OwnerDiscovery, recordedTypes } from "../../evaluation/index.ts";
 import { RecordingFile } from "./format.ts";
 import { type DigestOptions, recordDigests } from "./record-digests.ts";
@@ -35,7 +51,7 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
   const parts = new Supervisor(signal);
   const startType = (resource: Resource, namespace: string | undefined, onObject?: TypeOptions["onObject"]): void => {
     const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
-    const lines = objectLines(file, resource, scope);
+    const lines = objectLines(file, resource, scope, options);
     // A replay cannot look up the pod that holds a lease, so it needs more than the pods of Jobs.
     const watched = resource === resources.pods ? scope : cachedScope(resource, namespace);
     parts.start((stop) => recordType({ ...options, resource, scope: watched, lines, onObject }, stop));
@@ -83,10 +99,10 @@ function discoveryFor(
   });
 }
 
-function objectLines(file: RecordingFile, resource: Resource, scope: Scope): TypeLines {
-  const { apiVersion, kind } = typeOf(resource);
+function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owners: OwnerOptions): TypeLines {
+  const [apiVersion, kind] = [apiVersionOf(resource), resource.kind];
   return {
-    recorded: (object) => recorded(resource, object),
+    recorded: (object) => ({ apiVersion, kind, ...readable(resource, object, owners) }),
     list({ sentAt, resourceVersion, undecodable }, pages) {
       const object = { apiVersion, kind: `${kind}List`, metadata: { resourceVersion } };
       return file.writeList("LISTED", { sentAt, ...scope, undecodable, object }, pages);
@@ -98,23 +114,74 @@ function objectLines(file: RecordingFile, resource: Resource, scope: Scope): Typ
   };
 }
 
-function typeOf(resource: Resource): { apiVersion: string; kind: string } {
-  return { apiVersion: apiVersionOf(resource), kind: resource.kind };
+/**
+ * Returns the part of an object that a check can read. Of an object that none reads, the lag of a target's cache still needs each
+ * version.
+ */
+function readable(resource: Resource, object: DeepReadonly<KubeObject>, owners: OwnerOptions): object {
+  const { name, namespace, uid, resourceVersion } = object.metadata;
+  const identity = { metadata: { name, namespace, uid, resourceVersion } };
+  if (isUndecodable(object)) return withReadAnnotations(object);
+  if (resource === lookupResources.nodes) {
+    const { conditions } = (object as DeepReadonly<Node>).status;
+    return { ...identity, status: { conditions: conditions?.filter(({ type }) => type === "Ready") } };
+  }
+  if (resource === resources.events && !isAboutEvaluated(object, owners)) return identity;
+  if (resource !== resources.pods) return withReadAnnotations(object);
+  const pod = object as DeepReadonly<Pod>;
+  if (isOfJob(pod)) return withoutTerminationMessages(withReadAnnotations(pod) as Pod);
+  return { metadata: { ...identity.metadata, creationTimestamp: pod.metadata.creationTimestamp }, status: lifeOf(pod) };
 }
 
-/** Leaves out what no check reads and may contain a secret: other annotations, and messages that containers write when they terminate. */
-function recorded(resource: Resource, object: DeepReadonly<KubeObject>): object {
+/** An Event does not show whether its pod belongs to a Job, nor whether its custom resource will control one. */
+function isAboutEvaluated(
+  { involvedObject }: DeepReadonly<Event>,
+  { ownerRules, discoverOwners }: OwnerOptions,
+): boolean {
+  const { kind, apiVersion = "" } = involvedObject ?? {};
+  const types = [resources.pods, resources.jobs, resources.cronJobs, ...ownerRules.map(({ resource }) => resource)];
+  return types.some((type) => type.kind === kind) || (discoverOwners && !isBuiltIn(groupVersionOf(apiVersion).group));
+}
+
+/** The pod of a Job with a manual selector lacks the label, and an orphan lacks the owner. */
+function isOfJob(pod: DeepReadonly<Pod>): boolean {
+  const hasLabel = pod.metadata.labels?.[JOB_NAME_LABEL] !== undefined;
+  return hasLabel || controllerOf(pod)?.kind === resources.jobs.kind || isTracked(pod);
+}
+
+/** Any other pod may hold a lease. The checks of leases read when it has started, and whether and when it has ended. */
+function lifeOf(pod: DeepReadonly<Pod>): object {
+  const { phase, startTime, conditions, containerStatuses, initContainerStatuses } = pod.status;
+  if (!isFinishedPod(pod)) return { phase, startTime };
+  return {
+    phase,
+    startTime,
+    conditions: conditions?.map(({ type, status, lastTransitionTime }) => ({ type, status, lastTransitionTime })),
+    initContainerStatuses: initContainerStatuses?.map(containerEnd),
+    containerStatuses: containerStatuses?.map(containerEnd),
+  };
+}
+
+function containerEnd({ name, state }: DeepReadonly<ContainerStatus>): object {
+  return { name, state: { terminated: { finishedAt: state?.terminated?.finishedAt } } };
+}
+
+/** Returns a copy without the annotations that no check reads, which may contain a secret. */
+function withReadAnnotations(object: DeepReadonly<KubeObject>): KubeObject {
   const copy = structuredClone(object) as KubeObject;
   const { metadata } = copy;
   for (const name of Object.keys(metadata.annotations ?? {})) if (!READ.has(name)) delete metadata.annotations?.[name];
-  if (resource === resources.pods) {
-    const { containerStatuses = [], initContainerStatuses = [] } = (copy as Pod).status;
-    for (const { state, lastState } of [...containerStatuses, ...initContainerStatuses]) {
-      delete state?.terminated?.message;
-      delete lastState?.terminated?.message;
-    }
+  return copy;
+}
+
+/** Changes the pod. A container may write a secret when it terminates. */
+function withoutTerminationMessages(pod: Pod): Pod {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status;
+  for (const { state, lastState } of [...containerStatuses, ...initContainerStatuses]) {
+    delete state?.terminated?.message;
+    delete lastState?.terminated?.message;
   }
-  return { ...typeOf(resource), ...copy };
+  return pod;
 }
 
 const READ: ReadonlySet<string> = new Set(Object.values(annotationNames));
