@@ -1,6 +1,5 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { Server as TlsServer } from "node:tls";
 import type { AppEnv } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 
@@ -25,6 +24,9 @@ interface Connection {
  * - An answer must be read within a minute.
  * - The number of connections is limited. A new connection replaces the one that was idle for the longest time, or the slowest reader,
  *   so idle clients cannot lock out others.
+ *
+ * Node's own limits do not give this: `maxConnections` refuses the new connection, `maxRequestsPerSocket` also counts answered requests,
+ * and `timeout` restarts whenever a client reads.
  */
 export class Connections {
   /** Least recently active first. */
@@ -32,8 +34,6 @@ export class Connections {
   readonly #handler: RequestListener;
   readonly #clock: AppEnv["clock"];
   readonly #closed: ClosedConnections;
-  /** The bytes that contain the request which is being parsed. */
-  #received: Buffer | undefined;
 
   constructor(listener: string, handler: RequestListener, env: AppEnv) {
     this.#handler = handler;
@@ -44,9 +44,6 @@ export class Connections {
   /** Handles all requests to the server. */
   serve(server: Server): void {
     server.on("connection", (socket) => this.#add(socket));
-    server.on(server instanceof TlsServer ? "secureConnection" : "connection", (socket: Socket) => {
-      socket.prependListener("data", (chunk: Buffer) => (this.#received = chunk));
-    });
     server.on("request", (request, response) => this.#onRequest(request, response));
     // Without this listener, Node answers such requests itself, however many there are.
     server.on("checkExpectation", (request, response) => this.#onRequest(request, response));
@@ -75,11 +72,7 @@ export class Connections {
     const connection = this.#connections.get(id);
     if (!connection) return;
     connection.socket = request.socket;
-    if (connection.next) {
-      // Closing does not stop Node from parsing the rest of these bytes, which takes 30 ms for 1,600 requests. Zeros do not parse.
-      this.#received?.fill(0);
-      return this.#close(id, "too many pipelined requests");
-    }
+    if (connection.next) return this.#close(id, "too many pipelined requests");
     const start = (): void => this.#answer(id, connection, request, response);
     if (connection.isAnswering) connection.next = start;
     else start();

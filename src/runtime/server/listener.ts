@@ -58,8 +58,13 @@ export interface ListenerOptions {
 
 /** Limits slow clients. Connections stay open for longer than a scrape interval of one minute. */
 const TIMEOUTS = { headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: 75_000 };
-/** Every request gets to its handler. Those that Node answers itself have no limit. */
-const OPTIONS = { ...TIMEOUTS, requireHostHeader: false };
+const OPTIONS = {
+  ...TIMEOUTS,
+  // Every request gets to its handler. Those that Node answers itself have no limit.
+  requireHostHeader: false,
+  // Node parses all pipelined requests of one read, even after their connection is closed. This halves the cost, from Node 24.12.
+  optimizeEmptyRequests: true,
+};
 
 /** An HTTP server that logs its address, and that closes in time even if clients keep their connections open. */
 export class Listener {

@@ -76,11 +76,12 @@ export function attackTable({ quick = false }: { quick?: boolean } = {}): void {
 
     test.each(attacks.filter(({ isQuick }) => isQuick || !quick))("$name", async (attack) => {
       const { memoryBytes, healthMs } = await measure(cluster, attack, quick ? 5 : 20);
-      const isMet = memoryBytes <= GOAL.memoryBytes && healthMs <= GOAL.healthMs;
+      const healthLimitMs = attack.healthMs ?? GOAL.healthMs;
+      const isMet = memoryBytes <= GOAL.memoryBytes && healthMs <= healthLimitMs;
       const memory = `${Math.round(memoryBytes / 1_000_000)} MB`;
       table.push([attack.name, memory, `${Math.round(healthMs)} ms`, isMet ? "yes" : "NO"]);
       expect.soft(memoryBytes).toBeLessThanOrEqual(GOAL.memoryBytes);
-      expect.soft(healthMs).toBeLessThanOrEqual(GOAL.healthMs);
+      expect.soft(healthMs).toBeLessThanOrEqual(healthLimitMs);
     });
   });
 }

@@ -10,6 +10,8 @@ export interface Attack {
   readonly name: string;
   /** CI runs these, for 5 s each. */
   readonly isQuick?: true;
+  /** Limit for the median duration of a health check, if docs/api.md promises less than for other attacks. */
+  readonly healthMs?: number;
   /** Attacks the sidecar until the signal aborts. Resolves with the maximum memory of other processes, if it starts any. */
   readonly run?: (sidecar: Sidecar, signal: AbortSignal) => Promise<number | void>;
   /** Answers the scrapes of a target that the sidecar monitors. */
@@ -38,6 +40,7 @@ export const attacks: readonly Attack[] = [
   },
   {
     name: "20 clients that pipeline 1,600 requests",
+    healthMs: 1_000, // the default timeout of a probe
     run: ({ urls }, signal) =>
       crowd(20, signal, async () => {
         using client = await RawClient.open(urls.metrics);

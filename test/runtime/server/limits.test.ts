@@ -122,7 +122,7 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     client.send({ path: "/metrics", count: 1_600, headers: TOKEN });
     await client.read();
     unsubscribe("http.server.request.start", count);
-    expect(parsed).toBeLessThan(10);
+    expect(parsed).toBeLessThan(1_000); // Node finishes its read of 64 KiB, which has 923 of them
     expect(served.rendered.length).toBeLessThanOrEqual(1);
     expect(closedLines(served)).toEqual([{ listener: "metrics", reason: "too many pipelined requests", count: 1 }]);
   });
