@@ -2,9 +2,9 @@
 // Usage: node scripts/freeze-release.ts NAME. An absolute path instead of a name writes the folder elsewhere.
 // It needs Helm, and never overwrites a release.
 //
-// names.json lists the promised names, and the release itself writes recordings/ and state-dir/. config/ and programs/ are copied from the
-// previous release: add new settings to config/, and a program for each new entry point. Only these programs protect options and methods,
-// because names.json has no members of types. Their suffix .txt keeps linters and formatters away.
+// names.json lists the promised names and declarations, and the release itself writes recordings/ and state-dir/. Before you run this, put
+// new settings into NAME/config/, and a program for each new entry point into NAME/programs/. The other files of these two folders are
+// copied from the previous release. The suffix .txt of programs keeps linters and formatters away.
 //
 // If test/real/released.test.ts fails later, restore the name or add a migration. Edit a frozen folder only to correct a wrong result.
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -13,7 +13,7 @@ import { join, resolve } from "node:path";
 import { installProduct } from "../test/real/harness/packed-product.ts";
 import { freeze } from "../test/released/freeze.ts";
 import { entryPointsWithoutProgram } from "../test/released/library.ts";
-import { readRelease, RELEASES_FOLDER } from "../test/released/releases.ts";
+import { NAMES_FILE, readRelease, RELEASES_FOLDER } from "../test/released/releases.ts";
 import { productIn } from "../test/released/workspace.ts";
 
 const [name, ...others] = process.argv.slice(2);
@@ -22,8 +22,8 @@ if (name === undefined || name.startsWith("-") || others.length > 0) {
   process.exit(2);
 }
 const folder = resolve(RELEASES_FOLDER, name);
-if (existsSync(folder)) {
-  console.error(`error: ${folder} already exists, and a release never changes: choose another name`);
+if (existsSync(join(folder, NAMES_FILE))) {
+  console.error(`error: the release ${folder} already exists, and a release never changes: choose another name`);
   process.exit(1);
 }
 

@@ -16,6 +16,8 @@ interface Break {
   readonly files: string;
   readonly from: string | RegExp;
   readonly to: string;
+  /** Defaults to the first. */
+  readonly release?: string;
   readonly part: string;
   /** One of the lost names, or the error. */
   readonly reported: string;
@@ -96,6 +98,24 @@ const BREAKS: readonly Break[] = [
     part: "chart",
     reported: "uses .priorityClassName",
   },
+  {
+    what: "a changed parameter of a method that no program calls",
+    files: `${PACKAGE}/dist/**/*.d.ts`,
+    from: "rollback(version: string)",
+    to: "rollback(version: number)",
+    release: "9d027f4",
+    part: "declarations",
+    reported: "stalewatch/testing (it: FaultControl): { rollback(version: string): void; } => it",
+  },
+  {
+    what: "a refused key of profiles",
+    files: COMMANDS,
+    from: /\bprovesWatch\b/g,
+    to: "showsWatch",
+    release: "9d027f4",
+    part: "dumps",
+    reported: "provesWatch",
+  },
 ];
 
 function temporaryFolder(): string {
@@ -118,9 +138,8 @@ function freezeRelease(name: string): Promise<unknown> {
 }
 
 describe("the check of a release", () => {
-  const release = readRelease(join(RELEASES_FOLDER, "1b75fa5"));
-
-  it.for(BREAKS)("fails for $what", async ({ files, from, to, part, reported }) => {
+  it.for(BREAKS)("fails for $what", async ({ files, from, to, release: name = "1b75fa5", part, reported }) => {
+    const release = readRelease(join(RELEASES_FOLDER, name));
     const product = copyOfProduct();
     expect(await lostNames(product, release, part)).toEqual([]);
     for (const file of globSync(join(product.project, files))) {
@@ -134,11 +153,21 @@ describe("scripts/freeze-release.ts", () => {
   it("freezes a release that the product keeps", async () => {
     const folder = join(temporaryFolder(), "next");
     await freezeRelease(folder);
-    expect(readdirSync(folder).toSorted()).toEqual(["config", NAMES_FILE, "programs", "recordings", "state-dir"]);
+    expect(readdirSync(folder).toSorted()).toEqual([
+      "config",
+      "dumps",
+      NAMES_FILE,
+      "programs",
+      "recordings",
+      "state-dir",
+    ]);
     const release = readRelease(folder);
     const recorded = ["image-pull ImagePullBackOff Job/pull ", "silenced until", "missing-job", "kcm jobs"];
     for (const result of recorded) expect(release.names["recordings"]?.join("\n")).toContain(result);
-    expect(release.names["settings"]).toEqual([expect.stringContaining("since 2026-01-02T03:0")]);
+    expect(release.names["settings"]).toEqual([
+      expect.stringMatching(/^job-failed .* since 2026-01-02T03:00/),
+      expect.stringMatching(/^uncounted-pods since 2026-01-02T03:0/),
+    ]);
     for (const part of PARTS) {
       expect(release.names[part]?.length, part).toBeGreaterThan(0);
       expect(await lostNames(productIn(packedProduct().project), release, part), part).toEqual([]);

@@ -1,19 +1,22 @@
 import { checks, monitoring, reference } from "./catalogs.ts";
 import { chart } from "./chart.ts";
 import { commands, exitCodes } from "./commands.ts";
+import { declarations } from "./declarations.ts";
+import { dumps } from "./dumps.ts";
 import { exported, programs } from "./library.ts";
-import { recordings } from "./recordings.ts";
+import { recordedControllers, recordings } from "./recordings.ts";
 import type { Release } from "./releases.ts";
-import { routes, settings } from "./sidecar.ts";
+import { controllers, routes, settings } from "./sidecar.ts";
 import { type Product, Workspace } from "./workspace.ts";
 
 /** Returns what one part of the product offers. Rejects if it cannot use a file or run a program of the release. */
 type Observer = (workspace: Workspace, promised: readonly string[]) => readonly string[] | Promise<readonly string[]>;
 
-/** The keys are those of `names` in a release. */
+/** The keys are those of `names` in a release. A release has none for the parts that were added after it. */
 const OBSERVERS: Readonly<Record<string, Observer>> = {
   programs,
   exports: exported,
+  declarations,
   commands,
   exitCodes,
   checks,
@@ -21,7 +24,10 @@ const OBSERVERS: Readonly<Record<string, Observer>> = {
   reference,
   routes,
   settings,
+  controllers,
   recordings,
+  recordedControllers,
+  dumps,
   chart,
 };
 

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 
 /** Content of a release's `names.json`. */
 export interface FrozenNames {
@@ -17,7 +17,7 @@ export interface Release extends FrozenNames {
 
 export const NAMES_FILE = "names.json";
 
-/** Each of its folders is a release. */
+/** Each of its folders with a `names.json` is a release. */
 export const RELEASES_FOLDER: string = import.meta.dirname;
 
 export function readRelease(folder: string): Release {
@@ -27,8 +27,7 @@ export function readRelease(folder: string): Release {
 
 /** Oldest first. */
 export function releases(): readonly Release[] {
-  return readdirSync(RELEASES_FOLDER, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => readRelease(join(RELEASES_FOLDER, name)))
+  return globSync(`*/${NAMES_FILE}`, { cwd: RELEASES_FOLDER })
+    .map((file) => readRelease(join(RELEASES_FOLDER, dirname(file))))
     .toSorted((a, b) => a.frozenAt.localeCompare(b.frozenAt));
 }

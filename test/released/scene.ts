@@ -1,6 +1,6 @@
 // The API server and the target that the product runs against. Frozen names depend on what they contain: add to it, but change nothing.
 import { once } from "node:events";
-import { createServer, type Server } from "node:http";
+import { createServer, type IncomingHttpHeaders, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
@@ -9,26 +9,41 @@ import { KUBECONFIG, type Workspace } from "./workspace.ts";
 const POD_SPEC = { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] };
 export const JOB_SPEC: object = { template: { spec: POD_SPEC } };
 
-const RUNS = { group: "example.com", version: "v1", kind: "Run", resource: "runs" };
+export const RUNS: Readonly<Record<"group" | "version" | "kind" | "resource", string>> = {
+  group: "example.com",
+  version: "v1",
+  kind: "Run",
+  resource: "runs",
+};
 const namespace = "shop";
 
-/** An API server with a CronJob, a stuck Job and the type of `config/owners.yaml`, and a target. Both listen on 127.0.0.1. */
+/** An API server with a CronJob, a stuck Job and the type of `config/owners.yaml`, and a target that is a Prometheus too. Both listen on 127.0.0.1. */
 export class Scene implements AsyncDisposable {
   /** UID of the Job whose finding has no time in the API, so that its age comes from the state directory. */
   readonly uncountedUid: string;
   /** Header of the latest scrape. */
   authorization: string | undefined;
-  readonly #cluster: EmbeddedCluster;
+  /** Of the latest query of Prometheus. */
+  queryHeaders: IncomingHttpHeaders | undefined;
+  readonly cronJobUid: string;
+  readonly cluster: EmbeddedCluster;
   readonly #target: Server;
 
   private constructor(cluster: EmbeddedCluster) {
-    this.#cluster = cluster;
+    this.cluster = cluster;
     cluster.register({ ...RUNS, subresources: ["status"] });
     const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: JOB_SPEC } };
-    cluster.objects.create(resources.cronJobs, { metadata: { name: "yearly", namespace }, spec });
+    const cronJob = cluster.objects.create(resources.cronJobs, { metadata: { name: "yearly", namespace }, spec });
+    this.cronJobUid = cronJob.metadata.uid;
     const uncountedTerminatedPods = { succeeded: ["00000000-0000-4000-8000-000000000001"] };
     this.uncountedUid = this.#addJob("uncounted", {}, { uncountedTerminatedPods });
-    this.#target = createServer(({ headers }, response) => {
+    this.#target = createServer(({ url, headers }, response) => {
+      if (url?.startsWith("/api/v1/")) {
+        this.queryHeaders = headers;
+        response.setHeader("content-type", "application/json");
+        response.end(JSON.stringify({ status: "success", data: { resultType: "vector", result: [] } }));
+        return;
+      }
       this.authorization = headers.authorization;
       response.setHeader("content-type", "text/plain; version=0.0.4");
       response.end(metricsPage(cluster.currentVersion()));
@@ -48,23 +63,42 @@ export class Scene implements AsyncDisposable {
     return (this.#target.address() as AddressInfo).port;
   }
 
-  /** Adds what a recording should contain besides: a pod that cannot start, a silence, and an owner that names a missing Job. */
+  /**
+   * Adds what a recording should contain besides: a pod that cannot start, a silence, an owner that names a missing Job, and one
+   * whose run is overdue.
+   */
   addIncidents(): void {
     this.#addJobWithBadImage("pull", {});
     this.#addJobWithBadImage("pull-silenced", { "stalewatch.dev/silence": "image-pull=2099-01-01T00:00:00Z" });
-    this.#cluster.objects.create(RUNS, { metadata: { name: "nightly", namespace } });
-    this.#cluster.objects.patch(RUNS, `${namespace}/nightly`, { status: { activeJob: "gone" } });
+    this.cluster.objects.create(RUNS, { metadata: { name: "nightly", namespace } });
+    this.cluster.objects.patch(RUNS, `${namespace}/nightly`, { status: { activeJob: "gone" } });
+    const status = { lastDriftCheck: "2026-01-01T00:00:00Z", conditions: [{ type: "Ready", status: "True" }] };
+    const spec = { checksDrift: true, driftSeconds: 600 };
+    this.cluster.objects.create(RUNS, { metadata: { name: "drifting", namespace }, spec, status });
+  }
+
+  /** Adds a run of the CronJob that has failed at this time. Returns a function that removes it, as its TTL would. */
+  addFailedRun(at: string): () => void {
+    const name = "yearly-1";
+    const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "yearly", uid: this.cronJobUid, controller: true };
+    const conditions = [{ type: "Failed", status: "True", reason: "BackoffLimitExceeded", lastTransitionTime: at }];
+    this.cluster.objects.create(resources.jobs, {
+      metadata: { name, namespace, ownerReferences: [owner] },
+      spec: { ...JOB_SPEC, ttlSecondsAfterFinished: 0 },
+      status: { startTime: at, failed: 1, conditions },
+    });
+    return () => this.cluster.objects.delete(resources.jobs, `${namespace}/${name}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#target.closeAllConnections();
     await this.#target[Symbol.asyncDispose]();
-    await this.#cluster[Symbol.asyncDispose]();
+    await this.cluster[Symbol.asyncDispose]();
   }
 
   /** Returns the UID. */
   #addJob(name: string, annotations: Readonly<Record<string, string>>, status: object): string {
-    const { objects } = this.#cluster;
+    const { objects } = this.cluster;
     const { metadata } = objects.create(resources.jobs, { metadata: { name, namespace, annotations }, spec: JOB_SPEC });
     objects.patch(resources.jobs, `${namespace}/${name}`, {
       status: { startTime: metadata.creationTimestamp, ...status },
@@ -73,7 +107,7 @@ export class Scene implements AsyncDisposable {
   }
 
   #addJobWithBadImage(name: string, annotations: Readonly<Record<string, string>>): void {
-    const { objects } = this.#cluster;
+    const { objects } = this.cluster;
     const uid = this.#addJob(name, annotations, { active: 1 });
     const metadata = {
       name: `${name}-x`,

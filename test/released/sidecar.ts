@@ -1,12 +1,15 @@
-import { cpSync, mkdirSync, readdirSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { freePort } from "../real/harness/daemon.ts";
 import { fieldsIn, matchesIn, metricsIn, namesAfter } from "./names-in.ts";
+import { ProfiledObjects } from "./profiled-objects.ts";
+import type { ControllerRow, ControllersAnswer, Finding } from "./results.ts";
 import { RunningCommand } from "./running-command.ts";
 import { Scene } from "./scene.ts";
 import { PACKAGE, type Workspace } from "./workspace.ts";
 
 const STATE_DIR = "state-dir";
+const STATE_FILE = `${STATE_DIR}/observed-states.json`;
 const SETTINGS = "config/settings.yaml";
 /** Time of the sidecar that writes the state directory. It is in the past, because saved times in the future are ignored. */
 const STATE_TIME = Date.parse("2026-01-02T03:04:05Z");
@@ -19,24 +22,78 @@ interface Cache {
   readonly resource: string;
 }
 
+/** The state file, as far as its UIDs are needed. */
+interface State {
+  readonly failedJobs?: readonly {
+    readonly job: { readonly metadata: { readonly uid: string; readonly ownerReferences: readonly [{ uid: string }] } };
+  }[];
+}
+
 /** Base URLs. */
 type Listeners = Readonly<Record<"metrics" | "health" | "status", string>>;
 
 /** What the sidecar does with the settings, the thresholds, the owners and the state directory of the release. */
 export async function settings(workspace: Workspace): Promise<readonly string[]> {
   await using scene = await Scene.start(workspace);
-  // The API server chooses the UID of the Job.
-  for (const name of readdirSync(workspace.path(STATE_DIR))) {
-    const file = join(STATE_DIR, name);
-    workspace.write(file, workspace.read(file).replaceAll(UID, scene.uncountedUid));
-  }
-  return await withSidecar(workspace, SETTINGS, async (sidecar, listeners) => {
-    const since = await waitForFinding(sidecar, listeners);
+  const state = workspace.read(STATE_FILE);
+  const failed = (JSON.parse(state) as State).failedJobs?.[0]?.job.metadata;
+  // The API server chooses the UIDs of the Job and the CronJob.
+  const current = state.replaceAll(UID, (uid) => {
+    if (uid === failed?.uid) return "00000000-0000-4000-8000-000000000002";
+    return uid === failed?.ownerReferences[0].uid ? scene.cronJobUid : scene.uncountedUid;
+  });
+  workspace.write(STATE_FILE, current);
+  return await withSidecar(workspace, settingsFor(workspace, scene), async (sidecar, listeners) => {
+    const names = [`uncounted-pods since ${(await waitForFinding(sidecar, listeners)).since}`];
     for (const type of ["deployments", "runs"]) {
       await sidecar.until(`a cache of ${type}`, () => hasCache(listeners, ({ resource }) => resource === type));
     }
-    return [`uncounted-pods since ${since}`];
+    if (failed) {
+      const { object, reason, since } = await waitForFinding(sidecar, listeners, "job-failed");
+      names.push(`job-failed ${reason} ${object.kind}/${object.name} since ${since}`);
+    }
+    return names;
   });
+}
+
+/** JSON fields, metrics and the exit code for a controller of the release's profiles that stops answering, and the login to Prometheus. */
+export async function controllers(workspace: Workspace): Promise<readonly string[]> {
+  await using scene = await Scene.start(workspace);
+  const objects = new ProfiledObjects(scene.cluster);
+  return await withSidecar(workspace, settingsFor(workspace, scene), async (sidecar, { status, metrics }) => {
+    const until = (what: string, holds: (row: ControllerRow) => boolean, query = ""): Promise<ControllerRow> =>
+      sidecar.until(what, async () => {
+        const answer = (await (await fetch(`${status}/api/v1/controllers${query}`)).json()) as ControllersAnswer;
+        return answer.controllers.find((row) => row.name === "mirror-operator" && holds(row));
+      });
+    await until("the Mirrors", (row) => (row.objects?.total ?? 0) > 0);
+    objects.changeMirror("a");
+    await until("a wait", ({ waiting }) => waiting === 1);
+    objects.answerMirror("a");
+    await until("an answer", ({ waiting }) => waiting === 0);
+    for (const name of ["a", "b"]) objects.changeMirror(name);
+    const row = await until("a critical controller", (each) => each.status === "critical");
+    const limited = await until("a limited answer", () => true, "?limit=1");
+    const page = await sidecar.until("the finding in the metrics", async () => {
+      const text = await (await fetch(`${metrics}/metrics`)).text();
+      return /^stalewatch_controller_finding_since_timestamp_seconds\{.*"critical"/m.test(text) ? text : undefined;
+    });
+    const { code } = await workspace.stalewatch("controllers", "--sidecar", status, "--exit-code");
+    const headers = await sidecar.until("a query of Prometheus", () => scene.queryHeaders);
+    return [
+      ...fieldsIn({ controllers: [row] }).map((field) => `field ${field}`),
+      ...metricsIn(page).flatMap((name) => (name.startsWith("stalewatch_controller_") ? `metric ${name}` : [])),
+      `?limit=1 lists ${limited.waitingObjects.length} of ${limited.waiting}`,
+      `controllers --sidecar --exit-code: ${code}`,
+      `query with ${headers.authorization} for ${String(headers["x-scope-orgid"])}`,
+    ];
+  });
+}
+
+/** Returns the path of the release's settings, with the port of the scene. */
+function settingsFor(workspace: Workspace, { targetPort }: Scene): string {
+  workspace.write("settings.yaml", workspace.read(SETTINGS).replaceAll("TARGET_PORT", String(targetPort)));
+  return "settings.yaml";
 }
 
 /** Routes, with their JSON fields and metrics, of a sidecar with the targets of the release. */
@@ -62,10 +119,19 @@ export async function routes(workspace: Workspace, promised: readonly string[]):
 
 /** Lets the product write a state directory into the folder of a new release. */
 export async function freezeStateDir(workspace: Workspace, folder: string): Promise<void> {
-  await using _scene = await Scene.start(workspace);
+  await using scene = await Scene.start(workspace);
   mkdirSync(workspace.path(STATE_DIR));
   workspace.write("past.js", `const { now } = Date, shift = now() - ${STATE_TIME}; Date.now = () => now() - shift;`);
-  await withSidecar(workspace, SETTINGS, waitForFinding, ["--import", "./past.js"]);
+  const removeRun = scene.addFailedRun("2026-01-02T03:00:00Z");
+  const use = async (sidecar: RunningCommand, listeners: Listeners): Promise<void> => {
+    await waitForFinding(sidecar, listeners);
+    await waitForFinding(sidecar, listeners, "job-failed");
+    removeRun();
+    await sidecar.until("the saved failure", () => {
+      return existsSync(workspace.path(STATE_FILE)) && workspace.read(STATE_FILE).includes("BackoffLimitExceeded");
+    });
+  };
+  await withSidecar(workspace, settingsFor(workspace, scene), use, ["--import", "./past.js"]);
   cpSync(workspace.path(STATE_DIR), join(folder, STATE_DIR), { recursive: true });
 }
 
@@ -101,20 +167,22 @@ async function namesOfRoute(listeners: Listeners, route: string): Promise<readon
   const text = await response.text();
   if (response.status !== 200) return [];
   const metrics = listener === "metrics" ? metricsIn(text) : [];
+  const isRow = (field: string): boolean => path === "/api/v1/controllers" && field.startsWith(".controllers[]");
   const fields = path.startsWith("/api/") && path !== EVENTS ? fieldsIn(JSON.parse(text)) : [];
   return [
     `route ${route}`,
     ...metrics.map((name) => `metric ${name}`),
-    ...fields.map((name) => `field ${path} ${name}`),
+    // Which fields a row has depends on timing. `controllers` waits for one that has them.
+    ...fields.filter((name) => !isRow(name)).map((name) => `field ${path} ${name}`),
   ];
 }
 
-/** Returns since when the Job of the scene is stuck. */
-function waitForFinding(sidecar: RunningCommand, { status }: Listeners): Promise<string> {
-  return sidecar.until("a finding", async () => {
+/** By default, for the finding of the scene's Job. */
+function waitForFinding(sidecar: RunningCommand, { status }: Listeners, check = "uncounted-pods"): Promise<Finding> {
+  return sidecar.until(`a finding of ${check}`, async () => {
     const response = await fetch(`${status}/api/v1/jobs`);
-    const { findings } = (await response.json()) as { findings?: readonly { check: string; since: string }[] };
-    return findings?.find(({ check }) => check === "uncounted-pods")?.since;
+    const { findings } = (await response.json()) as { findings?: readonly Finding[] };
+    return findings?.find((finding) => finding.check === check);
   });
 }
 

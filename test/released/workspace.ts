@@ -24,6 +24,10 @@ export const PACKAGE = "node_modules/stalewatch";
 export const BIN = "node_modules/.bin/stalewatch";
 export const KUBECONFIG = "kubeconfig";
 
+export const OWNERS: readonly string[] = ["--owners", "config/owners.yaml"];
+export const PROFILES: readonly string[] = ["--controllers", "config/profiles.yaml"];
+export const THRESHOLDS: readonly string[] = ["--thresholds", "config/thresholds.yaml"];
+
 /** The product with the chart of this checkout. */
 export function productIn(project: string): Product {
   return { project, chart: join(root, "charts/stalewatch") };
