@@ -93,8 +93,8 @@ const BREAKS: readonly Break[] = [
   {
     what: "an ignored value of the chart",
     files: "chart/templates/*",
-    from: '"priorityClassName"',
-    to: "",
+    from: ".Values.priorityClassName",
+    to: '""',
     part: "chart",
     reported: "uses .priorityClassName",
   },
