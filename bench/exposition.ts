@@ -1,5 +1,5 @@
 import { Gauge, Registry } from "prom-client";
-import { stuckSince } from "../src/monitor/evaluation/index.ts";
+import { stuckSince } from "../src/monitor/jobs/index.ts";
 import { PrometheusMeter } from "../src/runtime/telemetry/index.ts";
 import { type Benchmark, compare, median } from "./benchmark.ts";
 

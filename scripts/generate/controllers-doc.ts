@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
 import { withBlock } from "./blocks.ts";
 
-const PROFILE_SOURCE = "src/monitor/controllers/profiles/profile.ts";
+const PROFILE_SOURCE = "src/monitor/profiles/profile.ts";
 
 /** Returns docs/controllers.md with its tables of the built-in profiles and of the keys of a profile. */
 export function controllersDoc(text: string): string {

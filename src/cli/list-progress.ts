@@ -1,5 +1,5 @@
 import { type Clock, formatDuration, systemClock, type Timer } from "../runtime/base/index.ts";
-import type { ListClusterOptions } from "../monitor/evaluation/index.ts";
+import type { ListClusterOptions } from "../monitor/jobs/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
 
 const INTERVAL_MS = 1_000;

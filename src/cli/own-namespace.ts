@@ -1,5 +1,5 @@
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../runtime/base/index.ts";
-import { timeoutError } from "../monitor/evaluation/index.ts";
+import { timeoutError } from "../monitor/jobs/index.ts";
 import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
 import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";

@@ -10,8 +10,8 @@ import {
   evaluateDump,
   jobsInRecording,
   readDumpOrRecording,
-} from "../monitor/files/index.ts";
-import type { CheckOptions, Selection } from "../monitor/evaluation/index.ts";
+} from "../monitor/sources/index.ts";
+import type { CheckOptions, Selection } from "../monitor/jobs/index.ts";
 import type { OwnerOptions } from "../monitor/objects/index.ts";
 import type { CronJobsAnswer, JobsAnswer } from "../monitor/status/index.ts";
 import { type Resource, resources } from "../runtime/kube/index.ts";

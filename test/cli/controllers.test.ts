@@ -7,7 +7,7 @@ import type { ControllersAnswer, ControllerView } from "../../src/monitor/contro
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 /** `FOLDER` in an argument is the folder with `files`. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import type { CronJobsAnswer } from "../../src/monitor/status/index.ts";
-import { jsonList, type WireObject } from "../monitor/files/files.ts";
+import { jsonList, type WireObject } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 const AT = "2026-01-09T10:30:00Z";

@@ -8,7 +8,7 @@ import type { CachesAnswer } from "../../src/runtime/status/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 /** Clears the screen, reverses the rest of the line, and hides two letters. */

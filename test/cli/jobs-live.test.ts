@@ -7,7 +7,7 @@ import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 async function jobs(...argv: string[]) {

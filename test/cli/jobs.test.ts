@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
-import { doneJob, folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "../monitor/files/files.ts";
+import { doneJob, folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "../monitor/sources/files.ts";
 import { CREATED } from "../monitor/builders.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -8,7 +8,7 @@ import { main } from "../../src/cli/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -9,7 +9,7 @@ import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/statu
 import type { TargetView } from "../../src/monitor/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { FakeTarget } from "../monitor/sidecar/fake-target.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { MetricsServer } from "../monitor/targets/metrics-server.ts";

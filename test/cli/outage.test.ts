@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { addJob } from "../monitor/evaluation/rig.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { addJob } from "../monitor/jobs/rig.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { type Rig, startSidecar } from "../monitor/sidecar/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -9,7 +9,7 @@ import { parse, stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { OtlpReceiver } from "../runtime/telemetry/otlp-receiver.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -6,7 +6,7 @@ import { openTargets } from "../../src/cli/flags/targets.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "../runtime/kube/loopback-network.ts";
 import { certificate, key, LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";

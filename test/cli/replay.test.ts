@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
-import { after, end, event } from "../monitor/files/recordings.ts";
+import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
+import { after, end, event } from "../monitor/sources/recordings.ts";
 import { CREATED } from "../monitor/builders.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { type RuleFile, ruleFile, selectorProblem, templateProblem } from "../../src/monitor/mixin/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { promtool, promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

@@ -5,7 +5,7 @@ import { fileFlags } from "../../src/cli/flags/files.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { FILE_FORMS } from "../file-forms.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 
 type FileFlag = keyof typeof FILES;
 

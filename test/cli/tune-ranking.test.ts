@@ -1,9 +1,9 @@
 import type { RequestListener } from "node:http";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { measureWithPrometheus, type Query, type Ranking, type Scrape } from "../../src/monitor/workload/index.ts";
+import { measureWithPrometheus, type Query, type Ranking, type Scrape } from "../../src/monitor/tune/index.ts";
 import type { Measurement } from "../../src/runtime/tuning/index.ts";
-import { scrapes } from "../monitor/workload/scrapes.ts";
+import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

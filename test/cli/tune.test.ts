@@ -7,7 +7,7 @@ import { Controller, Manager, resources } from "../../src/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import type { Recommendation } from "../../src/runtime/tuning/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { certificate, LoopbackServer } from "../runtime/kube/loopback-server.ts";
 
 async function tune(args: string): Promise<{ code: number; text: string }> {

@@ -8,8 +8,8 @@ import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { breakLabelledObjects } from "../monitor/broken-watches.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
-import { addJob, addPod } from "../monitor/evaluation/rig.ts";
+import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
+import { addJob, addPod } from "../monitor/jobs/rig.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

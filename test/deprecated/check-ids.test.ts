@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { thresholdsFlag } from "../../src/cli/flags/thresholds.ts";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { type CheckInfo, checks } from "../../src/monitor/checks/index.ts";
-import { folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
+import { folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { casesEnding } from "../monitor/checks/cases-ending.ts";
 import { casesRunning } from "../monitor/checks/cases-running.ts";
 import { casesStarting } from "../monitor/checks/cases-starting.ts";

@@ -6,7 +6,7 @@ import type { CachesAnswer } from "../../src/runtime/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type MemoryTerminal, memoryTerminal } from "../cli/memory-terminal.ts";
-import { folderOf, jsonList, wireJob, wirePod } from "../monitor/files/files.ts";
+import { folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { CREATED } from "../monitor/builders.ts";
 import { oldFile, stalewatch } from "./commands.ts";
 

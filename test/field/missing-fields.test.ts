@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { cronJobsInDump, evaluateDump, readDump } from "../../src/monitor/files/index.ts";
+import { cronJobsInDump, evaluateDump, readDump } from "../../src/monitor/sources/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
-import type { WireObject } from "../monitor/files/files.ts";
+import type { WireObject } from "../monitor/sources/files.ts";
 
 const folder = join(import.meta.dirname, "reports");
 const at = Date.parse("2026-09-15T12:00:00Z");

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { folderOf } from "../monitor/files/files.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { promtoolMissing } from "../monitor/mixin/promtool.ts";
 import { unrecordedCases } from "./unrecorded-cases.ts";
 

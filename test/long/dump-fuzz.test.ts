@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { dumpProperties } from "../monitor/files/properties.ts";
+import { dumpProperties } from "../monitor/sources/properties.ts";
 
 // A new seed in each run. fast-check prints the seed of a failure.
 fc.configureGlobal({ seed: Date.now() });

@@ -1,7 +1,7 @@
 // The parsers that this project wrote, as their callers use them.
 import { Readable } from "node:stream";
 import { stringify } from "yaml";
-import { evaluateDump, readDump } from "../../src/monitor/files/index.ts";
+import { evaluateDump, readDump } from "../../src/monitor/sources/index.ts";
 import { Schedule } from "../../src/monitor/objects/index.ts";
 import { ExpositionParser } from "../../src/monitor/targets/index.ts";
 import { parseDuration, parseTime, StalewatchError } from "../../src/runtime/base/index.ts";

@@ -4,8 +4,8 @@ import { expect, onTestFinished, test } from "vitest";
 import type { JobsAnswer } from "../../src/monitor/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/files/files.ts";
-import { addJob, addPod } from "../monitor/evaluation/rig.ts";
+import { folderOf } from "../monitor/sources/files.ts";
+import { addJob, addPod } from "../monitor/jobs/rig.ts";
 import { pause } from "./harness/index.ts";
 import { ObservedSidecar } from "./reliability/observed-sidecar.ts";
 

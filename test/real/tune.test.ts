@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { renderTable } from "../../src/cli/output.ts";
-import type { Ranking } from "../../src/monitor/workload/index.ts";
+import type { Ranking } from "../../src/monitor/tune/index.ts";
 import type { Recommendation } from "../../src/runtime/tuning/index.ts";
 import { Daemon, freePort } from "./harness/daemon.ts";
 import {

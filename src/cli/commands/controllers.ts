@@ -5,7 +5,7 @@ import {
   hasProblem,
   type Profile,
 } from "../../monitor/controllers/index.ts";
-import { controllersInFiles, type ControllersInFiles } from "../../monitor/files/index.ts";
+import { controllersInFiles, type ControllersInFiles } from "../../monitor/sources/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";

@@ -1,7 +1,7 @@
 import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
 import type { CronJobsAnswer } from "../../monitor/status/index.ts";
 import { cronJobsIn, selectCronJobs } from "../../monitor/cronjobs/index.ts";
-import { listCluster, UnreadParts } from "../../monitor/evaluation/index.ts";
+import { listCluster, UnreadParts } from "../../monitor/jobs/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { cronJobsListing } from "../tables/cronjobs.ts";

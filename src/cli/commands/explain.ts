@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { allChecks, type CheckInfo, renderCheckInfo } from "../../monitor/checks/index.ts";
-import { renamedCheck } from "../../monitor/evaluation/index.ts";
+import { renamedCheck } from "../../monitor/jobs/index.ts";
 import { alerts as alertRules, ruleFile } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
 import { renamedAlert } from "../deprecated.ts";

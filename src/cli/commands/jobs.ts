@@ -1,6 +1,6 @@
 import { omitUndefined, pluralize, systemClock, version } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/status/index.ts";
-import { evaluateCluster, isNarrow, type Selection } from "../../monitor/evaluation/index.ts";
+import { evaluateCluster, isNarrow, type Selection } from "../../monitor/jobs/index.ts";
 import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";

@@ -1,6 +1,6 @@
 import { systemClock, systemRandom, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { record } from "../../monitor/files/index.ts";
+import { record } from "../../monitor/sources/index.ts";
 import { Discovery, KubeClient } from "../../runtime/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";

@@ -1,7 +1,7 @@
 import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
 import { targetCacheView } from "../../monitor/status/index.ts";
-import { DEFAULT_STEP_MS, dumpName, readDumpOrRecording, type ReplayAnswer } from "../../monitor/files/index.ts";
+import { DEFAULT_STEP_MS, dumpName, readDumpOrRecording, type ReplayAnswer } from "../../monitor/sources/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { checkFlags, type CheckSettings } from "../flags/common.ts";

@@ -7,7 +7,7 @@ import {
   type Query,
   type QueryOptions,
   rankControllers,
-} from "../../monitor/workload/index.ts";
+} from "../../monitor/tune/index.ts";
 import {
   type Inputs,
   inputsFrom,

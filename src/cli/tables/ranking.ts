@@ -1,4 +1,4 @@
-import type { RankedController, Ranking } from "../../monitor/workload/index.ts";
+import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
 import { exactDuration, roundedDuration } from "../../runtime/base/index.ts";
 import { type Inputs, type Load, MAX_ERROR_SHARE, usualPeriod } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";

@@ -1,5 +1,5 @@
 import type { Outage } from "../../runtime/kube/index.ts";
-import type { Unread } from "../evaluation/index.ts";
+import type { Unread } from "../jobs/index.ts";
 import type { Finding, NextStep, Severity } from "../findings/index.ts";
 import type { Wait } from "./waits/waits.ts";
 

@@ -1,5 +1,5 @@
 import { noAnswer, writeLoop } from "../checks/index.ts";
-import { silenceOf } from "../evaluation/index.ts";
+import { silenceOf } from "../jobs/index.ts";
 import {
   type AgeThresholds,
   type Severity,
@@ -7,7 +7,7 @@ import {
   type ThresholdRules,
   thresholdsFor,
 } from "../findings/index.ts";
-import type { Digest } from "./profiles/digest.ts";
+import type { Digest } from "../profiles/digest.ts";
 import type { Wait } from "./waits/waits.ts";
 import type { Loop } from "./waits/write-loops.ts";
 

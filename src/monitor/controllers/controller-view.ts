@@ -1,12 +1,12 @@
 import { writeLoop } from "../checks/index.ts";
-import { pluralOf } from "../evaluation/index.ts";
+import { pluralOf } from "../jobs/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { assess, bySeverity, isIgnored, severityOfLoop } from "./assess.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import { loopProblem, missingAcknowledgement, type Problem, silencedUntil, silenceProblem } from "./problems.ts";
-import type { Digest } from "./profiles/digest.ts";
-import type { ProfiledType } from "./profiles/profiled-type.ts";
+import type { Digest } from "../profiles/digest.ts";
+import type { ProfiledType } from "../profiles/profiled-type.ts";
 import { examineProgram, type Program, type Surroundings, type Workload } from "./program.ts";
 import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject } from "./views.ts";
 import { FIRST_SEEN } from "./waits/starts.ts";

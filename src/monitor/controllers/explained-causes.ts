@@ -1,6 +1,6 @@
 import { controllerCause, type Finding, schedulerCause } from "../findings/index.ts";
 import { type ControllerView, hasProblem } from "./answer.ts";
-import { CONTROLLER_MANAGER } from "./profiles/built-in.ts";
+import { CONTROLLER_MANAGER } from "../profiles/built-in.ts";
 
 /** Returns the causes of findings of Jobs that a silent controller explains, each with that controller. */
 export function explainedCauses(

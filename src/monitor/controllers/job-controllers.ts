@@ -3,7 +3,7 @@ import { noAnswer } from "../checks/index.ts";
 import { controllerCause, type Finding, needsAttention } from "../findings/index.ts";
 import type { ControllerView, WaitingObject } from "./answer.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
-import { CONTROLLER_MANAGER } from "./profiles/built-in.ts";
+import { CONTROLLER_MANAGER } from "../profiles/built-in.ts";
 import { examineProgram, type Surroundings } from "./program.ts";
 import { calmStatus, durationsView, responseView, timeOrNull } from "./views.ts";
 

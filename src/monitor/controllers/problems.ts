@@ -1,12 +1,12 @@
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
 import { noAnswer, writeLoop } from "../checks/index.ts";
-import { pluralOf, silenceOf } from "../evaluation/index.ts";
+import { pluralOf, silenceOf } from "../jobs/index.ts";
 import { type NextStep, rfc3339, type Severity, shell } from "../findings/index.ts";
 import type { ControllerFinding } from "./answer.ts";
 import { type Assessment, atMost } from "./assess.ts";
-import type { Digest } from "./profiles/digest.ts";
-import type { ProfiledType } from "./profiles/profiled-type.ts";
+import type { Digest } from "../profiles/digest.ts";
+import type { ProfiledType } from "../profiles/profiled-type.ts";
 import type { Program } from "./program.ts";
 import type { Wait, Waits } from "./waits/waits.ts";
 import type { Loop } from "./waits/write-loops.ts";

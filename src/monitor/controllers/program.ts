@@ -2,8 +2,8 @@ import type { DeepReadonly, KubeObject, Lease } from "../../runtime/kube/index.t
 import { type Finding, type NextStep, identifier, shell } from "../findings/index.ts";
 import { matcherOf } from "../objects/index.ts";
 import type { ControllerCause } from "./answer.ts";
-import type { Digest } from "./profiles/digest.ts";
-import type { Profile } from "./profiles/profile.ts";
+import type { Digest } from "../profiles/digest.ts";
+import type { Profile } from "../profiles/profile.ts";
 
 /** What else is known about the cluster. */
 export interface Surroundings {

@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { type Env, noopMeter, omitUndefined, pause } from "../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../runtime/cache/index.ts";
 import { type CronJob, type DeepReadonly, keyOf, parseLabelSelector, resources } from "../../runtime/kube/index.ts";
-import { affectsOthers, asCacheOf, CachedObjects, handleEvents, skipUndecodable } from "../evaluation/index.ts";
+import { affectsOthers, asCacheOf, CachedObjects, handleEvents, skipUndecodable } from "../jobs/index.ts";
 import { rfc3339 } from "../findings/index.ts";
 import type { Snapshot } from "../objects/index.ts";
 import { CronJobHistory } from "./cronjob-history.ts";

@@ -1,7 +1,7 @@
 import { type Clock, messageOf, pluralize } from "../../runtime/base/index.ts";
 import { reviewTypes } from "../../runtime/server/index.ts";
 import { findProfiledTypes, mayHideProfiledTypes } from "../controllers/index.ts";
-import { lookupTypes, optionalTypes, pluralOf, requiredTypes } from "../evaluation/index.ts";
+import { lookupTypes, optionalTypes, pluralOf, requiredTypes } from "../jobs/index.ts";
 import {
   apiVersionOf,
   deniedVerbs,

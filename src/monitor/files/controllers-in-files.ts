@@ -1,13 +1,13 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
-import { describeNote } from "./dumps/dump.ts";
+import { describeNote } from "../sources/dump/dump.ts";
 import {
   controllersInDump,
   type ControllersInFiles,
   type ControllersInFilesOptions,
   CREATE_CONTROLLERS_DUMP,
-} from "./dumps/dumped-controllers.ts";
-import { DumpedDigests } from "./dumps/dumped-digests.ts";
-import { readDumpOrRecording } from "./read-files.ts";
+} from "../sources/dump/dump-source.ts";
+import { DumpedDigests } from "../sources/dump/dumped-digests.ts";
+import { readDumpOrRecording } from "../answers/files.ts";
 
 /** Evaluates dumps, or one recording. Rejects with `NO_OBJECTS` if there is nothing to evaluate, or like `readDumpOrRecording`. */
 export async function controllersInFiles(options: ControllersInFilesOptions): Promise<ControllersInFiles> {

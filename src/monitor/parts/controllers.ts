@@ -13,7 +13,7 @@ import {
   type Surroundings,
   WatchedControllers,
 } from "../controllers/index.ts";
-import { asCacheOf, pluralOf, unreadIn } from "../evaluation/index.ts";
+import { asCacheOf, pluralOf, unreadIn } from "../jobs/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
 import {
@@ -25,11 +25,11 @@ import {
   type RankedSection,
 } from "../status/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
-import { JobsPart } from "./jobs.ts";
-import { scopeOf } from "./options.ts";
-import { serverLagOf } from "./server-lag.ts";
+import { JobsPart } from "../jobs/evaluation/live.ts";
+import { scopeOf } from "../sidecar/options.ts";
+import { serverLagOf } from "../sources/watched/server-lag.ts";
 import { TargetsPart } from "./targets.ts";
-import { WatchedResources } from "./watched-resources.ts";
+import { WatchedResources } from "../sources/watched/watched-resources.ts";
 
 /** Finds the controllers that have stopped answering, and measures how long the others take. */
 export class ControllersPart implements MonitorPart {

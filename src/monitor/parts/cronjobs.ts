@@ -2,7 +2,7 @@ import type { MetricDefinition } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import type { Routes, Undated } from "../../runtime/status/index.ts";
 import { cronJobMetrics, CronJobs, selectCronJobs } from "../cronjobs/index.ts";
-import { asCacheOf, unreadOfCronJobs } from "../evaluation/index.ts";
+import { asCacheOf, unreadOfCronJobs } from "../jobs/index.ts";
 import {
   type CronJobsAnswer,
   cronJobsSections,
@@ -11,9 +11,9 @@ import {
   type RankedSection,
 } from "../status/index.ts";
 import type { Monitor, MonitorPart, Task } from "./definition.ts";
-import { JobsPart } from "./jobs.ts";
-import { scopeOf } from "./options.ts";
-import { listProblem } from "./unread-caches.ts";
+import { JobsPart } from "../jobs/evaluation/live.ts";
+import { scopeOf } from "../sidecar/options.ts";
+import { listProblem } from "../sources/watched/cache-health.ts";
 
 /** Types that tell about runs of CronJobs. */
 const CRONJOB_TYPES: ReadonlySet<Resource> = new Set<Resource>([resources.cronJobs, resources.jobs]);

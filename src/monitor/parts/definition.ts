@@ -4,7 +4,7 @@ import type { Discovery, KubeClient, Outage } from "../../runtime/kube/index.ts"
 import type { Part } from "../../runtime/process/index.ts";
 import type { HeadSet, LagStatus } from "../lag/index.ts";
 import type { RankedSection } from "../status/index.ts";
-import type { defaults, MonitorOptions } from "./options.ts";
+import type { defaults, MonitorOptions } from "../sidecar/options.ts";
 
 /** Runs until the signal aborts. */
 export interface Task {

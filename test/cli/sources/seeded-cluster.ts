@@ -1,7 +1,7 @@
 import { seededRandom } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob, addPod } from "../../monitor/evaluation/rig.ts";
+import { addJob, addPod } from "../../monitor/jobs/rig.ts";
 
 type Place = {
   readonly name: string;

@@ -2,11 +2,11 @@ import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { main } from "../../../src/cli/index.ts";
-import { record } from "../../../src/monitor/files/index.ts";
+import { record } from "../../../src/monitor/sources/index.ts";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import { apiVersionOf, Discovery, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { folderOf, jsonList } from "../../monitor/files/files.ts";
+import { folderOf, jsonList } from "../../monitor/sources/files.ts";
 import { memoryTerminal } from "../memory-terminal.ts";
 
 /** Starts a recorder. The returned function ends it, and resolves with the path of its file. */

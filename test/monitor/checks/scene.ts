@@ -1,4 +1,4 @@
-import { evaluateObject, type Evaluation } from "../../../src/monitor/evaluation/index.ts";
+import { evaluateObject, type Evaluation } from "../../../src/monitor/jobs/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { jobOrder, podOrder, workloadOrder } from "../../../src/monitor/checks/index.ts";
 import { lookupResources, type Node, type Workload } from "../../../src/monitor/objects/index.ts";

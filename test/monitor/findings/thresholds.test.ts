@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject } from "../../../src/monitor/evaluation/index.ts";
+import { evaluateObject } from "../../../src/monitor/jobs/index.ts";
 import { jobOrder } from "../../../src/monitor/checks/index.ts";
 import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import { parseLabelSelector, resources } from "../../../src/runtime/kube/index.ts";

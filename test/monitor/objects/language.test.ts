@@ -6,7 +6,7 @@ import { ownersFlag } from "../../../src/cli/flags/owners.ts";
 import { profiledType, profileFor } from "../../../src/monitor/controllers/index.ts";
 import { genericOwner, matcherOf, ownerResource, parseTest, textAt } from "../../../src/monitor/objects/index.ts";
 import { JsonObjects } from "../../../src/runtime/kube/index.ts";
-import { folderOf } from "../files/files.ts";
+import { folderOf } from "../sources/files.ts";
 
 const type = { group: "example.com", version: "v1", kind: "Run", resource: "runs", namespaced: true };
 const object = {

@@ -6,8 +6,8 @@ import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
-import { folderOf } from "../files/files.ts";
-import { addJob, addPod, type PodDraft } from "../evaluation/rig.ts";
+import { folderOf } from "../sources/files.ts";
+import { addJob, addPod, type PodDraft } from "../jobs/rig.ts";
 import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 

@@ -3,7 +3,7 @@ import { type ControllersAnswer, hasProblem } from "../../../src/monitor/control
 import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob } from "../evaluation/rig.ts";
+import { addJob } from "../jobs/rig.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { steps } from "../evaluation/steps.ts";
+import { steps } from "../jobs/steps.ts";
 import { startSidecar } from "./rig.ts";
 
 it("a restart keeps the series of stuck objects, so no alert fires again", async () => {

@@ -4,8 +4,8 @@ import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
-import { folderOf, jsonList } from "../files/files.ts";
-import { addJob, addPod } from "../evaluation/rig.ts";
+import { folderOf, jsonList } from "../sources/files.ts";
+import { addJob, addPod } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 
 const MINUTE = 60_000;

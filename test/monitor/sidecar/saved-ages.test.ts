@@ -7,7 +7,7 @@ import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
 import { captfOwners } from "../../../src/monitor/objects/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob } from "../evaluation/rig.ts";
+import { addJob } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 
 const MINUTE = 60_000;

@@ -8,12 +8,12 @@ import { Controller, defineInterval } from "../../../src/runtime/controller/inde
 import type { CachesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
 import { EventStream } from "../../../src/runtime/status/page/event-stream.ts";
-import type { JobsPage } from "../../../src/monitor/status/problems.ts";
+import type { JobsPage } from "../../../src/monitor/findings/page/problems.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager } from "../../../src/runtime/manager/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob, addPod } from "../evaluation/rig.ts";
+import { addJob, addPod } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 
 const MINUTE = 60_000;

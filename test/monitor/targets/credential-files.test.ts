@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { readCredentials } from "../../../src/monitor/targets/http-client.ts";
 import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
 import { SAVED_FORMS } from "../../file-forms.ts";
-import { folderOf } from "../files/files.ts";
+import { folderOf } from "../sources/files.ts";
 
 const { cert, key } = selfSignedPair(0);
 

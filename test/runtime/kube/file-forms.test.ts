@@ -7,7 +7,7 @@ import { KubeClient, loadCluster } from "../../../src/runtime/kube/index.ts";
 import { parseKubeconfig, readKubeconfig } from "../../../src/runtime/kube/kubeconfig-file.ts";
 import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
 import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
-import { folderOf } from "../../monitor/files/files.ts";
+import { folderOf } from "../../monitor/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "./loopback-network.ts";
 import { kubeconfigText } from "./temporary-files.ts";
 

@@ -10,7 +10,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { asCacheOf, handleEvents, skipUndecodable } from "../../evaluation/index.ts";
+import { asCacheOf, handleEvents, skipUndecodable } from "../../jobs/index.ts";
 import { DelayAccount, type DelayBounds, type DelayPercentiles } from "./delay-account.ts";
 import { JobActivity } from "../job-controllers.ts";
 import { type JobDelay, JobDelays } from "./job-delays.ts";

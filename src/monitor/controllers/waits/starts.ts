@@ -1,4 +1,4 @@
-import type { Digest } from "../profiles/digest.ts";
+import type { Digest } from "../../profiles/digest.ts";
 
 /** How an object became known. */
 export interface Sighting {

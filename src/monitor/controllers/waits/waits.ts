@@ -1,6 +1,6 @@
 import { JITTER } from "../../objects/index.ts";
-import type { Digest, Run } from "../profiles/digest.ts";
-import type { ProfiledType } from "../profiles/profiled-type.ts";
+import type { Digest, Run } from "../../profiles/digest.ts";
+import type { ProfiledType } from "../../profiles/profiled-type.ts";
 import {
   answeredChangeAt,
   covers,

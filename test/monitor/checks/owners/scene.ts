@@ -1,4 +1,4 @@
-import { evaluateObject, type Evaluation } from "../../../../src/monitor/evaluation/index.ts";
+import { evaluateObject, type Evaluation } from "../../../../src/monitor/jobs/index.ts";
 import type { Finding } from "../../../../src/monitor/findings/index.ts";
 import {
   genericOwner,

@@ -1,0 +1,63 @@
+import type { Undated } from "../../runtime/status/index.ts";
+import { type ControllersAnswer, type ControllerView, hasProblem } from "./index.ts";
+
+/** The length of each list of objects on the page. */
+export const MAX_CONTROLLER_OBJECTS = 10;
+
+/** What the page knows about controllers. */
+export interface ControllersState {
+  readonly controllers: {
+    /** Worst first. */
+    readonly listed: readonly PageController[];
+    /** What is incomplete, unless a controller's own `why` says it. */
+    readonly notes: readonly string[];
+  };
+}
+
+export interface PageController extends Pick<
+  ControllerView,
+  "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding"
+> {
+  readonly hasProblem: boolean;
+  readonly usuallySeconds: number | null;
+  readonly waitingObjects: readonly Omit<
+    ControllerView["waitingObjects"][number],
+    "ageSeconds" | "ageUpperBoundSeconds"
+  >[];
+  readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
+}
+
+export function controllersState(answer: Undated<ControllersAnswer>): ControllersState {
+  const { controllers, notes, unread, outage } = answer;
+  if (outage) {
+    const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
+    return { controllers: { listed, notes } };
+  }
+  const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
+  const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
+  return { controllers: { listed: controllers.map(pageController), notes: [...others, ...notes] } };
+}
+
+/** Ages and rates would change the state all the time. */
+function pageController(view: ControllerView): PageController {
+  const { name, program, status, why, resources, waiting, finding } = view;
+  return {
+    name,
+    program,
+    status,
+    why,
+    resources,
+    waiting,
+    finding,
+    hasProblem: hasProblem(view),
+    usuallySeconds: view.response?.usuallySeconds ?? null,
+    waitingObjects: view.waitingObjects.map((object) => {
+      const { ageSeconds: _, ageUpperBoundSeconds: __, ...rest } = object;
+      return rest;
+    }),
+    loops: view.loops.map((loop) => {
+      const { ageSeconds: _, writesPerSecond: __, ...rest } = loop;
+      return rest;
+    }),
+  };
+}

@@ -1,0 +1,52 @@
+import type { Page, PageState } from "../../../runtime/status/page/index.ts";
+import type { Finding } from "../index.ts";
+import type { JobsAnswer } from "../../jobs/answer.ts";
+
+/** What the page knows about Jobs. */
+export interface JobsState {
+  readonly findings: PageFindings;
+  /** `isStarting`: some objects still wait for their first evaluation. */
+  readonly jobs: Pick<JobsAnswer, "objects" | "notes" | "unread"> & { readonly isStarting: boolean };
+}
+
+export type JobsPage = Page<PageState & JobsState>;
+
+/** The list that a problem belongs to. `muted`: silenced, or of severity `info`. */
+export type ProblemList = "stuck" | "failed" | "queued" | "muted";
+
+export interface PageFindings {
+  /** Worst first: by severity, number of objects and age. */
+  readonly problems: readonly Problem[];
+  /** Number of problems that do not fit. */
+  readonly omitted: number;
+  /** Numbers of objects, including omitted ones. */
+  readonly totals: Readonly<Record<ProblemList | "critical", number>>;
+  readonly checks: Readonly<Record<string, { readonly explanation: string; readonly healthyCase: string }>>;
+}
+
+/** A root cause with all its findings. */
+export interface Problem {
+  /** `cause/CAUSE` or `NAMESPACE/OWNER_KIND/OWNER_NAME/CHECK`. Alerts build it from their labels. */
+  readonly id: string;
+  readonly list: ProblemList;
+  /** The worst and oldest one. */
+  readonly finding: Omit<Finding, "ageSeconds" | "object"> & { readonly object: ObjectName };
+  readonly size: number;
+  /** Empty if there is only one finding. Each `id` has the form with the owner. */
+  readonly members: readonly (ObjectName & { readonly id: string; readonly since: string | null })[];
+}
+
+export type ObjectName = Pick<Finding["object"], "kind" | "namespace" | "name">;
+
+export function ownerIdOf({ object, owner, check }: Problem["finding"]): string {
+  return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
+}
+
+/** Finds the open problem by its own id, or by that of one of its owners. */
+export function openProblem({ state, view: { finding: id } }: Pick<JobsPage, "state" | "view">): Problem | undefined {
+  const problems = id === "" ? [] : state.findings.problems;
+  return (
+    problems.find((problem) => problem.id === id) ??
+    problems.find(({ finding, members }) => ownerIdOf(finding) === id || members.some((member) => member.id === id))
+  );
+}

@@ -1,0 +1,178 @@
+import { isDeepStrictEqual } from "node:util";
+import {
+  controllerOf,
+  type DeepReadonly,
+  type Event,
+  groupVersionOf,
+  isFinishedJob,
+  isUndecodable,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type ObjectRef,
+  type OwnerReference,
+  type Pod,
+  refOf,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { isRunningNormally, type LabelRef, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
+
+/**
+ * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
+ * Equal text means the same objects, wherever they were read.
+ */
+export type Dependency = string;
+
+type Type = Pick<Resource, "group" | "kind">;
+
+export function byName(type: Type, ref: ObjectRef): Dependency {
+  return `${typeKey(type)} ${keyOf(ref)}`;
+}
+
+export function byOwner(type: Type, uid: string): Dependency {
+  return `${typeKey(type)} of ${uid}`;
+}
+
+export function byLabel(type: Type, { namespace, label, value }: LabelRef): Dependency {
+  return `${typeKey(type)} ${namespace} ${label}=${value}`;
+}
+
+const EVENTS_ABOUT = `${typeKey(resources.events)} about `;
+
+export function eventsAbout(uid: string): Dependency {
+  return EVENTS_ABOUT + uid;
+}
+
+/** The events of the Jobs whose names have this stem, and of their pods. */
+export function eventsByStem(namespace: string, stem: string): Dependency {
+  return `${EVENTS_ABOUT}${namespace}/${stem}`;
+}
+
+const PODS = `${typeKey(resources.pods)} `;
+
+/** Events and pods are looked up only for objects that look wrong, and may change before those have a finding. */
+export function isAboutSuspect(dependency: Dependency): boolean {
+  return dependency.startsWith(EVENTS_ABOUT) || dependency.startsWith(PODS);
+}
+
+export function typeOfOwner({ apiVersion, kind }: DeepReadonly<OwnerReference>): Type {
+  return { group: groupVersionOf(apiVersion).group, kind };
+}
+
+/**
+ * Whether an update can change the findings of other objects. False for a Job or a pod that was running and still is: their counts, probes
+ * and addresses change often, and no check of another object reads those.
+ */
+export function affectsOthers(
+  resource: Resource,
+  object: DeepReadonly<KubeObject>,
+  old: DeepReadonly<KubeObject>,
+): boolean {
+  if (isUndecodable(object) || isUndecodable(old)) return true;
+  const keepsRunning =
+    resource === resources.jobs
+      ? jobKeepsRunning(object as DeepReadonly<Job>, old as DeepReadonly<Job>)
+      : resource === resources.pods &&
+        isRunningNormally(object as DeepReadonly<Pod>) &&
+        isRunningNormally(old as DeepReadonly<Pod>);
+  return !keepsRunning || !hasSameMetadata(object, old);
+}
+
+function jobKeepsRunning({ status: a }: DeepReadonly<Job>, { status: b }: DeepReadonly<Job>): boolean {
+  return Boolean(a.ready && b.ready) && a.startTime === b.startTime && a.conditions === b.conditions;
+}
+
+/**
+ * Whether an update of a Job changes only how many of its pods are ready, and some are before and after it. Checks quote that number, but
+ * decide only by whether it is zero, unless the Job has a manual selector.
+ */
+export function changesOnlyReadyCount(job: DeepReadonly<Job>, old: DeepReadonly<Job>): boolean {
+  if (affectsOthers(resources.jobs, job, old) || job.spec.manualSelector) return false;
+  return isDeepStrictEqual({ ...job.status, ready: 0 }, { ...old.status, ready: 0 });
+}
+
+/** Ignores the resourceVersion. The generation covers the spec. Caches keep unchanged parts, so equal ones are identical. */
+function hasSameMetadata(
+  { metadata: a }: DeepReadonly<KubeObject>,
+  { metadata: b }: DeepReadonly<KubeObject>,
+): boolean {
+  return (
+    a.uid === b.uid &&
+    a.generation === b.generation &&
+    a.deletionTimestamp === b.deletionTimestamp &&
+    a.labels === b.labels &&
+    a.annotations === b.annotations &&
+    a.ownerReferences === b.ownerReferences &&
+    a.finalizers === b.finalizers
+  );
+}
+
+const JOB = typeKey(resources.jobs);
+
+/** Unfinished Jobs never change the findings of other Jobs of their series. */
+function finishedSeriesOf(job: DeepReadonly<Job>): string | undefined {
+  return !isUndecodable(job) && isFinishedJob(job) ? seriesOf(job) : undefined;
+}
+
+function* dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>): Generator<Dependency> {
+  const { namespace = "", labels = {} } = object.metadata;
+  yield byName(resource, object.metadata);
+  const owner = typeKey(resource) === JOB ? finishedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
+  if (owner !== undefined) yield byOwner(resource, owner);
+  for (const [label, value] of Object.entries(labels)) yield byLabel(resource, { namespace, label, value });
+  const about = (object as DeepReadonly<Event>).involvedObject?.uid;
+  if (about !== undefined) yield eventsAbout(about);
+  const stem = stemOfEvent(object);
+  if (stem !== undefined) yield eventsByStem(namespace, stem);
+}
+
+/** Index from dependencies to the evaluated objects whose findings have them. */
+export class Dependencies {
+  readonly #dependents: Map<Dependency, Set<string>> = new Map();
+  readonly #dependencies: Map<string, ReadonlySet<Dependency>> = new Map();
+  /** Number of dependencies per type. Most changes are to a type without any. */
+  readonly #types: Map<string, number> = new Map();
+
+  /** Replaces the dependencies of the evaluated object with this key. */
+  set(key: string, dependencies: ReadonlySet<Dependency>): void {
+    const before = this.#dependencies.get(key);
+    if (!before && dependencies.size === 0) return;
+    for (const dependency of before ?? []) this.#remove(dependency, key);
+    for (const dependency of dependencies) this.#add(dependency, key);
+    if (dependencies.size > 0) this.#dependencies.set(key, dependencies);
+    else this.#dependencies.delete(key);
+  }
+
+  *dependentsOf(dependency: Dependency): Generator<ObjectRef> {
+    for (const key of this.#dependents.get(dependency) ?? []) yield refOf(key);
+  }
+
+  /** What changes with this object, if an evaluated object depends on it. */
+  changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
+    if (!this.#types.has(typeKey(resource))) return [];
+    return [...dependenciesOn(resource, object)].filter((dependency) => this.#dependents.has(dependency));
+  }
+
+  #add(dependency: Dependency, key: string): void {
+    const keys = this.#dependents.get(dependency);
+    if (keys) return void keys.add(key);
+    this.#dependents.set(dependency, new Set([key]));
+    this.#count(dependency, 1);
+  }
+
+  #remove(dependency: Dependency, key: string): void {
+    const keys = this.#dependents.get(dependency);
+    keys?.delete(key);
+    if (keys?.size !== 0) return;
+    this.#dependents.delete(dependency);
+    this.#count(dependency, -1);
+  }
+
+  #count(dependency: Dependency, by: 1 | -1): void {
+    const type = dependency.slice(0, dependency.indexOf(" "));
+    const count = (this.#types.get(type) ?? 0) + by;
+    if (count > 0) this.#types.set(type, count);
+    else this.#types.delete(type);
+  }
+}

@@ -1,0 +1,273 @@
+import { compareText, getOrCreate, omitUndefined, oneLine, parseTime } from "../../../runtime/base/index.ts";
+import {
+  apiVersionOf,
+  controllerOf,
+  type DeepReadonly,
+  isFinishedJob,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import {
+  annotationNames,
+  type ClusterView,
+  conditionOf,
+  createdMs,
+  isDeleting,
+  isRunOfCronJob,
+} from "../../objects/index.ts";
+import { allChecks, type Check, type Stage } from "../../checks/index.ts";
+import { renamedCheck } from "../deprecated.ts";
+import {
+  ageSeconds,
+  type AgeThresholds,
+  type Finding,
+  type FindingState,
+  nameOf,
+  nextAfter,
+  nextThresholdAt,
+  pendingSeverity,
+  type RawFinding,
+  rfc3339,
+  severityAt,
+  type ThresholdRules,
+  thresholdsFor,
+} from "../../findings/index.ts";
+
+/** An object, and the checks for its type. */
+export interface Subject<T extends KubeObject> {
+  readonly resource: Pick<Resource, "group" | "version" | "kind">;
+  readonly object: DeepReadonly<T>;
+  readonly order: readonly Stage<T>[];
+}
+
+export interface Evaluation {
+  /** Undefined if the object is healthy. */
+  readonly finding: Finding | undefined;
+  /** When the result may change although no object changes, wall time in milliseconds. */
+  readonly dueAt: number | undefined;
+  /** All checks that apply have run. False if a finding made the rest unnecessary. */
+  readonly isWhole: boolean;
+}
+
+/**
+ * Runs the checks on an object and returns at most one finding: the first that is old enough to count, or else the first pending one.
+ * Within a stage, the first check that finds something ends the stage. A pending finding does not end the evaluation, because it may
+ * disappear within seconds and must not hide one that is hours old.
+ *
+ * Pure, except that `cluster` remembers since when it observed states without an API timestamp.
+ */
+export function evaluateObject<T extends KubeObject>(
+  subject: Subject<T>,
+  cluster: ClusterView,
+  now: number,
+  rules: ThresholdRules = [],
+): Evaluation {
+  const { object, order } = subject;
+  const times: (number | undefined)[] = [];
+  let pending: Finding | undefined;
+  const young: RawFinding[] = [];
+  let isWhole = true;
+  for (const { checks } of stagesOf(order, object, cluster)) {
+    for (const check of checks) {
+      const raw = check.evaluate(object, cluster, now, young);
+      // Only objects in dumps have invalid times.
+      if (!raw || Number.isNaN(raw.sinceMs)) {
+        times.push(check.startsAt?.(object, cluster, now));
+        continue;
+      }
+      const { id, thresholds: defaults } = check;
+      const thresholds = thresholdsFor(object, { id, thresholds: raw.thresholds ?? defaults }, cluster, rules);
+      const silence = silenceOf(object, id, now);
+      const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
+      times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs);
+      times.push(raw.infoFromMs, raw.pendingUntilMs);
+      if (finding.state !== "pending") {
+        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && check === order.at(-1)?.checks.at(-1) };
+      }
+      pending ??= finding;
+      young.push(raw);
+      isWhole &&= check === checks.at(-1);
+      break;
+    }
+  }
+  return { finding: pending, dueAt: nextAfter(now, times), isWhole };
+}
+
+function* stagesOf<T extends KubeObject>(
+  order: readonly Stage<T>[],
+  object: DeepReadonly<T>,
+  cluster: ClusterView,
+): Generator<Stage<T>> {
+  let isAfterFinal = false;
+  for (const stage of order) {
+    if ((isAfterFinal && !stage.general) || !stage.applies(object, cluster)) continue;
+    yield stage;
+    isAfterFinal ||= stage.final;
+  }
+}
+
+interface Circumstances {
+  readonly cluster: ClusterView;
+  readonly now: number;
+  readonly thresholds: AgeThresholds;
+  readonly silence: Silence;
+}
+
+const HEADLINES: Readonly<Record<FindingState, string>> = {
+  stuck: "is stuck",
+  pending: "may be stuck",
+  queued: "is queued",
+  failed: "has failed",
+};
+
+function findingOf<T extends KubeObject>(
+  { resource, object }: Subject<T>,
+  check: Check<T>,
+  raw: RawFinding,
+  { cluster, now, thresholds, silence }: Circumstances,
+): Finding {
+  const { namespace = "", name, uid } = object.metadata;
+  const { kind } = resource;
+  const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);
+  const state = stateOf(raw, severity !== undefined);
+  // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
+  const success = severity ? laterSuccessOf(resource, object, cluster) : undefined;
+  const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
+  const owner = raw.owner ?? controllerOf(object) ?? { kind, name };
+  return {
+    check: check.id,
+    reason: raw.reason,
+    severity: isOutdated ? "info" : (severity ?? pendingSeverity(thresholds)),
+    state,
+    headline: `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
+    object: { apiVersion: versionRead(resource, object), kind, namespace, name, uid },
+    owner: { kind: owner.kind, name: owner.name },
+    since: rfc3339(raw.sinceMs),
+    sinceSource: raw.sinceSource,
+    ageSeconds: ageSeconds(raw.sinceMs, now),
+    timeline: timelineOf(resource, object, cluster),
+    message: raw.message,
+    evidence: [
+      ...raw.evidence,
+      ...(success ? [`${nameOf("Job", success)}, a later run, has succeeded`] : []),
+      ...silence.remarks,
+      ...silence.mistakes,
+    ],
+    next: raw.next,
+    ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
+    ...silenceFields(silence),
+  };
+}
+
+function silenceFields({ untilMs, mistakes }: Silence): Pick<Finding, "silencedUntil" | "silenceMistakes"> {
+  return {
+    ...(untilMs !== undefined && { silencedUntil: rfc3339(untilMs) }),
+    ...(mistakes.length > 0 && { silenceMistakes: mistakes }),
+  };
+}
+
+/** Objects of a type with a fallback keep their apiVersion. */
+function versionRead(resource: Pick<Resource, "group" | "version">, object: DeepReadonly<KubeObject>): string {
+  return "apiVersion" in object && typeof object.apiVersion === "string" ? object.apiVersion : apiVersionOf(resource);
+}
+
+function isJobType({ group, kind }: Pick<Resource, "group" | "kind">): boolean {
+  return kind === resources.jobs.kind && group === resources.jobs.group;
+}
+
+export function timelineOf(
+  resource: Pick<Resource, "group" | "kind">,
+  object: DeepReadonly<KubeObject>,
+  cluster: Pick<ClusterView, "podsOf">,
+): Finding["timeline"] {
+  const job = isJobType(resource) ? (object as DeepReadonly<Job>) : undefined;
+  const pods = job?.status.startTime === undefined ? [] : cluster.podsOf(job.metadata.uid);
+  const steps = [
+    ["created", object.metadata.creationTimestamp],
+    ["started", job?.status.startTime],
+    ["pods", pods.flatMap(({ metadata }) => metadata.creationTimestamp ?? []).sort()[0]],
+    ["finished", job && conditionOf(job, "Complete", "Failed")?.lastTransitionTime],
+  ] as const;
+  return steps
+    .flatMap(([step, time = ""]) => (Number.isNaN(Date.parse(time)) ? [] : { step, at: rfc3339(Date.parse(time)) }))
+    .sort((a, b) => compareText(a.at, b.at));
+}
+
+function stateOf({ state }: RawFinding, isOldEnough: boolean): FindingState {
+  return isOldEnough || state === "queued" ? (state ?? "stuck") : "pending";
+}
+
+const SILENCE_ENTRY = /^([\w-]+) *=(.*)$/;
+
+const SILENCE_MISTAKE = `annotation ${annotationNames.silence}: `;
+
+interface Silence {
+  /** Until when the annotation silences the check, wall time in milliseconds. Undefined if it does not. */
+  readonly untilMs: number | undefined;
+  /** One sentence per invalid entry. */
+  readonly mistakes: readonly string[];
+  /** One sentence per entry that silences the check with a deprecated id. */
+  readonly remarks: readonly string[];
+}
+
+/** A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
+export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
+  const mistakes: string[] = [];
+  const remarks: string[] = [];
+  let untilMs: number | undefined;
+  for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {
+    const [, typed = "", until = ""] = SILENCE_ENTRY.exec(entry.trim()) ?? [];
+    const id = renamedCheck(typed) ?? typed;
+    const end = endOfSilence(entry.trim(), until.trim());
+    if (typeof end === "string") {
+      mistakes.push(SILENCE_MISTAKE + oneLine(end));
+    } else if (!allChecks.some((check) => check.id === id)) {
+      mistakes.push(`${SILENCE_MISTAKE}there is no check "${id}"`);
+    } else if (id === checkId && end > now) {
+      untilMs = Math.max(end, untilMs ?? 0);
+      if (id !== typed)
+        remarks.push(`note: ${typed} in annotation ${annotationNames.silence} is deprecated: use ${id}`);
+    }
+  }
+  return { untilMs, mistakes, remarks };
+}
+
+/** Returns wall time in milliseconds, or the mistake in the entry. */
+function endOfSilence(entry: string, until: string): number | string {
+  const time = parseTime(until);
+  if (time === undefined) return `"${entry}" must have the form image-pull=2026-12-31`;
+  if (time === "impossible") return `"${until}" does not exist`;
+  return time.lacks === "zone" ? `"${until}" needs a time zone, such as Z or +02:00` : time.ms;
+}
+
+/**
+ * Returns a later run of the same CronJob that has succeeded. The stuck run is then no longer urgent, because its work is done. Returns
+ * undefined for Jobs that have finished or are being deleted: what remains of them is a problem whatever a later run did.
+ */
+function laterSuccessOf(
+  resource: Pick<Resource, "group" | "kind">,
+  object: DeepReadonly<KubeObject>,
+  cluster: Pick<ClusterView, "jobsOf">,
+): DeepReadonly<Job> | undefined {
+  if (!isJobType(resource)) return undefined;
+  const job = object as DeepReadonly<Job>;
+  if (isFinishedJob(job) || isDeleting(job) || !isRunOfCronJob(job)) return undefined;
+  const runs = cluster.jobsOf(controllerOf(job)?.uid ?? "");
+  const newest = getOrCreate(newestSuccesses, runs, () => newestSuccess(runs));
+  return newest && createdMs(newest) > createdMs(job) ? newest : undefined;
+}
+
+/** All runs of a CronJob need the same result, and a `ClusterView` that does not change returns the same list for each. */
+const newestSuccesses: WeakMap<readonly DeepReadonly<Job>[], DeepReadonly<Job> | null> = new WeakMap();
+
+function newestSuccess(runs: readonly DeepReadonly<Job>[]): DeepReadonly<Job> | null {
+  const successes = runs.filter((run) => conditionOf(run, "Complete") && !Number.isNaN(createdMs(run)));
+  return successes.reduce<DeepReadonly<Job> | null>((a, b) => (!a || isNewer(b, a) ? b : a), null);
+}
+
+function isNewer(a: DeepReadonly<Job>, b: DeepReadonly<Job>): boolean {
+  return createdMs(a) > createdMs(b) || (createdMs(a) === createdMs(b) && keyOf(a.metadata) > keyOf(b.metadata));
+}

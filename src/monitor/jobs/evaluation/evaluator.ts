@@ -1,0 +1,406 @@
+import {
+  controllerOf,
+  type DeepReadonly,
+  type Event,
+  isFinishedJob,
+  isUndecodable,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type ObjectRef,
+  type Pod,
+  refOf,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { removedJobOrder } from "../../checks/index.ts";
+import {
+  type ClusterView,
+  type Gap,
+  isExplainedByStatus,
+  type LabelRef,
+  type LastWords,
+  type ObjectReader,
+  type PodFailure,
+  podLabelOf,
+  stemOf,
+  waitingPods,
+} from "../../objects/index.ts";
+import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
+import { type Finding, OBSERVED, observedAt, type Since, type ThresholdRules } from "../../findings/index.ts";
+import type { Findings, TypeFindings } from "./open-findings.ts";
+import {
+  byLabel,
+  byName,
+  byOwner,
+  changesOnlyReadyCount,
+  Dependencies,
+  type Dependency,
+  eventsAbout,
+  eventsByStem,
+  isAboutSuspect,
+  typeOfOwner,
+} from "./dependencies.ts";
+import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
+import { RememberedEvents, type Warnings } from "./remembered-events.ts";
+import { RunMemory } from "./run-memory.ts";
+import type { EvaluatedType } from "./evaluated-types.ts";
+
+/** What users can set for the checks. */
+export interface CheckOptions {
+  readonly thresholds?: ThresholdRules;
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
+}
+
+export interface EvaluatorOptions extends CheckOptions {
+  /** Where checks read other objects. */
+  readonly objects: ObjectReader;
+  readonly findings: Findings;
+  /** Called after each evaluation. Undefined means healthy or deleted. */
+  readonly onEvaluated?: (before: Finding | undefined, after: Finding | undefined) => void;
+  /** Returns what an earlier process observed about the object with this UID. Called at each evaluation of an object without known states. */
+  readonly earlierStates?: (uid: string) => ObservedStates | undefined;
+  /** Whether some pods of a Job exist, but could not be read. */
+  readonly hasUnreadPods: (job: DeepReadonly<Job>) => boolean;
+  /** Nothing is known from before this evaluation, so states without an API timestamp have an unknown age. */
+  readonly once?: boolean;
+}
+
+/**
+ * Evaluates the objects of one type and keeps their findings. Live clusters, dumps and recordings all use it, each with its own objects and
+ * clock. It returns which objects a change affects, and when to evaluate an object that does not change.
+ *
+ * The same objects at the same time have the same findings. Only states without an API timestamp depend on when they were first observed,
+ * and what a deleted pod, an expired event or a Job that its TTL has removed said is known only if it was observed.
+ */
+export class Evaluator {
+  readonly type: EvaluatedType;
+  /** Empty unless the type is Job. */
+  readonly runs: RunMemory = new RunMemory();
+  readonly #options: EvaluatorOptions;
+  readonly #findings: TypeFindings;
+  readonly #dependencies: Dependencies = new Dependencies();
+  readonly #observed: Map<string, ObservedStates> = new Map();
+  readonly #warnings: Map<string, Warnings> = new Map();
+  readonly #heldBack: Map<string, DeepReadonly<KubeObject>> = new Map();
+
+  constructor(type: EvaluatedType, options: EvaluatorOptions) {
+    this.type = type;
+    this.#options = options;
+    this.#findings = options.findings.of(type.resource);
+  }
+
+  /**
+   * Evaluates an object that is new, has changed or is due. Returns the wall time at which to evaluate it again if nothing changes before,
+   * or undefined if time alone cannot change its finding. `now` is wall time in milliseconds.
+   */
+  evaluate(object: DeepReadonly<KubeObject>, now: number): number | undefined {
+    const { resource, order } = this.type;
+    const { objects, thresholds, cronTimeZone, once = false } = this.#options;
+    const key = keyOf(object.metadata);
+    const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
+    const events = new RememberedEvents(this.#warnings.get(key));
+    const states = once ? undefined : new StateObservation(object, before);
+    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
+    const own = evaluateObject({ resource, object, order }, view, now, thresholds);
+    const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
+    this.#dependencies.set(key, view.dependencies(finding !== undefined));
+    const observed = view.observed(isWhole);
+    if (observed) this.#observed.set(key, observed);
+    else this.#observed.delete(key);
+    const warnings = events.result();
+    if (warnings) this.#warnings.set(key, warnings);
+    else this.#warnings.delete(key);
+    this.#heldBack.delete(key);
+    if (finding && this.#isUnknown(object, view)) return undefined;
+    if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
+    if (finding) this.#options.findings.firstSights?.note(finding, object, now);
+    return this.#publish(key, { finding, dueAt }, view.gaps);
+  }
+
+  /** The failure of a removed Job stays while its successor with the same name runs. */
+  #withPredecessor(object: DeepReadonly<KubeObject>, own: Evaluation, view: ClusterView, now: number): Evaluation {
+    const key = keyOf(object.metadata);
+    const kept = this.runs.keptJob(key);
+    if (kept?.metadata.uid === object.metadata.uid) {
+      if (!own.finding) this.runs.forget(key);
+      return own;
+    }
+    const removed = kept && this.#evaluateRemoved(key, view, now);
+    if (!removed || (own.finding && own.finding.severity !== "info" && own.finding.state !== "pending")) return own;
+    return { ...own, finding: removed.finding, dueAt: earlier(own.dueAt, removed.dueAt) };
+  }
+
+  /** Returns undefined if the failure of the Job with this key has ended. */
+  #evaluateRemoved(key: string, view: ClusterView, now: number): Evaluation | undefined {
+    const removed = this.runs.removedJob(key, view, now);
+    const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder };
+    const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
+    if (evaluation?.finding) return { ...evaluation, dueAt: earlier(evaluation.dueAt, removed?.untilMs) };
+    this.runs.forget(key);
+    return undefined;
+  }
+
+  /** While a lookup runs, the last finding stays. Returns when to evaluate the object again. */
+  #publish(key: string, { finding, dueAt }: Omit<Evaluation, "isWhole">, gaps: readonly Gap[]): number | undefined {
+    const waits = gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
+    if (waits.length > 0) return Math.min(...waits);
+    const known = this.#options.once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
+    this.#set(key, known && withNotes(known, gaps));
+    return dueAt;
+  }
+
+  /** Checks take a pod that could not be read for one that does not exist. Unless another pod waits, its Job keeps the last finding. */
+  #isUnknown(object: DeepReadonly<KubeObject>, view: ClusterView): boolean {
+    const job = object as DeepReadonly<Job>;
+    if (this.type.resource !== resources.jobs || isFinishedJob(job) || !this.#options.hasUnreadPods(job)) return false;
+    return waitingPods(view.podsOf(job.metadata.uid)).length === 0;
+  }
+
+  /**
+   * Call this for each state of an object: Kubernetes may delete a failed pod or Job before the Job is evaluated. Returns a Job to
+   * evaluate besides those of `affectedBy`.
+   */
+  observe(resource: Resource, object: DeepReadonly<KubeObject>): ObjectRef | undefined {
+    if (this.type.resource !== resources.jobs || isUndecodable(object)) return undefined;
+    if (resource === resources.pods) this.runs.observePod(object as DeepReadonly<Pod>);
+    const forgotten = resource === resources.jobs ? this.runs.observeJob(object as DeepReadonly<Job>) : undefined;
+    return forgotten === undefined ? undefined : refOf(forgotten);
+  }
+
+  /** Whether an update of an object of this type can change its finding, or a state that may become one. */
+  needsEvaluation(object: DeepReadonly<KubeObject>, old: DeepReadonly<KubeObject>): boolean {
+    if (this.type.resource !== resources.jobs) return true;
+    if (!changesOnlyReadyCount(object as DeepReadonly<Job>, old as DeepReadonly<Job>)) return true;
+    const key = keyOf(object.metadata);
+    return this.#findings.get(key) !== undefined || this.#observed.has(key) || this.#heldBack.has(key);
+  }
+
+  /** Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. */
+  heldBack(): readonly DeepReadonly<KubeObject>[] {
+    const lacksFinding = (key: string): boolean => (this.#findings.get(key)?.state ?? "pending") === "pending";
+    return [...this.#heldBack].flatMap(([key, object]) => (lacksFinding(key) ? [object] : []));
+  }
+
+  /** States without an API timestamp, of all objects that have any. */
+  observed(): Iterable<ObservedStates> {
+    return this.#observed.values();
+  }
+
+  /**
+   * Call this instead of `evaluate` for an object that does not exist. Forgets it, unless it is a failed Job that its TTL has removed.
+   * Returns when to call this again.
+   */
+  delete(ref: ObjectRef, now: number): number | undefined {
+    const key = keyOf(ref);
+    this.#observed.delete(key);
+    this.#warnings.delete(key);
+    this.#heldBack.delete(key);
+    const job = this.runs.keptJob(key);
+    const { objects } = this.#options;
+    const view =
+      job && new EvaluationView(job, { objects, runs: this.runs, events: new RememberedEvents(undefined), now });
+    const removed = view && this.#evaluateRemoved(key, view, now);
+    this.#dependencies.set(key, removed ? view.dependencies(true) : new Set());
+    if (removed) return this.#publish(key, removed, view.gaps);
+    this.#set(key, undefined);
+    return undefined;
+  }
+
+  /** Objects to evaluate because this other object was added, updated or deleted: its owner, and those whose findings depend on it. */
+  *affectedBy(resource: Resource, object: DeepReadonly<KubeObject>): Generator<ObjectRef> {
+    const owner = this.ownerOf(object);
+    if (owner) yield owner;
+    for (const dependency of this.changedBy(resource, object)) yield* this.dependentsOf(dependency);
+  }
+
+  /** Returns undefined unless the owner has the evaluated type. */
+  ownerOf(object: DeepReadonly<KubeObject>): ObjectRef | undefined {
+    const { group, kind, namespaced } = this.type.resource;
+    const owner = controllerOf(object);
+    if (owner?.kind !== kind || typeOfOwner(owner).group !== group) return undefined;
+    const { namespace } = object.metadata;
+    return namespaced && namespace ? { namespace, name: owner.name } : { name: owner.name };
+  }
+
+  changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
+    return this.#dependencies.changedBy(resource, object);
+  }
+
+  dependentsOf(dependency: Dependency): Iterable<ObjectRef> {
+    return this.#dependencies.dependentsOf(dependency);
+  }
+
+  /** Whether an object that looks wrong depends on this. Such an object has a finding, or its checks have asked for events or pods. */
+  hasSuspect(dependency: Dependency): boolean {
+    for (const ref of this.dependentsOf(dependency)) {
+      if (isAboutSuspect(dependency) || this.#findings.get(keyOf(ref))) return true;
+    }
+    return false;
+  }
+
+  #set(key: string, finding: Finding | undefined): void {
+    const before = this.#findings.set(key, finding);
+    this.#options.onEvaluated?.(before, finding);
+  }
+}
+
+function earlier(a: number | undefined, b: number | undefined): number | undefined {
+  return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
+}
+
+/** A problem may be a second old, so it is not urgent. */
+function withoutAge(finding: Finding): Finding {
+  return { ...finding, severity: "info", since: null, sinceSource: "unknown", ageSeconds: null };
+}
+
+function withNotes(finding: Finding, gaps: readonly Gap[]): Finding {
+  const notes = new Set(gaps.flatMap(({ note }) => note ?? []));
+  return notes.size === 0 ? finding : { ...finding, evidence: [...finding.evidence, ...notes] };
+}
+
+interface ViewParts extends Pick<EvaluatorOptions, "cronTimeZone"> {
+  readonly objects: ObjectReader;
+  readonly runs: RunMemory;
+  readonly events: RememberedEvents;
+  /** Undefined if the object is evaluated only once. */
+  readonly states?: StateObservation | undefined;
+  /** Wall time in milliseconds. */
+  readonly now: number;
+}
+
+/** The cluster as the checks see it during one evaluation. Records what the finding depends on. */
+class EvaluationView implements ClusterView {
+  readonly gaps: Gap[] = [];
+  readonly cronTimeZone: string | undefined;
+  readonly #object: DeepReadonly<KubeObject>;
+  readonly #parts: ViewParts;
+  readonly #dependencies: Set<Dependency> = new Set();
+  #siblings: Dependency | undefined;
+  #pods: Owned<Pod> | undefined;
+  #jobs: Owned<Job> | undefined;
+  #knowsPods = true;
+
+  constructor(object: DeepReadonly<KubeObject>, parts: ViewParts) {
+    this.cronTimeZone = parts.cronTimeZone;
+    this.#object = object;
+    this.#parts = parts;
+  }
+
+  /**
+   * Without the objects that the evaluated one owns: they always affect it. Jobs with the same owner change how severe a finding is, but a
+   * healthy Job need not follow them.
+   */
+  dependencies(hasFinding: boolean): ReadonlySet<Dependency> {
+    return hasFinding && this.#siblings !== undefined ? this.#dependencies.add(this.#siblings) : this.#dependencies;
+  }
+
+  observed(isWhole: boolean): ObservedStates | undefined {
+    return this.#parts.states?.result(isWhole && this.gaps.length === 0);
+  }
+
+  podsOf(uid: string): readonly DeepReadonly<Pod>[] {
+    if (uid !== this.#object.metadata.uid) this.#dependencies.add(byOwner(resources.pods, uid));
+    // Nearly every check reads the pods of its Job.
+    if (this.#pods?.owner !== uid) {
+      const cached = this.#parts.objects.podsOf(uid, this.#object.metadata.namespace);
+      const isUncached = cached.length === 0 && uid === this.#object.metadata.uid;
+      this.#pods = { owner: uid, list: isUncached ? this.#uncachedPods() : cached };
+    }
+    return this.#pods.list;
+  }
+
+  knowsPodsOf(uid: string): boolean {
+    return this.podsOf(uid).length > 0 || this.#knowsPods;
+  }
+
+  #uncachedPods(): readonly DeepReadonly<Pod>[] {
+    // Objects of other types lack the field.
+    const isManual = (this.#object as Partial<DeepReadonly<Job>>).spec?.manualSelector;
+    if (!isManual || !this.#parts.objects.uncachedPods) return [];
+    const job = this.#object as DeepReadonly<Job>;
+    const { namespace = "", uid } = job.metadata;
+    const label = isExplainedByStatus(job) ? undefined : podLabelOf(job);
+    const ref = label && { namespace, label: label[0], value: label[1] };
+    if (ref) this.#dependencies.add(byLabel(resources.pods, ref));
+    const pods = ref && this.#parts.objects.uncachedPods(ref, this.gaps);
+    this.#knowsPods = pods !== undefined;
+    return pods?.filter((pod) => controllerOf(pod)?.uid === uid) ?? [];
+  }
+
+  lastFailureOf(uid: string): PodFailure | undefined {
+    return this.#parts.runs.lastFailureOf(uid);
+  }
+
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
+    const { runs, objects, now } = this.#parts;
+    const read = runs.lastWordsAbout(job, now, () => objects.eventsOfRun(job, this.gaps));
+    // A failed lookup may be a long list, so only the next evaluation tries it again.
+    const hasFailed = this.gaps.some(({ note }) => note !== undefined);
+    if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));
+    return read?.words;
+  }
+
+  newestRunOf(series: string): number | undefined {
+    this.#siblings = byOwner(resources.jobs, series);
+    return this.#parts.runs.newestRunOf(series);
+  }
+
+  jobsOf(uid: string): readonly DeepReadonly<Job>[] {
+    if (uid !== this.#object.metadata.uid) this.#siblings = byOwner(resources.jobs, uid);
+    if (this.#jobs?.owner !== uid) {
+      this.#jobs = { owner: uid, list: this.#parts.objects.jobsOf(uid, this.#object.metadata.namespace) };
+    }
+    return this.#jobs.list;
+  }
+
+  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined {
+    this.#dependencies.add(byName(resource, ref));
+    return this.#parts.objects.find(resource, ref, this.gaps);
+  }
+
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
+    this.#dependencies.add(byLabel(resource, ref));
+    return this.#parts.objects.byLabel(resource, ref, this.gaps);
+  }
+
+  eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
+    this.#dependencies.add(eventsAbout(object.metadata.uid));
+    return this.#parts.events.complete(object.metadata.uid, this.#parts.objects.eventsAbout(object, this.gaps));
+  }
+
+  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
+    this.#dependencies.add(runEventsOf(job));
+    return this.#parts.objects.eventsOfRun(job, this.gaps);
+  }
+
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
+    const owner = controllerOf(object);
+    if (!owner) return undefined;
+    const { namespace } = object.metadata;
+    // The owner may have no namespace.
+    this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
+    if (namespace) this.#dependencies.add(byName(typeOfOwner(owner), { namespace, name: owner.name }));
+    return this.#parts.objects.ownerOf(object);
+  }
+
+  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
+    if (this.#parts.states) return observedAt(this.#parts.states.unchangedSince(what, token, now));
+    // A state ends when the object or its pods change.
+    return observedAt(newestTimeIn([object, this.podsOf(object.metadata.uid)], now));
+  }
+
+  seenSince(_object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
+    return this.#parts.states?.unchangedSince(what, token, now) ?? now;
+  }
+}
+
+function runEventsOf({ metadata: { namespace = "", name } }: DeepReadonly<Job>): Dependency {
+  return eventsByStem(namespace, stemOf(name));
+}
+
+interface Owned<T> {
+  readonly owner: string;
+  readonly list: readonly DeepReadonly<T>[];
+}

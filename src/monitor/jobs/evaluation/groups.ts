@@ -1,0 +1,116 @@
+import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../../runtime/base/index.ts";
+import type { Informer } from "../../../runtime/cache/index.ts";
+import { ControllerGroup, writeMetrics } from "../../../runtime/controller/index.ts";
+import {
+  EvaluationControllers,
+  type FindingLog,
+  type Findings,
+  type LookupReader,
+  optionalTypes,
+  OwnerDiscovery,
+  requiredTypes,
+  type SavedStates,
+} from "../index.ts";
+import type { OwnerRules } from "../../objects/index.ts";
+import { type Discovery, type KubeClient, type Resource, resources, whenServed } from "../../../runtime/kube/index.ts";
+import { cacheName, type MonitorOptions } from "../../sidecar/options.ts";
+
+export interface EvaluatorParts {
+  readonly client: KubeClient;
+  readonly discovery: Discovery;
+  readonly findings: Findings;
+  readonly findingLog: FindingLog;
+  readonly lookups: LookupReader;
+  readonly savedStates: SavedStates | undefined;
+  readonly env: Env;
+}
+
+/** Evaluates one namespace, or all. */
+export interface JobsEvaluator {
+  readonly group: ControllerGroup;
+  readonly evaluation: EvaluationControllers;
+  /** Undefined if only given types are evaluated. */
+  readonly owners: OwnerDiscovery | undefined;
+}
+
+/** One evaluator per namespace, so that a forbidden namespace does not stop the others. Without namespaces, one for the cluster. */
+export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): readonly JobsEvaluator[] {
+  const { namespaces = [], concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
+  const { syncPeriodMs, featureGates } = options;
+  const { client, discovery, findings, findingLog, lookups, savedStates, env } = parts;
+  const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
+  const everywhere = namespaces.length > 0 ? namespaces : [undefined];
+  return everywhere.map((namespace, index) => {
+    const evaluation = new EvaluationControllers({
+      findings,
+      lookups,
+      informers: () => group.informers(),
+      nameOf: (plural) => (everywhere.length > 1 ? controllerName(plural, namespace ?? "", index) : plural),
+      ownerRules,
+      cronTimeZone: options.cronTimeZone,
+      onJob: (job) => owners?.observe(job),
+      onEvaluated: (before, after) => findingLog.evaluated(before, after),
+      env,
+      ...omitUndefined({ namespace, concurrency, thresholds, savedStates }),
+    });
+    const group = new ControllerGroup({
+      controllers: evaluation.controllers,
+      cacheName: cacheName(namespaces, namespace),
+      independent: true,
+      startWhen,
+      ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
+    });
+    const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
+    const owners = discoverOwners
+      ? new OwnerDiscovery({ client, discovery, namespace, known: ownerRules, onFound, env })
+      : undefined;
+    return { group, evaluation, owners };
+  });
+}
+
+/** Evaluation never writes, so series about writes could never have a value. */
+export function readOnlyMeter(meter: Meter): Meter {
+  const names = new Set(writeMetrics.map(({ name }) => name));
+  const meterOf = ({ name }: MetricDefinition): Meter => (names.has(name) ? noopMeter : meter);
+  return {
+    counter: (definition) => meterOf(definition).counter(definition),
+    gauge: (definition) => meterOf(definition).gauge(definition),
+    histogram: (definition) => meterOf(definition).histogram(definition),
+    onCollect: (update) => meter.onCollect(update),
+  };
+}
+
+/** Controller names are unique and have at most 63 characters. */
+function controllerName(plural: string, namespace: string, index: number): string {
+  const name = `${plural}-${namespace}`;
+  return name.length <= 63 ? name : `${plural}-${index + 1}`;
+}
+
+/** Caches of the group, without those of types that are not installed. */
+export function informersOf(group: ControllerGroup): readonly Informer[] {
+  return [...group.informers()].filter((informer) => informer.status().state !== "starting");
+}
+
+/** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
+export function hasEvaluatedFirstLists(group: ControllerGroup): boolean {
+  const informers = [...group.informers()];
+  if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
+  const cacheOf = (type: Resource): Informer | undefined => informers.find(({ resource }) => resource === type);
+  // Without these caches, the controllers never start.
+  if (![resources.jobs, resources.pods].every((type) => cacheOf(type)?.hasSynced())) return true;
+  return group.status().controllers.every(({ resource, queue, reconciles, load }) => {
+    const cache = cacheOf(resource);
+    if (!cache?.hasSynced()) return true;
+    const done = Object.values(reconciles).reduce((sum, count) => sum + count);
+    // A queue is also empty before the first list has reached it. Only some pods and leases are evaluated.
+    const isWhole = resource !== resources.pods && resource !== resources.leases;
+    const expected = isWhole ? cache.status().objects - (cache.lister.listUndecodable?.().length ?? 0) : 0;
+    return load.runningMs > 0 && done >= expected && queue.depth + queue.running === 0;
+  });
+}
+
+/** The cache of an optional type starts when the API server serves it. */
+function awaitsFirstList(informer: Informer): boolean {
+  const { synced, lastError, state } = informer.status();
+  return !synced && lastError === undefined && (requiredTypes.includes(informer.resource) || state !== "starting");
+}

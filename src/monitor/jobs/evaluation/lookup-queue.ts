@@ -1,0 +1,97 @@
+import { getOrCreate } from "../../../runtime/base/index.ts";
+import type { Resource } from "../../../runtime/kube/index.ts";
+
+/**
+ * Objects that a check needs and no cache holds: those with this name or label, the events about the object with this UID, or those
+ * of the Jobs and pods whose names have this stem.
+ */
+export interface Lookup {
+  readonly resource: Resource;
+  /** Undefined for cluster-scoped types. */
+  readonly namespace: string | undefined;
+  readonly by: "name" | "label" | "about" | "stem";
+  readonly label?: string;
+  readonly value: string;
+}
+
+/** Lookups that one list answers. They differ only in their values and namespaces. */
+export interface Batch {
+  readonly lookups: readonly [Lookup, ...Lookup[]];
+  /** Undefined for all. */
+  readonly namespace: string | undefined;
+  /** A longer list needs more requests than it saves. */
+  readonly maxPages: number;
+}
+
+/** From this many similar lookups on, one list of a namespace is cheaper than a list for each. */
+const BATCH_FROM = 9;
+/** From this many lists of namespaces on, one list of the cluster is cheaper. */
+const CLUSTER_FROM = 50;
+/** 10,000 objects. */
+const MIN_PAGES = 20;
+
+/** Waiting lookups of one type. Those of a family differ only in their values. Families take turns. */
+export class LookupQueue {
+  readonly #mayListCluster: boolean;
+  readonly #families: Map<string, Set<Lookup>> = new Map();
+  /** For families whose common list was too long: the number of lookups that justify another try. */
+  readonly #needed: Map<string, number> = new Map();
+
+  constructor(mayListCluster: boolean) {
+    this.#mayListCluster = mayListCluster;
+  }
+
+  add(lookup: Lookup): void {
+    getOrCreate(this.#families, familyOf(lookup), () => new Set()).add(lookup);
+  }
+
+  /** The list was too long, so these get shorter ones. */
+  putBack({ lookups, namespace, maxPages }: Batch): void {
+    this.#needed.set(familyOf({ ...lookups[0], namespace }), 2 * maxPages);
+    for (const lookup of lookups) this.add(lookup);
+  }
+
+  /** Returns one lookup, a family if it is large enough, or the families of all namespaces if they are many. */
+  take(): Batch | undefined {
+    const [next] = this.#families;
+    const [first] = next?.[1] ?? [];
+    if (!next || !first) {
+      this.#needed.clear();
+      return undefined;
+    }
+    const [family, lookups] = next;
+    const ofCluster = this.#takeCluster(first);
+    if (ofCluster) return ofCluster;
+    const { namespace } = first;
+    this.#families.delete(family);
+    lookups.delete(first);
+    if (this.#isBatch(first, family, lookups.size + 1)) {
+      return { lookups: [first, ...lookups], namespace, maxPages: Math.max(MIN_PAGES, lookups.size + 1) };
+    }
+    if (lookups.size > 0) this.#families.set(family, lookups);
+    return { lookups: [first], namespace, maxPages: Number.POSITIVE_INFINITY };
+  }
+
+  /** The list for one stem is that for all. */
+  #isBatch({ by }: Lookup, family: string, size: number): boolean {
+    return by === "stem" || size >= (this.#needed.get(family) ?? BATCH_FROM);
+  }
+
+  #takeCluster(first: Lookup): Batch | undefined {
+    if (!this.#mayListCluster || this.#families.size === 1) return undefined;
+    const cluster = familyOf({ ...first, namespace: undefined });
+    const families = [...this.#families].filter(([family]) => family.endsWith(cluster));
+    const lists = families.reduce(
+      (sum, [family, { size }]) => sum + (this.#isBatch(first, family, size) ? 1 : size),
+      0,
+    );
+    if (lists < (this.#needed.get(cluster) ?? CLUSTER_FROM)) return undefined;
+    for (const [family] of families) this.#families.delete(family);
+    const others = families.flatMap(([, lookups]) => [...lookups]).filter((lookup) => lookup !== first);
+    return { lookups: [first, ...others], namespace: undefined, maxPages: lists };
+  }
+}
+
+function familyOf({ namespace = "", by, label = "" }: Lookup): string {
+  return `${namespace} ${by} ${label}`;
+}

@@ -1,0 +1,404 @@
+import {
+  type Clock,
+  type Counter,
+  type Env,
+  type Family,
+  getOrCreate,
+  messageOf,
+  omitUndefined,
+  pause,
+} from "../../../runtime/base/index.ts";
+import {
+  type DeepReadonly,
+  describeMissingPermission,
+  type Event,
+  isForbidden,
+  isNotFound,
+  isSecret,
+  type Job,
+  type KubeObject,
+  type ListerWatcher,
+  type ListPage,
+  NEVER_READS_SECRETS,
+  type ObjectRef,
+  type Pod,
+  type Resource,
+  resources,
+  type Scope,
+} from "../../../runtime/kube/index.ts";
+import {
+  type Gap,
+  type LabelRef,
+  type ObjectReader,
+  ROUTINE_REASONS,
+  stemOf,
+  stemOfEvent,
+  typeKey,
+} from "../../objects/index.ts";
+import { lookupsTotal } from "../metrics.ts";
+import { describeUndecodable, pluralOf, type UnreadParts } from "../../sources/unread.ts";
+import { byLabel, byName, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
+import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
+import type { CacheReader } from "../../sources/watched/cached-objects.ts";
+import { cachedScope } from "./evaluated-types.ts";
+
+/** Receives changed answers. */
+export interface LookupUser {
+  /** Whether to keep this answer current. */
+  hasSuspect(dependency: Dependency): boolean;
+  changed(dependency: Dependency): void;
+}
+
+export interface LookupReaderOptions {
+  readonly client: Pick<ListerWatcher, "list">;
+  readonly env: Env;
+  /** The namespaces that are evaluated. Only without them may a list cover the cluster. */
+  readonly namespaces?: readonly string[];
+  /** A user waits for one evaluation, so there are no pauses between requests. */
+  readonly once?: boolean;
+}
+
+type Answer = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
+
+/** An evaluation waits this long for an answer before it does without. */
+const WAIT_MS = 10_000;
+/** While an object looks wrong, its answers are read again this often: nothing announces their changes. */
+const REFRESH_MS = 60_000;
+/** Pause after a read of one type, for each of its requests, so that many suspects at the same time do not load the API server. */
+const PAUSE_MS = 200;
+/** Time until a forbidden or missing type is tried again. */
+const RETRY_MS = 10 * 60_000;
+
+/**
+ * Reads objects for checks that no cache holds, only while an object looks wrong. `read` never waits: it returns what is known, starts the
+ * read if necessary, and users are notified when the answer arrives or changes.
+ *
+ * Each type has at most one read in progress. Equal lookups share an answer, and many similar lookups share a list. Secrets are never read.
+ * On average, a type gets at most 300 requests per minute.
+ */
+export class LookupReader {
+  readonly #client: LookupReaderOptions["client"];
+  readonly #mayListCluster: boolean;
+  readonly #once: boolean;
+  readonly #clock: Clock;
+  readonly #log: Env["log"];
+  readonly #reads: Family<keyof typeof lookupsTotal.labels, Counter>;
+  readonly #users: LookupUser[] = [];
+  readonly #answers: Map<Dependency, { readonly lookup: Lookup; readonly answer: Answer }> = new Map();
+  /** Lookups without an answer, and when each was first requested (wall time). */
+  readonly #pending: Map<Dependency, { readonly lookup: Lookup; readonly since: number }> = new Map();
+  readonly #queues: Map<string, LookupQueue> = new Map();
+  readonly #reading: Map<string, Promise<void>> = new Map();
+  /** Answers for whole types and namespaces that cannot be read, and until when (monotonic time). */
+  readonly #unreadable: Map<string, { readonly answer: Answer; readonly until: number }> = new Map();
+  readonly #failures: Map<string, { readonly error: string; readonly namespace: string | undefined }> = new Map();
+  #signal: AbortSignal | undefined;
+  /** Why no more lookups are answered. */
+  #gaveUp: string | undefined;
+
+  constructor({ client, env, namespaces = [], once = false }: LookupReaderOptions) {
+    this.#mayListCluster = namespaces.length === 0;
+    this.#once = once;
+    this.#client = client;
+    this.#clock = env.clock;
+    this.#log = env.log;
+    this.#reads = env.meter.counter(lookupsTotal);
+  }
+
+  addUser(user: LookupUser): void {
+    this.#users.push(user);
+  }
+
+  /** Returns undefined and adds the reason to `gaps` if the answer is not known. */
+  read<T extends KubeObject>(lookup: Lookup, gaps: Gap[]): readonly DeepReadonly<T>[] | undefined {
+    const dependency = dependencyOf(lookup);
+    const answer = this.#answers.get(dependency)?.answer ?? this.#unreadableAnswer(lookup);
+    // The lookup's resource type is that of T.
+    if (answer && "objects" in answer) return answer.objects as readonly DeepReadonly<T>[];
+    gaps.push(answer ?? this.#request(lookup, dependency));
+    return undefined;
+  }
+
+  /** Why some types cannot be read, and the rule to add: one line each. */
+  notes(): readonly string[] {
+    const now = this.#clock.monotonic();
+    return [...this.#unreadable.values()].flatMap(({ answer, until }) =>
+      until > now && "note" in answer ? [answer.note] : [],
+    );
+  }
+
+  /** Adds the lookups that have failed. */
+  addUnread(unread: UnreadParts): void {
+    for (const { lookup, answer } of this.#answers.values()) {
+      if ("note" in answer) unread.addLookup(lookup.resource, lookup.namespace, answer.note);
+    }
+  }
+
+  /** Resolves when every lookup has an answer. */
+  async whenIdle(): Promise<void> {
+    while (this.#reading.size > 0) await Promise.all(this.#reading.values());
+  }
+
+  /** No lookup waits for its answer. Until then, the finding that needs it is held back. */
+  get isIdle(): boolean {
+    return this.#pending.size === 0;
+  }
+
+  /** Answers the waiting lookups, and all later ones, with a note. Call this after `run` has ended. */
+  giveUp(why: string): void {
+    this.#gaveUp = why;
+    for (const { lookup } of this.#pending.values()) this.#answer(lookup, { note: cannotList(lookup.resource, why) });
+  }
+
+  /** Lookups wait until this runs. Resolves after the abort. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    this.#signal = signal;
+    for (const type of this.#queues.keys()) this.#start(type);
+    while (await pause(this.#clock, REFRESH_MS, signal)) this.#refresh();
+    await this.whenIdle();
+  }
+
+  #refresh(): void {
+    const now = this.#clock.monotonic();
+    for (const [key, { until }] of this.#unreadable) if (until <= now) this.#unreadable.delete(key);
+    for (const [dependency, { lookup }] of this.#answers) {
+      if (!this.#users.some((user) => user.hasSuspect(dependency))) this.#answers.delete(dependency);
+      else if (!this.#unreadableAnswer(lookup)) this.#request(lookup, dependency);
+    }
+  }
+
+  #request(lookup: Lookup, dependency: Dependency): Gap {
+    const now = this.#clock.now();
+    const since = this.#pending.get(dependency)?.since;
+    if (since !== undefined) return now - since < WAIT_MS ? { waitUntil: since + WAIT_MS } : {};
+    this.#pending.set(dependency, { lookup, since: now });
+    const type = typeKey(lookup.resource);
+    getOrCreate(this.#queues, type, () => new LookupQueue(this.#mayListCluster)).add(lookup);
+    this.#start(type);
+    return { waitUntil: now + WAIT_MS };
+  }
+
+  #start(type: string): void {
+    const queue = this.#queues.get(type);
+    const signal = this.#signal;
+    if (queue && signal && !signal.aborted && !this.#reading.has(type)) {
+      this.#reading.set(type, this.#readAll(type, queue, signal));
+    }
+  }
+
+  async #readAll(type: string, queue: LookupQueue, signal: AbortSignal): Promise<void> {
+    await Promise.resolve(); // the same evaluation may request more
+    for (let batch = queue.take(); batch && !signal.aborted; batch = queue.take()) {
+      const requests = await this.#read(batch, queue, signal);
+      if (!this.#once) await pause(this.#clock, requests * PAUSE_MS, signal);
+    }
+    // In the same turn as the last `take`, so that no lookup is left in the queue.
+    this.#reading.delete(type);
+  }
+
+  /** Returns the number of requests. */
+  async #read(batch: Batch, queue: LookupQueue, signal: AbortSignal): Promise<number> {
+    const [{ resource: type }] = batch.lookups;
+    const { group, resource } = type;
+    const count = (result: "success" | "forbidden" | "not_served" | "error"): void =>
+      this.#reads.labels({ group, resource, result }).inc();
+    const matches = new Matches(batch);
+    let pages = 0;
+    try {
+      for await (const page of this.#client.list(type, { ...listScope(batch), signal })) {
+        matches.add(page);
+        pages += 1;
+        if (page.last || pages < batch.maxPages) continue;
+        this.#tooLong(batch, queue);
+        return pages;
+      }
+      count("success");
+      if (this.#failures.get(typeKey(type))?.namespace === batch.namespace) this.#failures.delete(typeKey(type));
+      for (const each of batch.lookups) this.#answer(each, matches.answerTo(each));
+      return Math.max(1, pages);
+    } catch (error) {
+      if (signal.aborted) return pages;
+      count(isNotFound(error) ? "not_served" : isForbidden(error) ? "forbidden" : "error");
+      this.#failed(batch, error);
+      return pages + 1;
+    }
+  }
+
+  #tooLong(batch: Batch, queue: LookupQueue): void {
+    if (batch.lookups[0].by !== "stem" || batch.namespace === undefined) return queue.putBack(batch);
+    // No selector matches a part of a name, so there is no shorter list.
+    const note = `did not read the events of deleted pods: namespace ${batch.namespace} has too many events`;
+    for (const lookup of batch.lookups) this.#answer(lookup, { note });
+  }
+
+  #failed({ lookups, namespace }: Batch, error: unknown): void {
+    const [{ resource }] = lookups;
+    if (isNotFound(error)) return this.#answerAll(lookups, typeKey(resource), { objects: [] });
+    const isDenied = isForbidden(error);
+    const note = isDenied
+      ? describeMissingPermission({ ...resource, verbs: ["list"], namespace })
+      : cannotList(resource, messageOf(error));
+    if (this.#failures.get(typeKey(resource))?.error !== note) this.#log.warn("Lookup failed", { error: note });
+    this.#failures.set(typeKey(resource), { error: note, namespace });
+    if (isDenied) return this.#answerAll(lookups, `${typeKey(resource)} ${namespace ?? ""}`, { note });
+    // An old answer is better than none.
+    for (const lookup of lookups) this.#answer(lookup, this.#answers.get(dependencyOf(lookup))?.answer ?? { note });
+  }
+
+  /** The answer holds for every lookup of the type, or of the type in one namespace. */
+  #answerAll(lookups: readonly Lookup[], key: string, answer: Answer): void {
+    this.#unreadable.set(key, { answer, until: this.#clock.monotonic() + RETRY_MS });
+    for (const lookup of lookups) this.#answer(lookup, answer);
+  }
+
+  #unreadableAnswer({ resource, namespace }: Lookup): Answer | undefined {
+    if (isSecret(resource)) return { note: NEVER_READS_SECRETS };
+    if (this.#gaveUp !== undefined) return { note: cannotList(resource, this.#gaveUp) };
+    const type = typeKey(resource);
+    const known = this.#unreadable.get(type) ?? this.#unreadable.get(`${type} ${namespace ?? ""}`);
+    return known && known.until > this.#clock.monotonic() ? known.answer : undefined;
+  }
+
+  #answer(lookup: Lookup, answer: Answer): void {
+    const dependency = dependencyOf(lookup);
+    const before = this.#answers.get(dependency)?.answer;
+    this.#pending.delete(dependency);
+    this.#answers.set(dependency, { lookup, answer });
+    if (before && versionOf(before) === versionOf(answer)) return;
+    for (const user of this.#users) user.changed(dependency);
+  }
+}
+
+function cannotList(resource: Resource, why: string): string {
+  return `cannot list ${pluralOf(resource)}: ${why}`;
+}
+
+function versionOf(answer: Answer): string {
+  if ("note" in answer) return answer.note;
+  return answer.objects.map(({ metadata }) => `${metadata.uid}@${metadata.resourceVersion}`).join(" ");
+}
+
+function dependencyOf({ resource, namespace = "", by, label = "", value }: Lookup): Dependency {
+  if (by === "name") return byName(resource, { namespace, name: value });
+  if (by === "stem") return eventsByStem(namespace, value);
+  return by === "label" ? byLabel(resource, { namespace, label, value }) : eventsAbout(value);
+}
+
+function lookupScope({ namespace, by, label, value }: Lookup): Scope {
+  const scope = namespace === undefined ? {} : { namespace };
+  if (by === "label") return { ...scope, labelSelector: `${label}=${value}` };
+  const field = by === "name" ? "metadata.name" : "involvedObject.uid";
+  return { ...scope, fieldSelector: `${field}=${value.replace(/[\\,=]/g, String.raw`\$&`)}` };
+}
+
+function listScope({ lookups, namespace }: Batch): Scope {
+  const [first] = lookups;
+  if (first.by === "stem") {
+    return omitUndefined({ namespace, fieldSelector: ROUTINE_REASONS.map((reason) => `reason!=${reason}`).join(",") });
+  }
+  return lookups.length === 1 ? lookupScope(first) : omitUndefined({ namespace, labelSelector: first.label });
+}
+
+/** Keeps only the objects of a list that its lookups ask for, so that a long list needs no more memory. */
+class Matches {
+  readonly #batch: Batch;
+  readonly #answers: Map<string, { objects: DeepReadonly<KubeObject>[] } | { note: string }>;
+
+  constructor(batch: Batch) {
+    this.#batch = batch;
+    this.#answers = new Map(
+      batch.lookups.map(({ namespace, value }) => [this.#keyOf(namespace, value), { objects: [] }]),
+    );
+  }
+
+  add({ items, undecodable = [] }: ListPage<KubeObject>): void {
+    const [first] = this.#batch.lookups;
+    for (const object of items) {
+      const answer = this.#answers.get(this.#keyOf(object.metadata.namespace, valueIn(first, object)));
+      if (answer && "objects" in answer) answer.objects.push(object);
+    }
+    for (const { object, why } of undecodable) {
+      const key = object && this.#keyOf(object.metadata.namespace, valueIn(first, object));
+      if (key === undefined || !this.#answers.has(key)) continue;
+      this.#answers.set(key, { note: describeUndecodable(first.resource, { object, why }) });
+    }
+  }
+
+  answerTo({ namespace, value }: Lookup): Answer {
+    return this.#answers.get(this.#keyOf(namespace, value)) ?? { objects: [] };
+  }
+
+  #keyOf(namespace = "", value = ""): string {
+    return `${this.#batch.namespace ?? namespace} ${value}`;
+  }
+}
+
+function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): string | undefined {
+  const { metadata } = object;
+  if (by === "name") return metadata.name;
+  if (by === "stem") return stemOfEvent(object);
+  if (by === "label") return metadata.labels?.[label];
+  return (object as DeepReadonly<Event>).involvedObject?.uid;
+}
+
+/** Cached objects, and lookups for what no cache holds. */
+export class ObjectsWithLookups implements ObjectReader {
+  readonly #cached: CacheReader;
+  readonly #lookups: LookupReader;
+
+  constructor(cached: CacheReader, lookups: LookupReader) {
+    this.#cached = cached;
+    this.#lookups = lookups;
+  }
+
+  podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[] {
+    return this.#cached.podsOf(uid, namespace);
+  }
+
+  uncachedPods(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined {
+    return this.#lookups.read<Pod>({ resource: resources.pods, by: "label", ...ref }, gaps);
+  }
+
+  jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
+    return this.#cached.jobsOf(uid, namespace);
+  }
+
+  find<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: ObjectRef,
+    gaps: Gap[] = [],
+  ): DeepReadonly<T> | null | undefined {
+    const before = gaps.length;
+    const cached = this.#cached.find(resource, ref, gaps);
+    // Only the pods of Jobs are listed, so another pod may exist, such as the holder of a lease.
+    const isKnown =
+      cached === null ? cachedScope(resource, ref.namespace).labelSelector === undefined : cached !== undefined;
+    // With a new gap, the object is cached but cannot be decoded.
+    if (isKnown || gaps.length > before) return cached;
+    const found = this.#lookups.read<T>({ resource, namespace: ref.namespace, by: "name", value: ref.name }, gaps);
+    return found && (found[0] ?? null);
+  }
+
+  byLabel<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: LabelRef,
+    gaps: Gap[] = [],
+  ): readonly DeepReadonly<T>[] | undefined {
+    return this.#cached.byLabel(resource, ref) ?? this.#lookups.read<T>({ resource, by: "label", ...ref }, gaps);
+  }
+
+  eventsAbout({ metadata }: DeepReadonly<KubeObject>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {
+    // Events about cluster-scoped objects are in "default".
+    const { namespace = "default", uid } = metadata;
+    return this.#lookups.read({ resource: resources.events, namespace, by: "about", value: uid }, gaps);
+  }
+
+  eventsOfRun({ metadata }: DeepReadonly<Job>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {
+    const { namespace = "default", name } = metadata;
+    return this.#lookups.read({ resource: resources.events, namespace, by: "stem", value: stemOf(name) }, gaps);
+  }
+
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
+    return this.#cached.ownerOf(object);
+  }
+}

@@ -1,0 +1,74 @@
+import { hash } from "node:crypto";
+import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
+
+/**
+ * States of one object that the API has no timestamp for, and since when they were observed. Names and tokens are hashes, because tokens
+ * contain text from the cluster and the states may be saved.
+ */
+export interface ObservedStates {
+  readonly uid: string;
+  readonly states: ReadonlyMap<string, ObservedState>;
+}
+
+export interface ObservedState {
+  /** Changes when the state ends, so that a later one has its own age. */
+  readonly token: string;
+  /** Wall time in milliseconds. */
+  readonly sinceMs: number;
+}
+
+/** The observed states of one object during one evaluation. */
+export class StateObservation {
+  readonly #uid: string;
+  readonly #before: ObservedStates["states"] | undefined;
+  #states: Map<string, ObservedState> | undefined;
+
+  constructor({ metadata: { uid } }: DeepReadonly<KubeObject>, before: ObservedStates | undefined) {
+    this.#uid = uid;
+    this.#before = before?.uid === uid ? before.states : undefined;
+  }
+
+  /** See `ClusterView.unchangedSince`. */
+  unchangedSince(what: string, value: string, now: number): number {
+    const name = hashOf(what);
+    const token = hashOf(value);
+    const before = this.#states?.get(name) ?? this.#before?.get(name);
+    const sinceMs = before && before.token === token ? before.sinceMs : now;
+    this.#states ??= new Map();
+    this.#states.set(name, { token, sinceMs });
+    return sinceMs;
+  }
+
+  /** States to remember. If some checks did not run or did not know everything, unseen states may continue. */
+  result(isComplete: boolean): ObservedStates | undefined {
+    const states = isComplete || !this.#before ? this.#states : new Map([...this.#before, ...(this.#states ?? [])]);
+    return states && { uid: this.#uid, states };
+  }
+}
+
+const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}/;
+
+/** Returns the newest time in a JSON value that is not later than `now`. -Infinity if there is none. */
+export function newestTimeIn(value: unknown, now: number): number {
+  let newestMs = Number.NEGATIVE_INFINITY;
+  if (typeof value === "string" && TIME.test(value)) {
+    const ms = Date.parse(value);
+    return ms <= now ? ms : newestMs;
+  }
+  if (typeof value !== "object" || value === null) return newestMs;
+  for (const field of Object.values(value)) newestMs = Math.max(newestMs, newestTimeIn(field, now));
+  return newestMs;
+}
+
+/** All CronJobs have the same few states, and a hash takes longer than the rest of their evaluation. */
+const hashes: Map<string, string> = new Map();
+const MAX_HASHES = 100;
+
+function hashOf(text: string): string {
+  const known = hashes.get(text);
+  if (known !== undefined) return known;
+  if (hashes.size === MAX_HASHES) hashes.clear();
+  const hashed = hash("sha256", text, "base64url").slice(0, 16);
+  hashes.set(text, hashed);
+  return hashed;
+}

@@ -1,0 +1,249 @@
+import { KeyedHeap, noopMeter } from "../../../runtime/base/index.ts";
+import {
+  type DeepReadonly,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type ObjectRef,
+  refOf,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { type ObjectReader, type Snapshot, typeKey } from "../../objects/index.ts";
+import { countJobs, type Finding, groupsOf, ObjectCounts } from "../../findings/index.ts";
+import { Findings } from "./open-findings.ts";
+import type { Dependency } from "./dependencies.ts";
+import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
+import { type EvaluationAnswer, isNarrow, selectedAnswer, type Selection } from "../selection.ts";
+import { type EvaluatedType, lookupTypes } from "./evaluated-types.ts";
+
+export interface OfflineEvaluationOptions extends Pick<
+  EvaluatorOptions,
+  "thresholds" | "cronTimeZone" | "onEvaluated" | "once"
+> {
+  readonly types: readonly EvaluatedType[];
+  /** What checks read. Defaults to the snapshot. */
+  readonly objects?: ObjectReader;
+  /** Whether the snapshot lacks pods of a Job, besides those that it knows to be undecodable. */
+  readonly hasUnreadPods?: EvaluatorOptions["hasUnreadPods"];
+}
+
+export interface AnswerOptions extends Selection {
+  /** Wall time in milliseconds, for the ages of findings. Defaults to when each object was evaluated. */
+  readonly now?: number;
+  /** Include pending findings. */
+  readonly all?: boolean;
+  /** Whether a Job without a finding is unknown. Defaults to none. */
+  readonly isUnread?: (job: DeepReadonly<Job>) => boolean;
+}
+
+/** An object that was added, updated or deleted. For an update, there is one for the old state and one for the new. */
+export type Change = readonly [Resource, DeepReadonly<KubeObject>];
+
+/** Keys of the objects of one type and when each is due. */
+interface Schedule {
+  readonly evaluator: Evaluator;
+  readonly due: KeyedHeap<string>;
+  /** The objects whose time in `due` is later than it should be, and that time. */
+  readonly postponed: Map<string, number>;
+  /** Changes of long lists, and when their dependents are due. */
+  readonly changed: KeyedHeap<Dependency>;
+}
+
+const MIN_LONG_LIST = 256;
+const PAUSE_PER_ITEM_MS = 20;
+/** An evaluation takes about as long as checks need for this many items of a list. */
+const ITEMS_PER_EVALUATION = 16;
+
+/**
+ * Checks read whole lists, such as all pods of a Job. To evaluate at each change of a long list would take quadratic time, so evaluations
+ * wait for a multiple of an interval that grows with the list. Returns undefined for a short list.
+ */
+function postpone(ms: number, length: number): number | undefined {
+  if (length < MIN_LONG_LIST) return undefined;
+  const intervalMs = 2 ** Math.floor(Math.log2(length)) * PAUSE_PER_ITEM_MS;
+  return Math.ceil(ms / intervalMs) * intervalMs;
+}
+
+/** How many milliseconds to wait after reading a list of this length, so that the cost per time is limited. */
+export function pauseAfter(length: number): number {
+  return length < MIN_LONG_LIST ? 0 : length * PAUSE_PER_ITEM_MS;
+}
+
+/**
+ * Evaluates a dump or recording. Does for a snapshot what `EvaluationControllers` do for a live cluster, but immediately and by the clock
+ * of the caller. `now` is wall time in milliseconds and must not decrease.
+ */
+export class OfflineEvaluation {
+  readonly #snapshot: Snapshot;
+  readonly #findings: Findings;
+  readonly #schedules: readonly Schedule[];
+
+  constructor(snapshot: Snapshot, { types, objects = snapshot, ...others }: OfflineEvaluationOptions) {
+    this.#snapshot = snapshot;
+    this.#findings = new Findings({ meter: noopMeter }, others.thresholds);
+    const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>
+      snapshot.hasUndecodablePods(job.metadata.uid) || others.hasUnreadPods?.(job) === true;
+    const options = { ...others, objects, findings: this.#findings, hasUnreadPods };
+    this.#schedules = types.map((type) => ({
+      evaluator: new Evaluator(type, options),
+      due: new KeyedHeap(),
+      postponed: new Map(),
+      changed: new KeyedHeap(),
+    }));
+  }
+
+  /** When time alone may change a finding. */
+  get dueAt(): number | undefined {
+    const times = this.#schedules.flatMap(({ due, changed }) =>
+      [due, changed].flatMap((heap) => heap.peek()?.order ?? []),
+    );
+    return times.length > 0 ? Math.min(...times) : undefined;
+  }
+
+  evaluateAll(now: number): void {
+    this.evaluateEach((_, evaluate) => evaluate(now));
+  }
+
+  /** Calls `evaluateAt` for each object. It decides as of when to evaluate the object. */
+  evaluateEach(evaluateAt: (object: DeepReadonly<KubeObject>, evaluate: (now: number) => void) => void): void {
+    for (const schedule of this.#schedules) {
+      for (const job of this.#snapshot.list(resources.jobs)) schedule.evaluator.observe(resources.jobs, job);
+      for (const object of this.#snapshot.list(schedule.evaluator.type.resource)) {
+        evaluateAt(object, (now) => this.#evaluate(schedule, keyOf(object.metadata), now));
+      }
+    }
+  }
+
+  /** Evaluates everything that these changes of the snapshot affect, each object once. Evaluations that read long lists only become due. */
+  apply(changes: readonly Change[], now: number): void {
+    const lengths = changes.map((change) => this.#snapshot.longestListAround(...change));
+    for (const schedule of this.#schedules) {
+      const keys = new Set<string>();
+      for (const [index, change] of changes.entries()) {
+        const length = lengths[index] ?? 0;
+        for (const key of affectedBy(schedule, change, length, now).map(keyOf)) {
+          const at = postpone(now, length) ?? postpone(now, this.#longestListAround(schedule, key));
+          if (at === undefined) keys.add(key);
+          else setPostponed(schedule, key, at);
+        }
+      }
+      for (const key of keys) this.#evaluate(schedule, key, now);
+    }
+  }
+
+  #longestListAround({ evaluator: { type } }: Schedule, key: string): number {
+    const object = this.#snapshot.find(type.resource, refOf(key));
+    return object ? this.#snapshot.longestListAround(type.resource, object) : 0;
+  }
+
+  /** Evaluates everything that depends on the answer to a lookup. */
+  evaluateDependents(dependency: Dependency, now: number): void {
+    for (const schedule of this.#schedules) {
+      const keys = [...schedule.evaluator.dependentsOf(dependency)].map(keyOf);
+      for (const key of keys) this.#evaluate(schedule, key, now);
+    }
+  }
+
+  /** Evaluates everything that is due. */
+  advance(now: number): void {
+    for (const schedule of this.#schedules) {
+      const { due } = schedule;
+      releaseChanges(schedule, now, now);
+      for (let next = due.peek(); next && next.order <= now; next = due.peek()) {
+        due.pop();
+        this.#evaluate(schedule, next.key, now);
+      }
+    }
+  }
+
+  /** Like `advance`, but also evaluates what was postponed. Call it before the last answer. */
+  catchUp(now: number): void {
+    for (const schedule of this.#schedules) {
+      releaseChanges(schedule, Number.POSITIVE_INFINITY, now);
+      for (const key of schedule.postponed.keys()) setPostponed(schedule, key, now);
+    }
+    this.advance(now);
+  }
+
+  /** In any order, including pending ones. */
+  findings(now: number): readonly Finding[] {
+    return this.#findings.filter(() => true, now);
+  }
+
+  answer({ now, all = false, isUnread = () => false, ...selection }: AnswerOptions): EvaluationAnswer {
+    const types = this.#schedules.map(({ evaluator }) => evaluator.type.resource);
+    if (isNarrow(selection)) {
+      const lists = types.map((type) => [type, [...this.#snapshot.list(type)]] as const);
+      return selectedAnswer({ lists, findings: this.#findings.list(now, { all }), isUnread }, selection);
+    }
+    const { namespaces = [] } = selection;
+    const isSelected = (namespace = ""): boolean => namespaces.length === 0 || namespaces.includes(namespace);
+    const findings = this.#findings.list(now, { all }).filter(({ object }) => isSelected(object.namespace));
+    const counts = new ObjectCounts();
+    for (const resource of [...types, ...lookupTypes]) {
+      const selected = [...this.#snapshot.list(resource)].filter(({ metadata }) => isSelected(metadata.namespace));
+      if (selected.length > 0) counts.add(resource, selected.length);
+    }
+    const jobs = [...this.#snapshot.list(resources.jobs)].filter(({ metadata }) => isSelected(metadata.namespace));
+    return {
+      objects: counts.byPlural(),
+      ...countJobs([jobs], findings, isUnread),
+      findings,
+      groups: groupsOf(findings),
+    };
+  }
+
+  #evaluate(schedule: Schedule, key: string, now: number): void {
+    const { evaluator, due, postponed } = schedule;
+    const { type } = evaluator;
+    const object = this.#snapshot.find(type.resource, refOf(key));
+    due.delete(key);
+    postponed.delete(key);
+    // An object that cannot be decoded keeps its last finding.
+    if (object === undefined) return;
+    const isGone = !object || type.select?.(object) === false;
+    const dueAt = isGone ? evaluator.delete(refOf(key), now) : evaluator.evaluate(object, now);
+    if (dueAt === undefined) return;
+    const later = postpone(dueAt, this.#longestListAround(schedule, key));
+    if (later === undefined) due.set(key, dueAt);
+    else setPostponed(schedule, key, later);
+  }
+}
+
+/** Returns the objects to evaluate after a change. The dependents of a long list are looked up later, once for many changes. */
+function* affectedBy(
+  { evaluator, changed }: Schedule,
+  [resource, object]: Change,
+  length: number,
+  now: number,
+): Generator<ObjectRef> {
+  const other = evaluator.observe(resource, object);
+  if (other) yield other;
+  if (typeKey(resource) === typeKey(evaluator.type.resource)) yield object.metadata;
+  const owner = evaluator.ownerOf(object);
+  if (owner) yield owner;
+  for (const dependency of evaluator.changedBy(resource, object)) {
+    if (changed.has(dependency)) continue;
+    const dependents = [...evaluator.dependentsOf(dependency)];
+    const work = Math.max(length, dependents.length * ITEMS_PER_EVALUATION);
+    const later = length < MIN_LONG_LIST ? undefined : postpone(now, work);
+    if (later === undefined) yield* dependents;
+    else changed.set(dependency, later);
+  }
+}
+
+function setPostponed({ due, postponed }: Schedule, key: string, at: number): void {
+  if (at >= (postponed.get(key) ?? Number.POSITIVE_INFINITY)) return;
+  postponed.set(key, at);
+  due.set(key, at);
+}
+
+/** Makes the dependents of the changes that were postponed until `until` due at `now`. */
+function releaseChanges(schedule: Schedule, until: number, now: number): void {
+  const { evaluator, changed } = schedule;
+  for (let next = changed.peek(); next && next.order <= until; next = changed.peek()) {
+    changed.pop();
+    for (const ref of evaluator.dependentsOf(next.key)) setPostponed(schedule, keyOf(ref), now);
+  }
+}

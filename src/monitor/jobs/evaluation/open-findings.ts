@@ -1,0 +1,235 @@
+import { compareText, type Env, type Family, type Gauge, type LabelValues, oneLine } from "../../../runtime/base/index.ts";
+import { keyOf, type Resource, resourceName } from "../../../runtime/kube/index.ts";
+import { checks } from "../../checks/index.ts";
+import {
+  aged,
+  byAge,
+  defaultThresholds,
+  type Finding,
+  RootCauses,
+  type Severity,
+  shortened,
+  type ThresholdRules,
+} from "../../findings/index.ts";
+import { FirstSights } from "./first-sights.ts";
+import {
+  checkStart,
+  checkThreshold,
+  failedSince,
+  findingInfo,
+  silencedObjects,
+  stuckObjects,
+  stuckSince,
+} from "../metrics.ts";
+
+type ResourceType = Pick<Resource, "group" | "version" | "resource">;
+
+const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
+
+/** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
+export class Findings {
+  /** Only a sidecar has them. */
+  readonly firstSights: FirstSights | undefined;
+  readonly #byType: Map<string, TypeFindings> = new Map();
+  readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
+  readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
+  readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
+  readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
+  /** In the order of the last list, which makes the next sort fast. */
+  #all: Set<Finding> = new Set();
+  #areCausesLinked = true;
+
+  /** `startMs` is the wall time at which the sidecar started. */
+  constructor(env: Pick<Env, "meter">, rules: ThresholdRules = [], startMs?: number) {
+    this.firstSights = startMs === undefined ? undefined : new FirstSights(startMs);
+    if (this.firstSights) env.meter.gauge(checkStart).labels({}).set(this.firstSights.startSeconds);
+    this.#since = { stuck: env.meter.gauge(stuckSince), failed: env.meter.gauge(failedSince) };
+    this.#info = env.meter.gauge(findingInfo);
+    env.meter.onCollect(() => this.#linkCauses());
+    this.#stuck = new Tally(env.meter.gauge(stuckObjects));
+    this.#silenced = new Tally(env.meter.gauge(silencedObjects));
+    const threshold = env.meter.gauge(checkThreshold);
+    for (const check of checks) {
+      const { warningMs, criticalMs } = defaultThresholds(check, rules);
+      for (const [severity, ms] of [
+        ["warning", warningMs],
+        ["critical", criticalMs],
+      ] as const) {
+        if (Number.isFinite(ms)) threshold.labels({ check: check.id, severity }).set(ms / 1_000);
+      }
+    }
+  }
+
+  /** Returns the findings of one resource type. */
+  of(type: ResourceType): TypeFindings {
+    const name = resourceName(type);
+    const known = this.#byType.get(name);
+    if (known) return known;
+    const created = new TypeFindings((before, after) => this.#publish(type, before, after));
+    this.#byType.set(name, created);
+    return created;
+  }
+
+  /**
+   * Lists the most severe first, then the oldest. Omits pending findings unless `all` is set. Without `now`, their ages are those at their
+   * last evaluation.
+   */
+  list(now: number | undefined, options: { all?: boolean } = {}): readonly Finding[] {
+    this.#linkCauses();
+    const sorted = [...this.#all].sort(
+      (a, b) => RANK[a.severity] - RANK[b.severity] || byAge(a, b) || byKey(a.object, b.object),
+    );
+    this.#all = new Set(sorted);
+    return sorted
+      .filter(({ state }) => options.all === true || state !== "pending")
+      .map((finding) => (now === undefined ? finding : aged(finding, now)));
+  }
+
+  /** Lists those that match in any order, including pending ones. */
+  filter(matches: (finding: Finding) => boolean, now: number): readonly Finding[] {
+    this.#linkCauses();
+    return [...this.#all].filter(matches).map((finding) => aged(finding, now));
+  }
+
+  /** Objects are evaluated in any order, so findings are linked only when they are read. */
+  #linkCauses(): void {
+    if (this.#areCausesLinked) return;
+    const causes = new RootCauses(this.#all);
+    for (const findings of this.#byType.values()) {
+      for (const finding of findings.all()) {
+        const linked = causes.link(finding);
+        if (linked !== finding) findings.set(keyOf(finding.object), linked);
+      }
+    }
+    this.#areCausesLinked = true;
+  }
+
+  #publish(type: ResourceType, before: Finding | undefined, after: Finding | undefined): void {
+    if (before !== after) this.#areCausesLinked = false;
+    if (before) this.#all.delete(before);
+    if (after) this.#all.add(after);
+    if (before && after && haveSameSeries(before, after)) return;
+    if (before) this.#count(type, before, -1);
+    if (after) this.#count(type, after, 1);
+  }
+
+  #count({ resource }: ResourceType, finding: Finding, by: 1 | -1): void {
+    const { check, reason, state } = finding;
+    if (state !== "stuck" && state !== "failed") return;
+    const { namespace } = finding.object;
+    if (finding.silencedUntil !== undefined) return this.#silenced.add({ check, namespace }, by);
+    if (state === "stuck") this.#stuck.add({ check, reason, namespace }, by);
+    const labels = labelsOf(resource, finding);
+    if (by === -1) this.#since[state].remove(labels);
+    else if (finding.since !== null) {
+      this.#since[state]
+        .labels(labels)
+        .set(this.firstSights?.sinceSecondsOf(finding) ?? Date.parse(finding.since) / 1_000);
+    }
+    if (finding.severity === "info" || finding.causedBy) return;
+    const info = { ...labels, message: messageLabel(finding.message) };
+    if (by === -1) this.#info.remove(info);
+    else this.#info.labels(info).set(1);
+  }
+}
+
+function byKey(a: Finding["object"], b: Finding["object"]): number {
+  return compareText(a.namespace, b.namespace) || compareText(a.name, b.name) || compareText(a.kind, b.kind);
+}
+
+const MAX_CAUSE_LENGTH = 120;
+const MAX_MESSAGE_LENGTH = 200;
+
+/** Labels end up in chat messages, where angle brackets create links and mentions. */
+function labelText(text: string): string {
+  return oneLine(text).replaceAll("<", "(").replaceAll(">", ")");
+}
+
+export function messageLabel(message: string): string {
+  return shortened(labelText(message), MAX_MESSAGE_LENGTH);
+}
+
+/** Returns a cause as metrics and alerts have it. */
+export function causeLabel(cause: string): string {
+  return labelText(cause).slice(0, MAX_CAUSE_LENGTH);
+}
+
+/** Their cause only groups rows. Each owner may need a fix of its own, so the label stays empty and each has its alert. */
+const ALERTS_PER_OWNER: ReadonlySet<string> = new Set(["image-pull", "unschedulable"]);
+
+function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
+  const { check, reason, severity, owner, object, cause = "" } = finding;
+  return {
+    check,
+    reason,
+    severity,
+    namespace: object.namespace,
+    owner_kind: owner.kind,
+    owner_name: owner.name,
+    resource,
+    name: object.name,
+    cause: ALERTS_PER_OWNER.has(check) ? "" : causeLabel(cause),
+    caused_by: finding.causedBy?.check ?? "",
+  };
+}
+
+/** Fields that the metrics depend on. */
+const PUBLISHED = ["state", "check", "reason", "severity", "since", "cause", "causedBy", "message"] as const;
+
+/** Compares two findings about the same object. */
+function haveSameSeries(a: Finding, b: Finding): boolean {
+  const isSameSilence = (a.silencedUntil !== undefined) === (b.silencedUntil !== undefined);
+  const isSame = isSameSilence && PUBLISHED.every((field) => a[field] === b[field]);
+  return isSame && a.owner.kind === b.owner.kind && a.owner.name === b.owner.name;
+}
+
+type ChangeHandler = (before: Finding | undefined, after: Finding | undefined) => void;
+
+/** The current findings of one resource type, by object key. */
+export class TypeFindings {
+  readonly #onChange: ChangeHandler;
+  readonly #byKey: Map<string, Finding> = new Map();
+
+  constructor(onChange: ChangeHandler) {
+    this.#onChange = onChange;
+  }
+
+  get(key: string): Finding | undefined {
+    return this.#byKey.get(key);
+  }
+
+  all(): Iterable<Finding> {
+    return this.#byKey.values();
+  }
+
+  /** Stores the result of an evaluation, and returns the previous one. Undefined means that the object is healthy or deleted. */
+  set(key: string, finding: Finding | undefined): Finding | undefined {
+    const before = this.#byKey.get(key);
+    if (finding) this.#byKey.set(key, finding);
+    else this.#byKey.delete(key);
+    this.#onChange(before, finding);
+    return before;
+  }
+}
+
+/** A gauge that counts objects by their labels. Removes the series if the count is zero, because namespaces come and go. */
+class Tally<L extends string> {
+  readonly #family: Family<L, Gauge>;
+  readonly #counts: Map<string, number> = new Map();
+
+  constructor(family: Family<L, Gauge>) {
+    this.#family = family;
+  }
+
+  add(labels: LabelValues<L>, by: 1 | -1): void {
+    const key = Object.values(labels).join(" ");
+    const count = (this.#counts.get(key) ?? 0) + by;
+    if (count > 0) {
+      this.#counts.set(key, count);
+      this.#family.labels(labels).set(count);
+    } else {
+      this.#counts.delete(key);
+      this.#family.remove(labels);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import {
+  controllerOf,
+  type DeepReadonly,
+  isFinishedPod,
+  type Job,
+  type Pod,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import {
+  type Check,
+  containerConfig,
+  crashLoop,
+  imagePull,
+  initContainer,
+  noProgress,
+  podOrder,
+  sidecarNotExiting,
+  unschedulable,
+  volumeMount,
+} from "../../checks/index.ts";
+import { type ClusterView, isDeleting, isTracked, type Snapshot } from "../../objects/index.ts";
+import type { EvaluatedType } from "../index.ts";
+
+/** A dump may contain pods without their Jobs. Their problems are then reported for the pods. */
+export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
+  return {
+    resource: resources.pods,
+    order: [
+      { stage: "being deleted", applies: isDeleting, checks: podOrder.flatMap(({ checks }) => checks), final: true },
+      { stage: "not finished", applies: (pod) => !isFinishedPod(pod), checks: jobChecks.map(forPod), final: true },
+    ],
+    reads: [],
+    select(pod) {
+      const owner = controllerOf(pod);
+      if (!owner) return isTracked(pod);
+      const { namespace = "" } = pod.metadata;
+      return (
+        owner.kind === "Job" &&
+        snapshot.find(resources.jobs, { namespace, name: owner.name })?.metadata.uid !== owner.uid
+      );
+    },
+  };
+}
+
+/** Checks that need only the pods of a Job. */
+const jobChecks = [
+  imagePull,
+  containerConfig,
+  volumeMount,
+  unschedulable,
+  initContainer,
+  sidecarNotExiting,
+  crashLoop,
+  noProgress,
+];
+
+function forPod(check: Check<Job>): Check<Pod> {
+  return {
+    ...check,
+    evaluate: (pod, cluster, now) => check.evaluate(jobOf(pod), viewOf(pod, cluster), now),
+    startsAt: (pod, cluster, now) => check.startsAt?.(jobOf(pod), viewOf(pod, cluster), now),
+  };
+}
+
+/** Returns what the pod shows of its Job. */
+function jobOf(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
+  const { name, uid } = controllerOf(pod) ?? pod.metadata;
+  return { metadata: { ...pod.metadata, name, uid }, spec: {}, status: {} };
+}
+
+/** The Job's other pods have findings of their own. */
+function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
+  return {
+    podsOf: () => [pod],
+    knowsPodsOf: () => true,
+    lastFailureOf: () => undefined,
+    lastWordsAbout: () => undefined,
+    newestRunOf: () => undefined,
+    eventsOfRun: () => undefined,
+    jobsOf: (uid) => cluster.jobsOf(uid),
+    find: (resource, ref) => cluster.find(resource, ref),
+    byLabel: (resource, ref) => cluster.byLabel(resource, ref),
+    eventsAbout: (object) => cluster.eventsAbout(object),
+    ownerOf: (object) => cluster.ownerOf(object),
+    unchangedSince: (object, what, token, now) => cluster.unchangedSince(object, what, token, now),
+    seenSince: (object, what, token, now) => cluster.seenSince(object, what, token, now),
+  };
+}

@@ -1,0 +1,36 @@
+import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
+import { latestFirst } from "../../objects/index.ts";
+
+type Events = readonly DeepReadonly<Event>[];
+
+/** Warnings by the UID of the object that they are about. */
+export type Warnings = ReadonlyMap<string, Events>;
+
+/**
+ * The warnings that one evaluation has read. The API server deletes an event after an hour, and some are sent only once, but that is not
+ * progress. So the latest warning of each reason stays for as long as the checks ask about its object.
+ */
+export class RememberedEvents {
+  readonly #before: Warnings | undefined;
+  #warnings: Map<string, Events> | undefined;
+
+  constructor(before: Warnings | undefined) {
+    this.#before = before;
+  }
+
+  /** Adds the expired warnings to the current events of an object, which are undefined if they are not known. */
+  complete(uid: string, current: Events | undefined): Events | undefined {
+    const remembered = this.#before?.get(uid) ?? [];
+    const expired = remembered.filter(({ reason }) => !current?.some((event) => event.reason === reason));
+    const events = [...(current ?? []), ...expired];
+    const warnings = events.filter(({ type }) => type === "Warning").sort(latestFirst);
+    const latest = new Map(warnings.toReversed().map((event) => [event.reason, event]));
+    if (latest.size > 0) (this.#warnings ??= new Map()).set(uid, [...latest.values()]);
+    return current && events;
+  }
+
+  /** What to remember for the next evaluation. */
+  result(): Warnings | undefined {
+    return this.#warnings;
+  }
+}

@@ -1,0 +1,196 @@
+import { BoundedMap } from "../../../runtime/base/index.ts";
+import {
+  compareVersions,
+  controllerOf,
+  type DeepReadonly,
+  type Event,
+  isFinishedJob,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type Pod,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import {
+  type ClusterView,
+  conditionOf,
+  createdMs,
+  EVENTS_SETTLE_MS,
+  failureOf,
+  finishedSince,
+  isDeleting,
+  isRemovedByTtl,
+  isRunOfCronJob,
+  type LastWords,
+  lastWordsIn,
+  laterFailure,
+  type PodFailure,
+  seriesOf,
+} from "../../objects/index.ts";
+import { rfc3339 } from "../../findings/index.ts";
+
+/** A few megabytes each. What was used longest ago is forgotten first. */
+const MAX_FAILURES = 5_000;
+const MAX_SERIES = 20_000;
+const MAX_KEPT = 2_000;
+
+/** How long the failure of a removed Job counts if no owner can end it. */
+const WITHOUT_OWNER_MS = 24 * 60 * 60_000;
+
+/** Events expire after an hour by default, and after three in some distributions. Older failures are not worth a lookup. */
+const MAX_EVENTS_AGE_MS = 3 * 60 * 60_000;
+
+/** A failed Job with a TTL, and what explains it. */
+export interface KeptFailure {
+  readonly job: DeepReadonly<Job>;
+  readonly failure: PodFailure | undefined;
+  readonly words: LastWords | undefined;
+  /** The owner was cached, so its absence means that it was deleted. */
+  readonly sawOwner: boolean;
+}
+
+export interface ReadWords {
+  readonly words: LastWords | undefined;
+  /** No later event can change them. */
+  readonly isFinal: boolean;
+}
+
+interface Kept {
+  job: DeepReadonly<Job>;
+  sawOwner: boolean;
+  /** When the failure ends if the Job is gone and its owner is not known, wall time in milliseconds. */
+  untilMs: number;
+}
+
+/** A Job that its TTL has removed, and whose failure still counts. */
+export interface RemovedJob {
+  readonly job: DeepReadonly<Job>;
+  /** Wall time in milliseconds. Undefined if only its owner can end the failure. */
+  readonly untilMs: number | undefined;
+}
+
+/** What Kubernetes deletes although a finding needs it: failed pods, their events, and finished Jobs with a TTL. */
+export class RunMemory {
+  /** By the UID of the Job. */
+  readonly #failures: BoundedMap<string, PodFailure> = new BoundedMap(MAX_FAILURES);
+  readonly #words: BoundedMap<string, ReadWords> = new BoundedMap(MAX_FAILURES);
+  /** When the newest finished run was created, by series. */
+  readonly #newestRuns: BoundedMap<string, number> = new BoundedMap(MAX_SERIES);
+  /** Failed Jobs with a TTL by their keys, the oldest first. */
+  readonly #kept: Map<string, Kept> = new Map();
+
+  observePod(pod: DeepReadonly<Pod>): void {
+    const failure = failureOf(pod);
+    const job = failure && controllerOf(pod)?.uid;
+    if (job && laterFailure(this.#failures.get(job), failure) === failure) this.#failures.set(job, failure);
+  }
+
+  /** Takes the states of a Job in any order. Returns the key of another Job whose failure it has forgotten to make room. */
+  observeJob(job: DeepReadonly<Job>): string | undefined {
+    if (!isFinishedJob(job)) return undefined;
+    this.#noteRun(job);
+    const key = keyOf(job.metadata);
+    const kept = this.#kept.get(key);
+    if (kept?.job.metadata.uid === job.metadata.uid) {
+      // An update reports the old state after the new one.
+      if (compareVersions(job.metadata.resourceVersion, kept.job.metadata.resourceVersion) === 1) kept.job = job;
+      return undefined;
+    }
+    if (kept && createdMs(kept.job) > createdMs(job)) return undefined;
+    this.#kept.delete(key);
+    const hasTtl = job.spec.ttlSecondsAfterFinished !== undefined;
+    const failedMs = hasTtl && conditionOf(job, "Failed") ? finishedSince(job)?.sinceMs : undefined;
+    if (failedMs === undefined) return undefined;
+    this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + WITHOUT_OWNER_MS });
+    const [oldest] = this.#kept.size > MAX_KEPT ? this.#kept.keys() : [];
+    if (oldest !== undefined) this.#kept.delete(oldest);
+    return oldest;
+  }
+
+  #noteRun(job: DeepReadonly<Job>): void {
+    const series = job.spec.ttlSecondsAfterFinished === undefined && controllerOf(job) ? undefined : seriesOf(job);
+    if (series !== undefined && createdMs(job) > (this.#newestRuns.get(series) ?? 0)) {
+      this.#newestRuns.set(series, createdMs(job));
+    }
+  }
+
+  /** See `ClusterView.lastFailureOf`. */
+  lastFailureOf(uid: string): PodFailure | undefined {
+    return this.#failures.get(uid);
+  }
+
+  /** See `ClusterView.newestRunOf`. */
+  newestRunOf(series: string): number | undefined {
+    return this.#newestRuns.get(series);
+  }
+
+  /** Reads the events of a failed Job until they are complete, and never again. */
+  lastWordsAbout(
+    job: DeepReadonly<Job>,
+    now: number,
+    read: () => readonly DeepReadonly<Event>[] | undefined,
+  ): ReadWords | undefined {
+    const { uid } = job.metadata;
+    const known = this.#words.get(uid);
+    const ageMs = now - (finishedSince(job)?.sinceMs ?? now);
+    if (known?.isFinal || ageMs >= MAX_EVENTS_AGE_MS) return { words: known?.words, isFinal: true };
+    const events = read();
+    if (!events) return known;
+    this.#words.set(uid, { words: lastWordsIn(job, events) ?? known?.words, isFinal: ageMs >= EVENTS_SETTLE_MS });
+    return this.#words.get(uid);
+  }
+
+  /** The last state of the failed Job with this key, if it has a TTL. */
+  keptJob(key: string): DeepReadonly<Job> | undefined {
+    return this.#kept.get(key)?.job;
+  }
+
+  /** Call this for a Job that no longer exists. Returns undefined if a user has deleted it or its owner, or if its time is over. */
+  removedJob(key: string, cluster: Pick<ClusterView, "find" | "ownerOf">, now: number): RemovedJob | undefined {
+    const kept = this.#kept.get(key);
+    if (!kept) return undefined;
+    const { metadata } = kept.job;
+    if (!isDeleting(kept.job)) kept.job = { ...kept.job, metadata: { ...metadata, deletionTimestamp: rfc3339(now) } };
+    const { job, untilMs } = kept;
+    if (!isRemovedByTtl(job)) return undefined;
+    const owner = ownerOf(job, cluster);
+    if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs };
+    // A lookup of a CronJob says when it is deleted, and may be unanswered for a while.
+    kept.sawOwner = !isRunOfCronJob(job);
+    return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
+  }
+
+  /** The failure of the Job with this key has ended. */
+  forget(key: string): void {
+    this.#kept.delete(key);
+  }
+
+  /** What must survive a restart. The TTL of a Job that still exists may expire during it. */
+  *kept(): Generator<KeptFailure> {
+    for (const { job, sawOwner } of this.#kept.values()) {
+      const { uid } = job.metadata;
+      yield { job, failure: this.#failures.get(uid), words: this.#words.get(uid)?.words, sawOwner };
+    }
+  }
+
+  /** Takes what an earlier process has kept. */
+  restore({ job, failure, words, sawOwner }: KeptFailure, now: number): void {
+    this.observeJob(job);
+    if (failure) this.#failures.set(job.metadata.uid, failure);
+    if (words) this.#words.set(job.metadata.uid, { words, isFinal: true });
+    // The owner's type may not be cached yet.
+    const kept = this.#kept.get(keyOf(job.metadata));
+    if (kept && (sawOwner || isRunOfCronJob(job))) kept.untilMs = now + WITHOUT_OWNER_MS;
+  }
+}
+
+/** Returns null if the owner is known to be deleted. */
+function ownerOf(
+  job: DeepReadonly<Job>,
+  cluster: Pick<ClusterView, "find" | "ownerOf">,
+): DeepReadonly<KubeObject> | null | undefined {
+  const owner = controllerOf(job);
+  if (!owner || !isRunOfCronJob(job)) return cluster.ownerOf(job);
+  const cronJob = cluster.find(resources.cronJobs, { namespace: job.metadata.namespace ?? "", name: owner.name });
+  return cronJob && cronJob.metadata.uid !== owner.uid ? null : cronJob;
+}

@@ -1,0 +1,45 @@
+import { isRecord } from "../../../runtime/base/index.ts";
+import { JsonObjects, resources } from "../../../runtime/kube/index.ts";
+import { annotationNames, type LastWords, type PodFailure } from "../../objects/index.ts";
+import type { KeptFailure } from "./run-memory.ts";
+
+/** Leaves out what may contain a secret: the termination message, and annotations that no check reads. */
+export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFailure {
+  const silence = job.metadata.annotations?.[annotationNames.silence];
+  const annotations = silence === undefined ? {} : { [annotationNames.silence]: silence };
+  const container = failure?.container && { ...failure.container, terminationMessage: "" };
+  return {
+    job: { ...job, metadata: { ...job.metadata, annotations } },
+    failure: failure && { ...failure, container },
+    ...others,
+  };
+}
+
+/** Reads what `withoutSecrets` has returned from JSON. Throws an error if it has another format. */
+export function failuresIn(saved: unknown): readonly KeptFailure[] {
+  const objects = new JsonObjects();
+  return (Array.isArray(saved) ? saved : [saved]).map((entry: unknown) => {
+    const { job, failure, words, sawOwner } = isRecord(entry) ? entry : {};
+    const decoded = objects.read(resources.jobs, job);
+    const isValid = (failure === undefined || isFailure(failure)) && (words === undefined || isWords(words));
+    if ("why" in decoded || !isValid) throw new Error("it contains an invalid failed Job");
+    return { job: decoded.object, failure, words, sawOwner: sawOwner === true };
+  });
+}
+
+function isFailure(value: unknown): value is PodFailure {
+  if (!isRecord(value) || !hasFields(value, { pod: "string", atMs: "number" })) return false;
+  const { stopped, container } = value;
+  return (
+    (stopped === undefined || hasFields(stopped, { reason: "string", message: "string" })) &&
+    (container === undefined || hasFields(container, { name: "string", exitCode: "number", reason: "string" }))
+  );
+}
+
+function isWords(value: unknown): value is LastWords {
+  return hasFields(value, { fate: "string", about: "string", reason: "string", message: "string" });
+}
+
+function hasFields(value: unknown, types: Readonly<Record<string, "string" | "number">>): boolean {
+  return isRecord(value) && Object.entries(types).every(([name, type]) => typeof value[name] === type);
+}

@@ -1,0 +1,155 @@
+import { rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import {
+  type Clock,
+  type Env,
+  fileProblem,
+  isRecord,
+  type Log,
+  pause,
+  readTextSync,
+} from "../../../runtime/base/index.ts";
+import type { ObservedState, ObservedStates } from "./observed-states.ts";
+import type { KeptFailure } from "./run-memory.ts";
+import { failuresIn, withoutSecrets } from "./saved-failures.ts";
+
+const FILE = "observed-states.json";
+const VERSION = 1;
+const SAVE_EVERY_MS = 10_000;
+/** Limits the states to about 1 MB. */
+const MAX_SAVED = 10_000;
+/** Far above the states and the failed Jobs that are saved. */
+const MAX_FILE_BYTES = 256 << 20;
+
+/** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
+type Line = readonly [uid: string, name: string, token: string, sinceMs: number];
+
+interface Saved {
+  readonly states: Map<string, ObservedStates>;
+  readonly failures: readonly KeptFailure[];
+}
+
+export interface SavedStatesOptions {
+  /** A folder that survives a restart of the process. */
+  readonly dir: string;
+  readonly env: Pick<Env, "clock" | "log">;
+}
+
+/**
+ * Keeps since when states without an API timestamp were observed in a file, so that their ages survive a restart. They consist of
+ * UIDs, hashes and times. The file also has the failed Jobs that a TTL removes, without termination messages.
+ *
+ * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
+ * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
+ *
+ * Without a usable file or folder, logs one line and continues with an empty memory.
+ */
+export class SavedStates {
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #path: string;
+  /** States from the file, of objects that have not been evaluated yet. */
+  readonly #earlier: Map<string, ObservedStates>;
+  readonly #sources: (() => Iterable<ObservedStates>)[] = [];
+  /** Failures from the file that no evaluator has taken. */
+  #earlierFailures: readonly KeptFailure[];
+  readonly #failureSources: (() => Iterable<KeptFailure>)[] = [];
+  #saved: string | undefined;
+  #problem: string | undefined;
+
+  constructor({ dir, env }: SavedStatesOptions) {
+    this.#clock = env.clock;
+    this.#log = env.log;
+    this.#path = join(dir, FILE);
+    const { states, failures } = this.#read();
+    this.#earlier = states;
+    this.#earlierFailures = failures;
+  }
+
+  /** Returns the saved states of an object once: if its first evaluation does not find them, they have ended. */
+  take(uid: string): ObservedStates | undefined {
+    const states = this.#earlier.get(uid);
+    this.#earlier.delete(uid);
+    return states;
+  }
+
+  /** Returns the saved failures of a namespace, or of all. From now on, saves the `current` ones in their place. */
+  takeFailures(namespace: string | undefined, current: () => Iterable<KeptFailure>): readonly KeptFailure[] {
+    this.#failureSources.push(current);
+    const isTaken = ({ job }: KeptFailure): boolean => namespace === undefined || job.metadata.namespace === namespace;
+    const taken = this.#earlierFailures.filter(isTaken);
+    this.#earlierFailures = this.#earlierFailures.filter((failure) => !isTaken(failure));
+    return taken;
+  }
+
+  /** Adds states to save. */
+  addSource(current: () => Iterable<ObservedStates>): void {
+    this.#sources.push(current);
+  }
+
+  /** Saves changes until the signal aborts, and once more then. */
+  async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+    while (!signal.aborted) {
+      await this.#save();
+      await pause(this.#clock, SAVE_EVERY_MS, signal);
+    }
+    await this.#save();
+  }
+
+  #read(): Saved {
+    const nothing = { states: new Map(), failures: [] };
+    try {
+      return savedIn(readTextSync(this.#path, MAX_FILE_BYTES), this.#clock.now());
+    } catch (error) {
+      // The first start. If the folder is missing, `#save` logs it.
+      if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;
+      this.#log.warn("Ignoring saved ages", { file: this.#path, error: fileProblem(error) });
+      return nothing;
+    }
+  }
+
+  async #save(): Promise<void> {
+    const current = this.#sources.flatMap((source) => [...source()]);
+    // Above the limit, the states of objects that no longer exist are dropped first.
+    const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
+    const failedJobs = this.#failureSources.flatMap((source) => Array.from(source(), withoutSecrets));
+    const text = JSON.stringify({ version: VERSION, states: lines, ...(failedJobs.length > 0 && { failedJobs }) });
+    if (text === this.#saved) return;
+    try {
+      await writeFile(`${this.#path}.new`, text, { mode: 0o600 });
+      await rename(`${this.#path}.new`, this.#path);
+      this.#saved = text;
+      this.#problem = undefined;
+    } catch (error) {
+      const problem = fileProblem(error);
+      if (problem !== this.#problem) this.#log.warn("Cannot save ages", { file: this.#path, error: problem });
+      this.#problem = problem;
+    }
+  }
+}
+
+function linesOf({ uid, states }: ObservedStates): readonly Line[] {
+  return Array.from(states, ([name, { token, sinceMs }]) => [uid, name, token, sinceMs] as const);
+}
+
+/** Throws an error if the text has another format. Ignores times after `now`, which a wrong clock has left. */
+function savedIn(text: string, now: number): Saved {
+  const saved: unknown = JSON.parse(text);
+  if (!isRecord(saved) || saved["version"] !== VERSION || !Array.isArray(saved["states"])) {
+    throw new Error(`it does not have format version ${VERSION}`);
+  }
+  const byUid = new Map<string, { readonly uid: string; readonly states: Map<string, ObservedState> }>();
+  for (const line of saved["states"]) {
+    if (!isLine(line)) throw new Error("it contains an invalid state");
+    const [uid, name, token, sinceMs] = line;
+    if (sinceMs > now) continue;
+    const { states } = byUid.get(uid) ?? { states: new Map<string, ObservedState>() };
+    byUid.set(uid, { uid, states: states.set(name, { token, sinceMs }) });
+  }
+  return { states: byUid, failures: failuresIn(saved["failedJobs"] ?? []) };
+}
+
+function isLine(value: unknown): value is Line {
+  if (!Array.isArray(value) || value.length !== 4) return false;
+  return value.slice(0, 3).every((text) => typeof text === "string") && Number.isSafeInteger(value[3]);
+}

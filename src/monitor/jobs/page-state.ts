@@ -1,0 +1,81 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
+import { checks } from "../checks/index.ts";
+import { causeLabel } from "./index.ts";
+import type { Finding } from "../findings/index.ts";
+import { type ObjectName, ownerIdOf, type PageFindings, type Problem, type ProblemList } from "../findings/page/problems.ts";
+
+const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
+const MAX_MEMBERS = 50;
+
+/** Groups findings by root cause. Expects the worst first, then the oldest. */
+export function pageFindings(findings: readonly Finding[]): PageFindings {
+  const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
+  const byObject = new Map(
+    findings.filter(({ object }) => names.has(object.name)).map((one) => [nameOf(one.object), one]),
+  );
+  const rootOf = (finding: Finding): Finding => {
+    const cause = finding.causedBy && byObject.get(nameOf(finding.causedBy));
+    return cause ? rootOf(cause) : finding;
+  };
+  const groups = Array.from(
+    Map.groupBy(findings, (finding) => idOf(rootOf(finding))),
+    ([id, members]) => {
+      return { id, members, root: rootOf(members[0] as Finding) };
+    },
+  );
+  groups.sort(
+    (a, b) =>
+      Number(b.root.severity === "critical") - Number(a.root.severity === "critical") ||
+      b.members.length - a.members.length,
+  );
+  const totals = { stuck: 0, failed: 0, queued: 0, muted: 0, critical: 0 };
+  const room = { ...MAX_PROBLEMS };
+  const problems: Problem[] = [];
+  for (const { id, root, members } of groups) {
+    const list = listOf(root);
+    totals[list] += members.length;
+    if (list === "stuck" && root.severity === "critical") totals.critical += members.length;
+    if (room[list]-- > 0) problems.push(problemOf(id, root, members));
+  }
+  const used = checks.filter(({ id }) => problems.some(({ finding }) => finding.check === id));
+  return {
+    problems,
+    omitted: groups.length - problems.length,
+    totals,
+    checks: Object.fromEntries(used.map(({ id, explanation, healthyCase }) => [id, { explanation, healthyCase }])),
+  };
+}
+
+function problemOf(id: string, root: Finding, all: readonly Finding[]): Problem {
+  // Ages would change the state all the time, and UIDs cannot be compressed.
+  const { ageSeconds: _, ...finding } = root;
+  const members = (all.length > 1 ? all : []).slice(0, MAX_MEMBERS).map((member) => {
+    return { ...objectName(member), id: ownerIdOf(member), since: member.since };
+  });
+  return { id, list: listOf(root), finding: { ...finding, object: objectName(root) }, size: all.length, members };
+}
+
+function listOf({ state, severity, silencedUntil }: Finding): ProblemList {
+  if (state === "queued") return state;
+  if (severity === "info" || silencedUntil !== undefined) return "muted";
+  return state === "failed" ? state : "stuck";
+}
+
+/** Most findings are the same objects in the next update. */
+const ids: WeakMap<Finding, string> = new WeakMap();
+
+function idOf(finding: Finding): string {
+  return getOrCreate(ids, finding, () => {
+    const list = listOf(finding);
+    const name = finding.cause === undefined ? ownerIdOf(finding) : `cause/${causeLabel(finding.cause)}`;
+    return list === "muted" || list === "queued" ? `${name}/${list}` : name;
+  });
+}
+
+function objectName({ object: { kind, namespace, name } }: Finding): ObjectName {
+  return { kind, namespace, name };
+}
+
+function nameOf({ kind, namespace, name }: ObjectName): string {
+  return `${kind} ${namespace}/${name}`;
+}

@@ -1,0 +1,206 @@
+import {
+  age,
+  clockText,
+  command,
+  type Content,
+  folded,
+  html,
+  type Html,
+  icon,
+  linkTo,
+  matches,
+  pluralize,
+  section,
+  spacedDuration,
+  stateLine,
+  type Tone,
+  type View,
+} from "../../../runtime/status/page/index.ts";
+import type { JobsPage as Page, Problem, ProblemList } from "../../findings/page/problems.ts";
+
+/** Rows of a list on the first page. A link leads to all of them. */
+const FIRST_ROWS = { stuck: 20, failed: 5 };
+
+/** Returns the problems of a list that match the filter. */
+function problemsIn(page: Page, list: ProblemList): readonly Problem[] {
+  return page.state.findings.problems.filter(({ finding, members, ...problem }) => {
+    const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
+    return (
+      problem.list === list &&
+      matches(page, ...names, finding.owner.name, finding.check, finding.reason, finding.severity, finding.message)
+    );
+  });
+}
+
+export function toneOf({ list, finding: { severity } }: Problem): Tone {
+  return list === "muted" || severity === "info" ? "calm" : severity;
+}
+
+function countOf({ size, members }: Problem): string {
+  const [kind = "", other] = new Set(members.map((member) => member.kind));
+  return pluralize(size, other ? "object" : kind);
+}
+
+function titleOf(problem: Problem): string {
+  return problem.size > 1 ? `${countOf(problem)} with one cause` : problem.finding.object.name;
+}
+
+export function headlineOf(problem: Problem): string {
+  const { size, finding } = problem;
+  if (size === 1 || finding.object.kind === "Lease") return finding.headline;
+  const verb = finding.state === "failed" ? "have failed" : `are ${finding.state}`;
+  return `${countOf(problem)} ${verb}${finding.cause ? ` because of ${finding.cause}` : ` under ${finding.owner.kind} ${finding.owner.name}`}`;
+}
+
+function namespacesOf({ finding, members }: Problem): string {
+  const all = [...new Set([finding.object, ...members].map(({ namespace }) => namespace || "the cluster"))];
+  return all.length > 4 ? `${all.slice(0, 3).join(", ")} and others` : all.join(", ");
+}
+
+export function whereOf(problem: Problem): string {
+  return `${problem.size > 1 ? "" : `${problem.finding.object.kind} `}in ${namespacesOf(problem)}`;
+}
+
+/** Its id lets the focus return to it. */
+export function openLink(view: View, { id }: Problem, text: string, classes = ""): Html {
+  return html`<a class="open ${classes}" id="open-${encodeURIComponent(id.toWellFormed())}" href="${linkTo(view, { finding: id })}">${text}</a>`;
+}
+
+function row(page: Page, problem: Problem): Html {
+  const { check, severity, message, since, next, silencedUntil } = problem.finding;
+  const first = next[0]?.command;
+  return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
+    <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, titleOf(problem))}
+      <span class="where">${whereOf(problem)}${silencedUntil && ", silenced"}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
+      <p class="what">${message}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
+    <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
+    ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${titleOf(problem)}">${icon("copy")}</button>`}</li>`;
+}
+
+function rows(page: Page, problems: readonly Problem[]): Content {
+  return problems.length > 0 && html`<ol class="rows">${problems.map((problem) => row(page, problem))}</ol>`;
+}
+
+/** Renders the first problems of a list. The link to the others is a query, which also works without the script. */
+function shortList(page: Page, list: "stuck" | "failed", problems: readonly Problem[], render: typeof rows): Content {
+  const { show, q } = page.view;
+  if (show || q || problems.length <= FIRST_ROWS[list]) return render(page, problems);
+  return html`${render(page, problems.slice(0, FIRST_ROWS[list]))}<p class="after"><a href="?show=${list}">Show ${problems.length - FIRST_ROWS[list]} more</a></p>`;
+}
+
+/** `answered` is at the top of the page already. */
+export function stuckList(page: Page, answered?: Problem): Content {
+  const problems = problemsIn(page, "stuck").filter((problem) => problem !== answered);
+  if (problems.length === 0 && !page.view.show && !page.view.q) return false;
+  const title = answered?.list === "stuck" ? "Also stuck" : "Stuck";
+  const note = `${pluralize(problems.length, "cause")}, worst first`;
+  return section(
+    page,
+    { id: "stuck", title, note, empty: "Nothing is stuck.", showsMatches: true },
+    shortList(page, "stuck", problems, rows),
+  );
+}
+
+export function queuedList(page: Page): Content {
+  const note = "These objects wait by design and start by themselves";
+  return section(
+    page,
+    { id: "queued", title: "Queued", note, empty: "Nothing waits in a queue." },
+    rows(page, problemsIn(page, "queued")),
+  );
+}
+
+export function foldedProblems(page: Page): Content {
+  return Object.entries({ queued: "queued by design", muted: "silenced or not urgent" }).map(([list, text]) => {
+    const problems = problemsIn(page, list as ProblemList);
+    const count = problems.reduce((sum, { size }) => sum + size, 0);
+    return count > 0 && folded(`${list}-list`, `${pluralize(count, "object")} ${text}`, rows(page, problems));
+  });
+}
+
+export function failedList(page: Page, answered?: Problem): Content {
+  const problems = problemsIn(page, "failed").filter((problem) => problem !== answered);
+  const empty = `No ${answered?.list === "failed" ? "other " : ""}Job has failed.`;
+  return section(
+    page,
+    { id: "failed", title: "Failed Jobs", note: "Last 24 hours", empty },
+    shortList(page, "failed", problems, failures),
+  );
+}
+
+function failures(page: Page, problems: readonly Problem[]): Content {
+  const items = problems.map((problem) => {
+    const { since, message, terminationMessage, next } = problem.finding;
+    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, titleOf(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
+      <span class="under">${message}, in ${namespacesOf(problem)}</span>${terminationMessage && html`<code class="said">${terminationMessage}</code>`}</li>`;
+  });
+  return items.length > 0 && html`<ul class="notes">${items}</ul>`;
+}
+
+/** One problem, next to the others of its list. */
+export function detail(page: Page, problem: Problem): Html {
+  const { view, now } = page;
+  const filtered = problemsIn(page, problem.list);
+  const others = filtered.includes(problem) ? filtered : [problem];
+  const index = others.indexOf(problem);
+  const go = (id: string | undefined, text: string, key: string): Content =>
+    id !== undefined &&
+    html`<a class="button quiet needs-js" id="go-${key}" href="${linkTo(view, { finding: id })}">${text} <kbd>${key}</kbd></a>`;
+  const items = others.slice(Math.max(0, index - 20), index + 20).map(
+    (
+      other,
+    ) => html`<li><a href="${linkTo(view, { finding: other.id })}" aria-current="${String(other === problem)}">${icon(toneOf(other), toneOf(other))}
+      <b>${titleOf(other)}</b><span class="soft nowrap">${age(other.finding.since, now)}</span><small>${other.finding.check}<span class="vh">, ${other.finding.severity}</span></small></a></li>`,
+  );
+  return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>${pluralize(others.length, "cause")}, worst first</h2><ol>${items}</ol></nav>
+    <article class="detail"><p class="nav">${go("", "Back", "Esc")}${go(others[index - 1]?.id, "Previous", "k")}${go(others[index + 1]?.id, "Next", "j")}<span>${index + 1} of ${others.length}</span></p>
+    ${stateLine(page, toneOf(problem), problem.finding.since)}<h1 tabindex="-1">${headlineOf(problem)}</h1>${explanation(page, problem)}</article></div>`;
+}
+
+function explanation(page: Page, problem: Problem): Html {
+  const { check, owner, message, terminationMessage, next, evidence, silencedUntil } = problem.finding;
+  const info = page.state.findings.checks[check];
+  const facts = {
+    Namespace: namespacesOf(problem),
+    Owner: `${owner.kind} ${owner.name}`,
+    Check: check,
+    "Silenced until": silencedUntil,
+  };
+  const members = problem.members.map(({ kind, namespace, name, since }) => {
+    return html`<li><span>${name} <span class="soft">${kind} in ${namespace}</span></span><span class="nowrap">${age(since, page.now)}</span></li>`;
+  });
+  const unlisted = problem.size - members.length;
+  const parts = {
+    "Next steps": html`<ol class="steps">${next.map((step) => html`<li><div><p>${step.text}</p>${command(step.command)}</div></li>`)}</ol>`,
+    "Termination message": terminationMessage && html`<code>${terminationMessage}</code>`,
+    Timeline: timeline(page, problem),
+    "Objects with this cause":
+      members.length > 0 &&
+      html`<ul class="members">${members}</ul>${unlisted > 0 && html`<p class="after">And ${unlisted} more.</p>`}`,
+    Evidence: html`<ul class="quotes">${evidence.map((line) => html`<li><code>${line}</code></li>`)}</ul>`,
+    "Why it happens": html`<p>${withCode(info?.explanation)}</p><p class="after">Healthy case: ${withCode(info?.healthyCase)}</p>
+      <div class="next"><p>Read how to fix it.</p>${command(`stalewatch explain ${check}`)}</div>`,
+  };
+  return html`<p class="why">${message}</p>
+    <dl class="facts">${Object.entries(facts).map(([name, value]) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
+    ${Object.entries(parts).map(([title, content]) => content && html`<section><h2>${title}</h2>${content}</section>`)}`;
+}
+
+function withCode(markdown = ""): Content {
+  return markdown.split("`").map((part, index) => (index % 2 === 0 ? part : html`<code>${part}</code>`));
+}
+
+const STEPS = { created: "Created", started: "Started", pods: "First pod", finished: "Finished" };
+
+function timeline({ now }: Page, problem: Problem): Html {
+  const { timeline: steps, state, since } = problem.finding;
+  const items = steps.map(({ step, at }, index) => {
+    const next = steps[index + 1];
+    const label = html`<b>${STEPS[step]}</b><span>${clockText(at, now)}</span>`;
+    if (next)
+      return html`<li><span class="dot done"></span><span class="took">${spacedDuration((Date.parse(next.at) - Date.parse(at)) / 1_000)}</span>${label}</li>`;
+    const took = state === "failed" ? html`failed ${age(since, now)} ago` : html`${state} for ${age(since, now)}`;
+    return html`<li class="stuck">${icon(toneOf(problem), toneOf(problem))}<span class="took">${took}</span>${label}</li>`;
+  });
+  return html`<ol class="time">${items}<li><span class="dot"></span><b>Now</b></li></ol>`;
+}

@@ -1,0 +1,57 @@
+import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
+import {
+  failedList,
+  foldedProblems,
+  headlineOf,
+  openLink,
+  queuedList,
+  stuckList,
+  toneOf,
+  whereOf,
+} from "./lists.ts";
+import type { RankedSection } from "../../sidecar/page/layout.ts";
+import type { JobsPage, JobsState, Problem, ProblemList } from "../../findings/page/problems.ts";
+
+const stuck: Section<PageState & JobsState> = {
+  place: "top",
+  render: (page, answer) => [answer && stuckList(page, answered(page, answer)), foldedProblems(page)],
+  lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
+  answers: (state) => worstOf(state, "stuck"),
+  counters({ findings: { totals } }) {
+    const note = `${totals.critical} critical, ${pluralize(totals.stuck - totals.critical, "warning")}`;
+    return [
+      ["stuck", "Stuck", totals.stuck, totals.critical > 0 ? "critical" : "warning", note],
+      ["queued", "Queued", totals.queued, "calm", "by design"],
+    ];
+  },
+  notes: ({ findings: { omitted }, jobs }) => [
+    ...(omitted > 0 ? [`This page omits ${pluralize(omitted, "cause")}. Run stalewatch jobs to list all.`] : []),
+    ...jobs.notes,
+  ],
+};
+
+const failed: Section<PageState & JobsState> = {
+  place: "narrow",
+  render: (page, answer) => failedList(page, answered(page, answer)),
+  lists: (page) => ({ failed: () => failedList(page) }),
+  answers: (state) => worstOf(state, "failed"),
+};
+
+export const sections: readonly RankedSection[] = [
+  [10, stuck],
+  [30, failed],
+];
+
+function answered({ state }: JobsPage, answer: Answer | undefined): Problem | undefined {
+  return state.findings.problems.find(({ id }) => id === answer?.id);
+}
+
+function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] {
+  const problem = findings.problems.find((one) => one.list === list);
+  if (!problem) return [];
+  const { message, terminationMessage, next, since, check } = problem.finding;
+  const why = terminationMessage ? `${message}: ${terminationMessage}` : message;
+  const more: Answer["more"] = (view) =>
+    html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, check ${check}</span>`;
+  return [{ id: problem.id, tone: toneOf(problem), headline: headlineOf(problem), why, next: next[0], since, more }];
+}

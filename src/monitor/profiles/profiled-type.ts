@@ -1,0 +1,88 @@
+import { omitUndefined, parseDuration, StalewatchError } from "../../runtime/base/index.ts";
+import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from "../../runtime/kube/index.ts";
+import { matcherOf } from "../objects/index.ts";
+import { builtInProfiles, conventions } from "./built-in.ts";
+import { digestReader, type DigestReader } from "./digest.ts";
+import type { Profile } from "./profile.ts";
+
+/** A resource type as the API server serves it. A dump does not know the plural. */
+export type ServedType = Pick<Resource, "group" | "version" | "kind" | "resource" | "namespaced">;
+
+/** A resource type with its profile. */
+export interface ProfiledType extends ServedType {
+  readonly profile: Profile;
+  readonly controller: string;
+  /** Its profile does not say how it acknowledges, so it counts only after one of its objects has. */
+  readonly isAssumed: boolean;
+  readonly deletionMs: number;
+  readonly digestOf: DigestReader;
+}
+
+/** The user's profiles come first, so they replace built-in ones. */
+export function allProfiles(own: readonly Profile[] = []): readonly Profile[] {
+  return [...own, ...builtInProfiles];
+}
+
+/** Returns the first profile for a type. Without a plural, the kind decides. */
+export function profileFor(
+  profiles: readonly Profile[],
+  type: Pick<ServedType, "group" | "kind"> & { readonly resource?: string },
+): Profile | undefined {
+  return profiles.find(({ group, kind, resource }) => {
+    if (!matcherOf(group)(type.group) || (type.group === "" && type.kind === "Secret")) return false;
+    if (resource === "*") return true;
+    if (type.resource !== undefined) return resource === type.resource;
+    return kind === undefined ? isPluralOf(type.kind, resource) : kind === type.kind;
+  });
+}
+
+/** What a singular may lose at its end, and what the plural has instead. Some kinds are their own plural, such as Endpoints. */
+const PLURAL_ENDINGS = [
+  [/$/, ""],
+  [/$/, "s"],
+  [/(?:is)?$/, "es"],
+  [/s$/, "ses"],
+  [/y$/, "ies"],
+  [/fe?$/, "ves"],
+  [/z$/, "zzes"],
+] as const;
+
+function isPluralOf(kind: string, resource: string): boolean {
+  return PLURAL_ENDINGS.some(([ending, plural]) => kind.toLowerCase().replace(ending, plural) === resource);
+}
+
+/** Without a profile, the type follows the conventions of `observedGeneration`. Throws like `checkProfile`. */
+export function profiledType(
+  type: ServedType,
+  given: Profile = { group: type.group, resource: type.resource },
+): ProfiledType {
+  const { group, version, kind, resource, namespaced } = type;
+  const isAssumed = (given.acknowledges ?? given.handledSpec ?? given.reconciled) === undefined;
+  const profile = isAssumed ? { ...conventions, ...omitUndefined(given), group, resource } : given;
+  const controller = profile.controller ?? kind.toLowerCase();
+  const deletionMs = parseDuration(profile.deletionTakes ?? "0");
+  return {
+    group,
+    version,
+    kind,
+    resource,
+    namespaced,
+    profile,
+    controller,
+    isAssumed,
+    deletionMs,
+    digestOf: digestReader(profile),
+  };
+}
+
+/** Throws `BAD_PROFILE`, `BAD_DURATION` or `BAD_SELECTOR` for a mistake that shows without a cluster. */
+export function checkProfile(profile: Profile): void {
+  const { group, resource, version = "v1", kind = "", fieldSelector = "" } = profile;
+  const type = { group, version, kind, resource, namespaced: true };
+  if (isSecret(type)) throw new StalewatchError("BAD_PROFILE", "the type is Secret", NEVER_READS_SECRETS);
+  if (resource === "*" && matcherOf(group)("")) {
+    throw new StalewatchError("BAD_PROFILE", "the profile matches all core types, and thus Secrets", "name a group");
+  }
+  parseFieldSelector(fieldSelector);
+  profiledType(type, profile);
+}

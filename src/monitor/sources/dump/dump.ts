@@ -1,0 +1,406 @@
+import { setImmediate } from "node:timers/promises";
+import { isRecord, type Json, messageOf, omitUndefined, oneLine, pluralize } from "../../../runtime/base/index.ts";
+import {
+  type DeepReadonly,
+  groupVersionOf,
+  JsonObjects,
+  type KubeObject,
+  type Resource,
+  resources,
+  type UndecodableObject,
+} from "../../../runtime/kube/index.ts";
+import { recordedTypes, UnreadParts } from "../../jobs/index.ts";
+import {
+  type OwnerObject,
+  type OwnerOptions,
+  type OwnerRules,
+  type OwnerType,
+  Snapshot,
+  typeKey,
+} from "../../objects/index.ts";
+import { DumpTimes } from "./dump-times.ts";
+import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
+import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
+import { keptFields } from "./kept-fields.ts";
+import { OwnerCandidates } from "./owner-candidates.ts";
+
+/** A problem in a file, such as an object that cannot be decoded or a time without a zone. */
+export interface Note {
+  /** First affected file. */
+  readonly file: string;
+  /** First affected line, from 1. Absent if the note is about the whole file. */
+  readonly line?: number;
+  /** First affected object, such as `Job shop/export-1`. Absent if the message names it. */
+  readonly object?: string;
+  readonly message: string;
+  /** Number of occurrences in all files. */
+  readonly times: number;
+  readonly files: number;
+}
+
+/** Returns one line. */
+export function describeNote({ file, line, object, message, times, files }: Note): string {
+  const where = line === undefined ? file : `${file} line ${line}`;
+  const what = object === undefined ? where : `${where}, ${object}`;
+  return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
+}
+
+export interface DumpSettings extends Partial<OwnerOptions> {
+  /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
+  readonly at?: number;
+  /** Receives the objects of all types. */
+  readonly onObject?: (origin: Origin, type: OwnerType, json: Json) => ObjectProblem | undefined;
+  /** How to create a dump with the types that the command needs. Defaults to those for Jobs. */
+  readonly remedy?: string;
+}
+
+/** Where an object was found. */
+export interface Origin {
+  readonly file: string;
+  /** It is in a watch event. */
+  readonly isEvent: boolean;
+  /** This or an earlier watch event has deleted it. */
+  readonly isDeleted: boolean;
+}
+
+/** A file on disk or in an archive, or standard input. */
+export interface DumpFile {
+  /** How notes refer to the file. */
+  readonly name: string;
+  /** When the file was last written, wall time in milliseconds. Undefined for standard input. */
+  readonly modifiedMs: number | undefined;
+  /** The user named it. Directories and archives also have files that were never meant to contain objects. */
+  readonly isNamed?: boolean;
+}
+
+/** Clocks of a cluster differ by less. */
+const MAX_SKEW_MS = 5 * 60_000;
+/** kubectl does not nest Lists at all. */
+const MAX_LIST_DEPTH = 3;
+/** Limits the memory for items whose kind is not known yet. */
+const MAX_UNTYPED_BYTES = 512 << 20;
+const MIN_ITEM_BYTES = 1_024;
+/** A file can have another problem in each of its objects. */
+const MAX_NOTES = 100;
+
+const API_ERROR =
+  "is an error of the API server, so objects may be missing: remove its cause, and create the dump again";
+
+interface Position {
+  readonly file: string;
+  readonly line: number;
+  /** The object is in a watch event, so earlier versions of it are expected. */
+  readonly isEvent?: boolean;
+}
+
+interface Decoded<T> {
+  readonly position: Position;
+  readonly name: string;
+  readonly result: { readonly object: DeepReadonly<T> } | UndecodableObject;
+}
+
+/** The objects of a dump, decoded as a cache does. Problems become notes, and affect no other object. */
+export class Dump {
+  readonly snapshot: Snapshot = new Snapshot();
+  /** Complete after `end`. */
+  readonly times: DumpTimes;
+  /** The problems that may have cost an object. */
+  readonly unread: UnreadParts;
+  /** For a file that is not a dump. */
+  readonly remedy: string;
+  readonly #types: TypeIndex;
+  readonly #now: number;
+  readonly #onObject: DumpSettings["onObject"];
+  readonly #objects: JsonObjects = new JsonObjects();
+  /** The most important first. Each has its own limit, so that many notes about objects cannot hide a truncated file. */
+  readonly #notes: Readonly<Record<"files" | "syntax" | "objects", Notes>> = {
+    files: new Notes(Number.POSITIVE_INFINITY),
+    syntax: new Notes(MAX_NOTES),
+    objects: new Notes(MAX_NOTES),
+  };
+  /** Items without a kind, whose List may name it at its end. As bytes, they need much less memory. */
+  #untyped: (Omit<FileObject, "json"> & { readonly bytes: Buffer })[] = [];
+  #untypedBytes = 0;
+
+  readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
+  /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
+  readonly #deleted: Set<unknown> = new Set();
+  #ownerRules: readonly OwnerRules[];
+  #kept = 0;
+  #others = 0;
+  #hasObjects = false;
+  #isInNamedFile = false;
+
+  /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
+  constructor(
+    now: number,
+    { at, ownerRules = [], discoverOwners = false, onObject, remedy = CREATE_DUMP }: DumpSettings = {},
+  ) {
+    this.remedy = remedy;
+    const types = recordedTypes({ ownerRules, discoverOwners });
+    this.#types = new TypeIndex(types);
+    this.#now = at ?? now;
+    this.#onObject = onObject;
+    this.times = new DumpTimes(now, at);
+    this.unread = new UnreadParts(ownerRules);
+    this.#ownerRules = ownerRules;
+    this.#candidates = discoverOwners ? new OwnerCandidates(types) : undefined;
+  }
+
+  /** Number of objects that are relevant for Jobs. */
+  get kept(): number {
+    return this.#kept;
+  }
+
+  /** Whether the files have an object of any type. */
+  get hasObjects(): boolean {
+    return this.#hasObjects;
+  }
+
+  /** Custom resources that control Jobs: the given types and, after `end`, the discovered ones. */
+  get ownerRules(): readonly OwnerRules[] {
+    return this.#ownerRules;
+  }
+
+  notes(): readonly Note[] {
+    return Object.values(this.#notes).flatMap((notes) => notes.list());
+  }
+
+  note(file: string, line: number | undefined, message: string, object?: string): void {
+    this.#notes[line === undefined ? "files" : "objects"].add(file, line, message, object);
+  }
+
+  /** Notes a problem because of which any object may be missing. */
+  noteUnread(file: string, line: number | undefined, message: string): void {
+    this.note(file, line, message);
+    this.#addUnread(file, line, message);
+  }
+
+  #addUnread(file: string, line: number | undefined, message: string): void {
+    this.unread.addFile(`${file}${line === undefined ? "" : ` line ${line}`}: ${message}`);
+  }
+
+  /** Call this before the first object of each file. */
+  startFile({ name, modifiedMs, isNamed = false }: DumpFile): void {
+    this.#isInNamedFile = isNamed;
+    this.times.addFile(name, modifiedMs);
+  }
+
+  add(file: string, parsed: Parsed): void {
+    if ("problem" in parsed) {
+      this.#addUnread(file, parsed.line, parsed.problem);
+      return this.#notes.syntax.add(file, parsed.line, parsed.problem);
+    }
+    const position = { file, line: parsed.line };
+    try {
+      if (!this.#defer(parsed)) this.#add(position, parsed.json, parsed.list, 0);
+    } catch (error) {
+      // Deeply nested JSON overflows the stack.
+      if (!(error instanceof RangeError)) throw error;
+      this.noteUnread(file, parsed.line, `cannot be decoded: ${messageOf(error)}`);
+    }
+  }
+
+  /** Returns false if the object's type is already known, or will never be. */
+  #defer({ json, line, list }: FileObject): boolean {
+    const isUntyped = isRecord(json) && json["kind"] === undefined && isRecord(list) && list["kind"] === undefined;
+    if (!isUntyped || this.#untypedBytes > MAX_UNTYPED_BYTES) return false;
+    const bytes = Buffer.from(JSON.stringify(json));
+    this.#untypedBytes += Math.max(bytes.length, MIN_ITEM_BYTES);
+    this.#untyped.push({ line, list, bytes });
+    return true;
+  }
+
+  /** Call this after the last object of each file. */
+  async endFile(file: string): Promise<void> {
+    const untyped = this.#untyped;
+    this.#untyped = [];
+    this.#untypedBytes = 0;
+    for (const { line, list, bytes } of untyped) {
+      this.add(file, { line, json: JSON.parse(bytes.toString()), list: itemTypeOf(list) && list });
+      await setImmediate();
+    }
+  }
+
+  /** Call this after the last file. `name` refers to all of them. */
+  end(name: string): void {
+    this.#addOwners();
+    this.times.end();
+    if (this.#kept === 0 && this.#others > 0 && !this.#onObject) {
+      this.note(name, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
+    }
+  }
+
+  #addOwners(): void {
+    if (!this.#candidates) return;
+    for (const job of this.snapshot.list(resources.jobs)) this.#candidates.observe(job);
+    const { found, excess } = this.#candidates.owners();
+    for (const { resource, objects } of found) for (const object of objects) this.#keep(resource, object);
+    const file = excess.flatMap(({ objects }) => objects.slice(0, 1)).at(0)?.position.file;
+    if (file !== undefined) {
+      const types = excess.map(({ resource }) => typeKey(resource)).join(", ");
+      const message = `too many types control Jobs; these are not evaluated: ${oneLine(types)}`;
+      this.note(file, undefined, message);
+      this.unread.addOwners(message);
+    }
+    this.#ownerRules = [...this.#ownerRules, ...found.map(({ rules }) => rules)];
+  }
+
+  #add(position: Position, json: unknown, list: unknown, depth: number): void {
+    if (!isRecord(json)) return this.#noteUnknown(position, json, "is not an object");
+    const { apiVersion, kind } = typeOf(json, list);
+    if (Array.isArray(json["items"]) && depth < MAX_LIST_DEPTH) {
+      for (const item of json["items"] as unknown[]) this.#add(position, item, json, depth + 1);
+      return undefined;
+    }
+    if (isRecord(json["object"]) && typeof json["type"] === "string" && kind === undefined) {
+      return this.#addWatchEvent(position, json, depth);
+    }
+    if (apiVersion === undefined || kind === undefined)
+      return this.#noteUnknown(position, json, "has no apiVersion or no kind");
+    if (kind === "Status" && json["status"] === "Failure")
+      return this.noteUnread(position.file, position.line, API_ERROR);
+    return this.#addObject(position, { apiVersion, kind }, json);
+  }
+
+  #addObject(position: Position, { apiVersion, kind }: { apiVersion: string; kind: string }, json: Json): void {
+    this.#hasObjects = true;
+    this.times.addWrites(position.file, json);
+    const type = this.#types.find(apiVersion, kind);
+    const { file, isEvent = false } = position;
+    const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
+    const problem = this.#onObject?.({ file, isEvent, isDeleted }, { ...groupVersionOf(apiVersion), kind }, json);
+    // `#keep` has the same notes for its types.
+    if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${nameIn(json)}`));
+    if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);
+    const { resource } = type;
+    if (type.isOtherVersion) {
+      const message = `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`;
+      this.note(position.file, position.line, message);
+    }
+    const result = this.#objects.read(resource, this.#keptFields(position, resource, json));
+    return this.#keep(resource, { position, name: nameIn(json), result });
+  }
+
+  /** Keeps a custom resource until it is known whether its type controls Jobs. */
+  #addCandidate(position: Position, kind: OwnerType, json: Json): void {
+    const isNamespaced = isRecord(json["metadata"]) && json["metadata"]["namespace"] !== undefined;
+    const resource = this.#candidates?.resourceOf(kind, isNamespaced);
+    if (!resource) this.#others += 1;
+    else this.#candidates?.add(kind, { position, name: nameIn(json), result: this.#objects.read(resource, json) });
+  }
+
+  /** Adds a line of `kubectl get --watch --output-watch-events`. */
+  #addWatchEvent(position: Position, json: Json, depth: number): void {
+    if (json["at"] !== undefined)
+      return this.noteUnread(position.file, position.line, "is a line of a recording: use stalewatch replay");
+    const { type, object } = json;
+    if (type === "BOOKMARK") return undefined;
+    const metadata = isRecord(object) ? object["metadata"] : undefined;
+    if (type === "DELETED" && isRecord(metadata)) this.#deleted.add(metadata["uid"]);
+    return this.#add({ ...position, isEvent: true }, object, undefined, depth + 1);
+  }
+
+  #keep<T extends KubeObject>(resource: Resource<T>, { position, name, result }: Decoded<T>): void {
+    if ("why" in result) {
+      const message = `${resource.kind} ${name} cannot be decoded: ${result.why}`;
+      this.unread.addObject(resource, result, message);
+      return this.#noteAt(position, message);
+    }
+    const { object } = result;
+    if (!object.metadata.uid) {
+      return this.#noteObject(position, MANIFEST, describe(resource, object));
+    }
+    this.#kept += 1;
+    const known = this.snapshot.find(resource, object.metadata);
+    if (this.#deleted.has(object.metadata.uid)) {
+      this.snapshot.declare(resource);
+      if (known?.metadata.uid === object.metadata.uid) this.snapshot.delete(resource, object.metadata);
+      return;
+    }
+    const { isOlder, problem } = compareWithKnown(object.metadata, known?.metadata, position.isEvent === true);
+    if (problem) this.#noteObject(position, problem, describe(resource, object));
+    if (isOlder) return;
+    this.snapshot.set(resource, object);
+    this.times.addObject(position.file, resource, object);
+  }
+
+  #keptFields(position: Position, resource: Resource, json: Json): unknown {
+    if (!resource.shape) return json;
+    return keptFields(resource.shape, json, {
+      onTime: (field, ms) => this.#observeTime(position, field, ms),
+      onMissingZone: (field) => this.#noteAt(position, `${field} has no time zone, and is read as UTC`),
+      onInvalidTime: (field) => this.#noteAt(position, `${field} is not a time, and is ignored`),
+    });
+  }
+
+  #observeTime(position: Position, field: string, ms: number): void {
+    // The deletionTimestamp of a pod is the end of its grace period.
+    if (field === "deletionTimestamp") return;
+    if (ms <= this.#now) this.times.addTime(position.file, ms);
+    else if (ms > this.#now + MAX_SKEW_MS) this.#noteAt(position, `${field} is in the future, and counts as age 0`);
+  }
+
+  #noteUnknown({ file, line }: Position, json: unknown, message: string): void {
+    if (this.#isInNamedFile || (isRecord(json) && "metadata" in json)) this.noteUnread(file, line, message);
+    else this.note(file, line, message);
+  }
+
+  #noteObject({ file, line }: Position, { message, hidesObject }: ObjectProblem, object: string): void {
+    this.note(file, line, message, object);
+    if (hidesObject) this.unread.addFile(describeNote({ file, line, object, message, times: 1, files: 1 }));
+  }
+
+  #noteAt({ file, line }: Position, message: string): void {
+    this.note(file, line, message);
+  }
+}
+
+function typeOf(json: Json, list: unknown): { apiVersion: string | undefined; kind: string | undefined } {
+  const itemType = itemTypeOf(list);
+  return {
+    apiVersion: textOf(json["apiVersion"]) ?? itemType?.apiVersion,
+    kind: textOf(json["kind"]) ?? itemType?.kind,
+  };
+}
+
+function textOf(value: unknown): string | undefined {
+  return typeof value === "string" && value !== "" ? value : undefined;
+}
+
+/** Returns for example `Job shop/export-1`. */
+function describe<T extends KubeObject>({ kind }: Resource<T>, { metadata }: DeepReadonly<T>): string {
+  return oneLine(`${kind} ${metadata.namespace ? `${metadata.namespace}/` : ""}${metadata.name}`);
+}
+
+function nameIn({ metadata }: Json): string {
+  return oneLine(String(isRecord(metadata) ? metadata["name"] : ""));
+}
+
+/** Counts equal messages as one note, across files: a must-gather has hundreds of them. */
+class Notes {
+  readonly #max: number;
+  readonly #notes: Map<
+    string,
+    { readonly first: Omit<Note, "times" | "files">; readonly files: Set<string>; times: number }
+  > = new Map();
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  add(file: string, line: number | undefined, message: string, object?: string): void {
+    const fits = this.#notes.size < this.#max || this.#notes.has(message);
+    const first = fits
+      ? { file, message, ...omitUndefined({ line, object }) }
+      : { file, message: "more notes like these are omitted" };
+    const note = this.#notes.get(first.message) ?? { first, files: new Set(), times: 0 };
+    this.#notes.set(first.message, note);
+    note.files.add(file);
+    note.times += 1;
+  }
+
+  list(): readonly Note[] {
+    return Array.from(this.#notes.values(), ({ first, files, times }) => ({ ...first, times, files: files.size }));
+  }
+}

@@ -1,0 +1,139 @@
+import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
+import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
+import {
+  allProfiles,
+  type Digest,
+  digestResource,
+  type Profile,
+  profiledType,
+  type ProfiledType,
+  profileFor,
+} from "../../controllers/index.ts";
+import { pluralOf, type Unread } from "../../jobs/index.ts";
+import { nameOf } from "../../findings/index.ts";
+import type { OwnerType } from "../../objects/index.ts";
+import type { Origin } from "./dump.ts";
+import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
+
+interface DumpedDigest {
+  readonly object: Digest;
+  readonly file: string;
+}
+
+/** The objects of one profiled type in a dump. */
+export interface DumpedType {
+  readonly type: ProfiledType;
+  readonly resource: Resource<Digest>;
+  /** By namespace and name. */
+  readonly objects: Map<string, DumpedDigest>;
+  /** By namespace and name, including the objects that have left the profile's `fieldSelector`. */
+  readonly known: Map<string, Identity>;
+  /** Of the objects that have left the profile's `fieldSelector`, the newest one of each controller. */
+  readonly answered: Map<string | undefined, DumpedDigest>;
+  /** Those of all its objects. "" represents none. */
+  readonly namespaces: Set<string>;
+  hasStatus: boolean;
+}
+
+/** Keeps a digest of each object of a dump whose type has a profile. */
+export class DumpedDigests {
+  readonly #profiles: readonly Profile[];
+  readonly #decoder: JsonObjects = new JsonObjects();
+  /** By group and kind. */
+  readonly #types: Map<string, DumpedType> = new Map();
+  readonly #unread: Map<DumpedType, Unread> = new Map();
+
+  constructor(profiles: readonly Profile[]) {
+    this.#profiles = allProfiles(profiles);
+  }
+
+  add({ file, isEvent, isDeleted }: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
+    const dumped = this.#typeOf(kind, json);
+    if (!dumped) return undefined;
+    const { type, objects, known } = dumped;
+    const result = this.#decoder.read(dumped.resource, json);
+    if ("why" in result) {
+      const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${result.why}`;
+      this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
+      return undefined;
+    }
+    // The copy does not keep the text of the file in memory.
+    const object = structuredClone(result.object) as Digest;
+    const { metadata } = object;
+    if (!metadata.uid) return MANIFEST;
+    dumped.hasStatus ||= json["status"] !== undefined;
+    dumped.namespaces.add(metadata.namespace ?? "");
+    const key = keyOf(metadata);
+    if (isDeleted) {
+      if (known.get(key)?.uid === metadata.uid) for (const map of [known, objects]) map.delete(key);
+      return undefined;
+    }
+    const { isOlder, problem } = compareWithKnown(metadata, known.get(key), isEvent);
+    if (!isOlder) keep(dumped, { object, file }, json);
+    return problem;
+  }
+
+  /** A wildcard also matches types that no controller answers. Only discovery can tell them from those that it has never answered. */
+  list(): { readonly types: readonly DumpedType[]; readonly unread: readonly Unread[] } {
+    const all = [...this.#types.values()].filter(({ namespaces }) => namespaces.size > 0);
+    const skipped = all.filter(({ type, hasStatus }) => type.profile.resource === "*" && !hasStatus);
+    const remarks = skipped.map(({ type }) => {
+      const message = `no ${type.kind} has a status, so the type is not checked: name it in --controllers`;
+      return { what: pluralOf(type), namespace: null, required: false, message };
+    });
+    return { types: all.filter((type) => !skipped.includes(type)), unread: [...this.#unread.values(), ...remarks] };
+  }
+
+  #typeOf({ group, version, kind }: OwnerType, { metadata }: Json): DumpedType | undefined {
+    const key = `${group}/${kind}`;
+    const profile = this.#types.get(key)?.type.profile ?? profileFor(this.#profiles, { group, kind });
+    if (!profile) return undefined;
+    return getOrCreate(this.#types, key, () => {
+      const resource = profile.resource === "*" ? kind.toLowerCase() : profile.resource;
+      const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
+      const type = profiledType({ group, version, kind, resource, namespaced }, profile);
+      const empty = {
+        objects: new Map(),
+        known: new Map(),
+        answered: new Map(),
+        namespaces: new Set<string>(),
+        hasStatus: false,
+      };
+      return { type, resource: digestResource(type, "all"), ...empty };
+    });
+  }
+}
+
+function described(kind: string, object: Parameters<typeof nameOf>[1] | undefined): string {
+  return object ? nameOf(kind, object) : `a ${kind}`;
+}
+
+function keep({ type, objects, known, answered }: DumpedType, digest: DumpedDigest, json: Json): void {
+  const { metadata, controller, createdAt = 0 } = digest.object;
+  const key = keyOf(metadata);
+  known.set(key, { uid: metadata.uid, resourceVersion: metadata.resourceVersion });
+  if (isSelected(type, json)) return void objects.set(key, digest);
+  objects.delete(key);
+  const newest = answered.get(controller)?.object.createdAt ?? 0;
+  if (createdAt > newest && !wasCreatedOnNode(json)) answered.set(controller, digest);
+}
+
+function isSelected({ profile: { fieldSelector = "" } }: ProfiledType, json: Json): boolean {
+  return parseFieldSelector(fieldSelector).every(({ path, op, value }) => {
+    const found = valueAt(json, path.split(".")) ?? "";
+    return ((typeof found === "string" ? found : JSON.stringify(found)) === value) === (op === "=");
+  });
+}
+
+/** No scheduler has bound the mirror of a static pod, or a pod whose author has named a node. */
+function wasCreatedOnNode(json: Json): boolean {
+  const writes = valueAt(json, ["metadata", "managedFields"]);
+  return (
+    valueAt(json, ["metadata", "annotations", "kubernetes.io/config.mirror"]) !== undefined ||
+    (Array.isArray(writes) && writes.some((write) => valueAt(write, ["fieldsV1", "f:spec", "f:nodeName"])))
+  );
+}
+
+function valueAt(json: unknown, path: readonly string[]): unknown {
+  return path.reduce((value, name) => (isRecord(value) ? value[name] : undefined), json);
+}

@@ -1,0 +1,109 @@
+import { messageOf } from "../../runtime/base/index.ts";
+import {
+  describeDiscoveryError,
+  describeNotServed,
+  type DiscoveredResource,
+  groupVersionOf,
+  isSecret,
+  isWatchable,
+  type Resource,
+  resourceName,
+  type ServedTypes,
+  type UnreadVersion,
+} from "../../runtime/kube/index.ts";
+import { pluralOf, type Unread } from "../jobs/index.ts";
+import { matcherOf } from "../objects/index.ts";
+import type { Profile } from "../profiles/profile.ts";
+import { allProfiles, profileFor, type ServedType } from "../profiles/profiled-type.ts";
+
+/** Each type costs the API server a watch. */
+const MAX_TYPES = 100;
+
+export interface WantedTypes {
+  /** The user's profiles. */
+  readonly profiles: readonly Profile[];
+  /** Types that follow the conventions unless they have a profile. */
+  readonly others: readonly Pick<Resource, "group" | "version" | "resource">[];
+  /** If there are any, built-in profiles of cluster-scoped types are left out: a Role cannot grant them. */
+  readonly namespaces: readonly string[];
+}
+
+export interface FoundTypes {
+  readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
+  /** The user's profiles without a type, the types beyond the limit, and what discovery could not read. */
+  readonly unread: readonly Unread[];
+}
+
+/** Returns one version of each served type that has a profile or is wanted. */
+export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes): FoundTypes {
+  const { profiles: own, others, namespaces } = wanted;
+  const { types: served, failure } = discovered;
+  if (failure !== undefined) {
+    const message = describeDiscoveryError(failure);
+    return { types: [], unread: [{ what: "profiles", namespace: null, required: true, message }] };
+  }
+  const profiles = allProfiles(own);
+  const otherNames = new Set(others.map(resourceName));
+  const readable = served.filter((type) => isWatchable(type) && !isSecret(type));
+  const found = [...Map.groupBy(readable, pluralOf).values()].flatMap((versions) => {
+    const profile = versions[0] && profileFor(profiles, versions[0]);
+    if (namespaces.length > 0 && versions[0]?.namespaced === false && profile && !own.includes(profile)) return [];
+    const type = profile
+      ? versions.find(({ version }) => version === (profile.version ?? version))
+      : versions.find((version) => version.hasStatus && otherNames.has(resourceName(version)));
+    // A wildcard also matches types that no controller answers, such as the settings of a provider.
+    return type && (profile?.resource !== "*" || type.hasStatus) ? { type, profile } : [];
+  });
+  // A wildcard must not displace a type that has a name.
+  const types = found.toSorted((a, b) => Number(a.profile?.resource === "*") - Number(b.profile?.resource === "*"));
+  const excess = types.splice(MAX_TYPES);
+  const hiding = discovered.unread.filter((version) => mayHideProfiledTypes(version, wanted));
+  const harmless = discovered.unread.filter((version) => !hiding.includes(version));
+  const missing = own.filter(
+    (profile) => !found.some(({ type }) => profileFor([profile], type)) && !hiding.some((one) => isIn(one, profile)),
+  );
+  const unread = [
+    ...missing.map((profile) => notServed(profile, served)),
+    ...tooMany(excess),
+    ...undiscovered(hiding, true),
+    ...undiscovered(harmless, false),
+  ];
+  return { types, unread };
+}
+
+/** The types of a known version stay, and their caches report a failure themselves. */
+export function mayHideProfiledTypes(
+  version: UnreadVersion,
+  { profiles, others }: Omit<WantedTypes, "namespaces">,
+): boolean {
+  return !version.isKnown && [...allProfiles(profiles), ...others].some((wanted) => isIn(version, wanted));
+}
+
+function isIn({ apiVersion }: UnreadVersion, { group }: Pick<Profile, "group">): boolean {
+  return matcherOf(group)(groupVersionOf(apiVersion).group);
+}
+
+function undiscovered([first, ...more]: readonly UnreadVersion[], required: boolean): readonly Unread[] {
+  if (!first) return [];
+  const problem = required ? describeDiscoveryError(first.error) : messageOf(first.error);
+  const message = problem + (more.length > 0 ? ` (and ${more.length} more)` : "");
+  return [{ what: first.apiVersion, namespace: null, required, message }];
+}
+
+function notServed({ group, version, resource }: Profile, served: readonly DiscoveredResource[]): Unread {
+  const what = pluralOf({ group, resource });
+  const type = { group, resource, version: version ?? served.find((other) => other.group === group)?.version ?? "v1" };
+  const { message, remedy } = describeNotServed(type, served);
+  const problem =
+    resource === "*"
+      ? `the API server serves no type with a status that matches ${what}: check the group`
+      : `${message}: ${remedy}`;
+  return { what, namespace: null, required: true, message: problem };
+}
+
+function tooMany(excess: FoundTypes["types"]): readonly Unread[] {
+  const [first] = excess;
+  if (!first) return [];
+  const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones: name fewer in --controllers`;
+  return [{ what: "profiles", namespace: null, required: true, message }];
+}

@@ -1,0 +1,128 @@
+import { isRecord, type Json, messageOf } from "../../../runtime/base/index.ts";
+import { type Digest, type Profile, profiledType, type ProfiledType } from "../../controllers/index.ts";
+import type { Unread } from "../../jobs/index.ts";
+
+/**
+ * A line about the profiled types (docs/files.md). Earlier releases skip these lines, because they do not know their types.
+ *
+ * In the file, each of the `types` of PROFILES has its `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
+ * `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its UID, and
+ * makes its controller `unknown`. The `problem` of DIGEST_WATCH lasts until the next line about its resource.
+ */
+export type DigestLine =
+  | {
+      readonly type: "PROFILES";
+      readonly types: readonly ProfiledType[];
+      /** Empty means all. */
+      readonly namespaces: readonly string[];
+      readonly unread: readonly Unread[];
+    }
+  | (DigestScope &
+      (
+        | { readonly type: "DIGESTS"; readonly items: readonly Digest[]; readonly undecodable: number }
+        | { readonly type: "DIGEST"; readonly isDeleted: boolean; readonly uid: string; readonly digest?: Digest }
+        /** Without a problem, the watch works. */
+        | { readonly type: "DIGEST_WATCH"; readonly problem: string | undefined }
+      ));
+
+interface DigestScope {
+  /** Such as `deployments.v1.apps`. */
+  readonly resource: string;
+  readonly namespace: string | undefined;
+}
+
+/** Returns undefined for a line of another type. Throws an error that says in a few words what is wrong. */
+export function parseDigestLine(json: Json): DigestLine | undefined {
+  const { type, object, undecodable } = json;
+  if (type === "PROFILES") return parseProfiles(json);
+  if (type !== "DIGESTS" && type !== "DIGEST" && type !== "DIGEST_WATCH") return undefined;
+  check(json, "the line", { resource: "string", namespace: "string?", problem: "string?" });
+  const { resource, namespace, problem } = json as Json & DigestScope & { readonly problem?: string };
+  if (type === "DIGEST_WATCH") return { type, resource, namespace, problem };
+  check(object, '"object"', {});
+  if (type === "DIGESTS") {
+    const all = listIn(object, "items");
+    const items = all.flatMap((item) => validDigest(item) ?? []);
+    const skipped = (Array.isArray(undecodable) ? undecodable.length : 0) + all.length - items.length;
+    return { type, resource, namespace, items, undecodable: skipped };
+  }
+  const { metadata } = object;
+  check(metadata, "the metadata", { uid: "string" });
+  const digest = undecodable === undefined ? validDigest(object) : undefined;
+  return {
+    type,
+    resource,
+    namespace,
+    isDeleted: json["change"] === "DELETED",
+    uid: String(metadata["uid"]),
+    ...(digest && { digest }),
+  };
+}
+
+function parseProfiles(json: Json): DigestLine {
+  const unread = listIn(json, "unread").map((part) => {
+    check(part, "an unread part", { what: "string", required: "boolean", message: "string" });
+    return { namespace: null, ...part } as unknown as Unread;
+  });
+  const namespaces = listIn(json, "namespaces").map(String);
+  return { type: "PROFILES", types: listIn(json, "types").map(typeIn), namespaces, unread };
+}
+
+function typeIn(json: unknown): ProfiledType {
+  const names = { group: "string", resource: "string" };
+  check(json, "a type", { ...names, version: "string", kind: "string", namespaced: "boolean" });
+  const { profile } = json;
+  if (profile !== undefined) {
+    check(profile, "a profile", { ...names, controller: "string?", program: "string?" });
+    check(profile, "a profile", { lease: "string?", workload: "string?", queue: "string?" });
+  }
+  try {
+    return profiledType(json as unknown as ProfiledType, profile as Profile | undefined);
+  } catch (cause) {
+    throw new Error(`the profile of ${String(json["resource"])} is invalid: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** An invalid digest counts as undecodable, so that it hides no other object. */
+function validDigest(json: unknown): Digest | undefined {
+  try {
+    return digestIn(json);
+  } catch {
+    return undefined;
+  }
+}
+
+function digestIn(json: unknown): Digest {
+  check(json, "a digest", {
+    state: "string",
+    isReconciled: "boolean",
+    hasFinalizer: "boolean",
+    controller: "string?",
+    createdAt: "time?",
+    deletedAt: "time?",
+  });
+  const { metadata, run, specWrite, otherWrite } = json;
+  check(metadata, "the metadata", { name: "string", uid: "string", namespace: "string?" });
+  if (run !== undefined) check(run, "a run", { name: "string", dueAt: "time", lastAt: "time?" });
+  for (const write of [specWrite, otherWrite]) {
+    if (write !== undefined) check(write, "a write", { managers: "string", at: "time?" });
+  }
+  return json as unknown as Digest;
+}
+
+/** Each type is that of `typeof`, or `time` for milliseconds. It ends with `?` if the field is optional. */
+function check(json: unknown, what: string, types: Readonly<Record<string, string>>): asserts json is Json {
+  if (!isRecord(json)) throw new Error(`${what} is not an object`);
+  for (const [key, type] of Object.entries(types)) {
+    const value = json[key];
+    const isTime = typeof value === "number" && !Number.isNaN(new Date(value).getTime());
+    const isValid = value === undefined ? type.endsWith("?") : type.startsWith(isTime ? "time" : typeof value);
+    if (!isValid) throw new Error(`"${key}" of ${what} is missing or invalid`);
+  }
+}
+
+function listIn(json: Json, key: string): readonly unknown[] {
+  const list = json[key];
+  if (!Array.isArray(list)) throw new Error(`"${key}" is not a list`);
+  return list;
+}

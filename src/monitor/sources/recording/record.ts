@@ -1,0 +1,216 @@
+import { type Log, messageOf, noopLog, pause, Supervisor, whenAborted } from "../../../runtime/base/index.ts";
+import {
+  apiVersionOf,
+  type ContainerStatus,
+  controllerOf,
+  type DeepReadonly,
+  type Event,
+  groupVersionOf,
+  isFinishedPod,
+  isUndecodable,
+  type Job,
+  JOB_NAME_LABEL,
+  type KubeClient,
+  type KubeObject,
+  type ListerWatcher,
+  type Pod,
+  type Resource,
+  resources,
+  type Scope,
+} from "../../../runtime/kube/index.ts";
+import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../targets/index.ts";
+import {
+  annotationNames,
+  isBuiltIn,
+  isTracked,
+  lookupResources,
+  type Node,
+  type OwnerOptions,
+  ownerResource,
+  type OwnerRules,
+} from "../../objects/index.ts";
+import { cachedScope, OwnerDiscovery, recordedTypes } from "../../jobs/index.ts";
+import { RecordingFile } from "./format.ts";
+import { type DigestOptions, recordDigests } from "./record-digests.ts";
+import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
+
+export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<TypeOptions, "onProblem"> {
+  readonly client: ListerWatcher & Pick<KubeClient, "review">;
+  readonly targets: readonly (Target | TargetGroup)[];
+  readonly targetIntervalMs: number;
+  readonly path: string;
+}
+
+/**
+ * Writes the lists and watch events of what the checks can read, and the caches of targets, until the signal aborts. Resolves when the
+ * file is complete. Skips forbidden types. Rejects with `FILE_UNWRITABLE`.
+ */
+export async function record(options: RecordOptions, signal: AbortSignal): Promise<void> {
+  const { namespaces, targets, path, env } = options;
+  const file = await RecordingFile.create(path, env.clock);
+  const parts = new Supervisor(signal);
+  const startType = (resource: Resource, namespace: string | undefined, onObject?: TypeOptions["onObject"]): void => {
+    const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
+    const lines = objectLines(file, resource, scope, options);
+    // A replay cannot look up the pod that holds a lease, so it needs more than the pods of Jobs.
+    const watched = resource === resources.pods ? scope : cachedScope(resource, namespace);
+    parts.start((stop) => recordType({ ...options, resource, scope: watched, lines, onObject }, stop));
+  };
+  parts.start((stop) => options.discovery.run({ signal: stop }));
+  const owners = options.ownerRules.map(ownerResource).filter(({ group }) => !isBuiltIn(group));
+  for (const resource of recordedTypes(options)) {
+    for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
+      if (resource !== resources.jobs || !options.discoverOwners) {
+        startType(resource, namespace);
+        continue;
+      }
+      const discovery = discoveryFor(options, namespace, (found) => {
+        owners.push(found);
+        startType(found, namespace);
+      });
+      parts.start((stop) => discovery.run({ signal: stop }));
+      startType(resource, namespace, (job) => discovery.observe(job as DeepReadonly<Job>));
+    }
+  }
+  parts.start((stop) => recordDigests(options, { file, parts, owners }, stop));
+  for (const target of targets) parts.start((stop) => recordTarget(target, file, options, stop));
+  await whenAborted(parts.signal);
+  try {
+    await parts.ended();
+  } finally {
+    await file.close();
+  }
+}
+
+function discoveryFor(
+  { client, discovery, ownerRules: known, onProblem, env: { clock } }: RecordOptions,
+  namespace: string | undefined,
+  onType: (resource: Resource) => void,
+): OwnerDiscovery {
+  const warn: Log["warn"] = (_event, { type, reason } = {}) => onProblem(`${String(type)}: ${String(reason)}`);
+  const onFound = (rules: OwnerRules): void => onType(ownerResource(rules));
+  return new OwnerDiscovery({
+    client,
+    discovery,
+    namespace,
+    known,
+    onFound,
+    env: { clock, log: { ...noopLog, warn } },
+  });
+}
+
+function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owners: OwnerOptions): TypeLines {
+  const [apiVersion, kind] = [apiVersionOf(resource), resource.kind];
+  return {
+    recorded: (object) => ({ apiVersion, kind, ...readable(resource, object, owners) }),
+    list({ sentAt, resourceVersion, undecodable }, pages) {
+      const object = { apiVersion, kind: `${kind}List`, metadata: { resourceVersion } };
+      return file.writeList("LISTED", { sentAt, ...scope, undecodable, object }, pages);
+    },
+    event: (type, fields) => file.write(type, fields),
+    bookmark: (resourceVersion) =>
+      file.write("BOOKMARK", { object: { apiVersion, kind, metadata: { resourceVersion } } }),
+    end: (reason) => file.write("WATCH_ENDED", { apiVersion, kind, reason }),
+  };
+}
+
+/**
+ * Returns the part of an object that a check can read. Of an object that none reads, the lag of a target's cache still needs each
+ * version.
+ */
+function readable(resource: Resource, object: DeepReadonly<KubeObject>, owners: OwnerOptions): object {
+  const { name, namespace, uid, resourceVersion } = object.metadata;
+  const identity = { metadata: { name, namespace, uid, resourceVersion } };
+  if (isUndecodable(object)) return withReadAnnotations(object);
+  if (resource === lookupResources.nodes) {
+    const { conditions } = (object as DeepReadonly<Node>).status;
+    return { ...identity, status: { conditions: conditions?.filter(({ type }) => type === "Ready") } };
+  }
+  if (resource === resources.events && !isAboutEvaluated(object, owners)) return identity;
+  if (resource !== resources.pods) return withReadAnnotations(object);
+  const pod = object as DeepReadonly<Pod>;
+  if (isOfJob(pod)) return withoutTerminationMessages(withReadAnnotations(pod) as Pod);
+  return { metadata: { ...identity.metadata, creationTimestamp: pod.metadata.creationTimestamp }, status: lifeOf(pod) };
+}
+
+/** An Event does not show whether its pod belongs to a Job, nor whether its custom resource will control one. */
+function isAboutEvaluated(
+  { involvedObject }: DeepReadonly<Event>,
+  { ownerRules, discoverOwners }: OwnerOptions,
+): boolean {
+  const { kind, apiVersion = "" } = involvedObject ?? {};
+  const types = [resources.pods, resources.jobs, resources.cronJobs, ...ownerRules.map(({ resource }) => resource)];
+  return types.some((type) => type.kind === kind) || (discoverOwners && !isBuiltIn(groupVersionOf(apiVersion).group));
+}
+
+/** The pod of a Job with a manual selector lacks the label, and an orphan lacks the owner. */
+function isOfJob(pod: DeepReadonly<Pod>): boolean {
+  const hasLabel = pod.metadata.labels?.[JOB_NAME_LABEL] !== undefined;
+  return hasLabel || controllerOf(pod)?.kind === resources.jobs.kind || isTracked(pod);
+}
+
+/** Any other pod may hold a lease. The checks of leases read when it has started, and whether and when it has ended. */
+function lifeOf(pod: DeepReadonly<Pod>): object {
+  const { phase, startTime, conditions, containerStatuses, initContainerStatuses } = pod.status;
+  if (!isFinishedPod(pod)) return { phase, startTime };
+  return {
+    phase,
+    startTime,
+    conditions: conditions?.map(({ type, status, lastTransitionTime }) => ({ type, status, lastTransitionTime })),
+    initContainerStatuses: initContainerStatuses?.map(containerEnd),
+    containerStatuses: containerStatuses?.map(containerEnd),
+  };
+}
+
+function containerEnd({ name, state }: DeepReadonly<ContainerStatus>): object {
+  return { name, state: { terminated: { finishedAt: state?.terminated?.finishedAt } } };
+}
+
+/** Returns a copy without the annotations that no check reads, which may contain a secret. */
+function withReadAnnotations(object: DeepReadonly<KubeObject>): KubeObject {
+  const copy = structuredClone(object) as KubeObject;
+  const { metadata } = copy;
+  for (const name of Object.keys(metadata.annotations ?? {})) if (!READ.has(name)) delete metadata.annotations?.[name];
+  return copy;
+}
+
+/** Changes the pod. A container may write a secret when it terminates. */
+function withoutTerminationMessages(pod: Pod): Pod {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status;
+  for (const { state, lastState } of [...containerStatuses, ...initContainerStatuses]) {
+    delete state?.terminated?.message;
+    delete lastState?.terminated?.message;
+  }
+  return pod;
+}
+
+const READ: ReadonlySet<string> = new Set(Object.values(annotationNames));
+
+/** Records the metrics of a target that describe its caches. Rejects only with errors of the file. */
+async function recordTarget(
+  configured: Target | TargetGroup,
+  file: RecordingFile,
+  { targetIntervalMs, onProblem, env: { clock } }: RecordOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    while (!signal.aborted) {
+      for (const target of await currentTargets(configured, clock, signal)) {
+        const sentAt = new Date(clock.now()).toISOString();
+        const page = await scrapeTarget(target, clock, signal).catch((error: unknown) => {
+          if (!signal.aborted) onProblem(`target ${target.name}: ${messageOf(error)}`);
+          return undefined;
+        });
+        if (!page) continue;
+        const samples = page.samples
+          // JSON has no NaN and no Infinity.
+          .filter(({ value }) => Number.isFinite(value))
+          .map(({ name, labels, value }) => ({ name, labels: Object.fromEntries(labels), value }));
+        await file.write("TARGET", { sentAt, target: target.name, samples });
+      }
+      await pause(clock, targetIntervalMs, signal);
+    }
+  } finally {
+    if ("source" in configured) await configured.source.close();
+  }
+}

@@ -1,0 +1,151 @@
+import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
+import { groupVersionOf } from "../../../runtime/kube/index.ts";
+import type { Surroundings } from "../../controllers/index.ts";
+import { CacheLag, HeadTable } from "../../lag/index.ts";
+import { knownScope, parseTargetMetrics, type TargetCacheStatus } from "../../targets/index.ts";
+import { itemTypeOf } from "../dump/format.ts";
+import type { RecordedLine, RecordedSample } from "./format.ts";
+
+interface Head {
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  readonly table: HeadTable;
+  /** Changes in other namespaces are unknown. */
+  isPartial: boolean;
+}
+
+const EMPTY = new HeadTable();
+
+interface Cache {
+  readonly lag: CacheLag;
+  readonly labels: Omit<TargetCacheStatus, "lag" | "storeVersion">;
+  storeVersion: string;
+}
+
+interface Scrape extends Pick<Surroundings["processes"][number], "queues"> {
+  readonly at: number;
+  /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
+  readonly validUntil: number;
+  readonly isLeader: boolean | undefined;
+}
+
+/** The assumed interval until the second scrape of a target. */
+const FIRST_INTERVAL_MS = 30_000;
+
+/**
+ * Lag of the targets' caches at their last recorded scrape, compared with the recorded lists and watches. A list without `sentAt` gives no
+ * upper bound.
+ *
+ * Unlike a live sidecar, does not recognize standby replicas, restarts, several processes behind one address, or irregular plurals.
+ */
+export class RecordedCaches {
+  readonly #heads: Map<string, Head> = new Map();
+  readonly #caches: Map<string, Cache> = new Map();
+  /** The last one of each target. */
+  readonly #scrapes: Map<string, Scrape> = new Map();
+  #now = 0;
+
+  apply(line: RecordedLine): void {
+    this.#now = line.at;
+    if (line.type === "LISTED") this.#addList(line.object, line);
+    if (line.type === "ADDED" || line.type === "MODIFIED" || line.type === "DELETED") {
+      this.#headOf(line.object)?.table.event(versionOf(line.object), line.at);
+    }
+    if (line.type === "BOOKMARK") this.#headOf(line.object)?.table.bookmark(versionOf(line.object));
+    if (line.type === "TARGET") this.#addScrape(line.target, line.samples, line.sentAt ?? line.at);
+  }
+
+  answers(): readonly TargetCacheStatus[] {
+    return [...this.#caches.values()].map(({ labels, storeVersion, lag }) => ({
+      ...labels,
+      storeVersion,
+      lag: lag.status(),
+    }));
+  }
+
+  /** The targets that respond, without those on standby. */
+  processes(now: number): Surroundings["processes"] {
+    return [...this.#scrapes].flatMap(([name, { validUntil, isLeader, queues }]) => {
+      if (now > validUntil || isLeader === false) return [];
+      const own = [...this.#caches.values()].filter(({ labels }) => labels.target === name);
+      return { name, queues, caches: own.map(({ labels, lag }) => ({ ...labels, state: lag.status().state })) };
+    });
+  }
+
+  #addList(
+    list: Json,
+    { sentAt = Number.NEGATIVE_INFINITY, namespace }: { sentAt?: number | undefined; namespace?: string },
+  ): void {
+    const head = this.#headOf(itemTypeOf(list) ?? {});
+    if (!head) return;
+    const { table } = head;
+    if (namespace !== undefined) head.isPartial = true;
+    const [version, answeredAt] = [versionOf(list), this.#now];
+    const outcome = table.read({ version, sentAt, answeredAt, source: "list", newestBefore: table.newest });
+    // Events between the end of the watch and this list are unknown.
+    if (outcome === "kept") table.skipTo(version, answeredAt);
+  }
+
+  #headOf({ apiVersion, kind }: Json): Head | undefined {
+    if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
+    const create = (): Head => ({ ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false });
+    return getOrCreate(this.#heads, `${apiVersion} ${kind}`, create);
+  }
+
+  #addScrape(target: string, samples: readonly RecordedSample[], sentAt: number): void {
+    const page = samples.map(({ name, labels, value }) => ({ name, labels: new Map(Object.entries(labels)), value }));
+    const metrics = parseTargetMetrics({ samples: page, types: new Map(), duplicates: 0, malformed: 0 });
+    const at = this.#now;
+    const intervalMs = at - (this.#scrapes.get(target)?.at ?? at - FIRST_INTERVAL_MS);
+    this.#scrapes.set(target, {
+      at,
+      validUntil: at + 2 * intervalMs,
+      isLeader: metrics.isLeader,
+      queues: metrics.queues,
+    });
+    for (const { storeVersion, ...exported } of metrics.caches) {
+      const labels = { target, ...exported };
+      const key = [target, labels.name, labels.group, labels.version, labels.resource].join("\n");
+      const cache = getOrCreate(this.#caches, key, () => ({ lag: this.#lagOf(labels), labels, storeVersion }));
+      cache.storeVersion = storeVersion;
+      cache.lag.observe({ version: storeVersion, sentAt, receivedAt: this.#now });
+    }
+  }
+
+  #lagOf(labels: Cache["labels"]): CacheLag {
+    const now = (): number => this.#now;
+    const head = (): Head | undefined => this.#headNamed(labels);
+    const known = knownScope(labels.name, labels);
+    return new CacheLag({
+      head: {
+        get table() {
+          return head()?.table ?? EMPTY;
+        },
+        get doubt() {
+          if (head()?.isPartial) return "the recording contains only some namespaces";
+          return head() ? undefined : "the recording contains no list of this type";
+        },
+        // A recording cannot be queried.
+        probe: () => {},
+        cover: () => {},
+      },
+      // The recorded events are not filtered as those of the cache are.
+      scope: known && known.fieldSelector === undefined ? "all" : "unknown",
+      isTruncated: true,
+      clock: { now, monotonic: now, setTimer: () => ({ cancel: () => {} }) },
+    });
+  }
+
+  /** client-go uses the kind in lower case plus "s". */
+  #headNamed({ group, version, resource }: { group: string; version: string; resource: string }): Head | undefined {
+    return [...this.#heads.values()].find((head) => {
+      return head.group === group && head.version === version && `${head.kind.toLowerCase()}s` === resource;
+    });
+  }
+}
+
+function versionOf({ metadata }: Json): string {
+  const version = isRecord(metadata) ? metadata["resourceVersion"] : undefined;
+  return typeof version === "string" ? version : "";
+}

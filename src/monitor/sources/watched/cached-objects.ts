@@ -1,0 +1,131 @@
+import type { Clock } from "../../../runtime/base/index.ts";
+import type { Informer } from "../../../runtime/cache/index.ts";
+import {
+  controllerOf,
+  type DeepReadonly,
+  isUndecodable,
+  type Job,
+  type KubeObject,
+  type ObjectRef,
+  type Pod,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { type Gap, type LabelRef, type ObjectReader, typeKey } from "../../objects/index.ts";
+import { typeOfOwner } from "../../jobs/evaluation/dependencies.ts";
+
+/** Events are never cached. */
+export type CacheReader = Omit<ObjectReader, "eventsAbout" | "eventsOfRun">;
+
+/** Objects in the caches of a live cluster. Unknown is what no cache holds. */
+export class CachedObjects implements CacheReader {
+  readonly #informers: () => Iterable<Informer>;
+  /** By resource or, for owners, by type key. From their first complete list. */
+  readonly #synced: Map<Resource | string, Informer> = new Map();
+
+  constructor(informers: () => Iterable<Informer>) {
+    this.#informers = informers;
+  }
+
+  podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[] {
+    return this.#ownedBy(resources.pods, uid, namespace);
+  }
+
+  hasUndecodablePods({ metadata }: DeepReadonly<Job>): boolean {
+    const lister = this.#cacheOf(resources.pods)?.lister;
+    return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata }));
+  }
+
+  jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
+    return this.#ownedBy(resources.jobs, uid, namespace);
+  }
+
+  /** Checks need more than the metadata of an undecodable object. */
+  #ownedBy<T extends KubeObject>(resource: Resource<T>, uid: string, namespace?: string): readonly DeepReadonly<T>[] {
+    const lister = this.#cacheOf(resource)?.lister;
+    const owned = lister?.ownedBy({ metadata: { uid, namespace } }) ?? [];
+    if (!lister || !hasUndecodable(lister, owned)) return owned;
+    return owned.filter(({ metadata }) => lister.undecodable(metadata) === undefined);
+  }
+
+  find<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: ObjectRef,
+    gaps: Gap[] = [],
+  ): DeepReadonly<T> | null | undefined {
+    const cache = this.#cacheOf(resource);
+    const cached = cache?.lister.get(ref);
+    if (!cached) return cache && holdsAll(cache, ref.namespace) ? null : undefined;
+    if (cache?.lister.undecodable(ref) === undefined) return cached;
+    gaps.push({});
+    return undefined;
+  }
+
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
+    const { namespace, label, value } = ref;
+    const cache = this.#cacheOf(resource);
+    if (!cache || !holdsAll(cache, namespace, label)) return undefined;
+    const objects = cache.lister.byLabel(label, value).filter(({ metadata }) => metadata.namespace === namespace);
+    return hasUndecodable(cache.lister, objects) ? undefined : objects;
+  }
+
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
+    const owner = controllerOf(object);
+    const lister = owner && this.#find(typeKey(typeOfOwner(owner)))?.lister;
+    if (!lister) return undefined;
+    const { namespace = "" } = object.metadata;
+    const found = lister.get({ namespace, name: owner.name }) ?? lister.get({ name: owner.name });
+    return found?.metadata.uid === owner.uid ? found : undefined;
+  }
+
+  /**
+   * Returns a clock that stops while one of these caches has no contact to the API server: objects of a stale cache must not look older than
+   * they were at the last contact. It goes back only with the wall clock, so that findings stay.
+   */
+  seenUntil(types: readonly Resource[], clock: Clock): () => number {
+    let until = 0;
+    return () => {
+      const now = clock.now();
+      const contacts = types.map((resource) => {
+        const { state, lastContactAt = now } = this.#cacheOf(resource)?.status() ?? {};
+        return state === undefined || state === "watching" ? now : lastContactAt;
+      });
+      until = Math.max(until, Math.min(now, ...contacts));
+      return Math.min(now, until);
+    };
+  }
+
+  #cacheOf<T extends KubeObject>(resource: Resource<T>): Informer<T> | undefined {
+    // The informer of this type holds objects of T.
+    return (this.#synced.get(resource) ?? this.#find(typeKey(resource), resource)) as unknown as
+      | Informer<T>
+      | undefined;
+  }
+
+  #find(type: string, key: Resource | string = type): Informer | undefined {
+    const known = this.#synced.get(key);
+    if (known) return known;
+    for (const informer of this.#informers()) {
+      if (typeKey(informer.resource) !== type || !informer.hasSynced()) continue;
+      this.#synced.set(key, informer);
+      return informer;
+    }
+    return undefined;
+  }
+}
+
+function hasUndecodable(
+  lister: Pick<Informer["lister"], "undecodable">,
+  objects: readonly DeepReadonly<KubeObject>[],
+): boolean {
+  return objects.some((object) => isUndecodable(object) && lister.undecodable(object.metadata) !== undefined);
+}
+
+/** Whether an object in this namespace (with this label) exists only if it is cached. */
+function holdsAll({ scope }: Pick<Informer, "scope">, namespace: string | undefined, label?: string): boolean {
+  return (
+    scope.fieldSelector === undefined &&
+    (scope.labelSelector === undefined || scope.labelSelector === label) &&
+    (scope.namespace === undefined || scope.namespace === namespace)
+  );
+}

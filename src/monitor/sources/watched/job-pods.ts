@@ -1,0 +1,60 @@
+import type { HandlerRegistration, Informer } from "../../../runtime/cache/index.ts";
+import { type DeepReadonly, type KubeClient, type Pod, resources } from "../../../runtime/kube/index.ts";
+import { asCacheOf } from "../../jobs/index.ts";
+import { type Digest, type LatestWrites, latestWrites } from "../../profiles/digest.ts";
+
+type CachedPod = DeepReadonly<Pod>;
+
+/** Receives the pods without a node. `isLive` as in `Sighting`. */
+export interface UnscheduledListener {
+  digestOf(pod: CachedPod): Digest;
+  set(object: Digest, isLive: boolean): void;
+  remove(object: Digest, isLive: boolean): void;
+}
+
+/** Shows the scheduler's profile the pods that the checks of Jobs cache anyway, so that no second watch has to carry them. */
+export class JobPods {
+  readonly #informers: () => readonly Informer[];
+  /** What a cached pod lacks for its digest. Pods with a node have no entry. */
+  readonly #writes: WeakMap<CachedPod, LatestWrites> = new WeakMap();
+
+  /** Create it before the caches start. They must use this client. */
+  constructor(client: KubeClient, informers: () => readonly Informer[]) {
+    this.#informers = informers;
+    client.observeDecoded(resources.pods, (pod, managedFields) => {
+      if (pod.spec.nodeName === undefined) this.#writes.set(pod, latestWrites(managedFields()));
+    });
+  }
+
+  /** The cache of all pods with the label of a Job, in one namespace or in all. */
+  cacheOf(namespace: string | undefined): Informer<Pod> | undefined {
+    const caches = this.#informers().flatMap((informer) => asCacheOf(informer, resources.pods) ?? []);
+    return caches.find(({ scope }) => scope.namespace === namespace);
+  }
+
+  /** False for a pod that cannot be decoded. */
+  isUnscheduled(pod: CachedPod): boolean {
+    return this.#writes.has(pod);
+  }
+
+  /** Reports what a watch with `spec.nodeName=` would. */
+  follow(cache: Informer<Pod>, listener: UnscheduledListener): HandlerRegistration {
+    const digestOf = (pod: CachedPod): Digest => ({ ...listener.digestOf(pod), ...this.#writes.get(pod) });
+    return cache.addHandler((event) => {
+      if (event.cause === "resync") return;
+      const { object } = event;
+      const isLive = event.cause === "watch";
+      if (event.type === "update" && this.isUnscheduled(event.old)) {
+        const isSame = event.old.metadata.uid === object.metadata.uid;
+        if (!isSame || !this.isUnscheduled(object)) {
+          const isBound = isSame && cache.lister.undecodable(object.metadata) === undefined;
+          listener.remove(digestOf(event.old), isLive && isBound);
+        }
+      }
+      if (!this.isUnscheduled(object)) return;
+      // A pod that leaves this cache was deleted or has lost its label. Neither is an answer.
+      if (event.type === "delete") listener.remove(digestOf(object), false);
+      else listener.set(digestOf(object), isLive);
+    });
+  }
+}

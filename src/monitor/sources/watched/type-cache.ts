@@ -1,0 +1,273 @@
+import { type Env, messageOf, Supervisor } from "../../../runtime/base/index.ts";
+import { type HandlerRegistration, Informer, type InformerEvent } from "../../../runtime/cache/index.ts";
+import {
+  isUndecodable,
+  JOB_NAME_LABEL,
+  type KubeClient,
+  type ListOptions,
+  NO_OBJECTS,
+  type Pod,
+  type Resource,
+  resourceName,
+  type Scope,
+  whyFailed,
+} from "../../../runtime/kube/index.ts";
+import { pluralOf, type Unread, unreadIn } from "../../jobs/index.ts";
+import type { Coverage } from "../../controllers/controller-view.ts";
+import type { Controllers } from "../../controllers/shares.ts";
+import type { JobPods } from "./job-pods.ts";
+import { scheduler } from "../../profiles/built-in.ts";
+import type { Digest, KeptLabels } from "../../profiles/digest.ts";
+import type { ProfiledType } from "../../profiles/profiled-type.ts";
+
+export interface TypeCacheOptions {
+  readonly client: KubeClient;
+  readonly controllers: Controllers;
+  /** Empty for all. */
+  readonly namespaces: readonly string[];
+  readonly keptLabels: KeptLabels;
+  /** With it, the watches of the built-in profile of the scheduler leave out the pods of Jobs. */
+  readonly jobPods?: JobPods;
+  readonly env: Env;
+}
+
+/** The caches of one scope. No object belongs in both. */
+interface ScopeCaches {
+  readonly own: Informer<Digest>;
+  /** The checks of Jobs run this one. */
+  readonly borrowed: { readonly cache: Informer<Pod>; readonly handler: HandlerRegistration } | undefined;
+}
+
+/** An open finding is confirmed again after this time. */
+const CONFIRM_AGAIN_MS = 60_000;
+/** The label `name` of the metrics of these caches. */
+const CACHE_NAME = "stalewatch-profiles";
+
+/** Returns the declaration whose lists and watches deliver digests. */
+export function digestResource(type: ProfiledType, labels: KeptLabels): Resource<Digest> {
+  const { group, version, kind, resource, namespaced } = type;
+  return {
+    group,
+    version,
+    kind,
+    resource,
+    namespaced,
+    protobuf: false,
+    read: (json) => type.digestOf(json, labels),
+  };
+}
+
+/** One scope per namespace, or one for all. */
+export function scopesOf(
+  { namespaced, profile: { fieldSelector } }: ProfiledType,
+  namespaces: readonly string[],
+): readonly Scope[] {
+  const selection = fieldSelector === undefined ? {} : { fieldSelector };
+  return namespaced && namespaces.length > 0
+    ? namespaces.map((namespace) => ({ ...selection, namespace }))
+    : [selection];
+}
+
+/**
+ * Watches one profiled type with one watch per scope. An answer that this watch misses would look like silence, so a wait counts only until
+ * a consistent read has confirmed it.
+ */
+export class TypeCache {
+  readonly type: ProfiledType;
+  readonly #options: TypeCacheOptions;
+  readonly #resource: Resource<Digest>;
+  /** By namespace. */
+  readonly #caches: Map<string | undefined, ScopeCaches> = new Map();
+  /** Why a scope has no cache, by its namespace. */
+  readonly #denied: Map<string | undefined, string> = new Map();
+  readonly #stop: AbortController = new AbortController();
+  readonly #tasks: Supervisor = new Supervisor(this.#stop.signal);
+  #confirmedAt: number = Number.NEGATIVE_INFINITY;
+  /** Why the last confirmations have failed, and how many. */
+  #doubt: { readonly problem: string; readonly times: number } | undefined;
+
+  constructor(type: ProfiledType, options: TypeCacheOptions) {
+    this.type = type;
+    this.#options = options;
+    this.#resource = digestResource(type, options.keptLabels);
+    options.controllers.addType(type);
+  }
+
+  /** Starts the caches that may be listed. A cache would retry a forbidden list forever, and raise an alert. */
+  async open(signal: AbortSignal): Promise<void> {
+    const { client, namespaces, env } = this.#options;
+    for (const scope of scopesOf(this.type, namespaces)) {
+      const { namespace } = scope;
+      if (this.#caches.has(namespace)) continue;
+      try {
+        await firstOf(client, this.#resource, { ...testOf(scope), signal });
+        signal.throwIfAborted();
+      } catch (error) {
+        if (signal.aborted) return;
+        const problem = `cannot list ${resourceName(this.type)}: ${whyFailed(error)}`;
+        if (!this.#denied.has(namespace))
+          env.log.warn("Cannot watch controller", { resource: resourceName(this.type), error: messageOf(error) });
+        this.#denied.set(namespace, problem);
+        continue;
+      }
+      this.#denied.delete(namespace);
+      this.#caches.set(namespace, this.#start(scope));
+    }
+  }
+
+  #start(scope: Scope): ScopeCaches {
+    const { client, namespaces, env } = this.#options;
+    const { namespace } = scope;
+    const name = namespaces.length > 1 && namespace !== undefined ? `${CACHE_NAME}-${namespace}` : CACHE_NAME;
+    const borrowed = this.#borrow(namespace);
+    const rest = borrowed ? { ...scope, labelSelector: `!${JOB_NAME_LABEL}` } : scope;
+    const own = new Informer({ client, resource: this.#resource, scope: rest, name, env });
+    own.addHandler((event) => this.#onEvent(event));
+    this.#tasks.start((stop) => own.run({ signal: stop }));
+    return { own, borrowed };
+  }
+
+  /** Another profile for pods may read fields that the cached pods lack. */
+  #borrow(namespace: string | undefined): ScopeCaches["borrowed"] {
+    const { jobPods, keptLabels } = this.#options;
+    const cache = this.type.profile === scheduler ? jobPods?.cacheOf(namespace) : undefined;
+    if (!jobPods || !cache) return undefined;
+    const handler = jobPods.follow(cache, {
+      digestOf: (pod) => this.type.digestOf({ ...pod }, keptLabels),
+      set: (object, isLive) => this.#set(object, isLive),
+      remove: (object, isLive) => this.#remove(object, isLive),
+    });
+    return { cache, handler };
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort();
+    for (const { borrowed } of this.#caches.values()) borrowed?.handler.remove();
+    this.#options.controllers.removeType(this.type);
+    await this.#tasks.ended();
+  }
+
+  /** Each cache has its first list, or has failed. */
+  get isSettled(): boolean {
+    return [...this.#caches.values()].every(
+      ({ own, borrowed }) =>
+        (own.hasSynced() || hasFailed(own)) && (!borrowed || borrowed.handler.hasSynced() || hasFailed(borrowed.cache)),
+    );
+  }
+
+  coverage(namespaces: readonly string[]): Coverage {
+    return { knownUntil: this.#confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
+  }
+
+  unread(): readonly Unread[] {
+    const cache = `the cache of ${resourceName(this.type)}`;
+    const problems = new Map(this.#denied);
+    for (const [namespace, { own, borrowed }] of this.#caches) {
+      const problem =
+        problemOf(own, own.hasSynced()) ?? (borrowed && problemOf(borrowed.cache, borrowed.handler.hasSynced()));
+      if (problem !== undefined) problems.set(namespace, `${cache} ${problem}`);
+    }
+    if (problems.size + this.#caches.size === 0) problems.set(undefined, `${cache} has not started yet`);
+    if (problems.size === 0 && this.#doubt && this.#doubt.times > 1)
+      problems.set(undefined, `${cache} is not up to date: ${this.#doubt.problem}`);
+    return Array.from(problems, ([namespace = null, message]) => ({
+      what: pluralOf(this.type),
+      namespace,
+      required: true,
+      message,
+    }));
+  }
+
+  /** Reads an object from the API server if a finding depends on it. Never rejects. */
+  async confirm(signal: AbortSignal): Promise<void> {
+    const { controllers, env } = this.#options;
+    const now = env.clock.now();
+    const suspects = controllers
+      .suspects(this.type, now, this.#confirmedAt)
+      .filter(({ isNew }) => isNew || now - this.#confirmedAt >= CONFIRM_AGAIN_MS);
+    for (const { object } of suspects) {
+      const problem = await this.#contradiction(object, signal).catch(messageOf);
+      if (problem === undefined) continue;
+      this.#doubt = { problem, times: (this.#doubt?.times ?? 0) + 1 };
+      // The first difference may be an answer that is on its way.
+      if (this.#doubt.times % 6 === 2) this.#holderOf(object)?.relist("verification");
+      return;
+    }
+    this.#doubt = undefined;
+    if (suspects.length > 0) this.#confirmedAt = now;
+  }
+
+  async #contradiction(cached: Digest, signal: AbortSignal): Promise<string | undefined> {
+    const { name, namespace } = cached.metadata;
+    const fieldSelector = [`metadata.name=${name}`, this.type.profile.fieldSelector].filter(Boolean).join(",");
+    const options = { fieldSelector, ...(namespace && { namespace }), signal };
+    const live = await firstOf(this.#options.client, this.#resource, options);
+    const fields = ["state", "handled", "isReconciled", "hasFinalizer"] as const;
+    const isSame =
+      live && fields.every((field) => live[field] === cached[field]) && live.run?.dueAt === cached.run?.dueAt;
+    return isSame ? undefined : `it has missed a change of ${name}`;
+  }
+
+  /** The cache that has this object now. */
+  #holderOf({ metadata }: Digest): Pick<Informer, "relist"> | undefined {
+    const { own, borrowed } = this.#caches.get(metadata.namespace) ?? this.#caches.get(undefined) ?? {};
+    const [digest, pod] = [own?.lister.get(metadata), borrowed?.cache.lister.get(metadata)];
+    if (digest?.metadata.uid === metadata.uid && !isUndecodable(digest)) return own;
+    return pod?.metadata.uid === metadata.uid && this.#options.jobPods?.isUnscheduled(pod)
+      ? borrowed?.cache
+      : undefined;
+  }
+
+  #onEvent(event: InformerEvent<Digest>): void {
+    const object = event.object as Digest;
+    const isLive = event.cause === "watch";
+    const isReadable = !isUndecodable(object);
+    const old = event.type === "update" ? (event.old as Digest) : undefined;
+    if (old && (old.metadata.uid !== object.metadata.uid || !isReadable)) this.#remove(old, false);
+    if (event.type === "delete") this.#remove(object, isLive);
+    else if (isReadable) this.#set(object, isLive);
+  }
+
+  #set(object: Digest, isLive: boolean): void {
+    const { controllers, env } = this.#options;
+    if (!this.#stop.signal.aborted) controllers.set(this.type, object, { at: env.clock.now(), isLive });
+  }
+
+  #remove(object: Digest, isLive: boolean): void {
+    const { controllers, env } = this.#options;
+    // A pod whose label has changed moves between two caches, and the other may have received it first.
+    if (this.#stop.signal.aborted || this.#holderOf(object)) return;
+    controllers.remove(this.type, object, { at: env.clock.now(), isLive });
+  }
+}
+
+type Cache = Informer<Digest> | Informer<Pod>;
+
+function hasFailed(cache: Cache): boolean {
+  return cache.status().lastError !== undefined;
+}
+
+/** Continues "the cache of TYPE". */
+function problemOf(cache: Cache, hasSynced: boolean): string | undefined {
+  const { lastError } = cache.status();
+  if (lastError !== undefined) return `is not up to date: ${lastError}`;
+  if (!hasSynced) return "has not synced yet";
+  const undecodable = cache.lister.listUndecodable?.()[0];
+  return undecodable && `cannot decode ${undecodable.object.metadata.name}: ${undecodable.why}`;
+}
+
+/** A list that fails if that of the cache would. Before Kubernetes 1.31, a consistent read with a selector scans the type in etcd. */
+function testOf(scope: Scope): ListOptions {
+  if (!scope.fieldSelector) return scope;
+  return { ...scope, fieldSelector: `${NO_OBJECTS},${scope.fieldSelector}`, resourceVersion: "0" };
+}
+
+/** Reads at most one object. */
+async function firstOf(
+  client: KubeClient,
+  resource: Resource<Digest>,
+  options: ListOptions,
+): Promise<Digest | undefined> {
+  for await (const { items } of client.list(resource, { ...options, limit: 1 })) return items[0] as Digest | undefined;
+  return undefined;
+}

@@ -1,0 +1,102 @@
+import { type Counter, messageOf } from "../../../runtime/base/index.ts";
+import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../../runtime/cache/index.ts";
+import { isBuiltIn } from "../../objects/index.ts";
+import { optionalTypes } from "../../jobs/index.ts";
+import {
+  describeNotServed,
+  type DiscoveredResource,
+  discoveryErrorOf,
+  findServed,
+  isWatchable,
+  metadataOf,
+  resourceName,
+  resources,
+  type ServedTypes,
+  withFallbacks,
+} from "../../../runtime/kube/index.ts";
+import type { Monitor, MonitorPart, Task } from "../../parts/definition.ts";
+import { cacheName, type WatchedResource } from "../../sidecar/options.ts";
+
+/** The checks cache all objects of these types, so a second cache would add nothing. */
+const EVALUATED: ReadonlySet<string> = new Set([resources.jobs, resources.cronJobs].map(resourceName));
+/** The checks cache only some objects of these types. */
+const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
+  [resources.pods, resources.leases, ...optionalTypes().flatMap(withFallbacks)].map(resourceName),
+);
+
+/**
+ * Caches the metadata of the types in `--watch-resource`. Types that the API server does not serve are logged once and counted as failed
+ * lists, and cached as soon as they are served.
+ */
+export class WatchedResources implements MonitorPart {
+  readonly tasks: readonly Task[];
+  readonly #monitor: Monitor;
+  readonly #informers: InformerSet;
+  readonly #missing: Map<string, WatchedResource>;
+  readonly #problems: Map<string, string> = new Map();
+  readonly #failures: Map<string, Readonly<Record<FailureReason, Counter>>>;
+
+  constructor(monitor: Monitor) {
+    const { client, env, options } = monitor;
+    const { watchResources = [] } = options;
+    this.#monitor = monitor;
+    this.#informers = new InformerSet({ client, env });
+    const types = watchResources.filter((type) => !EVALUATED.has(resourceName(type)));
+    this.#missing = new Map(types.map((type) => [resourceName(type), type]));
+    this.#failures = new Map(types.map((type) => [resourceName(type), listFailures(env.meter, type)]));
+    for (const name of this.#missing.keys()) this.#problems.set(name, "not discovered yet");
+    this.tasks = [this.#informers, { run: ({ signal }) => this.#discover(signal) }];
+  }
+
+  informers(): Iterable<Informer> {
+    return this.#informers;
+  }
+
+  /** Why a type has no cache, by `resourceName`. */
+  problems(): ReadonlyMap<string, string> {
+    return this.#problems;
+  }
+
+  async #discover(signal: AbortSignal): Promise<void> {
+    for await (const served of this.#monitor.discovery.follow(signal)) {
+      for (const [name, type] of this.#missing) this.#cache(name, type, served);
+      if (this.#missing.size === 0) return;
+    }
+  }
+
+  #cache(name: string, type: WatchedResource, served: ServedTypes): void {
+    const found = findServed(served.types, type);
+    if (!found) {
+      const error = discoveryErrorOf(served, type.group);
+      if (error !== undefined) return this.#fail(name, reasonOf(error), messageOf(error));
+      const { message, remedy } = describeNotServed(type, served.types);
+      return this.#fail(name, "not_found", `${message}: ${remedy}`);
+    }
+    if (!isWatchable(found)) {
+      return this.#fail(name, "rejected", `${name} does not support list and watch: remove it from --watch-resource`);
+    }
+    const { namespaces = [] } = this.#monitor.options;
+    const suffix = this.#isEvaluated(found) ? ":metadata" : "";
+    for (const namespace of found.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
+      const scope = namespace === undefined ? {} : { namespace };
+      this.#informers.get(metadataOf(found), scope, cacheName(namespaces, namespace) + suffix);
+    }
+    this.#missing.delete(name);
+    this.#problems.delete(name);
+  }
+
+  /** The checks may have another cache of this type, which needs another name. */
+  #isEvaluated(found: DiscoveredResource): boolean {
+    const { ownerRules = [], discoverOwners = false } = this.#monitor.options;
+    if (PARTLY_EVALUATED.has(resourceName(found)) || (discoverOwners && !isBuiltIn(found.group))) return true;
+    return ownerRules.some(({ resource }) => resourceName(resource) === resourceName(found));
+  }
+
+  /** Counts every failure, and logs it if the problem has changed. */
+  #fail(name: string, reason: FailureReason, problem: string): void {
+    this.#failures.get(name)?.[reason].inc();
+    if (this.#problems.get(name) === problem) return;
+    this.#problems.set(name, problem);
+    this.#monitor.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
+  }
+}

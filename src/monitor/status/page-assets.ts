@@ -1,5 +1,0 @@
-// The build replaces this file with its result.
-import { bundlePage } from "../../runtime/status/bundle-page.ts"; // oxlint-disable-line no-restricted-imports -- not in the package
-import type { PageAssets } from "../../runtime/status/index.ts";
-
-export const pageAssets: () => Promise<PageAssets> = bundlePage(new URL("browser/main.ts", import.meta.url));

@@ -1,0 +1,167 @@
+import { describe, expect, it } from "vitest";
+import { type Meter, noopMeter } from "../../../src/runtime/base/index.ts";
+import { checks } from "../../../src/monitor/checks/index.ts";
+import type { Finding } from "../../../src/monitor/findings/index.ts";
+import { Findings } from "../../../src/monitor/jobs/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
+import { at, CREATED, createdMs, job, evaluateJob, waitingPod } from "../builders.ts";
+
+function keyOf(name: string, labels: Readonly<Record<string, string>>): string {
+  return `${name}${JSON.stringify(labels)}`;
+}
+
+/** Records the last value of each series. */
+function recordingMeter(): { meter: Meter; series: Map<string, number> } {
+  const series = new Map<string, number>();
+  const meter: Meter = {
+    ...noopMeter,
+    gauge: ({ name }) => ({
+      labels: (labels) => ({
+        set: (value) => void series.set(keyOf(name, labels), value),
+        add: () => expect.unreachable("findings only set gauges"),
+      }),
+      remove: (labels) => void series.delete(keyOf(name, labels)),
+    }),
+  };
+  return { meter, series };
+}
+
+function stuckJob(name: string, seconds: number, createdAfter = 0): Finding {
+  const subject = job({
+    metadata: { name, uid: name, creationTimestamp: new Date(at(createdAfter)).toISOString() },
+    status: {},
+  });
+  const escalating = [{ check: "job-ignored", ages: { criticalMs: 300_000 } }];
+  return evaluateJob(subject, [], at(seconds), escalating).finding as Finding;
+}
+
+describe("Findings", () => {
+  it("publishes a series only while an object is stuck", () => {
+    const { meter, series } = recordingMeter();
+    const findings = new Findings({ meter });
+    const before = [...series.keys()];
+    findings.of(resources.jobs).set("shop/a", stuckJob("a", 120));
+    findings.of(resources.jobs).set("shop/b", stuckJob("b", 120));
+    const since = [...series].filter(([key]) => key.startsWith("stalewatch_stuck_since_timestamp_seconds"));
+    expect(since).toHaveLength(2);
+    expect(since[0]).toEqual([
+      `stalewatch_stuck_since_timestamp_seconds${JSON.stringify({
+        check: "job-ignored",
+        reason: "StatusEmpty",
+        severity: "warning",
+        namespace: "shop",
+        owner_kind: "Job",
+        owner_name: "a",
+        resource: "jobs",
+        name: "a",
+        cause: "Job controller",
+        caused_by: "",
+      })}`,
+      createdMs / 1_000,
+    ]);
+    const count = `stalewatch_stuck_objects${JSON.stringify({ check: "job-ignored", reason: "StatusEmpty", namespace: "shop" })}`;
+    expect(series.get(count)).toBe(2);
+    findings.of(resources.jobs).set("shop/a", undefined);
+    expect(series.get(count)).toBe(1);
+    findings.of(resources.jobs).set("shop/b", undefined);
+    expect([...series.keys()]).toEqual(before);
+  });
+
+  it("publishes no metrics for pending findings", () => {
+    const { meter, series } = recordingMeter();
+    const findings = new Findings({ meter });
+    const before = series.size;
+    findings.of(resources.jobs).set("shop/a", stuckJob("a", 30));
+    expect(series.size).toBe(before);
+    expect(findings.list(at(30))).toEqual([]);
+    expect(findings.list(at(30), { all: true })).toHaveLength(1);
+  });
+
+  it("replaces the series if the reason changes", () => {
+    const { meter, series } = recordingMeter();
+    const findings = new Findings({ meter });
+    const withPod = evaluateJob(job(), [waitingPod("InvalidImageName")], at(3_600)).finding as Finding;
+    findings.of(resources.jobs).set("shop/export-1", stuckJob("export-1", 120));
+    findings.of(resources.jobs).set("shop/export-1", withPod);
+    const since = [...series.keys()].filter((key) => key.includes("stuck_since"));
+    expect(since).toHaveLength(1);
+    expect(since[0]).toContain("InvalidImageName");
+  });
+
+  it("does not update series if only the evidence changes", () => {
+    const { meter, series } = recordingMeter();
+    const findings = new Findings({ meter });
+    const of = findings.of(resources.jobs);
+    of.set("shop/a", stuckJob("a", 120));
+    const before = new Map(series);
+    // An update would create them again.
+    series.clear();
+    of.set("shop/a", { ...stuckJob("a", 121), evidence: ["more"] });
+    expect(series.size).toBe(0);
+    of.set("shop/a", { ...stuckJob("a", 121), cause: "another" });
+    expect(series.size).toBeGreaterThan(0);
+    expect(before.size).toBeGreaterThan(series.size);
+    expect(of.get("shop/a")?.cause).toBe("another");
+  });
+
+  it("counts silenced objects in their own metric", () => {
+    const { meter, series } = recordingMeter();
+    const findings = new Findings({ meter });
+    const before = series.size;
+    findings.of(resources.jobs).set("shop/a", { ...stuckJob("a", 120), silencedUntil: "2027-01-01T00:00:00Z" });
+    expect([...series].slice(before)).toEqual([
+      [`stalewatch_silenced_objects${JSON.stringify({ check: "job-ignored", namespace: "shop" })}`, 1],
+    ]);
+    findings.of(resources.jobs).set("shop/a", undefined);
+    expect(series.size).toBe(before);
+  });
+
+  it("replaces the series if the severity changes, and shortens its cause", () => {
+    const { meter, series } = recordingMeter();
+    const findings = new Findings({ meter });
+    const cause = `webhook ${"x".repeat(500)}\u001b`;
+    for (const seconds of [120, 400]) findings.of(resources.jobs).set("shop/a", { ...stuckJob("a", seconds), cause });
+    const since = [...series.keys()].filter((key) => key.includes("stuck_since"));
+    expect(since).toHaveLength(1);
+    expect(since[0]).toContain('"severity":"critical"');
+    expect(since[0]).toContain(`"cause":"webhook ${"x".repeat(112)}"`);
+  });
+
+  it("separates objects of different types with the same name", () => {
+    const findings = new Findings({ meter: noopMeter });
+    findings.of(resources.jobs).set("shop/a", stuckJob("a", 120));
+    findings.of(resources.cronJobs).set("shop/a", stuckJob("a", 120));
+    findings.of(resources.jobs).set("shop/a", undefined);
+    expect(findings.of(resources.jobs).get("shop/a")).toBeUndefined();
+    expect(findings.of(resources.cronJobs).get("shop/a")).toBeDefined();
+  });
+
+  it("lists the most severe first, then the oldest, with their current age", () => {
+    const findings = new Findings({ meter: noopMeter });
+    findings.of(resources.jobs).set("shop/young", stuckJob("young", 120, 60));
+    findings.of(resources.jobs).set("shop/old", stuckJob("old", 120));
+    findings.of(resources.jobs).set("shop/oldest", stuckJob("oldest", 120, -600));
+    const names = (seconds: number): string[] =>
+      findings.list(at(seconds)).map(({ severity, object }) => `${severity} ${object.name}`);
+    expect(names(120)).toEqual(["critical oldest", "warning old", "warning young"]);
+    // Only an evaluation changes the severity.
+    expect(names(300)).toEqual(["critical oldest", "warning old", "warning young"]);
+    expect(findings.list(at(300))[1]).toMatchObject({ since: CREATED, ageSeconds: 300 });
+    findings.of(resources.jobs).set("shop/old", stuckJob("old", 300));
+    expect(names(300)).toEqual(["critical oldest", "critical old", "warning young"]);
+  });
+
+  it("publishes the thresholds", () => {
+    const { meter, series } = recordingMeter();
+    const thresholds = [{ check: "image-pull", ages: { warningMs: 8_000, criticalMs: 20_000 } }];
+    expect(new Findings({ meter }, thresholds)).toBeDefined();
+    const threshold = (check: string, severity: string): number | undefined =>
+      series.get(`stalewatch_check_threshold_seconds${JSON.stringify({ check, severity })}`);
+    expect(threshold("image-pull", "warning")).toBe(8);
+    expect(threshold("image-pull", "critical")).toBe(20);
+    for (const check of checks.filter(({ id }) => id !== "image-pull")) {
+      const { warningMs } = check.thresholds;
+      expect(threshold(check.id, "warning")).toBe(Number.isFinite(warningMs) ? warningMs / 1_000 : undefined);
+    }
+  });
+});

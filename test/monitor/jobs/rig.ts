@@ -1,0 +1,174 @@
+import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
+import { ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
+import {
+  EvaluationControllers,
+  FindingLog,
+  Findings,
+  LookupReader,
+  optionalTypes,
+} from "../../../src/monitor/jobs/index.ts";
+import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
+import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
+import { Discovery, keyOf, KubeClient, resources, whenServed } from "../../../src/runtime/kube/index.ts";
+import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../src/testing/index.ts";
+
+const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };
+
+export interface JobDraft {
+  metadata?: object;
+  spec?: object;
+  status?: object;
+  fate?: string;
+}
+
+export interface PodDraft {
+  metadata?: object;
+  spec?: object;
+  status?: object;
+}
+
+export interface LiveEvaluationOptions extends Pick<ControllerGroupOptions, "syncPeriod"> {
+  ownerRules?: readonly OwnerRules[];
+  /** For caches and lookups. Defaults to a new one of the cluster. */
+  transport?: Transport;
+}
+
+/** A stuck object, its new finding, and when that was reported. No finding means that it is no longer stuck. */
+export interface Alert {
+  readonly at: number;
+  readonly object: string;
+  readonly finding: string | undefined;
+}
+
+/** The live evaluator on an embedded cluster. Several can run at the same time. */
+export class LiveEvaluation implements AsyncDisposable {
+  readonly cluster: EmbeddedCluster;
+  readonly findings: Findings = new Findings({ meter: noopMeter });
+  readonly #lines: string[] = [];
+  readonly alerts: Alert[] = [];
+  readonly lookups: LookupReader;
+  /** Paths of the requests that lookups sent. */
+  readonly lookupPaths: string[] = [];
+  readonly manager: ControllerGroup;
+  readonly #stop: AbortController = new AbortController();
+  readonly #running: Promise<unknown>;
+  readonly #log: FindingLog;
+
+  private constructor(cluster: EmbeddedCluster, options: LiveEvaluationOptions) {
+    const { syncPeriod = 0, ownerRules = [], transport = cluster.transport() } = options;
+    this.cluster = cluster;
+    const note =
+      (level: string): Log["info"] =>
+      (message, { severity, check, kind } = {}) => {
+        this.#lines.push([level, message, kind, check, severity].filter(Boolean).join(" "));
+      };
+    const env = { clock: cluster.clock, log: { ...noopLog, info: note("info"), warn: note("warn") } };
+    const client = new KubeClient({ transport, env });
+    const recording: typeof transport = {
+      exchange: (request) => {
+        this.lookupPaths.push(decodeURIComponent(request.path));
+        return transport.exchange(request);
+      },
+      close: () => transport.close(),
+    };
+    this.lookups = new LookupReader({ client: new KubeClient({ transport: recording, env }), env: resolveEnv(env) });
+    this.#log = new FindingLog(env);
+    const { controllers } = new EvaluationControllers({
+      findings: this.findings,
+      lookups: this.lookups,
+      informers: () => this.manager.informers(),
+      ownerRules,
+      onEvaluated: (before, after) => {
+        this.#log.evaluated(before, after);
+        this.#noteAlert(before, after);
+      },
+      env,
+    });
+    const discovery = new Discovery({ transport: cluster.transport(), env });
+    const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
+    this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod });
+    const { signal } = this.#stop;
+    this.#running = Promise.all([
+      discovery.run({ signal }),
+      this.manager.run({ signal, client, env }),
+      this.lookups.run({ signal }),
+    ]);
+  }
+
+  /** Resolves after the first evaluations. */
+  static async start(cluster: EmbeddedCluster, options: LiveEvaluationOptions = {}): Promise<LiveEvaluation> {
+    const live = new LiveEvaluation(cluster, options);
+    await cluster.settle();
+    return live;
+  }
+
+  /** Does not wait for the end of a burst of findings. */
+  get logged(): readonly string[] {
+    this.#log.end();
+    return this.#lines;
+  }
+
+  list(): readonly Finding[] {
+    return this.findings.list(this.cluster.clock.now(), { all: true });
+  }
+
+  states(): readonly string[] {
+    return this.list().map(({ object, check, state, severity }) => `${object.name} ${check} ${state} ${severity}`);
+  }
+
+  /** Keys with a timer: `jobs default/a NextThreshold 60000`. */
+  waiting(): readonly string[] {
+    const now = this.cluster.clock.monotonic();
+    return this.manager
+      .status()
+      .controllers.flatMap(({ name, waiting }) =>
+        [...waiting].map(({ key, dueAt, trigger }) => `${name} ${key} ${trigger.interval} ${dueAt - now}`),
+      );
+  }
+
+  reconciles(controller: string): number {
+    const status = this.manager.status().controllers.find(({ name }) => name === controller);
+    return Object.values(status?.reconciles ?? {}).reduce((sum, count) => sum + count, 0);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await this.cluster.settle({ advance: 1_000 });
+    await this.#running;
+    this.#log.end();
+  }
+
+  #noteAlert(before: Finding | undefined, after: Finding | undefined): void {
+    const [was, is] = [before, after].map((finding) => (finding && needsAttention(finding) ? finding : undefined));
+    const object = (is ?? was)?.object;
+    const [old, current] = [was, is].map((one) => one && [one.object.uid, one.check, one.reason, one.severity].join());
+    if (!object || old === current) return;
+    const finding = is && [is.check, is.reason, is.severity, is.since].join(" ");
+    this.alerts.push({ at: this.cluster.clock.now(), object: `${object.kind} ${keyOf(object)}`, finding });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+  }
+}
+
+export function addJob(cluster: EmbeddedCluster, name: string, more: JobDraft = {}): { uid: string } {
+  const annotations = more.fate === undefined ? {} : { [OUTCOME_ANNOTATION]: more.fate };
+  const { metadata } = cluster.objects.create(resources.jobs, {
+    metadata: { name, annotations, ...more.metadata },
+    spec: { template, ...more.spec },
+    status: more.status ?? {},
+  });
+  return { uid: metadata.uid };
+}
+
+/** Adds a pod of the Job with this name and UID. It runs by default. */
+export function addPod(cluster: EmbeddedCluster, job: string, uid: string, more: PodDraft = {}): void {
+  const owner = { apiVersion: "batch/v1", kind: "Job", name: job, uid, controller: true };
+  const labels = { "batch.kubernetes.io/job-name": job };
+  cluster.objects.create(resources.pods, {
+    metadata: { name: `${job}-x`, labels, ownerReferences: [owner], ...more.metadata },
+    spec: { ...template.spec, ...more.spec },
+    status: { phase: "Running", ...more.status },
+  });
+}

@@ -1,0 +1,231 @@
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { getDefaultHighWaterMark, Readable, setDefaultHighWaterMark } from "node:stream";
+import { beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import type { ControllersAnswer, Profile } from "../../../src/monitor/controllers/index.ts";
+import { controllersInFiles, record, replayRecording } from "../../../src/monitor/sources/index.ts";
+import { resolveEnv } from "../../../src/runtime/base/index.ts";
+import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { startSidecar } from "../sidecar/rig.ts";
+import { doneJob, folderOf } from "./files.ts";
+import { after, end, type Line, listed, replay } from "./recordings.ts";
+
+const widgets = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets" };
+const profile: Profile = { group: "example.com", resource: "widgets", acknowledges: ["status.seen"], tested: true };
+
+// The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
+beforeEach(() => {
+  const highWaterMark = getDefaultHighWaterMark(false);
+  setDefaultHighWaterMark(false, 2 ** 30);
+  return () => setDefaultHighWaterMark(false, highWaterMark);
+});
+
+async function recorded(
+  cluster: EmbeddedCluster,
+  play: () => Promise<void>,
+): Promise<{ path: string; notes: string[] }> {
+  const path = join(folderOf({}), "r.ndjson");
+  const env = resolveEnv({ clock: cluster.clock });
+  const client = new KubeClient({ transport: cluster.transport(), env });
+  const discovery = new Discovery({ transport: cluster.transport(), env });
+  const notes: string[] = [];
+  const stop = new AbortController();
+  const scope = { namespaces: [], targets: [], targetIntervalMs: 1, ownerRules: [], discoverOwners: false };
+  const onNote = (note: string): void => void notes.push(note);
+  const recording = record(
+    { ...scope, client, discovery, path, profiles: [profile], onProblem: () => {}, onNote, env },
+    stop.signal,
+  );
+  await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
+  await cluster.settle();
+  await play();
+  stop.abort();
+  await cluster.settle();
+  await recording;
+  return { path, notes };
+}
+
+function answerAt(path: string, at?: number, others: readonly string[] = []): Promise<ControllersAnswer> {
+  const options = { stdin: Readable.from([]), now: 0, profiles: [], namespaces: [], limit: 10 };
+  return controllersInFiles({ ...options, paths: [path, ...others], ...(at !== undefined && { at }) });
+}
+
+function fileOf(lines: readonly Line[]): string {
+  const path = join(folderOf({}), "r");
+  writeFileSync(path, lines.map((line) => JSON.stringify(line)).join("\n"));
+  return path;
+}
+
+function widgetIn({ controllers }: ControllersAnswer): string | undefined {
+  return controllers.find(({ name }) => name === "widget")?.status;
+}
+
+function create({ objects }: EmbeddedCluster): void {
+  for (const name of ["a", "b"]) objects.create(widgets, { metadata: { name, namespace: "shop" }, spec: { size: 1 } });
+}
+
+function answer({ objects }: EmbeddedCluster): void {
+  for (const { metadata } of objects.list(widgets)) {
+    objects.patch(widgets, metadata, { status: { seen: metadata.generation } });
+  }
+}
+
+function change({ objects }: EmbeddedCluster): void {
+  for (const { metadata } of objects.list(widgets)) objects.patch(widgets, metadata, { spec: { size: 2 } });
+}
+
+async function clusterWithWidgets(): Promise<EmbeddedCluster> {
+  const cluster = await EmbeddedCluster.start();
+  cluster.register({ ...widgets, subresources: ["status"] });
+  return cluster;
+}
+
+describe("the controllers in a recording", () => {
+  it("are those of the live sidecar at each instant", async () => {
+    await using cluster = await clusterWithWidgets();
+    const live: ControllersAnswer[] = [];
+    const { path } = await recorded(cluster, async () => {
+      await using sidecar = await startSidecar(cluster, { profiles: [profile] });
+      const createJob = (): unknown => cluster.objects.create(resources.jobs, { metadata: { name: "a" }, spec: {} });
+      const startJob = (): unknown =>
+        cluster.objects.patch(resources.jobs, "a", {
+          status: { startTime: new Date(cluster.clock.now()).toISOString() },
+        });
+      const story = [
+        [create, 3],
+        [answer, 3],
+        [createJob, 2],
+        [startJob, 2],
+        [change, 60],
+        [() => {}, 240],
+        [answer, 20],
+      ] as const;
+      await cluster.settle({ advance: 1_000 });
+      for (const [act, seconds] of story) {
+        act(cluster);
+        await cluster.settle({ advance: seconds * 1_000 - 500 });
+        live.push(await sidecar.json<ControllersAnswer>("/api/v1/controllers?limit=10"));
+        await cluster.settle({ advance: 500 });
+      }
+    });
+    expect(live.map(widgetIn)).toEqual(["pending", "ok", "ok", "ok", "pending", "critical", "ok"]);
+    for (const expected of live) expect(await answerAt(path, Date.parse(expected.at))).toEqual(expected);
+
+    const terminal = memoryTerminal();
+    await main(["replay", path], { terminal });
+    expect(terminal.stdout()).toMatch(
+      /Controllers:\n.*\n.* widget +raised +critical +no-answer .*\n.* widget +cleared /,
+    );
+
+    // An earlier release skips the new lines.
+    const lines = readFileSync(path, "utf8").trimEnd().split("\n");
+    const { answer: earlier } = await replay(lines.filter((line) => !/"type":"(?:PROFILES|DIGEST)/.test(line)));
+    const { answer: whole } = await replayRecording(path, { stepMs: 10_000 });
+    expect({ ...whole, controllers: null }).toEqual({ ...earlier, controllers: null });
+  });
+
+  it.each([
+    [false, "critical"],
+    [true, "unknown"],
+  ])("are not blamed for answers that the recorder may have missed (forbidden: %s)", async (isForbidden, status) => {
+    await using cluster = await clusterWithWidgets();
+    const { path, notes } = await recorded(cluster, async () => {
+      for (const act of [create, answer, change]) {
+        act(cluster);
+        await cluster.settle({ advance: 2_000 });
+      }
+      if (isForbidden) cluster.forbid({ resource: widgets.resource });
+      cluster.faults.endWatches(widgets);
+      await cluster.settle({ advance: 200_000 });
+    });
+    expect(widgetIn(await answerAt(path))).toBe(status);
+    expect(notes.filter((note) => note.includes("widgets"))).toHaveLength(isForbidden ? 1 : 0);
+  });
+
+  it("include a type that is installed later, and end with the recording", async () => {
+    await using cluster = await EmbeddedCluster.start();
+    const { path, notes } = await recorded(cluster, async () => {
+      cluster.register(widgets);
+      await cluster.settle({ advance: 61_000 });
+      create(cluster);
+      await cluster.settle({ advance: 1_000 });
+    });
+    expect(notes).toEqual([expect.stringContaining("widgets")]);
+    const late = await answerAt(path, cluster.clock.now() + 3_600_000);
+    expect(widgetIn(late)).toBe("pending");
+    expect(late.unread.map(({ message }) => message)).toEqual([expect.stringContaining("the recording ends at")]);
+  });
+
+  const old = [listed(0, [doneJob("a")]), end(1)];
+
+  it("are only those of Jobs if it is old, and the answer says so", async () => {
+    const { controllers, unread } = await answerAt(fileOf(old));
+    expect(controllers).toMatchObject([{ name: "job", status: "ok" }]);
+    expect(unread).toMatchObject([{ what: "profiles", required: false }]);
+    expect(unread[0]?.message).toContain("contains no profiled types");
+  });
+
+  it("are not an all-clear before its start, without objects, or next to other files", async () => {
+    await expect(answerAt(fileOf(old), Date.parse(after(-1)))).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(answerAt(fileOf([end(0)]))).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(answerAt(fileOf(old), undefined, ["-"])).rejects.toMatchObject({ code: "BAD_RECORDING" });
+  });
+
+  const type = { ...widgets, namespaced: true, profile };
+  const profiles = { at: after(0), type: "PROFILES", types: [type], namespaces: [], unread: [] };
+
+  /** All objects wait from the start. */
+  function silent(count: number, minutes: number, more: readonly object[] = []): readonly Line[] {
+    const items = Array.from({ length: count }, (_, index) => {
+      const metadata = { name: `w-${index}`, namespace: "shop", uid: `u-${index}`, resourceVersion: "1" };
+      return { metadata, state: "active", hasFinalizer: false, isReconciled: true, wanted: 2, handled: 1 };
+    });
+    const list = { type: "DIGESTS", resource: "widgets.v1.example.com", object: { items: [...more, ...items] } };
+    return [profiles, { at: after(0), ...list }, end(minutes)];
+  }
+
+  it("are not hidden by an invalid digest", async () => {
+    const { controllers, unread } = await answerAt(fileOf(silent(2, 10, [{ metadata: { uid: "bad" } }])));
+    expect(controllers).toMatchObject([{ name: "widget", waiting: 2 }]);
+    expect(unread).toMatchObject([{ what: "widgets.example.com", required: true }]);
+  });
+
+  it("say that the profiles of the user do not apply", async () => {
+    const options = { paths: [fileOf(silent(2, 10))], stdin: Readable.from([]), now: 0, namespaces: [], limit: 1 };
+    const { unread } = await controllersInFiles({ ...options, profiles: [profile] });
+    expect(unread).toMatchObject([{ required: false, message: expect.stringContaining("--controllers") }]);
+  });
+
+  async function workFor(count: number): Promise<number> {
+    let reads = 0;
+    // The thresholds are read for each waiting object at each look.
+    const thresholds = new Proxy([], {
+      get(target, key): unknown {
+        reads += 1;
+        return Reflect.get(target, key);
+      },
+    });
+    const { answer: result } = await replay(silent(count, count / 512), { stepMs: 1_000, thresholds });
+    expect(result.controllers.final.controllers).toMatchObject([{ waiting: count }]);
+    return reads;
+  }
+
+  it("cost at most 12 times the work for ten times the waiting objects and time", async () => {
+    const small = await workFor(512);
+    expect(small).toBeGreaterThanOrEqual(512);
+    expect((await workFor(5_120)) / small).toBeLessThanOrEqual(12);
+  });
+
+  it.each([
+    [{ type: "DIGEST", resource: "widgets.v1.example.com", object: { metadata: {} } }, '"uid" of the metadata'],
+    [{ type: "DIGESTS", resource: "other", object: { items: [] } }, "no earlier line has the profile"],
+    [{ ...profiles, types: [{ ...type, profile: { ...profile, paused: ["?"] } }] }, "profile of widgets is invalid"],
+  ])("stop at the invalid line %j", async (line, message) => {
+    const { failure, answer: result } = await replay([profiles, { at: after(1), ...line }]);
+    expect(failure?.message).toContain(message);
+    expect(result.controllers.final.unread).toContainEqual(expect.objectContaining({ what: "files", required: true }));
+  });
+});
