@@ -4,6 +4,8 @@ import { defineConfig, type OxlintOverride } from "oxlint";
 interface Layer {
   folder: string;
   is: string;
+  /** Features do not import each other. */
+  isFeature?: boolean;
 }
 
 /** Top layer first: a folder imports only folders below it, and of another folder only its index.ts. The library is below the monitor. */
@@ -43,9 +45,10 @@ const outsideLibrary = {
 };
 
 const layerRules: OxlintOverride[] = [
-  ...folders.map((folder, level) =>
-    layerRule(folder, [...folders.slice(level + 1), ...(folder === "demo" ? ["testing"] : [])]),
-  ),
+  ...layers.map(({ folder, isFeature }, level) => {
+    const below = layers.slice(level + 1).filter((other) => !(isFeature && other.isFeature));
+    return layerRule(folder, [...below.map((other) => other.folder), ...(folder === "demo" ? ["testing"] : [])]);
+  }),
   // The embedded API server stands beside the stack.
   layerRule("testing", ["runtime/kube", "runtime/base"]),
   { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },

@@ -7,7 +7,7 @@ export const sourceConditions: string[] = ["stalewatch-source", "node"];
 
 /** They measure the heap, count the steps or handle the signals of the process, so each needs its own. The others share workers, which halves the total time. */
 const ISOLATED = [
-  "test/monitor/files/linear-cost.test.ts",
+  "test/monitor/sources/linear-cost.test.ts",
   "test/monitor/lag/head-table.test.ts",
   "test/runtime/controller/stop-on-signals.test.ts",
 ];

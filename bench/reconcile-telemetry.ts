@@ -2,7 +2,7 @@ import type { Env } from "../src/runtime/base/index.ts";
 import { Controller, ControllerGroup } from "../src/runtime/controller/index.ts";
 import { KubeClient, resources } from "../src/runtime/kube/index.ts";
 import { createLog, PrometheusMeter, startOpenTelemetry } from "../src/runtime/telemetry/index.ts";
-import { catalog } from "../src/monitor/parts/index.ts";
+import { catalog } from "../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster } from "../src/testing/index.ts";
 import { type Benchmark, compare, median } from "./benchmark.ts";
 

@@ -77,7 +77,10 @@ async function guardEntryPoints(): Promise<void> {
 async function bundleCommands(): Promise<void> {
   const pageAssets: Plugin = {
     name: "page-assets",
-    load: { filter: { id: /\/src\/\w+\/status\/page-assets\.ts$/ }, handler: builtPageAssets },
+    load: {
+      filter: { id: /\/src\/(runtime\/status|monitor\/sidecar\/page)\/page-assets\.ts$/ },
+      handler: builtPageAssets,
+    },
   };
   await build({
     plugins: [pageAssets],

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { QueuesAnswer } from "../../src/runtime/status/index.ts";
 import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";

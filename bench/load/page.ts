@@ -2,7 +2,7 @@ import { Gauge, Registry } from "prom-client";
 import type { LabelValues, MetricDefinition, Sample } from "../../src/runtime/base/index.ts";
 import { ExpositionParser } from "../../src/monitor/targets/index.ts";
 import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../src/monitor/parts/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import { median } from "../benchmark.ts";
 
 const ROUNDS = 21;

@@ -53,9 +53,11 @@ A cause may be pending or silenced. A finding of severity \`info\`, or of a chec
 | a run whose volume cannot be attached or mounted | \`SandboxNotReady\` of other runs of its CronJob, whose events have expired |
 | kube-controller-manager has no leader | skipped runs, and findings about the Job, CronJob or TTL controller |
 | kube-scheduler has no leader | pods that it does not schedule |
+| a Lease has no leader | the rows of its [controllers](controllers.md) |
+| a controller of kube-controller-manager is critical, or a scheduler does not answer | findings about the Job, CronJob or TTL controller, or pods that it does not schedule |
 | the [API server is late](lag.md#the-api-servers-own-cache) | findings about those controllers, schedulers and leases that are at most twice as old as its lag |
 
-Only a sidecar knows that the API server is late. The metrics of those findings do not change, and Alertmanager inhibits their alerts.
+Only a sidecar knows that the API server is late. The last two causes do not change the metrics of a finding, and Alertmanager inhibits their alerts.
 
 ## Order
 

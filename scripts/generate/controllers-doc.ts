@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
+import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
 import { withBlock } from "./blocks.ts";
 
 const PROFILE_SOURCE = "src/monitor/profiles/profile.ts";

@@ -1,5 +1,5 @@
 import type { MetricDefinition } from "../../src/runtime/base/index.ts";
-import { catalog } from "../../src/monitor/parts/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 
 const INTRODUCTION = `# Metrics
 

@@ -1,5 +1,5 @@
 import { messageOf, oneLine, systemClock, type Transport, withTimeout } from "../runtime/base/index.ts";
-import type { JobsAnswer } from "../monitor/status/index.ts";
+import type { JobsAnswer } from "../monitor/jobs/index.ts";
 import type { Finding } from "../monitor/findings/index.ts";
 import { readBody } from "../runtime/kube/index.ts";
 

@@ -1,7 +1,7 @@
 import { oneLine, pluralize } from "../runtime/base/index.ts";
 import { isSecret, NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
 import { type CachesAnswer, type CacheView, isWatchCache } from "../runtime/status/index.ts";
-import type { TargetView } from "../monitor/status/index.ts";
+import type { TargetView } from "../monitor/targets/index.ts";
 
 // Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
 

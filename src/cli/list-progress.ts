@@ -1,6 +1,6 @@
 import { type Clock, formatDuration, systemClock, type Timer } from "../runtime/base/index.ts";
-import type { ListClusterOptions } from "../monitor/jobs/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
+import type { ListedOptions } from "../monitor/sources/index.ts";
 
 const INTERVAL_MS = 1_000;
 
@@ -22,7 +22,7 @@ export class ListProgress implements Disposable {
     this.#timer = this.#showLater();
   }
 
-  readonly onPage: NonNullable<ListClusterOptions["onPage"]> = ({ resource }, { items, last }) => {
+  readonly onPage: NonNullable<ListedOptions["onPage"]> = ({ resource }, { items, last }) => {
     if (items.length > 0) this.#counts.set(resource, (this.#counts.get(resource) ?? 0) + items.length);
     if (this.#isShown || !last) this.#show();
   };

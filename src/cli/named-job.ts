@@ -1,5 +1,5 @@
 import { oneLine, StalewatchError } from "../runtime/base/index.ts";
-import type { JobsAnswer } from "../monitor/status/index.ts";
+import type { JobsAnswer } from "../monitor/jobs/index.ts";
 import { UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { mayHideFindings } from "./unread.ts";

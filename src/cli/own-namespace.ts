@@ -1,5 +1,5 @@
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../runtime/base/index.ts";
-import { timeoutError } from "../monitor/jobs/index.ts";
+import { timeoutError } from "../monitor/sources/index.ts";
 import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
 import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";
@@ -9,13 +9,15 @@ export interface ScopeOptions {
   readonly settings: ScopeSettings;
   /** The types that the command is about. */
   readonly types: readonly Resource[];
+  /** Its answer says what is forbidden, so reading does not fail. */
+  readonly isPartial?: boolean;
   readonly timeoutMs: number;
   readonly terminal: Terminal;
   readonly signal: AbortSignal | undefined;
 }
 
 /** The field of an answer that says that the user may read only this namespace. */
-export interface OwnNamespace {
+interface OwnNamespace {
   readonly namespaces?: readonly string[];
 }
 
@@ -23,7 +25,7 @@ export interface OwnNamespace {
  * Returns the namespace of the context, with a note, if the user has selected none, and may list one of the types there but none of them
  * in all namespaces.
  */
-export async function ownNamespace(options: ScopeOptions): Promise<OwnNamespace> {
+async function ownNamespace(options: ScopeOptions): Promise<OwnNamespace> {
   const { cluster, settings, terminal } = options;
   if (isChosen(settings) || (await mayListAny(undefined, options))) return {};
   if (!(await mayListAny(cluster.namespace, options))) return {};
@@ -32,11 +34,15 @@ export async function ownNamespace(options: ScopeOptions): Promise<OwnNamespace>
   return { namespaces: [cluster.namespace] };
 }
 
-/** Reads the selected namespaces, or else `ownNamespace`. `read` must reject if a list is forbidden. */
+/** Reads the selected namespaces, or else `ownNamespace`. `read` must reject if a list is forbidden, unless it `isPartial`. */
 export async function inAllowedNamespaces<A>(
   options: ScopeOptions,
   read: (namespaces: readonly string[]) => Promise<A>,
 ): Promise<A & OwnNamespace> {
+  if (options.isPartial) {
+    const own = await ownNamespace(options);
+    return { ...(await read(own.namespaces ?? namespacesOf(options.settings))), ...own };
+  }
   try {
     return (await read(namespacesOf(options.settings))) as A & OwnNamespace;
   } catch (error) {
@@ -51,8 +57,8 @@ export async function inAllowedNamespaces<A>(
 }
 
 /** Whether the answer covers less than the user has asked for. A script must not take it for an all-clear. */
-export function isOnlyOwnNamespace({ namespaces }: OwnNamespace, { sidecar }: SidecarSettings): boolean {
-  return namespaces !== undefined && sidecar === undefined;
+export function isOnlyOwnNamespace({ namespaces }: OwnNamespace, settings: SidecarSettings & ScopeSettings): boolean {
+  return namespaces !== undefined && settings.sidecar === undefined && namespacesOf(settings).length === 0;
 }
 
 /** Lists at most one object. Rejects like the list, and with `EVALUATION_TIMEOUT`. */

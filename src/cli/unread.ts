@@ -1,6 +1,6 @@
 import { oneLine } from "../runtime/base/index.ts";
-import type { JobsAnswer } from "../monitor/status/index.ts";
-import { type Unread, unreadIn, UnreadParts } from "../monitor/jobs/index.ts";
+import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import { type Unread, unreadIn, UnreadParts } from "../monitor/sources/index.ts";
 import { type Outage, resources } from "../runtime/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 

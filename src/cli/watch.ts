@@ -1,56 +1,35 @@
 import { pause, resolveEnv, systemClock, version } from "../runtime/base/index.ts";
 import { stopOnSignals } from "../runtime/controller/index.ts";
-import { KubeClient, type Resource } from "../runtime/kube/index.ts";
-import type { Undated } from "../runtime/status/index.ts";
-import { ClusterMonitor, type MonitorOptions, type PartType } from "../monitor/parts/index.ts";
+import { KubeClient } from "../runtime/kube/index.ts";
+import { ClusterMonitor } from "../monitor/sidecar/index.ts";
+import { type AnswerBase, eachNamespace } from "../monitor/sources/index.ts";
 import { ChangePrinter } from "./change-printer.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT } from "./errors.ts";
-import { type ClusterSettings, namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { ListProgress } from "./list-progress.ts";
-import type { Listing, ListingSettings } from "./listing.ts";
 import { openCluster } from "./open-cluster.ts";
-import { inAllowedNamespaces, listOne, ownNamespace, type ScopeOptions } from "./own-namespace.ts";
+import { inAllowedNamespaces, listOne, type ScopeOptions } from "./own-namespace.ts";
+import type { Question, QuestionSettings } from "./question.ts";
 import { warn } from "./terminal.ts";
-import { mayHideFindings, type Remarks } from "./unread.ts";
-
-// Commands load this file only for --watch, because it needs most of the sidecar.
-export { ControllersPart, CronJobsPart, JobsPart, TargetsPart, WatchedResources } from "../monitor/parts/index.ts";
-
-type Answer = Remarks & { readonly at: string };
-
-/** What a command watches. */
-export interface Watched<A extends Answer> {
-  /** The command fails if it cannot list these, unless it `isPartial`. */
-  readonly types: readonly Resource[];
-  /** An answer without some of the types is still useful. */
-  readonly isPartial?: boolean;
-  readonly parts: readonly PartType[];
-  readonly options: Omit<MonitorOptions, "cluster" | "version" | "namespaces">;
-  /** Whether the first answer can be printed. */
-  isSettled(monitor: ClusterMonitor, signal: AbortSignal): boolean | Promise<boolean>;
-  answer(monitor: ClusterMonitor): Undated<A>;
-  listing(answer: A, namespaces: readonly string[]): Listing;
-  /** Throws if the first answer makes watching pointless. */
-  checkFirst?(answer: A, namespaces: readonly string[]): void;
-}
+import { mayHideFindings } from "./unread.ts";
 
 const SETTLE_INTERVAL_MS = 25;
 /** Between two looks at the caches, which cause no requests. */
 const LOOK_INTERVAL_MS = 500;
 
 /** Follows a cluster with the watches of the sidecar, and prints what changes until the user interrupts the command. */
-export async function watchCluster<A extends Answer>(
-  watched: Watched<A>,
-  settings: ClusterSettings & ScopeSettings & SidecarSettings & ListingSettings,
+export async function watchCluster<A extends AnswerBase>(
+  question: Question<A>,
+  settings: QuestionSettings,
   { terminal, signal }: Context,
 ): Promise<number> {
   await using cluster = await openCluster(settings, terminal);
   const timeoutMs = settings.requestTimeoutMs ?? 30_000;
-  const namespaces = await namespacesToWatch(watched, { ...watched, cluster, settings, timeoutMs, terminal, signal });
+  const namespaces = await namespacesToWatch({ ...question, cluster, settings, timeoutMs, terminal, signal });
   const stop = signal ?? stopOnSignals();
-  const monitor = new ClusterMonitor({ ...watched.options, cluster, namespaces, version }, resolveEnv(), watched.parts);
-  const answerNow = (): A => ({ at: new Date(systemClock.now()).toISOString(), ...watched.answer(monitor) }) as A;
+  const scope = { cluster, namespaces, selector: settings.selector };
+  const monitor = new ClusterMonitor({ ...question.options, ...scope, version }, resolveEnv(), question.feature);
+  const view = { namespaces, isWide: settings.output === "wide" };
   const printer = new ChangePrinter(terminal, settings);
   await monitor.runDuring(async () => {
     using progress = new ListProgress(terminal);
@@ -58,17 +37,17 @@ export async function watchCluster<A extends Answer>(
     let isSettled = false;
     while (!isSettled && systemClock.monotonic() < end) {
       if (!(await pause(systemClock, SETTLE_INTERVAL_MS, stop))) return;
-      isSettled = await watched.isSettled(monitor, stop);
+      isSettled = await monitor.settle(stop);
     }
     progress.end();
     if (!isSettled) warn(terminal, "not all objects were evaluated within --request-timeout: more rows may follow");
-    watched.checkFirst?.(answerNow(), namespaces);
+    question.check?.(question.ask(monitor.features, []), namespaces);
     let wasComplete = false;
     do {
-      const answer = answerNow();
+      const answer = question.ask(monitor.features, []);
       const isComplete = !mayHideFindings(answer.unread);
       // A gap that ends before the next look, such as a lookup of Events, is not worth a warning.
-      if (isComplete || !wasComplete) await printer.print(answer, watched.listing(answer, namespaces));
+      if (isComplete || !wasComplete) await printer.print(answer, question.listing(answer, view));
       wasComplete = isComplete;
     } while (await pause(systemClock, LOOK_INTERVAL_MS, stop));
   });
@@ -76,18 +55,12 @@ export async function watchCluster<A extends Answer>(
 }
 
 /** Fails early with an error that caches would retry forever. */
-async function namespacesToWatch(
-  { types, isPartial = false }: Pick<Watched<Answer>, "types" | "isPartial">,
-  options: ScopeOptions,
-): Promise<readonly string[]> {
-  const { cluster, settings, signal } = options;
-  if (isPartial) {
-    await new KubeClient({ transport: cluster.transport }).serverVersion(signal);
-    return (await ownNamespace(options)).namespaces ?? namespacesOf(settings);
-  }
+async function namespacesToWatch(options: ScopeOptions): Promise<readonly string[]> {
+  const { cluster, types, isPartial, signal } = options;
+  if (isPartial) await new KubeClient({ transport: cluster.transport }).serverVersion(signal);
   const { allowed } = await inAllowedNamespaces(options, async (namespaces) => {
-    const scopes = namespaces.length > 0 ? namespaces : [undefined];
-    await Promise.all(types.flatMap((type) => scopes.map((namespace) => listOne(type, namespace, options))));
+    const needed = isPartial ? [] : types;
+    await Promise.all(needed.flatMap((type) => eachNamespace(namespaces).map((name) => listOne(type, name, options))));
     return { allowed: namespaces };
   });
   return allowed;

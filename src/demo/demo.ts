@@ -10,7 +10,7 @@ import {
 } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
 import type { ControllersAnswer, ControllerView } from "../monitor/controllers/index.ts";
-import type { JobsAnswer } from "../monitor/status/index.ts";
+import type { JobsAnswer } from "../monitor/jobs/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
 import type { Recommendation } from "../runtime/tuning/index.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
 import { Controller, type ManagedController } from "../runtime/controller/index.ts";
 import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../runtime/kube/index.ts";
-import type { Profile } from "../monitor/controllers/index.ts";
+import type { Profile } from "../monitor/profiles/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
 import { Sidecar } from "../monitor/sidecar/index.ts";

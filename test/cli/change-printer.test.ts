@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ChangePrinter } from "../../src/cli/change-printer.ts";
 import type { Listing, ListingSettings } from "../../src/cli/listing.ts";
-import type { Unread } from "../../src/monitor/jobs/index.ts";
+import type { Unread } from "../../src/monitor/sources/index.ts";
 import type { Outage } from "../../src/runtime/kube/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

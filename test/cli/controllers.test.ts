@@ -247,7 +247,14 @@ describe("stalewatch controllers --sidecar", () => {
       waiting: 14,
       waitingObjects: [372, null].map((ageUpperBoundSeconds) => ({ ...wait, ageUpperBoundSeconds })),
       loops: [{ ...object, reason: "WriterFight", ageSeconds: 40, writesPerSecond: 4.5, managers: [text, "helm"] }],
-      finding: { ...finding, next: [{ text: `Restart ${text}.`, command: `kubectl delete pod ${text}` }], ...more },
+      finding: {
+        ...finding,
+        object,
+        owner: object,
+        message: text,
+        next: [{ text: `Restart ${text}.`, command: `kubectl delete pod ${text}` }],
+        ...more,
+      },
     };
   }
 

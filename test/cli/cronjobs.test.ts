@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { CronJobsAnswer } from "../../src/monitor/status/index.ts";
+import type { CronJobsAnswer } from "../../src/monitor/cronjobs/index.ts";
 import { jsonList, type WireObject } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 

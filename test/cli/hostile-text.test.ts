@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import type { CachesAnswer } from "../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";

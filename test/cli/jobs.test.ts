@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { doneJob, folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "../monitor/sources/files.ts";
 import { CREATED } from "../monitor/builders.ts";
 import { memoryTerminal } from "./memory-terminal.ts";

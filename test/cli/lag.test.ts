@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/status/index.ts";
-import type { TargetView } from "../../src/monitor/status/index.ts";
+import type { TargetView } from "../../src/monitor/targets/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";

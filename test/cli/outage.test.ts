@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
 import { folderOf } from "../monitor/sources/files.ts";

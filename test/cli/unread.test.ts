@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { breakLabelledObjects } from "../monitor/broken-watches.ts";

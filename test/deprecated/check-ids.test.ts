@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { thresholdsFlag } from "../../src/cli/flags/thresholds.ts";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { type CheckInfo, checks } from "../../src/monitor/checks/index.ts";
 import { folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { casesEnding } from "../monitor/checks/cases-ending.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { groupsOf } from "../../src/monitor/findings/index.ts";
-import { replayRecording } from "../../src/monitor/sources/index.ts";
+import { replayRecording } from "../../src/monitor/answers/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { fieldCases } from "./field-cases.ts";
 import { outcomeOf } from "./outcome.ts";

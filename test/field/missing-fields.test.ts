@@ -4,9 +4,10 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { cronJobsInDump, evaluateDump, readDump } from "../../src/monitor/sources/index.ts";
+import { readDump } from "../../src/monitor/sources/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import type { WireObject } from "../monitor/sources/files.ts";
+import { cronJobsInDump, jobsInDump } from "../monitor/answers.ts";
 
 const folder = join(import.meta.dirname, "reports");
 const at = Date.parse("2026-09-15T12:00:00Z");
@@ -25,6 +26,6 @@ it.each(readdirSync(folder))("%s can be evaluated without required fields", asyn
     const text = items.map((item) => without(missing, item)).join("\n");
     const dump = await readDump({ paths: ["-"], stdin: Readable.from([Buffer.from(text)]), now: at, at });
     expect([...dump.snapshot.list(resources.jobs)]).toHaveLength(items.filter(({ kind }) => kind === "Job").length);
-    expect(() => [evaluateDump(dump, { all: true }), cronJobsInDump(dump, { namespaces: [] })]).not.toThrow();
+    expect(() => [jobsInDump(dump, { all: true }), cronJobsInDump(dump, { namespaces: [] })]).not.toThrow();
   }
 });

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Finding } from "../../src/monitor/findings/index.ts";
-import { type ReplayAnswer, replayRecording } from "../../src/monitor/sources/index.ts";
+import { type ReplayAnswer, replayRecording } from "../../src/monitor/answers/index.ts";
 import type { ExpectedFinding, FieldCase } from "./field-case.ts";
 import { from, RecordingBuilder, type RecordingLine, textOf } from "./recording-builder.ts";
 import { msAt } from "./time.ts";

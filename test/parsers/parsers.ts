@@ -1,7 +1,7 @@
 // The parsers that this project wrote, as their callers use them.
 import { Readable } from "node:stream";
 import { stringify } from "yaml";
-import { evaluateDump, readDump } from "../../src/monitor/sources/index.ts";
+import { readDump } from "../../src/monitor/sources/index.ts";
 import { Schedule } from "../../src/monitor/objects/index.ts";
 import { ExpositionParser } from "../../src/monitor/targets/index.ts";
 import { parseDuration, parseTime, StalewatchError } from "../../src/runtime/base/index.ts";
@@ -9,6 +9,7 @@ import { KubeClient, resources, type Shape } from "../../src/runtime/kube/index.
 import { bytesField, encode, unknown, varint, watchFrame } from "../runtime/kube/protobuf-writer.ts";
 import { type ScriptedResponse, ScriptedTransport } from "../runtime/kube/scripted-transport.ts";
 import type { Material } from "./inputs.ts";
+import { jobsInDump } from "../monitor/answers.ts";
 
 export interface Parser extends Material {
   /** Returns what it has understood: objects, samples or times. Throws only errors with a code. */
@@ -152,7 +153,7 @@ export const parsers: Readonly<Record<string, Parser>> = {
     ],
     async parse(chunks) {
       const dump = await readDump({ paths: ["-"], stdin: Readable.from(chunks), now: NOW });
-      evaluateDump(dump, { all: true });
+      jobsInDump(dump, { all: true });
       return [...dump.snapshot.list(resources.jobs)];
     },
   },

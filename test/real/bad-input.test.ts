@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from "vitest";
 import { Informer, type InformerStatus } from "../../src/runtime/cache/index.ts";
 import { defineResource, KubeClient, loadCluster, type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../src/monitor/parts/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import {
   Authority,
   type ClusterAccess,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { builtInProfiles } from "../../src/monitor/controllers/index.ts";
+import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
 import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
 import { addPrometheus, readmeArguments, scrape, stackSpec } from "./chart/stack.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { Informer } from "../../src/runtime/cache/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
 import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../src/monitor/parts/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import {
   clusterTools,
   describeReal,

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { Controller, ControllerGroup } from "../../src/runtime/controller/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
 import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../src/monitor/parts/index.ts";
+import { catalog } from "../../src/monitor/sidecar/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

@@ -1,7 +1,7 @@
 import { type ClientRequest, get } from "node:http";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { JobsAnswer } from "../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";

@@ -1,54 +1,30 @@
-import { omitUndefined, systemClock, version } from "../../runtime/base/index.ts";
-import {
-  type ControllersAnswer,
-  controllersInCluster,
-  hasProblem,
-  type Profile,
-} from "../../monitor/controllers/index.ts";
-import { controllersInFiles, type ControllersInFiles } from "../../monitor/sources/index.ts";
+import { type ControllersAnswer, hasProblem } from "../../monitor/controllers/index.ts";
+import type { Profile } from "../../monitor/profiles/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import {
   type CheckSettings,
   clusterFlags,
-  type ClusterSettings,
   cronFlags,
   namespacesOf,
   scopeFlags,
-  type ScopeSettings,
   sidecarFlags,
-  type SidecarSettings,
 } from "../flags/common.ts";
 import { controllersFlag } from "../flags/controllers.ts";
 import { toggle } from "../flags/definition.ts";
-import {
-  checkWatch,
-  selectorFlags,
-  type SelectorSettings,
-  watchFlags,
-  type WatchSettings,
-} from "../flags/selection.ts";
+import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { thresholdsFlag } from "../flags/thresholds.ts";
-import { ListProgress } from "../list-progress.ts";
-import { listingFlags, type ListingSettings, printListing } from "../listing.ts";
+import { listingFlags } from "../listing.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
-import { openCluster } from "../open-cluster.ts";
-import { ownNamespace, isOnlyOwnNamespace } from "../own-namespace.ts";
+import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
-import { note, showProgress } from "../terminal.ts";
-import { printRemarks } from "../unread.ts";
-import { fileFlags, type FileSettings } from "../flags/files.ts";
-import { progressOf, renderTime } from "../read-files.ts";
+import { note } from "../terminal.ts";
+import { fileFlags } from "../flags/files.ts";
+import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
 
-type ControllersSettings = ClusterSettings &
-  ScopeSettings &
-  Omit<CheckSettings, "owners"> &
-  SidecarSettings &
-  SelectorSettings &
-  ListingSettings &
-  WatchSettings &
-  FileSettings & { readonly profiles: readonly Profile[]; readonly exitCode: boolean };
+type ControllersSettings = QuestionSettings &
+  Omit<CheckSettings, "owners"> & { readonly profiles: readonly Profile[]; readonly exitCode: boolean };
 
 /** The length of each list of objects, as in the API. */
 const LIMIT = 500;
@@ -81,76 +57,30 @@ export const command: Command<ControllersSettings> = {
   ],
   async run(settings, context) {
     const { terminal } = context;
-    const { selector } = settings;
+    const { profiles, thresholds, cronTimeZone, selector } = settings;
     if (selector !== undefined && settings.sidecar !== undefined) {
       throw new UsageError("--selector cannot be used with --sidecar", "a sidecar does not keep these labels");
     }
     if (selector !== undefined)
       note(terminal, "--selector leaves out the Job and CronJob controllers: use stalewatch jobs");
-    if (settings.watch) return await watchControllers(settings, context);
-    const answer = { ...(await findControllers(settings, context)), ...omitUndefined({ selector }) };
-    printRemarks(terminal, answer);
-    const view = { namespaces: namespacesOf(settings), isWide: settings.output === "wide" };
-    const listing = controllersListing(answer, view, terminal);
-    await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
-    if (!settings.exitCode) return EXIT.success;
-    if (answer.controllers.some(hasProblem)) return EXIT.found;
-    const hasNoMatch = selector !== undefined && answer.controllers.length === 0;
-    return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
+    const question: Question<ControllersAnswer> = {
+      feature: "controllers",
+      types: USUAL_TYPES,
+      isPartial: true,
+      options: { profiles, thresholds, cronTimeZone, limit: LIMIT },
+      ask: (answers, namespaces) => answers.controllers({ namespaces, selector, limit: LIMIT }),
+      askSidecar: () => fromSidecar(settings, context),
+      listing: (answer, view) => controllersListing(answer, view, terminal),
+      exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings) : EXIT.success),
+    };
+    return await runQuestion(question, settings, context);
   },
 };
 
-async function watchControllers(settings: ControllersSettings, context: Context): Promise<number> {
-  checkWatch(settings);
-  const { watchCluster, ControllersPart, JobsPart, TargetsPart, WatchedResources } = await import("../watch.ts");
-  const { profiles, thresholds, cronTimeZone, selector, output } = settings;
-  return await watchCluster<ControllersAnswer>(
-    {
-      types: USUAL_TYPES,
-      isPartial: true,
-      parts: [TargetsPart, JobsPart, WatchedResources, ControllersPart],
-      options: { profiles, thresholds, selector, ...omitUndefined({ cronTimeZone }) },
-      isSettled: (monitor, signal) => monitor.part(ControllersPart).settle(signal),
-      answer: (monitor) => ({ ...monitor.part(ControllersPart).answer(LIMIT), ...omitUndefined({ selector }) }),
-      listing: (answer, namespaces) =>
-        controllersListing(answer, { namespaces, isWide: output === "wide" }, context.terminal),
-    },
-    settings,
-    context,
-  );
-}
-
-async function findControllers(settings: ControllersSettings, context: Context): Promise<ControllersInFiles> {
-  if (settings.sidecar !== undefined) return await fromSidecar(settings, context);
-  if (settings.files.length > 0) return await fromFiles(settings, context);
-  if (settings.at !== undefined) throw new UsageError("--at requires --filename");
-  return await fromCluster(settings, context);
-}
-
-async function fromCluster(settings: ControllersSettings, { terminal, signal }: Context): Promise<ControllersAnswer> {
-  const { profiles, thresholds, cronTimeZone, selector } = settings;
-  await using cluster = await openCluster(settings, terminal);
-  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
-  const own = await ownNamespace({ cluster, settings, types: USUAL_TYPES, timeoutMs, terminal, signal });
-  using progress = new ListProgress(terminal);
-  const answer = await controllersInCluster({
-    cluster,
-    namespaces: own.namespaces ?? namespacesOf(settings),
-    selector,
-    profiles,
-    thresholds,
-    cronTimeZone,
-    limit: LIMIT,
-    timeoutMs,
-    userAgent: `stalewatch/${version}`,
-    onPage: progress.onPage,
-    onWait(why) {
-      progress.end();
-      note(terminal, why);
-    },
-    ...omitUndefined({ signal }),
-  });
-  return { ...answer, ...own };
+function exitCodeOf(answer: ControllersAnswer, settings: ControllersSettings): number {
+  if (answer.controllers.some(hasProblem)) return EXIT.found;
+  const hasNoMatch = settings.selector !== undefined && answer.controllers.length === 0;
+  return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
 }
 
 async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ControllersAnswer> {
@@ -165,25 +95,4 @@ async function fromSidecar(settings: ControllersSettings, { signal }: Context): 
       return { what: `namespace ${namespace}`, namespace, required: true, message };
     });
   return { ...answer, unread: [...answer.unread, ...unwatched] };
-}
-
-async function fromFiles(settings: ControllersSettings, { terminal, signal }: Context): Promise<ControllersInFiles> {
-  const { files: paths, at, profiles, thresholds, cronTimeZone } = settings;
-  try {
-    return await controllersInFiles({
-      paths,
-      stdin: terminal.stdin,
-      namespaces: namespacesOf(settings),
-      selector: settings.selector,
-      profiles,
-      thresholds,
-      cronTimeZone,
-      limit: LIMIT,
-      now: systemClock.now(),
-      onProgress: progressOf(terminal),
-      ...omitUndefined({ signal, at }),
-    });
-  } finally {
-    showProgress(terminal, "");
-  }
 }

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { allChecks, type CheckInfo, renderCheckInfo } from "../../monitor/checks/index.ts";
-import { renamedCheck } from "../../monitor/jobs/index.ts";
+import { allChecks, type CheckInfo, renamedCheck, renderCheckInfo } from "../../monitor/checks/index.ts";
 import { alerts as alertRules, ruleFile } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
 import { renamedAlert } from "../deprecated.ts";

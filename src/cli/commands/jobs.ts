@@ -1,6 +1,5 @@
-import { omitUndefined, pluralize, systemClock, version } from "../../runtime/base/index.ts";
-import type { JobsAnswer } from "../../monitor/status/index.ts";
-import { evaluateCluster, isNarrow, type Selection } from "../../monitor/jobs/index.ts";
+import { omitUndefined, pluralize } from "../../runtime/base/index.ts";
+import { isNarrow, type JobsAnswer, type JobsQuery } from "../../monitor/jobs/index.ts";
 import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
@@ -10,43 +9,26 @@ import {
   checkFlags,
   type CheckSettings,
   clusterFlags,
-  type ClusterSettings,
   namespacesOf,
   scopeFlags,
-  type ScopeSettings,
   sidecarFlags,
-  type SidecarSettings,
   terminationMessagesFlag,
 } from "../flags/common.ts";
 import { type Flags, toggle } from "../flags/definition.ts";
-import { fileFlags, type FileSettings } from "../flags/files.ts";
-import {
-  checkWatch,
-  selectorFlags,
-  type SelectorSettings,
-  watchFlags,
-  type WatchSettings,
-} from "../flags/selection.ts";
-import { ListProgress } from "../list-progress.ts";
-import { type Listing, listingFlags, type ListingSettings, printListing } from "../listing.ts";
+import { fileFlags } from "../flags/files.ts";
+import { selectorFlags, watchFlags } from "../flags/selection.ts";
+import { listingFlags } from "../listing.ts";
 import { jobNameOf, requireJob } from "../named-job.ts";
-import { inAllowedNamespaces, isOnlyOwnNamespace } from "../own-namespace.ts";
+import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
-import { openCluster } from "../open-cluster.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
-import { readFiles, renderTime } from "../read-files.ts";
 import { note } from "../terminal.ts";
-import { countsBySidecar, mayHideFindings, printRemarks, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
+import { countsBySidecar, mayHideFindings, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
+import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
 
-type JobsSettings = ClusterSettings &
-  ScopeSettings &
-  CheckSettings &
-  SidecarSettings &
-  ListingSettings &
-  SelectorSettings &
-  WatchSettings &
-  FileSettings & {
+type JobsSettings = QuestionSettings &
+  CheckSettings & {
     readonly all: boolean;
     readonly logs: boolean;
     readonly terminationMessages: boolean;
@@ -54,7 +36,7 @@ type JobsSettings = ClusterSettings &
   };
 
 /** The settings, and the name of the Job if the user has given one. */
-type Request = JobsSettings & Pick<Selection, "name">;
+type Request = JobsSettings & Pick<JobsQuery, "name">;
 
 const flags: Flags<JobsSettings> = {
   ...scopeFlags,
@@ -85,20 +67,12 @@ export const command: Command<JobsSettings> = {
     "stalewatch jobs -f must-gather.tar.gz --at 2026-01-02T03:04:05Z -o json",
   ],
   async run(settings, context) {
-    const { terminal, argument } = context;
+    const { argument } = context;
     const request = argument === undefined ? settings : withName(settings, jobNameOf(argument));
-    if (settings.watch) return await watchJobs(request, context);
-    const found = await findJobs(request, context);
-    const answer = settings.terminationMessages
-      ? found
-      : { ...found, findings: found.findings.map(withoutTerminationMessage) };
-    const selected = namespacesOf(settings);
-    const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
-    printRemarks(terminal, answer);
-    checkFound(answer, request, namespaces);
-    const listing = listingOf(answer, request, namespaces, context);
-    await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
-    return settings.exitCode ? exitCodeOf(answer, request) : EXIT.success;
+    if (settings.logs && !settings.watch && (settings.sidecar !== undefined || settings.files.length > 0)) {
+      throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
+    }
+    return await runQuestion(questionOf(request, context), request, context);
   },
 };
 
@@ -108,18 +82,33 @@ function withName(settings: JobsSettings, name: string): Request {
   return { ...settings, name, all: true };
 }
 
-function checkFound(answer: JobsAnswer, { name }: Request, namespaces: readonly string[]): void {
-  if (name !== undefined) requireJob(answer, name, namespaces);
-}
-
-function listingOf(
-  answer: JobsAnswer,
-  { name, output }: Request,
-  namespaces: readonly string[],
-  { terminal }: Context,
-): Listing {
-  const view = { namespaces, isWide: output === "wide" };
-  return name === undefined ? jobsListing(answer, view, terminal) : jobListing(answer, name, view, terminal);
+function questionOf(request: Request, context: Context): Question<JobsAnswer> {
+  const { owners, thresholds, cronTimeZone, terminationMessages, all, selector, name } = request;
+  const { terminal, signal } = context;
+  return {
+    feature: "jobs",
+    types: [resources.jobs],
+    options: { ...owners, thresholds, terminationMessages, cronTimeZone },
+    ask(answers, namespaces) {
+      const answer = answers.jobs({ all, selector, name, namespaces });
+      // A file does not age, so asking again would never show these findings.
+      const isEmptyFile = request.files.length > 0 && answer.findings.length === 0;
+      const young = isEmptyFile ? answers.jobs({ all: true, selector, name, namespaces }).findings.length : 0;
+      if (young > 0) note(terminal, `add --all to see ${pluralize(young, "young problem")}`);
+      return answer;
+    },
+    async askSidecar() {
+      const answer = await fromSidecar(request, context);
+      return terminationMessages ? answer : { ...answer, findings: answer.findings.map(withoutTerminationMessage) };
+    },
+    complete: async (answer, connection) => (request.logs ? await withLogs(answer, { ...connection, signal }) : answer),
+    check(answer, namespaces) {
+      if (name !== undefined) requireJob(answer, name, namespaces);
+    },
+    listing: (answer, view) =>
+      name === undefined ? jobsListing(answer, view, terminal) : jobListing(answer, name, view, terminal),
+    exitCode: (answer) => (request.exitCode ? exitCodeOf(answer, request) : EXIT.success),
+  };
 }
 
 function exitCodeOf(answer: JobsAnswer, request: Request): number {
@@ -131,60 +120,6 @@ function exitCodeOf(answer: JobsAnswer, request: Request): number {
   const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
   const isPartial = request.name === undefined && isOnlyOwnNamespace(answer, request);
   return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
-}
-
-async function watchJobs(request: Request, context: Context): Promise<number> {
-  checkWatch(request);
-  const { watchCluster, JobsPart } = await import("../watch.ts");
-  const { owners, thresholds, cronTimeZone, terminationMessages, all, selector, name } = request;
-  return await watchCluster<JobsAnswer>(
-    {
-      types: [resources.jobs],
-      parts: [JobsPart],
-      options: { ...owners, thresholds, terminationMessages, ...omitUndefined({ cronTimeZone }) },
-      isSettled: (monitor) => monitor.part(JobsPart).isSettled,
-      answer: (monitor) => monitor.part(JobsPart).answer({ all, selector, name }),
-      checkFirst: (answer, namespaces) => checkFound(answer, request, namespaces),
-      listing: (answer, namespaces) => listingOf(answer, request, namespaces, context),
-    },
-    request,
-    context,
-  );
-}
-
-async function findJobs(settings: Request, context: Context): Promise<JobsAnswer> {
-  if (settings.logs && (settings.sidecar !== undefined || settings.files.length > 0)) {
-    throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
-  }
-  if (settings.sidecar !== undefined) return await fromSidecar(settings, context);
-  if (settings.files.length > 0) return await fromFiles(settings, context);
-  if (settings.at !== undefined) throw new UsageError("--at requires --filename");
-  return await fromCluster(settings, context);
-}
-
-async function fromCluster(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
-  await using cluster = await openCluster(settings, terminal);
-  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
-  const scope = { cluster, settings, types: [resources.jobs], timeoutMs, terminal, signal };
-  const evaluation = await inAllowedNamespaces(scope, async (namespaces) => {
-    using progress = new ListProgress(terminal);
-    return await evaluateCluster({
-      ...settings.owners,
-      cluster,
-      namespaces,
-      selector: settings.selector,
-      name: settings.name,
-      thresholds: settings.thresholds,
-      cronTimeZone: settings.cronTimeZone,
-      all: settings.all,
-      timeoutMs,
-      userAgent: `stalewatch/${version}`,
-      onPage: progress.onPage,
-      ...omitUndefined({ signal }),
-    });
-  });
-  const answer = { at: new Date(systemClock.now()).toISOString(), ...evaluation };
-  return settings.logs ? await withLogs(answer, { transport: cluster.transport, timeoutMs, signal }) : answer;
 }
 
 async function fromSidecar(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
@@ -213,22 +148,4 @@ function pathOf(request: Request): string {
   for (const namespace of namespaces) selection.append("namespace", namespace);
   const query = [all ? "all" : "", selection.toString()].filter(Boolean).join("&");
   return query === "" ? "jobs" : `jobs?${query}`;
-}
-
-async function fromFiles(settings: Request, context: Context): Promise<JobsAnswer> {
-  const { all, thresholds, cronTimeZone, selector, name } = settings;
-  const files = await readFiles({ ...settings, ...settings.owners }, context);
-  const { omitted, ...result } = files.jobs({
-    thresholds,
-    cronTimeZone,
-    all,
-    selector,
-    name,
-    namespaces: namespacesOf(settings),
-  });
-  // A dump does not age, so asking again would never show these findings.
-  if (omitted > 0 && result.findings.length === 0) {
-    note(context.terminal, `add --all to see ${pluralize(omitted, "young problem")}`);
-  }
-  return result;
 }

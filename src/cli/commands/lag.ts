@@ -8,9 +8,8 @@ import {
   lateRequeuesViews,
 } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
-import type { TargetsAnswer, TargetView } from "../../monitor/status/index.ts";
-import { WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
-import { CachesPart, ClusterMonitor, TargetsPart, WatchedResources } from "../../monitor/parts/index.ts";
+import { type TargetsAnswer, type TargetView, targetView, WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
+import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { namespacesOf, scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";
@@ -162,11 +161,11 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
   if (options.targets.length === 0)
     note(terminal, "without --target or --prometheus, this measures only the caches of Stalewatch itself");
   const monitor = new ClusterMonitor(options, env);
-  const { sources } = monitor.part(CachesPart);
+  const { source, caches: sources } = monitor;
   return await monitor.runDuring(async () => {
     await wait(sources, settings.forMs, terminal, stop);
-    const outage = monitor.outage();
-    for (const [type, problem] of outage ? [] : monitor.part(WatchedResources).problems())
+    const outage = source.outage();
+    for (const [type, problem] of outage ? [] : source.watchedResources.problems())
       warn(terminal, `cannot cache ${type}: ${problem}`);
     const caches = sources.caches();
     if (!outage && wouldWaitingHelp(caches, settings)) {
@@ -179,7 +178,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
       lateRequeues: lateRequeuesViews(sources.controllers(), env.clock.monotonic()),
       outage,
     };
-    return { answer, targets: monitor.part(TargetsPart).targets() };
+    return { answer, targets: source.targets.status().map(targetView) };
   });
 }
 

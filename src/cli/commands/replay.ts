@@ -1,7 +1,8 @@
 import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
-import { targetCacheView } from "../../monitor/status/index.ts";
-import { DEFAULT_STEP_MS, dumpName, readDumpOrRecording, type ReplayAnswer } from "../../monitor/sources/index.ts";
+import { targetCacheView } from "../../monitor/targets/index.ts";
+import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayAnswer } from "../../monitor/answers/index.ts";
+import { dumpName } from "../../monitor/sources/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { checkFlags, type CheckSettings } from "../flags/common.ts";
@@ -35,7 +36,8 @@ export const command: Command<ReplaySettings> = {
       const message = `${dumpName(path)} contains no recording`;
       throw new StalewatchError("BAD_RECORDING", message, "use stalewatch jobs -f for files with objects");
     }
-    const { name, answer, failure, startedAt } = recording;
+    const { name, failure, startedAt } = recording;
+    const answer = { ...recording.answer, unread: [...recording.answer.unread, ...dump.unread.list()] };
     if (until !== undefined && until < startedAt) {
       warn(terminal, `${name} starts at ${new Date(startedAt).toISOString()}, after --until`);
     }

@@ -1,5 +1,5 @@
 import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
-import { checkProfile, frameworks, type Profile } from "../../monitor/controllers/index.ts";
+import { checkProfile, frameworks, type Profile } from "../../monitor/profiles/index.ts";
 import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/objects/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";

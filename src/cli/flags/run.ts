@@ -1,8 +1,8 @@
 import type { Log } from "../../runtime/base/index.ts";
 import { defaultMetricsAddress } from "../../runtime/server/index.ts";
 import { type Cluster, isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
-import type { SidecarOptions } from "../../monitor/sidecar/index.ts";
-import { defaults, type WatchedResource } from "../../monitor/parts/index.ts";
+import { defaults, type SidecarOptions } from "../../monitor/sidecar/index.ts";
+import type { WatchedResource } from "../../monitor/sources/index.ts";
 import { createLog } from "../../runtime/telemetry/index.ts";
 import type { Terminal } from "../terminal.ts";
 import {

@@ -12,7 +12,7 @@ import {
   type TargetGroup,
 } from "../../monitor/targets/index.ts";
 import type { CacheScope } from "../../monitor/lag/index.ts";
-import { defaults } from "../../monitor/parts/index.ts";
+import { defaults } from "../../monitor/sidecar/index.ts";
 import { UsageError } from "../errors.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
 import { loginOf } from "../clients/prometheus-login.ts";

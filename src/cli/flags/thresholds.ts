@@ -1,6 +1,5 @@
 import { omitUndefined, oneLine, parseDuration } from "../../runtime/base/index.ts";
-import { allChecks } from "../../monitor/checks/index.ts";
-import { renamedCheck } from "../../monitor/jobs/index.ts";
+import { allChecks, renamedCheck } from "../../monitor/checks/index.ts";
 import type { ThresholdRule, ThresholdRules } from "../../monitor/findings/index.ts";
 import { parseLabelSelector } from "../../runtime/kube/index.ts";
 import { DEPRECATED_CHECK_KEY } from "../deprecated.ts";

@@ -1,6 +1,5 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import type { CronJobsAnswer } from "../../monitor/status/index.ts";
-import type { CronJobStatus } from "../../monitor/cronjobs/index.ts";
+import type { CronJobsAnswer, CronJobStatus } from "../../monitor/cronjobs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";

@@ -1,6 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import type { JobsAnswer } from "../../monitor/status/index.ts";
-import type { JobView } from "../../monitor/jobs/index.ts";
+import type { JobsAnswer, JobView } from "../../monitor/jobs/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, renderRows, widthsOf } from "../output.ts";

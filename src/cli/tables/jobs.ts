@@ -1,5 +1,5 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
-import type { JobsAnswer } from "../../monitor/status/index.ts";
+import type { JobsAnswer } from "../../monitor/jobs/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, type Paint, renderTable } from "../output.ts";

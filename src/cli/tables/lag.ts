@@ -1,6 +1,6 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
 import { type CachesAnswer, type CacheView, type DelayView, isWatchCache } from "../../runtime/status/index.ts";
-import { pluralOf } from "../../monitor/jobs/index.ts";
+import { pluralOf } from "../../monitor/sources/index.ts";
 import { isHealthy, isUnknown, isUnmeasurable, STATES } from "../lag-summary.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";

@@ -1,174 +1,80 @@
-import { type Env, messageOf, pause, resolveEnv, sleep } from "../../runtime/base/index.ts";
-import {
-  Availability,
-  type DeepReadonly,
-  Discovery,
-  KubeClient,
-  type Lease,
-  outageOf,
-  type Resource,
-  resources,
-} from "../../runtime/kube/index.ts";
-import {
-  type CheckOptions,
-  evaluateCluster,
-  listCluster,
-  type ListClusterOptions,
-  pluralOf,
-  timeoutError,
-  type Unread,
-  unreadOfCronJobs,
-  UnreadParts,
-} from "../jobs/index.ts";
-import type { Finding } from "../findings/index.ts";
-import { Snapshot } from "../objects/index.ts";
-import type { ControllersAnswer } from "../controllers/answer.ts";
-import { JobActivity, type JobSources } from "../controllers/job-controllers.ts";
-import type { Profile } from "../profiles/profile.ts";
-import { PRECISION_MS } from "../controllers/waits/starts.ts";
-import { LOOP_WINDOW_MS } from "../controllers/waits/write-loops.ts";
-import { WatchedControllers } from "../sources/watched/watched-digests.ts";
+import { type Clock, messageOf, sleep } from "../../runtime/base/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
+import { LOOP_WINDOW_MS, PRECISION_MS, type Shares } from "../controllers/index.ts";
+import { cronJobTypes } from "../cronjobs/index.ts";
+import { mayFollowFromControlPlane } from "../findings/index.ts";
+import { evaluateList, type JobsEvaluation, OfflineEvaluation } from "../jobs/index.ts";
+import { type ListedOptions, ListedSource } from "../sources/index.ts";
+import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
 
-/** `timeoutMs` limits each step that reads, and not the time in which it watches a loop. */
-export interface ControllersInClusterOptions extends ListClusterOptions, CheckOptions {
-  /** The user's profiles. */
-  readonly profiles: readonly Profile[];
-  /** A label selector for the objects that count. */
-  readonly selector?: string | undefined;
-  /** The maximum length of each list of objects. */
-  readonly limit: number;
+export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions {
   /** Called with the reason when the answer starts to take longer. */
   readonly onWait?: (why: string) => void;
 }
 
-type Options = ControllersInClusterOptions & { readonly env: Env; readonly signal: AbortSignal };
-
+/** Lookups end after this part of the timeout: findings without details are better than none. */
+const LOOKUP_SHARE = 0.8;
 /** An object in a loop was written within this time. */
 const RECENT_WRITE_MS = 2_000;
 /** A loop with a later threshold is reported as pending. */
 const MAX_WATCH_MS = 120_000;
-const SYNC_POLL_MS = 10;
 const LOOP_POLL_MS = 500;
 
 /**
- * Checks the controllers of a cluster once. Answers at once unless an object may be in a loop. Rejects if the API server does not answer,
- * and after an abort. Everything else that cannot be read is in `unread`.
+ * Reads what one feature needs of a cluster, and asks it. Rejects if the API server does not answer, if the feature's own types cannot be
+ * listed, and after an abort. Everything else that cannot be read is in `unread`.
  */
-export async function controllersInCluster(given: ControllersInClusterOptions): Promise<ControllersAnswer> {
-  const options = { ...given, env: resolveEnv(given.env), signal: given.signal ?? new AbortController().signal };
-  const { cluster, userAgent, namespaces, profiles, thresholds, selector, limit, env } = options;
-  const client = new KubeClient({ transport: cluster.transport, env, userAgent });
-  const discovery = new Discovery({ transport: cluster.transport, env, userAgent });
-  const watched = new WatchedControllers({ client, discovery, namespaces, profiles, thresholds, selector, env });
-  try {
-    await inTime(options, async (signal) => {
-      // Fails early with an error that would otherwise appear once per type.
-      await client.serverVersion(signal);
-      await watched.update(await discovery.read(signal), signal);
-      while (!watched.isSettled && !signal.aborted) await pause(env.clock, SYNC_POLL_MS, signal);
+export async function askCluster<A>(
+  feature: Feature,
+  options: ClusterOptions,
+  ask: (answers: Answers) => A,
+): Promise<A> {
+  await using source = new ListedSource({ ...options, isOnlyControlPlane: feature === "jobs" });
+  let evaluation: JobsEvaluation = new OfflineEvaluation(source.snapshot, { types: [] });
+  const features = new Features(source, () => evaluation, options, source.env);
+  if (feature === "cronJobs") {
+    await source.withinTimeout((signal) => Promise.all(cronJobTypes.map((type) => source.read(type, signal))));
+  } else if (feature === "jobs") {
+    evaluation = await evaluate(source, options);
+    if (evaluation.findings.filter(mayFollowFromControlPlane, undefined).length > 0) {
+      features.useControllers();
+      // The findings stand without their cause.
+      await source
+        .watchDigests()
+        .then(() => source.confirm())
+        .catch(() => options.signal?.throwIfAborted());
+    }
+  } else {
+    const { shares } = features.useControllers();
+    await source.watchDigests();
+    await watchLoops(shares, source.env.clock, options);
+    evaluation = await evaluate(source, options).catch((error: unknown) => {
+      options.signal?.throwIfAborted();
+      for (const type of [resources.jobs, resources.cronJobs])
+        source.unread().addType(type, undefined, `cannot evaluate Jobs: ${messageOf(error)}`);
+      return evaluation;
     });
-    await watchLoops(watched, options);
-    const { jobs, findings, unread: unreadJobs } = await readJobs(options);
-    // Last, because an old copy of a lease looks expired.
-    const { leases, failure } = await readLeases(options);
-    await inTime(options, async (signal) => {
-      await watched.confirm(signal);
-      // Only the second failure makes a type unread, and until then its finding is missing.
-      await watched.confirm(signal);
-    });
-    const now = env.clock.now();
-    const outage = outageOf(cluster, env.clock);
-    // While etcd hangs, the API server still tells its version.
-    if (!outage && !Availability.of(cluster.transport).hasAnswered) throw timeoutError(cluster);
-    const answer = watched.answer(
-      { now, limit, jobs, isOnce: true, around: { leases, findings, processes: [] } },
-      { atMostMs: 0, outage: outage?.until === null ? outage : undefined },
-    );
-    const unreadLeases = failure === undefined ? [] : [unreadLeasesOf(answer.controllers, failure)];
-    return { at: new Date(now).toISOString(), ...answer, unread: [...answer.unread, ...unreadJobs, ...unreadLeases] };
-  } finally {
-    await watched.close();
+    await source.confirm();
   }
+  return ask(features);
 }
 
-/** Unlike `withTimeout`, it lets the task end with what it has. */
-async function inTime(
-  { cluster, env, signal, timeoutMs }: Options,
-  task: (signal: AbortSignal) => Promise<void>,
-): Promise<void> {
-  const late = new AbortController();
-  const timer = env.clock.setTimer(() => late.abort(timeoutError(cluster)), timeoutMs);
-  try {
-    await task(AbortSignal.any([signal, late.signal]));
-    signal.throwIfAborted();
-  } finally {
-    timer.cancel();
-  }
+async function evaluate(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation> {
+  const lookUpUntil = source.env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
+  return await source.withinTimeout(async (signal) => {
+    await source.readCheckedTypes(signal);
+    return await evaluateList(source, { ...options, lookUpUntil }, signal);
+  });
 }
 
-async function watchLoops(watched: WatchedControllers, { env: { clock }, signal, onWait }: Options): Promise<void> {
+/** Returns at once unless an object may be in a loop. `timeoutMs` does not limit this. */
+async function watchLoops(shares: Shares, clock: Clock, { signal, onWait }: ClusterOptions): Promise<void> {
   const startedAt = clock.now();
-  if (watched.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
+  if (shares.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
   onWait?.(`an object was written just now: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
   // The window of an object starts with its next write.
   await sleep(clock, LOOP_WINDOW_MS + PRECISION_MS, signal);
-  const isPending = (): boolean => watched.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
+  const isPending = (): boolean => shares.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
   if (isPending()) onWait?.("an object is rewritten in a loop: watching until it stops or reaches its threshold");
   while (isPending()) await sleep(clock, LOOP_POLL_MS, signal);
-}
-
-interface ReadJobs {
-  readonly jobs: JobSources;
-  readonly findings: readonly Finding[];
-  readonly unread: readonly Unread[];
-}
-
-async function readJobs(options: Options): Promise<ReadJobs> {
-  let listed = new Snapshot();
-  const onListed = (snapshot: Snapshot): void => void (listed = snapshot);
-  const evaluation = { ...options, ownerRules: [], discoverOwners: false, selector: undefined, all: true, onListed };
-  const { findings, unread } = await evaluateCluster(evaluation).catch((error: unknown) => {
-    options.signal.throwIfAborted();
-    const types = [resources.jobs, resources.cronJobs];
-    return { findings: [], unread: types.map((type) => unreadType(type, true, "cannot evaluate Jobs", error)) };
-  });
-  const activity = new JobActivity();
-  for (const job of listed.listDecodable(resources.jobs)) activity.observe(job);
-  const count = (type: Resource): number | string | undefined =>
-    unread.find(({ what }) => what === pluralOf(type))?.message ??
-    (listed.knows(type) ? [...listed.list(type)].length : undefined);
-  const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
-  return { jobs: { activity, objects }, findings, unread: unreadOfCronJobs(unread) };
-}
-
-interface ReadLeases {
-  readonly leases: readonly DeepReadonly<Lease>[];
-  /** Why some are missing. */
-  readonly failure?: unknown;
-}
-
-/** A controller usually runs in another namespace than its objects, so this tries all namespaces first. */
-async function readLeases(options: Options): Promise<ReadLeases> {
-  const list = async (namespaces: readonly string[]): Promise<ReadLeases["leases"]> => {
-    const listed = await listCluster([resources.leases], { ...options, namespaces }, new UnreadParts());
-    return listed.listDecodable(resources.leases);
-  };
-  try {
-    return { leases: await list([]) };
-  } catch (error) {
-    options.signal.throwIfAborted();
-    // The first error is reported either way.
-    const leases = options.namespaces.length > 0 ? await list(options.namespaces).catch(() => []) : [];
-    return { leases, failure: error };
-  }
-}
-
-/** A stopped controller whose lease is missing can look uninstalled, which is only a remark. */
-function unreadLeasesOf(controllers: ControllersAnswer["controllers"], failure: unknown): Unread {
-  const required = controllers.some(({ finding }) => finding?.cause === "not-installed");
-  return unreadType(resources.leases, required, "cannot determine which controllers have a leader", failure);
-}
-
-function unreadType(type: Resource, required: boolean, problem: string, error: unknown): Unread {
-  return { what: pluralOf(type), namespace: null, required, message: `${problem}: ${messageOf(error)}` };
 }

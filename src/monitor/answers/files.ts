@@ -1,63 +1,109 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
-import type { Dump } from "../sources/dump/dump.ts";
-import { dumpName, type DumpOptions, readDump } from "../sources/dump/read-dump.ts";
-import { DEFAULT_STEP_MS, type Replayed, type ReplayOptions, replayRecording } from "./replay.ts";
+import { type Resource, resources } from "../../runtime/kube/index.ts";
+import { cronJobTypes } from "../cronjobs/index.ts";
+import { allProfiles, controlPlaneProfiles, type Profile } from "../profiles/index.ts";
+import {
+  type AnswerBase,
+  CREATE_DUMP,
+  describeNote,
+  type Dump,
+  DumpedDigests,
+  dumpName,
+  type DumpOptions,
+  isInNamespaces,
+  type Query,
+} from "../sources/index.ts";
+import type { Answers, Feature, FeatureOptions } from "./answers.ts";
+import { answersOfDump } from "./dump.ts";
+import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 
-type FilesOptions = Omit<DumpOptions, "onRecording"> & Partial<ReplayOptions>;
-
-interface Files {
-  /** The objects, and the problems of the files. */
-  readonly dump: Dump;
-  /** Set if the files have one recording, and no dump. Its answer includes what `dump` could not read. */
-  readonly recording?: Replayed & { readonly name: string };
+export interface FilesOptions extends DumpOptions, FeatureOptions, Query {
+  /** The user's profiles. A recording contains those that it was made with. */
+  readonly profiles?: readonly Profile[];
+  /** Of `controllers`, which a recording answers while it is replayed. */
+  readonly limit?: number;
+  /** Receives the problems of files that have nothing to evaluate. */
+  readonly onProblem?: (problem: string) => void;
 }
+
+const CREATE_CONTROLLERS_DUMP =
+  "create a dump with kubectl get deployments,statefulsets,daemonsets,pods,jobs,cronjobs,leases -A -o yaml --show-managed-fields, and add the types of your controllers";
 
 /**
- * Reads dumps, or replays one recording until `at`. Rejects with `BAD_RECORDING` if it is unclear which to evaluate, with `NO_OBJECTS` if
- * the recording starts after `at`, and like `readDump` and `replayRecording`.
+ * Reads what one feature needs of dumps, or of one recording. Rejects with `NO_OBJECTS` if there is nothing to evaluate, because an empty
+ * answer would look like a healthy cluster, and like `readDumpOrRecording`.
  */
-export async function readDumpOrRecording(options: FilesOptions): Promise<Files> {
-  const { paths, at, until = at, stepMs = DEFAULT_STEP_MS, expectsRecording = false, signal } = options;
-  const found: { readonly name: string; readonly isNamed: boolean }[] = [];
-  const replays: Promise<Replayed>[] = [];
-  const dump = await readDump({
-    ...options,
-    async onRecording(recording, isNamed) {
-      found.push({ name: recording.name, isNamed });
-      if (found.length > 1 || (isNamed && paths.length > 1)) return;
-      replays.push(replayRecording(recording, { ...options, stepMs, until }));
-      // A failure matters only if the other files have no objects.
-      await Promise.allSettled(replays);
-    },
-  });
-  signal?.throwIfAborted();
-  const named = found.find(({ isNamed }) => isNamed);
-  if (named && paths.length > 1) {
-    throw new StalewatchError("BAD_RECORDING", `${named.name} is a recording`, "pass it without other files");
-  }
-  const [[first, second], [replay]] = [found, replays];
-  if (!first || !replay || (dump.hasObjects && !expectsRecording)) {
-    for (const { name } of found) {
-      dump.noteUnread(name, undefined, "is a recording, which is skipped next to a dump: pass it without other files");
-    }
-    return { dump };
-  }
-  if (second) {
-    const message = `${paths.map(dumpName).join(", ")} has several recordings, such as ${first.name} and ${second.name}`;
-    throw new StalewatchError("BAD_RECORDING", message, "pass one of them, after unpacking an archive");
-  }
-  const replayed = await replay;
-  if (at !== undefined && at < replayed.startedAt) {
-    const message = `${first.name} starts at ${new Date(replayed.startedAt).toISOString()}`;
-    throw new StalewatchError("NO_OBJECTS", message, "set a later --at");
-  }
-  return { dump, recording: { ...withUnreadOf(dump, replayed), name: first.name } };
+export async function answersOfFiles(feature: Feature, options: FilesOptions): Promise<Answers> {
+  const profiles = { jobs: controlPlaneProfiles, cronJobs: [], controllers: allProfiles(options.profiles) }[feature];
+  const digests = new DumpedDigests(profiles);
+  const remedy = feature === "controllers" ? CREATE_CONTROLLERS_DUMP : CREATE_DUMP;
+  const { dump, recording } = await readDumpOrRecording({ ...options, remedy, digests });
+  if (recording) return answersOfRecording(feature, recording, dump, options);
+  if (feature === "controllers") requireControllers(dump, digests, options);
+  else requireJobs(dump, options);
+  return answersOfDump(dump, digests, options);
 }
 
-function withUnreadOf(dump: Dump, replayed: Replayed): Replayed {
-  const { answer } = replayed;
-  const more = dump.unread.list();
-  const { final } = answer.controllers;
-  const controllers = { ...answer.controllers, final: { ...final, unread: [...final.unread, ...more] } };
-  return { ...replayed, answer: { ...answer, unread: [...answer.unread, ...more], controllers } };
+function requireJobs(dump: Dump, { paths, onProblem }: FilesOptions): void {
+  const names = paths.map(dumpName).join(", ");
+  dump.noteMissingTypes(names);
+  if (dump.kept > 0) return;
+  const notes = dump.notes().map(describeNote);
+  const [only] = dump.notes();
+  if (notes.length === 1 && only && dump.hasRemedy(only)) throw new StalewatchError("NO_OBJECTS", describeNote(only));
+  for (const note of notes) onProblem?.(note);
+  throw new StalewatchError("NO_OBJECTS", `no Jobs or related objects in ${names}`, dump.remedy);
+}
+
+function requireControllers(dump: Dump, digests: DumpedDigests, { paths, namespaces = [] }: FilesOptions): void {
+  const { types, unread } = digests.list();
+  const ofJobs = cronJobTypes.flatMap((type) =>
+    Array.from(dump.snapshot.list(type), ({ metadata }) => metadata.namespace),
+  );
+  const found = [...types.flatMap((type) => [...type.namespaces]), ...ofJobs];
+  if (found.some((namespace) => isInNamespaces(namespaces, namespace))) return;
+  const [note] = dump.notes();
+  if (note && dump.hasRemedy(note)) throw new StalewatchError("NO_OBJECTS", describeNote(note));
+  const why = note ? describeNote(note) : unread[0]?.message;
+  const where = namespaces.length > 0 ? ` in namespace ${namespaces.join(", ")}` : "";
+  const message = `${paths.map(dumpName).join(", ")} has no objects of a known controller${where}`;
+  throw new StalewatchError("NO_OBJECTS", why === undefined ? message : `${message} (${why})`, dump.remedy);
+}
+
+/** The types without which the answer of a feature means nothing. */
+const NEEDED: Readonly<Record<Feature, readonly Resource[]>> = {
+  jobs: [resources.jobs, resources.pods],
+  cronJobs: cronJobTypes,
+  controllers: [],
+};
+
+function answersOfRecording(feature: Feature, recording: NamedReplay, dump: Dump, options: FilesOptions): Answers {
+  const { name, answers, source, failure } = recording;
+  const { namespaces = [], selector, profiles = [], at } = options;
+  if (
+    feature === "controllers" &&
+    selector === undefined &&
+    recording.answer.controllers.final.controllers.length === 0
+  ) {
+    const message = `${name} has no objects of a known controller`;
+    throw failure ?? new StalewatchError("NO_OBJECTS", message, "create a recording with stalewatch record");
+  }
+  const ignored =
+    "--controllers does not apply to a recording, which has its own profiles: pass it to stalewatch record";
+  const unread = [
+    ...dump.unread.list(),
+    ...source.lacks(NEEDED[feature], namespaces),
+    ...(profiles.length > 0 ? [{ what: "profiles", namespace: null, required: false, message: ignored }] : []),
+  ];
+  const ofFiles = <A extends AnswerBase>(answer: A): A => ({
+    ...answer,
+    ...(at === undefined && { atSource: "end of the recording" }),
+    notes: [...dump.notes().map(describeNote), ...answer.notes],
+    unread: [...answer.unread, ...unread],
+  });
+  return {
+    jobs: (query) => ofFiles(answers.jobs(query)),
+    cronJobs: (query) => ofFiles(answers.cronJobs(query)),
+    controllers: (query) => ofFiles(answers.controllers(query)),
+  };
 }

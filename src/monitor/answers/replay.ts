@@ -1,29 +1,33 @@
 import { createReadStream } from "node:fs";
 import { messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
-import type { ControllersAnswer, Surroundings } from "../controllers/index.ts";
-import type { TargetCacheStatus } from "../targets/index.ts";
-import { evaluatedTypes, OfflineEvaluation, recordedTypes, type Unread, UnreadParts } from "../jobs/index.ts";
+import type { ControllersAnswer, ControllersQuery } from "../controllers/index.ts";
 import type { Finding } from "../findings/index.ts";
-import { type OwnerOptions, Snapshot } from "../objects/index.ts";
-import type { Bytes } from "../sources/dump/bytes.ts";
-import type { Recording } from "../sources/dump/format.ts";
-import { RecordedCaches } from "../sources/recording/recorded-caches.ts";
-import { RecordedObjects, recordedOwners } from "../sources/recording/recorded-objects.ts";
-import { type RecordedLine, readRecording } from "../sources/recording/format.ts";
+import { evaluatedTypes, OfflineEvaluation } from "../jobs/index.ts";
+import type { OwnerOptions } from "../objects/index.ts";
 import {
-  type ControllerTransition,
-  ReplayedControllers,
-  type ReplayedControllersOptions,
-} from "./controller-transitions.ts";
+  type Bytes,
+  isDigestLine,
+  readRecording,
+  type RecordedLine,
+  recordedOwners,
+  RecordedSource,
+  type Recording,
+  twice,
+  type Unread,
+  UnreadParts,
+} from "../sources/index.ts";
+import type { TargetCacheStatus } from "../targets/index.ts";
+import { type Answers, type FeatureOptions, Features } from "./answers.ts";
+import { type ControllerTransition, ControllerTransitions } from "./controller-transitions.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
-import { twice } from "../sources/recording/twice.ts";
 
 export const DEFAULT_STEP_MS = 10_000;
 /** A recorder writes a line every few minutes. After a longer gap, further steps would only take time. */
 const MAX_GAP_MS = 3_600_000;
+const DEFAULT_LIMIT = 10;
 
-export interface ReplayOptions extends Partial<OwnerOptions>, ReplayedControllersOptions {
+export interface ReplayOptions extends Partial<OwnerOptions>, FeatureOptions, Partial<ControllersQuery> {
   /** Between events, due objects are evaluated at multiples of this many milliseconds after the start. */
   readonly stepMs: number;
   /** Wall time in milliseconds at which the replay ends, even after the end of the recording. Defaults to its end. */
@@ -43,18 +47,12 @@ export interface ReplayAnswer {
   readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersAnswer };
 }
 
-/** The objects and findings at the end of a replay. */
-interface ReplayState {
-  /** Wall time in milliseconds. */
-  readonly now: number;
-  readonly snapshot: Snapshot;
-  readonly evaluation: OfflineEvaluation;
-  readonly unread: UnreadParts;
-}
-
 export interface Replayed {
   readonly answer: ReplayAnswer;
-  readonly state: ReplayState;
+  /** The last recording, as of the end of the replay. */
+  readonly source: RecordedSource;
+  /** `controllers` ignores its query, and uses that in the options. */
+  readonly answers: Answers;
   /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The answer then covers the lines before it. */
   readonly failure: StalewatchError | undefined;
   /** Wall time in milliseconds of the first line. */
@@ -76,12 +74,7 @@ export async function replayRecording(source: string | Recording, options: Repla
   try {
     for await (const line of readRecording(recording, unread)) {
       if (until !== undefined && line.at > until) {
-        return {
-          answer: replay.end({ isCut: true }),
-          state: replay.state,
-          failure: undefined,
-          startedAt: startedAt ?? line.at,
-        };
+        return { ...replay.end({ isCut: true }), failure: undefined, startedAt: startedAt ?? line.at };
       }
       try {
         replay.apply(line);
@@ -94,10 +87,10 @@ export async function replayRecording(source: string | Recording, options: Repla
   } catch (error) {
     if (!(error instanceof StalewatchError) || startedAt === undefined) throw error;
     unread.addFile(error.message);
-    return { answer: replay.end(), state: replay.state, failure: error, startedAt };
+    return { ...replay.end(), failure: error, startedAt };
   }
   if (startedAt === undefined) throw new StalewatchError("BAD_RECORDING", `${recording.name} is empty`);
-  return { answer: replay.end(), state: replay.state, failure: undefined, startedAt };
+  return { ...replay.end(), failure: undefined, startedAt };
 }
 
 function recordingAt(path: string): Recording {
@@ -105,184 +98,175 @@ function recordingAt(path: string): Recording {
   return { name: oneLine(path), bytes: reopen(), reopen };
 }
 
+type Ended = Pick<Replayed, "answer" | "source" | "answers">;
+
 /** Nothing is known about the time between two recordings, so each one is evaluated on its own. */
 class JoinedReplays {
   readonly #options: ReplayOptions;
   readonly #unread: UnreadParts;
-  readonly #earlier: Pick<ReplayAnswer, "transitions" | "controllers">[] = [];
-  #replay: Replay;
+  readonly #earlier: ReplayAnswer[] = [];
+  #replay: Replay | undefined;
   #endedAt: number | undefined;
 
   constructor(options: ReplayOptions, unread: UnreadParts) {
     this.#options = options;
     this.#unread = unread;
-    this.#replay = new Replay(options, unread);
-  }
-
-  get state(): ReplayState {
-    return this.#replay.state;
   }
 
   apply(line: RecordedLine): void {
     if (this.#endedAt !== undefined && line.type === "END") return;
-    if (this.#endedAt !== undefined) {
-      this.#earlier.push(this.#replay.end({ until: this.#endedAt }));
+    if (this.#replay && this.#endedAt !== undefined) {
+      this.#earlier.push(this.#replay.end({ until: this.#endedAt }).answer);
       const [from, to] = [this.#endedAt, line.at].map((ms) => new Date(ms).toISOString());
       this.#unread.addRemark(
         `nothing was recorded from ${from} to ${to}, so findings are raised again from line ${line.line} on`,
       );
-      this.#replay = new Replay(this.#options, this.#unread);
+      this.#replay = undefined;
     }
+    this.#replay ??= new Replay(line.at, this.#options, this.#unread);
     this.#replay.apply(line);
     this.#endedAt = line.type === "END" ? line.at : undefined;
   }
 
   /** `isCut`: the file continues after `until`. */
-  end({ isCut = false }: { readonly isCut?: boolean } = {}): ReplayAnswer {
-    const last = this.#replay.end({ isCut: isCut && this.#endedAt === undefined, until: this.#options.until });
+  end({ isCut = false }: { readonly isCut?: boolean } = {}): Ended {
+    const { until } = this.#options;
+    const replay = this.#replay ?? new Replay(until ?? 0, this.#options, this.#unread);
+    const { answer: last, ...ended } = replay.end({ isCut: isCut && this.#endedAt === undefined, until });
     const all = [...this.#earlier, last];
-    return {
+    const answer = {
       ...last,
       transitions: all.flatMap(({ transitions }) => transitions),
       controllers: { ...last.controllers, transitions: all.flatMap(({ controllers }) => controllers.transitions) },
     };
+    return { ...ended, answer };
   }
 }
 
-/** Drives the evaluation with the lines of a recording and their clock. */
+/** Drives the features with the lines of a recording and their clock. */
 class Replay {
-  readonly #options: ReplayOptions;
-  readonly #snapshot: Snapshot = new Snapshot();
-  readonly #objects: RecordedObjects;
-  readonly #unread: UnreadParts;
-  readonly #caches: RecordedCaches = new RecordedCaches();
+  readonly #stepMs: number;
+  readonly #query: ControllersQuery;
+  readonly #source: RecordedSource;
   readonly #evaluation: OfflineEvaluation;
+  readonly #features: Features;
   readonly #transitions: Transition[] = [];
+  readonly #controllers: ControllerTransitions;
+  /** The time of the first line with objects for the checks. */
   #startedAt: number | undefined;
-  #now = 0;
-  #controllers: ReplayedControllers | undefined;
   /** When the controllers are checked next. */
-  #lookAt = 0;
+  #lookAt: number;
   /** False until the types are listed that nearly every check reads. */
   #isEvaluating = false;
 
-  constructor(options: ReplayOptions, unread: UnreadParts) {
-    this.#unread = unread;
-    this.#options = options;
-    this.#objects = new RecordedObjects(this.#snapshot, recordedTypes(options), unread);
-    this.#evaluation = new OfflineEvaluation(this.#snapshot, {
-      types: evaluatedTypes(options.ownerRules ?? []),
+  constructor(at: number, options: ReplayOptions, unread: UnreadParts) {
+    const { stepMs, namespaces = [], selector, limit = DEFAULT_LIMIT } = options;
+    const source = (this.#source = new RecordedSource(at, options, unread));
+    this.#stepMs = stepMs;
+    this.#query = { namespaces, selector, limit };
+    this.#lookAt = at + stepMs;
+    this.#evaluation = new OfflineEvaluation(source.snapshot, {
+      types: evaluatedTypes(source.ownerRules),
       thresholds: options.thresholds ?? [],
       cronTimeZone: options.cronTimeZone,
-      hasUnreadPods: () => this.#objects.isUnlisted(resources.pods),
+      hasUnreadPods: () => source.isUnlisted(resources.pods),
       onEvaluated: (before, after) => {
-        const transition = transitionOf(before, after, this.#now);
+        const transition = transitionOf(before, after, source.now());
         if (transition) this.#transitions.push(transition);
       },
     });
-  }
-
-  get state(): ReplayState {
-    return { now: this.#now, snapshot: this.#snapshot, evaluation: this.#evaluation, unread: this.#unread };
+    this.#features = new Features(source, () => this.#evaluation, options);
+    this.#features.useControllers();
+    this.#features.useCronJobs();
+    this.#controllers = new ControllerTransitions(this.#features, this.#query);
   }
 
   /** Throws an error that says in a few words why the line cannot be used. */
   apply(line: RecordedLine): void {
-    const controllers = this.#lookUntil(line.at);
-    if (line.type === "PROFILES" || "resource" in line) {
-      // The steps of the other findings are those of a release that skips these lines.
-      if (this.#startedAt === undefined) this.#now = line.at;
-      else this.#advanceTo(line.at);
-      controllers.apply(line, line.at);
-      return;
-    }
+    const source = this.#source;
+    const { snapshot } = source;
+    this.#lookUntil(line.at);
+    // The steps of the other findings are those of a release that skips the lines with digests.
+    if (!isDigestLine(line)) this.#startedAt ??= line.at;
     this.#advanceTo(line.at);
-    this.#caches.apply(line);
-    const { knownTypes } = this.#snapshot;
-    const changes = this.#objects.apply(line);
-    controllers.observe(changes);
-    if (this.#isEvaluating) this.#evaluation.apply(changes, this.#now);
+    const { knownTypes } = snapshot;
+    const changes = source.apply(line);
+    if (isDigestLine(line)) return;
+    if (this.#isEvaluating) this.#evaluation.apply(changes, source.now());
     // Until now, the checks did not know whether any object of the type exists.
-    const isNewType = this.#isEvaluating && this.#snapshot.knownTypes > knownTypes;
-    const canStart =
-      !this.#isEvaluating && [resources.jobs, resources.pods].every((type) => this.#snapshot.knows(type));
+    const isNewType = this.#isEvaluating && snapshot.knownTypes > knownTypes;
+    const canStart = !this.#isEvaluating && [resources.jobs, resources.pods].every((type) => snapshot.knows(type));
     if (isNewType || canStart) this.#evaluateAll();
-    this.#evaluation.advance(this.#now);
+    this.#evaluation.advance(source.now());
   }
 
   /** `isCut`: the recording continues after `until`. */
-  end({
-    isCut = false,
-    until = this.#now,
-  }: {
-    readonly isCut?: boolean;
-    readonly until: number | undefined;
-  }): ReplayAnswer {
-    this.#objects.end();
-    // The recording lacks the later answers of controllers, so they would all look silent.
-    const atEnd = !isCut && until > this.#now ? this.#endControllers(true) : undefined;
+  end({ isCut = false, until = this.#source.now() }: { isCut?: boolean; until: number | undefined }): Ended {
+    const [source, features] = [this.#source, this.#features];
+    source.end(isCut);
+    const atEnd = !isCut && until > source.now() ? this.#endControllers(true) : undefined;
     if (!atEnd) this.#lookUntil(until);
+    this.#startedAt ??= until;
     this.#advanceTo(until);
     if (!this.#isEvaluating) this.#evaluateAll();
-    this.#evaluation.catchUp(this.#now);
-    return {
+    this.#evaluation.catchUp(source.now());
+    while (!features.useCronJobs().advance());
+    const final = atEnd ?? this.#endControllers(false);
+    const answer = {
       transitions: this.#transitions,
-      final: this.#evaluation.answer({ now: this.#now }).findings,
-      caches: this.#caches.answers(),
-      unread: this.#unread.list(),
-      controllers: atEnd ?? this.#endControllers(false),
+      final: features.findings({}),
+      caches: source.caches.answers(),
+      unread: source.unread().list(),
+      controllers: { transitions: this.#controllers.transitions, final },
     };
+    const answers: Answers = {
+      jobs: (query) => features.jobs(query),
+      cronJobs: (query) => features.cronJobs(query),
+      controllers: () => final,
+    };
+    return { answer, source, answers };
   }
 
-  #endControllers(isBeforeUntil: boolean): ReplayAnswer["controllers"] {
-    const controllers = this.#lookUntil(this.#now);
-    controllers.look(this.#now);
-    const message = `the recording ends at ${new Date(this.#now).toISOString()}, so controllers are evaluated as of then`;
-    const final = controllers.answer(this.#now, this.#unread.list());
+  #endControllers(isBeforeUntil: boolean): ControllersAnswer {
+    const now = this.#source.now();
+    this.#lookUntil(now);
+    this.#controllers.look(now);
+    const final = this.#features.controllers(this.#query);
+    const message = `the recording ends at ${final.at}, so controllers are evaluated as of then`;
     const remarks = isBeforeUntil ? [{ what: "files", namespace: null, required: false, message }] : [];
-    return { transitions: controllers.transitions, final: { ...final, unread: [...final.unread, ...remarks] } };
+    return { ...final, unread: [...final.unread, ...remarks] };
   }
 
   /** Looks at the controllers at each step before `at`. */
-  #lookUntil(at: number): ReplayedControllers {
-    const { stepMs } = this.#options;
-    if (!this.#controllers) {
-      const around = (now: number): Omit<Surroundings, "leases"> => {
-        return { findings: this.#evaluation.findings(now), processes: this.#caches.processes(now) };
-      };
-      this.#controllers = new ReplayedControllers(at, { snapshot: this.#snapshot, around }, this.#options);
-      this.#lookAt = at + stepMs;
-    }
-    const until = Math.min(at, this.#now + MAX_GAP_MS);
-    for (; this.#controllers.isActive && this.#lookAt < until; this.#lookAt += stepMs) {
-      if (this.#startedAt !== undefined) this.#advanceTo(this.#lookAt);
+  #lookUntil(at: number): void {
+    const stepMs = this.#stepMs;
+    const until = Math.min(at, this.#source.now() + MAX_GAP_MS);
+    const isActive = (): boolean => !this.#source.digests.isEmpty || this.#controllers.hasOpenFindings;
+    for (; isActive() && this.#lookAt < until; this.#lookAt += stepMs) {
+      this.#advanceTo(this.#lookAt);
       this.#controllers.step(this.#lookAt);
     }
     this.#lookAt += Math.max(0, Math.ceil((at - this.#lookAt) / stepMs)) * stepMs;
-    return this.#controllers;
   }
 
   /** Evaluates what is due before `at`, at the steps. */
   #advanceTo(at: number): void {
-    this.#startedAt ??= at;
-    const { stepMs } = this.#options;
-    const firstStep = this.#startedAt + stepMs;
-    if (!this.#isEvaluating && at >= firstStep) {
-      this.#now = firstStep;
+    const [source, stepMs, startedAt = at] = [this.#source, this.#stepMs, this.#startedAt];
+    if (!this.#isEvaluating && at >= startedAt + stepMs) {
+      source.setTime(startedAt + stepMs);
       this.#evaluateAll();
     }
     for (let { dueAt } = this.#evaluation; dueAt !== undefined; { dueAt } = this.#evaluation) {
-      const steps = Math.ceil((Math.max(dueAt, this.#now) - this.#startedAt) / stepMs);
-      const step = this.#startedAt + steps * stepMs;
+      const step = startedAt + Math.ceil((Math.max(dueAt, source.now()) - startedAt) / stepMs) * stepMs;
       if (step >= at) break;
-      this.#now = step;
+      source.setTime(step);
       this.#evaluation.advance(step);
     }
-    this.#now = Math.max(at, this.#now);
+    source.setTime(Math.max(at, source.now()));
   }
 
   #evaluateAll(): void {
     this.#isEvaluating = true;
-    this.#evaluation.evaluateAll(this.#now);
+    this.#evaluation.evaluateAll(this.#source.now());
   }
 }

@@ -1,4 +1,4 @@
-import type { Finding, Severity } from "../findings/index.ts";
+import { bySeverity, type Finding, type Severity } from "../findings/index.ts";
 
 export type ChangeOfFinding = "raised" | "escalated" | "changed" | "cleared";
 
@@ -10,8 +10,6 @@ export interface Transition {
   /** After the change; before it if `cleared`. */
   readonly finding: Finding;
 }
-
-const RANK = { info: 0, warning: 1, critical: 2 } as const;
 
 export function transitionOf(
   before: Finding | undefined,
@@ -31,7 +29,7 @@ export function transitionOf(
 
 export function changeOfSeverity(was: Severity, is: Severity): ChangeOfFinding | undefined {
   if (was === is) return undefined;
-  return RANK[is] > RANK[was] ? "escalated" : "changed";
+  return bySeverity(is, was) < 0 ? "escalated" : "changed";
 }
 
 /** A Job may take the name of one whose failure is still reported. */

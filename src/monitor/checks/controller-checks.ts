@@ -26,6 +26,7 @@ export const noAnswer: CheckInfo = {
     NeverReconciled: "a new object was never reconciled",
     DeletionWaiting: "a deletion waits for the controller's finalizer",
     RunOverdue: "a run is overdue by the object's own interval",
+    NoLeader: "the controller has no leader",
   },
   sources: [
     "https://github.com/fluxcd/kustomize-controller/issues/1624",

@@ -1,5 +1,18 @@
 import { type DeepReadonly, isFinishedPod, type Lease, resources } from "../../runtime/kube/index.ts";
-import { type Check, type CheckInfo, describeThresholds } from "./definition.ts";
+import {
+  criticalAfter,
+  kubectl,
+  leaderCause,
+  nameOf,
+  printObject,
+  quoted,
+  type RawFinding,
+  rfc3339,
+  type Since,
+  sinceIn,
+  sinceOf,
+  warningAfter,
+} from "../findings/index.ts";
 import {
   acquiredSince,
   type ClusterView,
@@ -14,19 +27,7 @@ import {
   type OwnerObject,
   type OwnerRules,
 } from "../objects/index.ts";
-import {
-  criticalAfter,
-  kubectl,
-  nameOf,
-  printObject,
-  quoted,
-  type RawFinding,
-  rfc3339,
-  type Since,
-  sinceIn,
-  sinceOf,
-  warningAfter,
-} from "../findings/index.ts";
+import { type Check, type CheckInfo, describeThresholds } from "./definition.ts";
 
 const HOLDER_THRESHOLDS = warningAfter(10 * 60_000);
 
@@ -129,7 +130,7 @@ function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
     message: `The lease expired at ${rfc3339(expiry.sinceMs)}, and there is no new leader${leader && ` after ${leader}`}`,
     evidence: [leaseLine(lease)],
     next: [readLease(lease), { text: "Check the pods of the component.", command: kubectl(lease)`get pods -o wide` }],
-    cause: `leader of ${nameOf("Lease", lease)}`,
+    cause: leaderCause(lease.metadata),
   };
 }
 

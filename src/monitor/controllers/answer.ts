@@ -1,24 +1,12 @@
-import type { Outage } from "../../runtime/kube/index.ts";
-import type { Unread } from "../jobs/index.ts";
-import type { Finding, NextStep, Severity } from "../findings/index.ts";
+import type { FindingCore } from "../findings/index.ts";
+import type { AnswerBase } from "../sources/index.ts";
 import type { Wait } from "./waits/waits.ts";
 
 // The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null.
 
-export interface ControllersAnswer {
-  readonly at: string;
+export interface ControllersAnswer extends AnswerBase {
   /** Worst first. */
   readonly controllers: readonly ControllerView[];
-  /** Problems with profiles and single objects. */
-  readonly notes: readonly string[];
-  /** The resource types that this answer lacks. */
-  readonly unread: readonly Unread[];
-  /** Only during an outage of the API server, which explains what is unread. */
-  readonly outage?: Outage | undefined;
-  /** Only from a sidecar that does not watch all namespaces, and from a command that may read only its own. */
-  readonly namespaces?: readonly string[];
-  /** Only from a command with `--selector`. */
-  readonly selector?: string;
 }
 
 /**
@@ -103,15 +91,11 @@ export interface DurationsView {
   >;
 }
 
-export interface ControllerFinding extends Pick<Finding, "causedBy" | "silencedUntil"> {
-  /** `no-answer` or `write-loop`. */
-  readonly check: string;
-  readonly reason: WaitReason | LoopView["reason"];
-  readonly severity: Severity;
-  readonly since: string | null;
+/** Its check is `no-answer` or `write-loop`. */
+export interface ControllerFinding extends FindingCore {
+  readonly reason: WaitReason | LoopView["reason"] | "NoLeader";
   /** Null if it is not known. */
   readonly cause: ControllerCause | null;
-  readonly next: readonly NextStep[];
 }
 
 /** The controller has a finding that should raise an alert, by itself or through its cause. */

@@ -1,13 +1,14 @@
-import { noAnswer, writeLoop } from "../checks/index.ts";
-import { silenceOf } from "../jobs/index.ts";
+import { noAnswer, silenceOf, writeLoop } from "../checks/index.ts";
 import {
   type AgeThresholds,
+  atMost,
+  SEVERITIES,
   type Severity,
   severityAt,
   type ThresholdRules,
   thresholdsFor,
 } from "../findings/index.ts";
-import type { Digest } from "../profiles/digest.ts";
+import type { Digest } from "../profiles/index.ts";
 import type { Wait } from "./waits/waits.ts";
 import type { Loop } from "./waits/write-loops.ts";
 
@@ -21,17 +22,6 @@ export interface Assessment {
   readonly due: readonly Wait[];
   /** Set if annotations silence all of them. Wall time in milliseconds. */
   readonly silencedUntilMs?: number;
-}
-
-const RANK: readonly (Severity | undefined)[] = ["critical", "warning", "info", undefined];
-
-/** Sorts the most severe first. */
-export function bySeverity(a: Severity | undefined, b: Severity | undefined): number {
-  return RANK.indexOf(a) - RANK.indexOf(b);
-}
-
-export function atMost(limit: Severity, severity: Severity | undefined): Severity | undefined {
-  return bySeverity(severity, limit) < 0 ? limit : severity;
 }
 
 /** A second object counts towards a critical finding after this share of the threshold. */
@@ -77,7 +67,7 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
   if (silent.length > 1 && silent.some(({ silence }) => silence === "critical")) {
     return { severity: "critical", pattern: "silent", due: oldestFirst(silent) };
   }
-  const severity = RANK.find((rank) => rated.some((one) => one.severity === rank));
+  const severity = SEVERITIES.find((rank) => rated.some((one) => one.severity === rank));
   const due = rated.filter((one) => severity !== undefined && one.severity === severity);
   if (due.some(({ silence }) => silence !== undefined)) return { severity, pattern: "silent", due: oldestFirst(due) };
   const isSlow = due.some(({ wait }) => !wait.isOvertaken);

@@ -1,12 +1,20 @@
 import { writeLoop } from "../checks/index.ts";
-import { pluralOf } from "../jobs/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
+import type { Digest, ProfiledType } from "../profiles/index.ts";
+import { type Coverage, pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { assess, bySeverity, isIgnored, severityOfLoop } from "./assess.ts";
+import { assess, isIgnored, severityOfLoop } from "./assess.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
-import { loopProblem, missingAcknowledgement, type Problem, silencedUntil, silenceProblem } from "./problems.ts";
-import type { Digest } from "../profiles/digest.ts";
-import type { ProfiledType } from "../profiles/profiled-type.ts";
+import {
+  findingOf,
+  loopProblem,
+  missingAcknowledgement,
+  type Problem,
+  silencedUntil,
+  silenceProblem,
+  withoutLeader,
+  worstOf,
+} from "./problems.ts";
 import { examineProgram, type Program, type Surroundings, type Workload } from "./program.ts";
 import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject } from "./views.ts";
 import { FIRST_SEEN } from "./waits/starts.ts";
@@ -20,23 +28,19 @@ export interface Share {
   readonly loops: WriteLoops;
 }
 
-/** How well the objects of a type are known. */
-export interface Coverage {
-  /** The wall time until which a missing answer is certain. */
-  readonly knownUntil: number;
-  /** Why they may be missing or old. */
-  readonly problem?: string | undefined;
-}
-
-export interface ViewContext {
+/** What a query and its source decide. */
+export interface QueryContext {
   /** Wall time in milliseconds. */
   readonly now: number;
-  readonly recentFrom: number;
   readonly limit: number;
   readonly isOnce: boolean;
   readonly isSelected: (object: Digest) => boolean;
   readonly coverageOf: (type: ProfiledType) => Coverage;
   readonly around: Surroundings;
+}
+
+interface ViewContext extends QueryContext {
+  readonly recentFrom: number;
   readonly workloads: () => Iterable<Workload>;
   readonly thresholds: ThresholdRules;
   readonly times: ResponseTimes;
@@ -62,18 +66,22 @@ export function controllerView(shares: readonly [Share, ...Share[]], context: Vi
     },
   ] = shares;
   const examined = shares.map((share) => examine(share, context));
-  const [worst] = examined.flatMap(({ problems }) => problems).toSorted(worstFirst);
+  const worst = worstOf([
+    ...examined.flatMap(({ problems }) => problems),
+    withoutLeader(leaseOf(shares[0]), context.around),
+  ]);
+  const program = programOf(type, name);
   const waiting = examined
     .flatMap(({ share, waits }) => waits.map((wait) => ({ kind: share.waits.type.kind, wait })))
     .toSorted((a, b) => Number(isIgnored(a.wait)) - Number(isIgnored(b.wait)) || a.wait.sinceMs - b.wait.sinceMs);
   const lastAnswerAt = Math.max(...shares.map(({ waits }) => waits.lastTraceAt));
   const calm = statusWithoutFinding(examined, lastAnswerAt, context);
   // An unknown status matters more than a remark.
-  const isShown = worst && (worst.finding.severity !== "info" || calm.status !== "unknown");
+  const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
   return {
     name,
-    program: programOf(type, name),
-    ...(isShown ? { status: worst.finding.severity, why: worst.why } : calm),
+    program,
+    ...(isShown ? { status: worst.severity, why: worst.message } : calm),
     tested: shares.every(isTested),
     resources: shares.map(({ waits }) => pluralOf(waits.type)),
     objects: countObjects(shares, context),
@@ -88,7 +96,7 @@ export function controllerView(shares: readonly [Share, ...Share[]], context: Vi
       const durations = durationsView(account);
       return durations ? { interval, ...durations } : [];
     }),
-    finding: isShown ? worst.finding : null,
+    finding: isShown ? findingOf(name, program, worst) : null,
   };
 }
 
@@ -129,18 +137,16 @@ function programBehind({ controller, waits: { type } }: Share, context: ViewCont
   return examineProgram(names, context.around, names.workload === undefined ? [] : context.workloads(), context);
 }
 
+function leaseOf({ controller, waits: { type } }: Share): string | undefined {
+  return controller === type.controller ? type.profile.lease : controller;
+}
+
 function programOf(type: ProfiledType, controller: string): string {
   return (controller === type.controller ? type.profile.program : undefined) ?? controller;
 }
 
 function isTested({ controller, waits: { type } }: Share): boolean {
   return type.profile.tested === true && controller === type.controller;
-}
-
-function worstFirst({ finding: a }: Problem, { finding: b }: Problem): number {
-  return (
-    Number(a.silencedUntil !== undefined) - Number(b.silencedUntil !== undefined) || bySeverity(a.severity, b.severity)
-  );
 }
 
 function statusWithoutFinding(

@@ -1,10 +1,12 @@
 import { controllerOf, type DeepReadonly, type Job, keyOf } from "../../runtime/kube/index.ts";
 import { noAnswer } from "../checks/index.ts";
-import { controllerCause, type Finding, needsAttention } from "../findings/index.ts";
+import { controllerCause, type Finding, needsAttention, referenceTo } from "../findings/index.ts";
+import { CONTROLLER_MANAGER } from "../profiles/index.ts";
 import type { ControllerView, WaitingObject } from "./answer.ts";
+import type { QueryContext } from "./controller-view.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
-import { CONTROLLER_MANAGER } from "../profiles/built-in.ts";
-import { examineProgram, type Surroundings } from "./program.ts";
+import { findingOf, type Problem, withoutLeader, worstOf } from "./problems.ts";
+import { examineProgram } from "./program.ts";
 import { calmStatus, durationsView, responseView, timeOrNull } from "./views.ts";
 
 /** When the Job controller last started a Job, and when the CronJob controller last created one. */
@@ -27,20 +29,15 @@ export class JobActivity {
 
 type JobController = "job" | "cronjob";
 
-export interface JobSources {
+interface JobSources {
   readonly activity: JobActivity;
   /** The number of objects, or why they cannot be read. Undefined leaves the controller out. */
   readonly objects: Readonly<Record<JobController, number | string | undefined>>;
   /** From the creation of a Job to its start, and from the due time of a run to its Job. */
-  readonly delays?: Readonly<Record<"job_start" | "cronjob_schedule", DelayAccount>>;
+  readonly delays: Readonly<Record<"job_start" | "cronjob_schedule", DelayAccount>>;
 }
 
-interface ViewOptions {
-  readonly now: number;
-  readonly limit: number;
-  /** Its findings are those of the selected namespaces, and those of leases. */
-  readonly around: Surroundings;
-}
+type ViewOptions = Pick<QueryContext, "now" | "limit" | "around">;
 
 const CAUSES: Readonly<Record<JobController, string>> = { job: controllerCause.job, cronjob: controllerCause.cronJob };
 
@@ -53,7 +50,7 @@ export function jobControllerViews(sources: JobSources, options: ViewOptions): r
       .filter(({ cause }) => cause === CAUSES[name])
       .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || keyOf(a.object).localeCompare(keyOf(b.object)));
     const lastAnswerAt = sources.activity.lastAnswerAt(name);
-    const lateness = name === "cronjob" ? durationsView(sources.delays?.cronjob_schedule) : null;
+    const lateness = name === "cronjob" ? durationsView(sources.delays.cronjob_schedule) : null;
     const view: ControllerView = {
       name,
       program: CONTROLLER_MANAGER.program,
@@ -70,11 +67,14 @@ export function jobControllerViews(sources: JobSources, options: ViewOptions): r
       waitingObjects: waiting.slice(0, options.limit).map(waitingObject),
       loops: [],
       lastAnswerAt: timeOrNull(lastAnswerAt),
-      response: name === "job" ? responseView(sources.delays?.job_start) : null,
+      response: name === "job" ? responseView(sources.delays.job_start) : null,
       lateness: lateness ? [{ interval: "schedule", ...lateness }] : [],
       finding: null,
     };
-    return { ...view, ...problemOf(name, waiting, lastAnswerAt, options) };
+    const leaderless = withoutLeader(CONTROLLER_MANAGER.lease, options.around);
+    const problem = worstOf([problemOf(name, waiting, lastAnswerAt, options), leaderless]);
+    if (!problem) return view;
+    return { ...view, status: problem.severity, why: problem.message, finding: findingOf(name, view.program, problem) };
   });
 }
 
@@ -83,30 +83,25 @@ function problemOf(
   waiting: readonly Finding[],
   lastAnswerAt: number,
   { around, now }: ViewOptions,
-): Partial<ControllerView> {
+): Problem | undefined {
   const stuck = waiting.filter(({ state, severity }) => state === "stuck" && severity !== "info");
   const first = stuck.find(needsAttention) ?? stuck[0];
-  if (!first) return {};
+  if (!first) return undefined;
   const unanswered = waiting.filter(({ since }) => !(lastAnswerAt > Date.parse(since ?? "")));
   const severity = first.severity === "critical" && unanswered.length > 1 ? "critical" : "warning";
   const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name };
   const program = examineProgram(names, around, [], { now, recentFrom: now });
-  const { check, object, since, silencedUntil } = first;
-  const causedBy = program.causedBy ?? { check, kind: object.kind, namespace: object.namespace, name: object.name };
-  const next = [...program.next, { text: "List the objects that wait.", command: "stalewatch jobs" }];
+  const { since, silencedUntil } = first;
   return {
-    status: severity,
-    why: `${first.message}${program.remark}`,
-    finding: {
-      check: noAnswer.id,
-      reason: reasonOf(first),
-      severity,
-      since,
-      cause: program.cause,
-      causedBy,
-      next,
-      ...(silencedUntil && { silencedUntil }),
-    },
+    check: noAnswer.id,
+    reason: reasonOf(first),
+    severity,
+    since,
+    message: `${first.message}${program.remark}`,
+    cause: program.cause,
+    causedBy: program.causedBy ?? referenceTo(first),
+    next: [...program.next, { text: "List the objects that wait.", command: "stalewatch jobs" }],
+    ...(silencedUntil && { silencedUntil }),
   };
 }
 

@@ -1,5 +1,4 @@
-import type { Undated } from "../../runtime/status/index.ts";
-import { type ControllersAnswer, type ControllerView, hasProblem } from "./index.ts";
+import { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
 
 /** The length of each list of objects on the page. */
 export const MAX_CONTROLLER_OBJECTS = 10;
@@ -27,7 +26,7 @@ export interface PageController extends Pick<
   readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
 }
 
-export function controllersState(answer: Undated<ControllersAnswer>): ControllersState {
+export function controllersState(answer: ControllersAnswer): ControllersState {
   const { controllers, notes, unread, outage } = answer;
   if (outage) {
     const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));

@@ -1,20 +1,48 @@
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
-import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
-import { noAnswer, writeLoop } from "../checks/index.ts";
-import { pluralOf, silenceOf } from "../jobs/index.ts";
-import { type NextStep, rfc3339, type Severity, shell } from "../findings/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
+import { noAnswer, silenceOf, writeLoop } from "../checks/index.ts";
+import { atMost, bySeverity, type NextStep, referenceTo, rfc3339, type Severity, shell } from "../findings/index.ts";
+import type { Digest, ProfiledType } from "../profiles/index.ts";
+import { pluralOf } from "../sources/index.ts";
 import type { ControllerFinding } from "./answer.ts";
-import { type Assessment, atMost } from "./assess.ts";
-import type { Digest } from "../profiles/digest.ts";
-import type { ProfiledType } from "../profiles/profiled-type.ts";
-import type { Program } from "./program.ts";
+import type { Assessment } from "./assess.ts";
+import { latestLease, type Program, type Surroundings } from "./program.ts";
 import type { Wait, Waits } from "./waits/waits.ts";
 import type { Loop } from "./waits/write-loops.ts";
 
-/** A finding with its sentence. */
-export interface Problem {
-  readonly finding: ControllerFinding;
-  readonly why: string;
+/** A finding, before it is known whose it is. */
+export type Problem = Omit<ControllerFinding, "object" | "owner">;
+
+export function findingOf(controller: string, program: string, problem: Problem): ControllerFinding {
+  const object = { kind: "Controller", namespace: "", name: controller };
+  return { ...problem, object, owner: { kind: "Program", name: program } };
+}
+
+/** Of equally severe ones, the first. */
+export function worstOf(problems: readonly (Problem | undefined)[]): Problem | undefined {
+  const isSilenced = ({ silencedUntil: until }: Problem): number => Number(until !== undefined);
+  return problems
+    .filter((problem) => problem !== undefined)
+    .toSorted((a, b) => isSilenced(a) - isSilenced(b) || bySeverity(a.severity, b.severity))[0];
+}
+
+/** A controller whose lease has a finding answers nothing, even if nothing waits for it yet. */
+export function withoutLeader(pattern: string | undefined, around: Surroundings): Problem | undefined {
+  const lease = latestLease(pattern, around);
+  const cause = lease && around.causes.ofLease(lease.metadata);
+  if (cause?.state !== "stuck") return undefined;
+  const { severity, since, next, silencedUntil: until } = cause;
+  return {
+    check: noAnswer.id,
+    reason: "NoLeader",
+    severity,
+    since,
+    message: `Lease ${keyOf(cause.object)} has no leader`,
+    cause: "no-leader",
+    next,
+    causedBy: referenceTo(cause),
+    ...omitUndefined({ silencedUntil: until }),
+  };
 }
 
 interface SilenceOptions {
@@ -34,11 +62,12 @@ export function silenceProblem(waits: Waits, assessment: Assessment, options: Si
   if (!oldest || severity === undefined) return undefined;
   const isOwnFault = assessment.pattern === "silent" || assessment.pattern === "slow";
   const silencedUntilMs = assessment.silencedUntilMs ?? silencedUntil(program.objects, noAnswer.id, now);
-  const finding = {
+  return {
     check: noAnswer.id,
     reason: oldest.reason,
     severity,
     since: rfc3339(oldest.sinceMs),
+    message: `${describeWaits(waits.type, assessment, oldest, now)}${remark}`,
     cause,
     next: [
       ...(isOwnFault ? program.next : []),
@@ -47,7 +76,6 @@ export function silenceProblem(waits: Waits, assessment: Assessment, options: Si
     ...(isOwnFault && program.causedBy && { causedBy: program.causedBy }),
     ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
   };
-  return { finding, why: `${describeWaits(waits.type, assessment, oldest, now)}${remark}` };
 }
 
 function evidenceAgainst(
@@ -104,17 +132,19 @@ export function loopProblem(
   const { object, managers, isFight, sinceMs } = loop;
   const names = oneLine(managers.join(" and "));
   const which = nameOf(type.kind, object);
-  const why = isFight ? `${names} fight over ${which}` : `${which} is rewritten in a loop${names && ` by ${names}`}`;
-  const finding: ControllerFinding = {
+  const message = isFight
+    ? `${names} fight over ${which}`
+    : `${which} is rewritten in a loop${names && ` by ${names}`}`;
+  return {
     check: writeLoop.id,
     reason: isFight ? "WriterFight" : "WriteLoop",
     severity,
     since: rfc3339(sinceMs),
+    message,
     cause: null,
     next: [stepFor(type, object, "Find the field that changes.", "get")],
     ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
   };
-  return { finding, why };
 }
 
 export function silencedUntil(

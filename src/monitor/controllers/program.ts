@@ -1,28 +1,18 @@
 import type { DeepReadonly, KubeObject, Lease } from "../../runtime/kube/index.ts";
-import { type Finding, type NextStep, identifier, shell } from "../findings/index.ts";
+import { type Finding, identifier, type NextStep, referenceTo, type RootCauses, shell } from "../findings/index.ts";
 import { matcherOf } from "../objects/index.ts";
+import type { Digest, Profile } from "../profiles/index.ts";
+import type { ScrapedProcess } from "../sources/index.ts";
 import type { ControllerCause } from "./answer.ts";
-import type { Digest } from "../profiles/digest.ts";
-import type { Profile } from "../profiles/profile.ts";
 
 /** What else is known about the cluster. */
 export interface Surroundings {
   readonly leases: readonly DeepReadonly<Lease>[];
-  /** The findings of the checks, including pending ones. */
+  /** The findings of the selected objects that blame a controller, including pending ones. */
   readonly findings: readonly Finding[];
+  readonly causes: RootCauses<Finding>;
   /** Targets that respond, without those on standby. */
   readonly processes: readonly ScrapedProcess[];
-}
-
-interface ScrapedProcess {
-  readonly name: string;
-  readonly queues: readonly { readonly name: string; readonly depth: number; readonly longestRunningSeconds: number }[];
-  readonly caches: readonly {
-    readonly name: string;
-    readonly group: string;
-    readonly resource: string;
-    readonly state: string;
-  }[];
 }
 
 /** A Deployment or StatefulSet. */
@@ -75,7 +65,7 @@ export function examineProgram(
   workloads: Iterable<Workload>,
   { now, recentFrom }: Times,
 ): Program {
-  const [lease] = around.leases.filter(isNamed(names.lease)).toSorted((a, b) => renewedAt(b) - renewedAt(a));
+  const lease = latestLease(names.lease, around);
   const isWorkload = isNamed(names.workload);
   const all = [...workloads].filter(({ object }) => isWorkload(object));
   const existing = all.filter(({ isDeleted }) => !isDeleted);
@@ -85,11 +75,14 @@ export function examineProgram(
   const base = { causedBy: undefined, next: running ? workloadSteps(running) : [], objects };
   if (all.length > 0 && !running && !isLeading) return { ...base, shouldRun: false, ...absence(existing[0]) };
   const shouldRun = running !== undefined || isSignOfLife(lease, names, recentFrom) || undefined;
-  if (lease && !isLeading && shouldRun)
-    return { ...base, shouldRun, ...withoutLeader(lease, around.findings, base.next) };
+  if (lease && !isLeading && shouldRun) return { ...base, shouldRun, ...leaderless(lease, around, base.next) };
   const inside = causeInside(names, around.processes);
   const remark = isLeading ? ", although its lease is renewed" : "";
   return { ...base, shouldRun, cause: null, remark, ...inside, next: [...(inside?.next ?? []), ...base.next] };
+}
+
+export function latestLease(pattern: string | undefined, { leases }: Surroundings): DeepReadonly<Lease> | undefined {
+  return leases.filter(isNamed(pattern)).toSorted((a, b) => renewedAt(b) - renewedAt(a))[0];
 }
 
 /** An old lease counts only for a program that has no Deployment, such as kube-scheduler. */
@@ -112,19 +105,17 @@ function isHeld(lease: DeepReadonly<Lease>, now: number): boolean {
   return Boolean(holderIdentity) && now <= renewedAt(lease) + leaseDurationSeconds * 1_000 + LEASE_SLACK_MS;
 }
 
-function withoutLeader(
+function leaderless(
   lease: DeepReadonly<Lease>,
-  findings: readonly Finding[],
+  { causes }: Surroundings,
   steps: readonly NextStep[],
 ): Omit<Program, "shouldRun" | "objects"> {
-  const { namespace = "", name, uid } = lease.metadata;
-  const cause = findings.find(
-    ({ object, severity }) => object.uid === uid && object.kind === "Lease" && severity !== "info",
-  );
+  const { namespace = "", name } = lease.metadata;
+  const cause = causes.ofLease(lease.metadata);
   return {
     cause: "no-leader",
     remark: `: Lease ${namespace}/${name} has no leader`,
-    causedBy: cause && { check: cause.check, kind: "Lease", namespace, name },
+    causedBy: cause && referenceTo(cause),
     next: [{ text: "Check that its pods run.", command: shell`kubectl -n ${namespace} get pods` }, ...steps],
   };
 }

@@ -1,5 +1,5 @@
 import type { Gauge, Family, LabelValues, Meter, MetricDefinition } from "../../runtime/base/index.ts";
-import { causeLabel, messageLabel } from "../jobs/index.ts";
+import { causeLabel, messageLabel } from "../findings/index.ts";
 import { CONTROLLER_STATUSES, type ControllerView } from "./answer.ts";
 import { controllerStatus, findingInfo, findingSince, oldestWait, waitingObjects } from "./metrics.ts";
 

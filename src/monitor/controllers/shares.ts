@@ -1,53 +1,29 @@
-import { compareText, getOrCreate, pluralize } from "../../runtime/base/index.ts";
-import { parseLabelSelector } from "../../runtime/kube/index.ts";
+import { getOrCreate, pluralize } from "../../runtime/base/index.ts";
 import type { ThresholdRules } from "../findings/index.ts";
-import { CONTROLLER_STATUSES, type ControllersAnswer } from "./answer.ts";
+import type { Digest, ProfiledType } from "../profiles/index.ts";
+import type { DigestObserver, Sighting, Suspect } from "../sources/index.ts";
+import type { ControllerView } from "./answer.ts";
 import { assess, severityOfLoop } from "./assess.ts";
-import { controllerView, type Coverage, type Share, waitsOf } from "./controller-view.ts";
+import { controllerView, type QueryContext, type Share, waitsOf } from "./controller-view.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "./delays/response-times.ts";
-import { jobControllerViews, type JobSources } from "./job-controllers.ts";
 import { nameOf } from "./problems.ts";
-import type { Digest } from "../profiles/digest.ts";
-import type { ProfiledType } from "../profiles/profiled-type.ts";
-import { isNamed, type Surroundings, UNINSTALLED_AFTER_MS, type Workload } from "./program.ts";
-import type { Sighting } from "./waits/starts.ts";
+import { isNamed, UNINSTALLED_AFTER_MS, type Workload } from "./program.ts";
 import { Waits } from "./waits/waits.ts";
 import { WriteLoops } from "./waits/write-loops.ts";
 
-export interface ControllersOptions extends ResponseTimesOptions {
+interface SharesOptions extends ResponseTimesOptions {
   readonly thresholds?: ThresholdRules | undefined;
-  /** A label selector. Only objects that match count, and the answer lacks controllers without any, and those of Jobs and CronJobs. */
-  readonly selector?: string | undefined;
   /** When the observation began, wall time in milliseconds. */
   readonly startedAt: number;
-}
-
-export interface ControllersQuery {
-  /** Wall time in milliseconds. */
-  readonly now: number;
-  readonly around: Surroundings;
-  /** Without it, the answer lacks the Job and CronJob controllers. */
-  readonly jobs?: JobSources;
-  /** Only objects in these namespaces count. Defaults to all. */
-  readonly namespaces?: readonly string[];
-  /** The maximum length of each list of objects. */
-  readonly limit: number;
-  /** The objects come from a dump or a single list. */
-  readonly isOnce?: boolean;
-  /** Defaults to complete knowledge until `now`. */
-  readonly coverageOf?: (type: ProfiledType) => Coverage;
 }
 
 /** Objects choose the name of their controller, and names become labels of metrics. */
 const MAX_NAMES = 20;
 const OTHER_NAMES = "others";
 
-/**
- * Finds the controllers that have stopped answering, from the objects alone. One instance serves a cluster, a dump or a recording: the
- * caller provides objects and times.
- */
-export class Controllers {
-  readonly #options: ControllersOptions;
+/** Follows the objects of the profiled types, each with the controller that should answer it. */
+export class Shares implements DigestObserver {
+  readonly #options: SharesOptions;
   readonly #times: ResponseTimes;
   /** By type, then by the name of the controller. */
   readonly #shares: Map<ProfiledType, Map<string, Share>> = new Map();
@@ -55,7 +31,7 @@ export class Controllers {
   readonly #deletedWorkloads: Map<string, Workload> = new Map();
   #lastWriteAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(options: ControllersOptions) {
+  constructor(options: SharesOptions) {
     this.#options = options;
     this.#times = new ResponseTimes(options);
   }
@@ -69,7 +45,6 @@ export class Controllers {
     this.#shares.delete(type);
   }
 
-  /** Call it for each new or updated object, in the order of the changes. */
   set(type: ProfiledType, object: Digest, sighting: Sighting): void {
     const { waits, loops } = this.#shareOf(type, object.controller ?? type.controller);
     const old = waits.get(object.metadata.uid);
@@ -79,7 +54,6 @@ export class Controllers {
     this.#lastWriteAt = Math.max(this.#lastWriteAt, writtenAt);
   }
 
-  /** `object` is the final state if a watch delivered it, and otherwise the last known one. */
   remove(type: ProfiledType, object: Digest, sighting: Sighting): void {
     const { uid } = object.metadata;
     const { waits, loops } = this.#shareOf(type, object.controller ?? type.controller);
@@ -94,15 +68,8 @@ export class Controllers {
     }
   }
 
-  /**
-   * Returns the objects that would make a finding appear or grow, or that keep one open: for each controller, the one that began to wait
-   * last. `isNew` if the finding differs from that at `knownUntil`.
-   */
-  suspects(
-    type: ProfiledType,
-    now: number,
-    knownUntil: number,
-  ): readonly { readonly object: Digest; readonly isNew: boolean }[] {
+  /** For each controller whose finding would appear, grow or stay open, the object that began to wait last. */
+  suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[] {
     const { thresholds = [] } = this.#options;
     return [...(this.#shares.get(type)?.values() ?? [])].flatMap((share) => {
       const waits = waitsOf(share, now);
@@ -118,7 +85,7 @@ export class Controllers {
     return this.#lastWriteAt;
   }
 
-  /** Whether nothing waits and nothing loops, so that no profile has a finding. Much cheaper than `answer`. */
+  /** Whether nothing waits and nothing loops, so that no profile has a finding. Much cheaper than `views`. */
   isQuiet(now: number): boolean {
     return this.#allShares().every((share) => waitsOf(share, now).length + share.loops.at(now).length === 0);
   }
@@ -130,41 +97,23 @@ export class Controllers {
     return loops.some((loop) => severityOfLoop(loop, thresholds, now) !== severityOfLoop(loop, thresholds, until));
   }
 
-  answer(query: ControllersQuery): Pick<ControllersAnswer, "controllers" | "notes"> {
-    const { now, limit, jobs, namespaces = [], isOnce = false, coverageOf = () => ({ knownUntil: now }) } = query;
-    const { thresholds = [], startedAt, selector } = this.#options;
-    const hasLabels = parseLabelSelector(selector ?? "");
-    const isIn = (namespace: string | undefined): boolean =>
-      namespaces.length === 0 || namespaces.includes(namespace ?? "");
-    const isSelected = ({ metadata }: Digest): boolean => isIn(metadata.namespace) && hasLabels(metadata.labels);
-    const findings = query.around.findings.filter(({ object }) => object.kind === "Lease" || isIn(object.namespace));
-    const around = { ...query.around, findings };
+  views(query: QueryContext): readonly ControllerView[] {
+    const { thresholds = [], startedAt } = this.#options;
     const recentFrom = startedAt - UNINSTALLED_AFTER_MS;
-    const workloads = (): Iterable<Workload> => this.#workloads();
-    const context = {
-      now,
-      recentFrom,
-      limit,
-      isOnce,
-      isSelected,
-      coverageOf,
-      around,
-      workloads,
-      thresholds,
-      times: this.#times,
-    };
-    const shares = this.#allShares().filter(
+    const context = { ...query, recentFrom, workloads: () => this.#workloads(), thresholds, times: this.#times };
+    const byController = Map.groupBy(this.#shown(), ({ controller }) => controller);
+    return Array.from(byController.values(), (own) => controllerView(own as [Share], context));
+  }
+
+  notes(isSelected: (object: Digest) => boolean): readonly string[] {
+    return this.#shown().flatMap(({ waits }) => noteOn(waits, isSelected));
+  }
+
+  /** A name that objects have chosen is forgotten with them, unless that controller has answered. */
+  #shown(): readonly Share[] {
+    return this.#allShares().filter(
       ({ controller, waits }) => controller === waits.type.controller || waits.size > 0 || waits.hasReconciled,
     );
-    const views = [
-      ...Array.from(Map.groupBy(shares, ({ controller }) => controller).values(), (own) =>
-        controllerView(own as [Share], context),
-      ),
-      ...(jobs && selector === undefined ? jobControllerViews(jobs, { now, limit, around }) : []),
-    ].filter(({ objects, status }) => selector === undefined || objects.total > 0 || status === "unknown");
-    const rank = ({ status }: (typeof views)[number]): number => CONTROLLER_STATUSES.indexOf(status);
-    const controllers = views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
-    return { controllers, notes: shares.flatMap(({ waits }) => noteOn(waits, isSelected)) };
   }
 
   #allShares(): readonly Share[] {

@@ -1,7 +1,7 @@
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
+import type { Digest } from "../profiles/index.ts";
 import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
-import type { Digest } from "../profiles/digest.ts";
 import { FIRST_SEEN } from "./waits/starts.ts";
 import type { Wait } from "./waits/waits.ts";
 import type { Loop } from "./waits/write-loops.ts";

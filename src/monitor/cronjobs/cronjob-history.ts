@@ -16,7 +16,7 @@ import {
   type Job,
   keyOf,
 } from "../../runtime/kube/index.ts";
-import type { ObservedState } from "../jobs/index.ts";
+import type { ObservedState } from "../findings/index.ts";
 import { cronJobFacts, type CronJobRun, isRunOfCronJob, runOf } from "../objects/index.ts";
 import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";

@@ -1,5 +1,5 @@
 // cronjobs/: the status and the history of each CronJob.
 // Start with cronjob-status.ts.
 export type { CronJobStatus } from "./cronjob-status.ts";
-export { type CronJobList, CronJobs, cronJobsIn, selectCronJobs } from "./cronjobs.ts";
+export { CronJobs, type CronJobsAnswer, cronJobTypes } from "./cronjobs.ts";
 export { cronJobMetrics } from "./metrics.ts";

@@ -1,7 +1,4 @@
 import { type Clock, messageOf, pluralize } from "../../runtime/base/index.ts";
-import { reviewTypes } from "../../runtime/server/index.ts";
-import { findProfiledTypes, mayHideProfiledTypes } from "../controllers/index.ts";
-import { lookupTypes, optionalTypes, pluralOf, requiredTypes } from "../jobs/index.ts";
 import {
   apiVersionOf,
   deniedVerbs,
@@ -19,7 +16,18 @@ import {
   type ServedTypes,
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
+import { reviewTypes } from "../../runtime/server/index.ts";
+import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
+import { examineSelectors, type MonitorOptions } from "../sidecar/index.ts";
+import {
+  findProfiledTypes,
+  lookupTypes,
+  mayHideProfiledTypes,
+  optionalTypes,
+  pluralOf,
+  requiredTypes,
+} from "../sources/index.ts";
 import {
   currentTargets,
   parseTargetMetrics,
@@ -28,11 +36,8 @@ import {
   type Target,
   WHO_EXPORTS_VERSIONS,
 } from "../targets/index.ts";
-import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
-import { examineSelectors } from "../sidecar/index.ts";
-import type { MonitorOptions } from "../parts/index.ts";
 
 /** Result of one check of `stalewatch doctor`. */
 export interface Diagnosis {

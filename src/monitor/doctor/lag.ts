@@ -1,6 +1,6 @@
 import type { KubeClient } from "../../runtime/kube/index.ts";
-import { requiredTypes } from "../jobs/index.ts";
 import { followsReads, UNCONFIRMED } from "../lag/index.ts";
+import { requiredTypes } from "../sources/index.ts";
 
 /** Returns what limits the measurement of lag in this cluster, or undefined. Skips types that cannot be listed, which other checks report. */
 export async function limitOfLag(

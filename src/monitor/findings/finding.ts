@@ -44,48 +44,43 @@ export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | 
  */
 export type FindingState = "stuck" | "pending" | "queued" | "failed";
 
-/** A problem of one object: an entry of `/api/v1/jobs` and `stalewatch jobs -o json`. */
-export interface Finding {
+/** What every finding has, whether it is about an object, a controller or a cache. */
+export interface FindingCore {
   /** Id of the check, such as `image-pull`. */
   readonly check: string;
   readonly reason: string;
   readonly severity: Severity;
+  /** An object of the cluster, or one of the kind `Controller` or `APIServer`, which has no namespace. */
+  readonly object: { readonly kind: string; readonly namespace: string; readonly name: string };
+  /** The object's controller, such as a CronJob or a custom resource, or the object itself. For a controller, its `Program`. */
+  readonly owner: { readonly kind: string; readonly name: string };
+  /** RFC 3339. Null if unknown: a dump shows some states, but not since when. */
+  readonly since: string | null;
+  /** The cause, with names and values. */
+  readonly message: string;
+  readonly next: readonly NextStep[];
+  /** The finding that this one follows from. This one is listed, but raises no alert. */
+  readonly causedBy?: FindingCore["object"] & { readonly check: string };
+  /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
+  readonly silencedUntil?: string;
+}
+
+/** A problem of one object: an entry of `/api/v1/jobs` and `stalewatch jobs -o json`. Its times have whole seconds. */
+export interface Finding extends FindingCore {
   readonly state: FindingState;
   /** Names the object and the problem: "Job nightly-export-1 is stuck: its image cannot be pulled". */
   readonly headline: string;
-  readonly object: {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly namespace: string;
-    readonly name: string;
-    readonly uid: string;
-  };
-  /** The object's controller, such as a CronJob or a custom resource. The object itself if it has none. */
-  readonly owner: { readonly kind: string; readonly name: string };
-  /** RFC 3339, whole seconds. Null if unknown: a dump shows some states, but not since when. */
-  readonly since: string | null;
+  readonly object: FindingCore["object"] & { readonly apiVersion: string; readonly uid: string };
   /** The API field that `since` comes from, "observed" or "unknown". */
   readonly sinceSource: string;
   /** Null if unknown. */
   readonly ageSeconds: number | null;
   /** The steps that the object has reached, oldest first. `pods` is the creation of the oldest pod that still exists. */
   readonly timeline: readonly { readonly step: "created" | "started" | "pods" | "finished"; readonly at: string }[];
-  /** The cause, with names and values. */
-  readonly message: string;
   readonly evidence: readonly string[];
-  readonly next: readonly NextStep[];
   /** Findings with the same cause form a group. */
   readonly cause?: string;
-  /** The finding that this one follows from. This one is listed, but raises no alert. */
-  readonly causedBy?: {
-    readonly check: string;
-    readonly kind: string;
-    readonly namespace: string;
-    readonly name: string;
-  };
-  /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
-  readonly silencedUntil?: string;
-  /** Why entries of that annotation silence nothing. `evidence` has these lines too. */
+  /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;

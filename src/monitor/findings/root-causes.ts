@@ -1,5 +1,7 @@
 import { compareText } from "../../runtime/base/index.ts";
-import { byAge, type Finding } from "./finding.ts";
+import type { ObjectRef } from "../../runtime/kube/index.ts";
+import { WATCH_CACHE } from "../../runtime/status/index.ts";
+import { byAge, type Finding, type FindingCore } from "./finding.ts";
 import { controllerCause, DEFAULT_SCHEDULER, schedulerCause } from "./text.ts";
 
 /** Reasons of a CronJob that a stuck run explains. */
@@ -13,22 +15,27 @@ const OF_FINISHED_JOBS: ReadonlySet<string> = new Set([
   "job-failed",
 ]);
 
-const CONTROLLER_MANAGER = "leader of Lease kube-system/kube-controller-manager";
-const SCHEDULER = "leader of Lease kube-system/kube-scheduler";
+const MANAGER = "kube-controller-manager";
+const LEADER_OF_MANAGER = leaderCause({ namespace: "kube-system", name: MANAGER });
+const LEADER_OF_SCHEDULER = leaderCause({ namespace: "kube-system", name: "kube-scheduler" });
 const CONTROLLERS: ReadonlySet<string | undefined> = new Set(Object.values(controllerCause));
+
+/** The finding of an object, a controller or a cache. Only that of an object has a `state`. */
+type AnyFinding = FindingCore & Partial<Pick<Finding, "state">>;
 
 /**
  * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller or the
- * scheduler does nothing because it has no leader, and a run whose events have expired waits for the same volume as another run.
+ * scheduler does nothing because it has no leader or answers nothing at all, and a run whose events have expired waits for the same volume
+ * as another run.
  *
  * A cause may still be pending, so that its effects raise no alert before it does. A finding of severity `info` is never a cause, because
  * nothing would raise an alert.
  */
-export class RootCauses {
+export class RootCauses<F extends AnyFinding = AnyFinding> {
   /** The oldest finding for each problem that others can follow from. */
-  readonly #causes: Map<string, Finding> = new Map();
+  readonly #causes: Map<string, F> = new Map();
 
-  constructor(findings: Iterable<Finding>) {
+  constructor(findings: Iterable<F>) {
     for (const finding of findings) {
       for (const problem of problemsShownBy(finding)) {
         const other = this.#causes.get(problem);
@@ -40,18 +47,36 @@ export class RootCauses {
 
   /** Returns the finding with its current `causedBy`: the same object if that has not changed. */
   link(finding: Finding): Finding {
-    const cause = this.#causes.get(problemThatExplains(finding) ?? "");
-    if (finding.causedBy?.check === cause?.check && finding.causedBy?.name === cause?.object.name) return finding;
+    const cause = problemsThatExplain(finding).find((problem) => this.#causes.has(problem));
+    const root = cause === undefined ? undefined : this.#causes.get(cause);
+    if (finding.causedBy?.check === root?.check && finding.causedBy?.name === root?.object.name) return finding;
     const { causedBy: _, ...unlinked } = finding;
-    if (!cause) return unlinked;
-    const { kind, namespace, name } = cause.object;
-    return { ...unlinked, causedBy: { check: cause.check, kind, namespace, name } };
+    return root ? { ...unlinked, causedBy: referenceTo(root) } : unlinked;
+  }
+
+  /** The finding that says that nobody holds this lease. */
+  ofLease(lease: ObjectRef): F | undefined {
+    return this.#causes.get(leaderCause(lease));
   }
 }
 
-function problemsShownBy({ check, reason, severity, state, cause, object, owner }: Finding): readonly string[] {
+export function referenceTo({
+  check,
+  object: { kind, namespace, name },
+}: FindingCore): NonNullable<Finding["causedBy"]> {
+  return { check, kind, namespace, name };
+}
+
+/** The `cause` of the finding of a lease that has no leader. */
+export function leaderCause({ namespace = "", name }: ObjectRef): string {
+  return `leader of Lease ${namespace}/${name}`;
+}
+
+function problemsShownBy(finding: AnyFinding): readonly string[] {
+  const { check, reason, severity, state, object, owner } = finding;
   if (severity === "info" || state === "queued") return [];
-  if (cause === CONTROLLER_MANAGER || cause === SCHEDULER) return [cause];
+  if (reason === "LeaseNotRenewed") return [leaderCause(object)];
+  if (object.kind === "Controller") return silencesShownBy(finding);
   if (object.kind !== "Job" || owner.kind !== "CronJob") return [];
   const cronJob = `${object.namespace}/${owner.name}`;
   if (OF_FINISHED_JOBS.has(check)) return state === "failed" ? [`failure of ${cronJob}`] : [];
@@ -61,10 +86,61 @@ function problemsShownBy({ check, reason, severity, state, cause, object, owner 
   return [`run of ${cronJob}`, `failure of ${cronJob}`, ...(lacksVolume ? [`volume of ${cronJob}`] : [])];
 }
 
-function problemThatExplains({ check, reason, cause, object, owner }: Finding): string | undefined {
-  if (CONTROLLERS.has(cause) || reason === "RunSkipped") return CONTROLLER_MANAGER;
-  if (check === "no-success") return `failure of ${object.namespace}/${object.name}`;
-  if (cause === schedulerCause(DEFAULT_SCHEDULER)) return SCHEDULER;
-  if (reason === "SandboxNotReady" && owner.kind === "CronJob") return `volume of ${object.namespace}/${owner.name}`;
-  return FOLLOWS_FROM_RUN.has(reason) ? `run of ${object.namespace}/${object.name}` : undefined;
+/** One controller speaks for its whole program only if the evidence is enough for a page. */
+function silencesShownBy({ check, severity, object, owner, causedBy, silencedUntil }: AnyFinding): readonly string[] {
+  if (check !== "no-answer" || causedBy || silencedUntil !== undefined) return [];
+  return [schedulerCause(object.name), ...(severity === "critical" ? [`silence of ${owner.name}`] : [])];
+}
+
+/** The most specific first. */
+function problemsThatExplain({ check, reason, cause, object, owner }: Finding): readonly string[] {
+  if (CONTROLLERS.has(cause)) return [LEADER_OF_MANAGER, `silence of ${MANAGER}`];
+  if (reason === "RunSkipped") return [LEADER_OF_MANAGER];
+  if (check === "no-success") return [`failure of ${object.namespace}/${object.name}`];
+  if (cause === schedulerCause(DEFAULT_SCHEDULER)) return [LEADER_OF_SCHEDULER, cause];
+  if (blamesScheduler(cause)) return [cause];
+  if (reason === "SandboxNotReady" && owner.kind === "CronJob") return [`volume of ${object.namespace}/${owner.name}`];
+  return FOLLOWS_FROM_RUN.has(reason) ? [`run of ${object.namespace}/${object.name}`] : [];
+}
+
+function blamesScheduler(cause: string | undefined): cause is string {
+  return cause?.startsWith(schedulerCause("")) === true;
+}
+
+/** The finding says that a controller of kube-controller-manager does not act, or that a lease is not renewed. */
+export function blamesController({ cause, object }: Finding): boolean {
+  return CONTROLLERS.has(cause) || object.kind === "Lease";
+}
+
+/** Whether the control plane may explain the finding, and nothing does so far. */
+export function mayFollowFromControlPlane({ cause, reason, causedBy }: Finding): boolean {
+  return !causedBy && (CONTROLLERS.has(cause) || blamesScheduler(cause) || reason === "RunSkipped");
+}
+
+/**
+ * The finding of the API server's watch cache, if that may be `atMostMs` behind. A change and its answer both pass through it, so it can
+ * explain a silence of twice that time, which begins at `since`.
+ */
+export function serverFinding(atMostMs: number, now: number): FindingCore | undefined {
+  if (atMostMs === 0) return undefined;
+  return {
+    check: "lag",
+    reason: "WatchCacheBehind",
+    severity: "warning",
+    object: { kind: "APIServer", namespace: "", name: WATCH_CACHE.name },
+    owner: { kind: "Program", name: "kube-apiserver" },
+    since: Number.isFinite(atMostMs) ? new Date(now - 2 * atMostMs).toISOString() : null,
+    message: "The API server sends changes and their answers late",
+    next: [{ text: "Read how to confirm and fix it.", command: "stalewatch explain StalewatchApiServerStale" }],
+  };
+}
+
+/** Names the API server in place of a controller that seems to do nothing, if its lag explains that. */
+export function explainByServer(finding: Finding, server: FindingCore | undefined): Finding {
+  const isSilence = blamesController(finding) || blamesScheduler(finding.cause);
+  if (!server || !isSilence || Date.parse(finding.since ?? "") < Date.parse(server.since ?? "")) return finding;
+  const { kind, name } = finding.object;
+  const { message, next } = server;
+  const headline = `${kind} ${name} waits for the API server`;
+  return { ...finding, headline, message, cause: "the API server", causedBy: referenceTo(server), next };
 }

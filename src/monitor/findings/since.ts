@@ -77,3 +77,10 @@ const LAST_MS = Date.parse("9999-12-31T23:59:59Z");
 export function rfc3339(ms: number): string {
   return `${new Date(Math.min(Math.max(ms, FIRST_MS), LAST_MS)).toISOString().slice(0, 19)}Z`;
 }
+
+export interface ObservedState {
+  /** Changes when the state ends, so that a later one has its own age. */
+  readonly token: string;
+  /** Wall time in milliseconds. */
+  readonly sinceMs: number;
+}

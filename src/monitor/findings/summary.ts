@@ -43,7 +43,7 @@ export interface JobCounts {
 }
 
 export function countJobs(
-  lists: readonly (readonly DeepReadonly<Job>[])[],
+  jobs: readonly DeepReadonly<Job>[],
   findings: readonly Finding[],
   isUnread: (job: DeepReadonly<Job>) => boolean,
 ): JobCounts {
@@ -53,7 +53,7 @@ export function countJobs(
     const result = resultOf(job);
     return result !== "failed" && isUnread(job) ? "unknown" : result;
   };
-  for (const jobs of lists) for (const job of jobs) counts[states.get(job.metadata.uid) ?? stateOf(job)] += 1;
+  for (const job of jobs) counts[states.get(job.metadata.uid) ?? stateOf(job)] += 1;
   return { healthy: counts.running + counts.succeeded, counts };
 }
 

@@ -96,3 +96,15 @@ export function nextThresholdAt(sinceMs: number, now: number, thresholds: AgeThr
   const { infoMs = Number.POSITIVE_INFINITY, warningMs, criticalMs } = thresholds;
   return nextAfter(now, [sinceMs + infoMs, sinceMs + warningMs, sinceMs + criticalMs]);
 }
+
+/** The most severe first. Undefined is no finding. */
+export const SEVERITIES: readonly (Severity | undefined)[] = ["critical", "warning", "info", undefined];
+
+/** Sorts the most severe first. */
+export function bySeverity(a: Severity | undefined, b: Severity | undefined): number {
+  return SEVERITIES.indexOf(a) - SEVERITIES.indexOf(b);
+}
+
+export function atMost(limit: Severity, severity: Severity | undefined): Severity | undefined {
+  return bySeverity(severity, limit) < 0 ? limit : severity;
+}

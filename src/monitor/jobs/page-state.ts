@@ -1,8 +1,13 @@
 import { getOrCreate } from "../../runtime/base/index.ts";
 import { checks } from "../checks/index.ts";
-import { causeLabel } from "./index.ts";
-import type { Finding } from "../findings/index.ts";
-import { type ObjectName, ownerIdOf, type PageFindings, type Problem, type ProblemList } from "../findings/page/problems.ts";
+import { causeLabel, type Finding } from "../findings/index.ts";
+import {
+  type ObjectName,
+  ownerIdOf,
+  type PageFindings,
+  type Problem,
+  type ProblemList,
+} from "../findings/page/index.ts";
 
 const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
 const MAX_MEMBERS = 50;

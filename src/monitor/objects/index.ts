@@ -66,9 +66,16 @@ export {
   nodeOf,
 } from "./lingering-pods.ts";
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./manual-selector.ts";
-export { firstDue, longestRun, missedFrom, OVERDUE_AFTER_MS, overdueRun, type OverdueRun } from "./overdue-run.ts";
+export { firstDue, longestRun, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./overdue-run.ts";
 export { ownerSchedule } from "./owners/fields.ts";
-export { isBuiltIn, MAX_DISCOVERED_TYPES, type OwnerType, ownerTypeOf, typeKey } from "./owners/owner-type.ts";
+export {
+  isBuiltIn,
+  MAX_DISCOVERED_TYPES,
+  type OwnerType,
+  ownerTypeOf,
+  typeKey,
+  typeOfOwner,
+} from "./owners/owner-type.ts";
 export {
   conditionSince,
   conditionsOf,
@@ -118,5 +125,5 @@ export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, st
 export { namePrefixOf, seriesOf } from "./series.ts";
 export { Snapshot } from "./snapshot.ts";
 export { describeStep } from "./step-text.ts";
-export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./unsuccessful-runs.ts";
+export { ttlOf, unsuccessfulRuns, type UnsuccessfulRuns } from "./unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./waiting-containers.ts";

@@ -3,6 +3,7 @@ import {
   controllerOf,
   type DeepReadonly,
   type Event,
+  isUndecodable,
   type Job,
   keyOf,
   type KubeObject,
@@ -29,7 +30,8 @@ export class Snapshot implements ObjectReader {
   readonly #eventsByStem: Index = new Index();
   /** By type, then by label. A label is indexed when it is first asked for. */
   readonly #byLabel: Map<string, Map<string, Index>> = new Map();
-  readonly #undecodable: Set<DeepReadonly<KubeObject>> = new Set();
+  /** Saves a search in most lists. */
+  #undecodable = 0;
 
   /** Number of types whose objects are known. */
   get knownTypes(): number {
@@ -46,9 +48,9 @@ export class Snapshot implements ObjectReader {
   }
 
   /** Adds or replaces an object. An undecodable object has only its metadata. */
-  set<T extends KubeObject>(resource: Resource<T>, object: DeepReadonly<T>, isUndecodable = false): void {
+  set<T extends KubeObject>(resource: Resource<T>, object: DeepReadonly<T>): void {
     this.delete(resource, object.metadata);
-    if (isUndecodable) this.#undecodable.add(object);
+    if (isUndecodable(object)) this.#undecodable += 1;
     const key = keyOf(object.metadata);
     this.#objectsOf(resource).set(key, object);
     this.#byUid.set(object.metadata.uid, object);
@@ -61,7 +63,7 @@ export class Snapshot implements ObjectReader {
     const object = objects.get(key);
     if (!object) return;
     objects.delete(key);
-    this.#undecodable.delete(object);
+    if (isUndecodable(object)) this.#undecodable -= 1;
     if (this.#byUid.get(object.metadata.uid) === object) this.#byUid.delete(object.metadata.uid);
     for (const [index, group] of this.#indexesOf(resource, object)) index.delete(group, key);
   }
@@ -79,7 +81,7 @@ export class Snapshot implements ObjectReader {
   }
 
   hasUndecodablePods(uid: string): boolean {
-    return this.#undecodable.size > 0 && this.#hasUndecodable(this.#byOwner.list(ownerGroup(resources.pods, uid)));
+    return this.#undecodable > 0 && this.#hasUndecodable(this.#byOwner.list(ownerGroup(resources.pods, uid)));
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {
@@ -91,7 +93,7 @@ export class Snapshot implements ObjectReader {
     if (!objects) return undefined;
     const object = objects.get(keyOf(ref)) as DeepReadonly<T> | undefined;
     if (!object) return null;
-    if (!this.#undecodable.has(object)) return object;
+    if (!isUndecodable(object)) return object;
     gaps?.push({});
     return undefined;
   }
@@ -127,12 +129,12 @@ export class Snapshot implements ObjectReader {
   }
 
   #hasUndecodable(objects: readonly DeepReadonly<KubeObject>[]): boolean {
-    return this.#undecodable.size > 0 && objects.some((object) => this.#undecodable.has(object));
+    return this.#undecodable > 0 && objects.some((object) => isUndecodable(object));
   }
 
   /** Checks need more than metadata. */
   #decodable(objects: readonly DeepReadonly<KubeObject>[]): readonly DeepReadonly<KubeObject>[] {
-    return this.#hasUndecodable(objects) ? objects.filter((object) => !this.#undecodable.has(object)) : objects;
+    return this.#hasUndecodable(objects) ? objects.filter((object) => !isUndecodable(object)) : objects;
   }
 
   /** Every index that has the object, and the group in which it does. */

@@ -187,3 +187,8 @@ export const builtInProfiles: readonly Profile[] = [
   ...crossplane,
   ...clusterApi,
 ];
+
+/** The profiles of kube-controller-manager and kube-scheduler, on which Jobs depend. */
+export const controlPlaneProfiles: readonly Profile[] = builtInProfiles.filter(({ lease }) =>
+  lease?.startsWith("kube-system/kube-"),
+);

@@ -2,7 +2,7 @@ import { omitUndefined, parseDuration, StalewatchError } from "../../runtime/bas
 import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from "../../runtime/kube/index.ts";
 import { matcherOf } from "../objects/index.ts";
 import { builtInProfiles, conventions } from "./built-in.ts";
-import { digestReader, type DigestReader } from "./digest.ts";
+import { type Digest, type DigestReader, digestReader, type KeptLabels } from "./digest.ts";
 import type { Profile } from "./profile.ts";
 
 /** A resource type as the API server serves it. A dump does not know the plural. */
@@ -85,4 +85,18 @@ export function checkProfile(profile: Profile): void {
   }
   parseFieldSelector(fieldSelector);
   profiledType(type, profile);
+}
+
+/** Returns the declaration whose lists and watches deliver digests. */
+export function digestResource(type: ProfiledType, labels: KeptLabels): Resource<Digest> {
+  const { group, version, kind, resource, namespaced } = type;
+  return {
+    group,
+    version,
+    kind,
+    resource,
+    namespaced,
+    protobuf: false,
+    read: (json) => type.digestOf(json, labels),
+  };
 }

@@ -1,49 +1,52 @@
-import { whenAborted } from "../../runtime/base/index.ts";
+import { type Env, whenAborted } from "../../runtime/base/index.ts";
 import type { ControllerStatus } from "../../runtime/controller/index.ts";
-import type { HealthCheck } from "../../runtime/server/index.ts";
-import {
-  cacheView,
-  type CacheView,
-  type ControllerSources,
-  controllerStatus,
-  type Routes,
-} from "../../runtime/status/index.ts";
+import type { Outage } from "../../runtime/kube/index.ts";
+import { cacheView, type CacheView, type ControllerSources, type DelayView } from "../../runtime/status/index.ts";
 import { publishSyncPeriods } from "../../runtime/tuning/index.ts";
-import { lagView, targetCacheView } from "../status/index.ts";
-import { cacheChecks } from "./readiness.ts";
-import type { Monitor, MonitorPart, Task } from "../parts/definition.ts";
-import { ControllersPart } from "../parts/controllers.ts";
-import { JobsPart } from "../jobs/evaluation/live.ts";
+import type { Features } from "../answers/index.ts";
+import type { LiveEvaluation } from "../jobs/index.ts";
+import type { Task, WatchedSource } from "../sources/index.ts";
+import { lagView, targetCacheView } from "../targets/index.ts";
 import { LagHistory } from "./lag-history.ts";
-import { TargetsPart } from "../parts/targets.ts";
 
 /** Reports the caches of this process, the API server and the targets, and the queues of this process. */
-export class CachesPart implements MonitorPart {
-  readonly sources: ControllerSources;
-  readonly routes: Routes;
-  readonly pageState: () => object;
-  readonly readyz: readonly HealthCheck[];
+export class CacheReport implements ControllerSources {
   readonly tasks: readonly Task[];
+  readonly #source: WatchedSource;
+  readonly #evaluation: LiveEvaluation;
+  readonly #features: Features;
+  readonly #history: LagHistory;
 
-  constructor(monitor: Monitor) {
-    const { clock, meter } = monitor.env;
-    const controllers = (): readonly ControllerStatus[] => monitor.part(JobsPart).controllers();
-    const history = new LagHistory(() => currentCaches(monitor), clock);
-    this.sources = {
-      controllers,
-      caches: () => history.caches(),
-      delays: () => monitor.part(ControllersPart).delays(),
-      outage: () => monitor.outage(),
-    };
-    ({ routes: this.routes, pageState: this.pageState } = controllerStatus(this.sources, clock));
-    this.readyz = cacheChecks(monitor);
-    this.tasks = [history, { run: ({ signal }) => whenAborted(signal).then(publishSyncPeriods(meter, controllers)) }];
+  constructor(source: WatchedSource, evaluation: LiveEvaluation, features: Features, { clock, meter }: Env) {
+    this.#source = source;
+    this.#evaluation = evaluation;
+    this.#features = features;
+    this.#history = new LagHistory(() => currentCaches(source), clock);
+    const publish: Task["run"] = ({ signal }) =>
+      whenAborted(signal).then(publishSyncPeriods(meter, () => this.controllers()));
+    this.tasks = [this.#history, { run: publish }];
+  }
+
+  caches(): readonly CacheView[] {
+    return this.#history.caches();
+  }
+
+  delays(): readonly DelayView[] {
+    return this.#features.useControllers().delays.views();
+  }
+
+  controllers(): readonly ControllerStatus[] {
+    return this.#evaluation.controllers();
+  }
+
+  outage(): Outage | undefined {
+    return this.#source.outage();
   }
 }
 
-function currentCaches(monitor: Monitor): readonly CacheView[] {
-  const own = monitor
+function currentCaches(source: WatchedSource): readonly CacheView[] {
+  const own = source
     .informers()
-    .map((informer) => cacheView(informer.status(), lagView(monitor.healthOf(informer).lag)));
-  return [...own, ...monitor.heads.watchCaches().map(targetCacheView), ...monitor.part(TargetsPart).caches()];
+    .map((informer) => cacheView(informer.status(), lagView(source.healthOf(informer).lag)));
+  return [...own, ...[...source.heads.watchCaches(), ...source.targets.caches()].map(targetCacheView)];
 }

@@ -1,99 +1,59 @@
-import { type Env, getOrCreate, type MetricDefinition, omitUndefined, Supervisor } from "../../runtime/base/index.ts";
-import type { Informer } from "../../runtime/cache/index.ts";
-import { Discovery, KubeClient, type Outage, outageOf } from "../../runtime/kube/index.ts";
+import { type Env, type MetricDefinition, Supervisor, whenAborted } from "../../runtime/base/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
-import { headMetrics, HeadSet, lagMetrics, LocalCaches } from "../lag/index.ts";
-import type { RankedSection } from "../status/index.ts";
-import { CachesPart } from "./caches.ts";
-import { CronJobsPart } from "../parts/cronjobs.ts";
-import type { CacheHealth, Monitor, MonitorPart, PartType } from "../parts/definition.ts";
-import { ControllersPart } from "../parts/controllers.ts";
-import { JobsPart } from "../jobs/evaluation/live.ts";
+import { type Feature, Features } from "../answers/index.ts";
+import { controllerMetrics, publishControllers } from "../controllers/index.ts";
+import { cronJobMetrics } from "../cronjobs/index.ts";
+import { jobsMetrics, LiveEvaluation } from "../jobs/index.ts";
+import { headMetrics, lagMetrics } from "../lag/index.ts";
+import { type Task, WatchedSource } from "../sources/index.ts";
+import { targetMetrics } from "../targets/index.ts";
+import { CacheReport } from "./caches.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
-import { TargetsPart } from "../parts/targets.ts";
-import { WatchedResources } from "../sources/watched/watched-resources.ts";
-
-/** To add a part with its metrics, routes and sections, add it here. */
-const PARTS: readonly PartType[] = [TargetsPart, JobsPart, WatchedResources, CachesPart, CronJobsPart, ControllersPart];
 
 /** All metric families. */
 export const catalog: readonly MetricDefinition[] = [
   ...libraryMetrics,
   ...headMetrics,
   ...lagMetrics,
-  ...PARTS.flatMap(({ metrics = [] }) => metrics),
+  ...targetMetrics,
+  ...jobsMetrics,
+  ...cronJobMetrics,
+  ...controllerMetrics,
 ];
 
-export const sections: readonly RankedSection[] = PARTS.flatMap((type) => type.sections ?? []);
+/** Runs the features on a watched cluster. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while. */
+export class ClusterMonitor {
+  readonly options: MonitorOptions & typeof defaults;
+  readonly source: WatchedSource;
+  readonly features: Features;
+  readonly caches: CacheReport;
+  readonly #evaluation: LiveEvaluation;
+  readonly #tasks: readonly Task[];
 
-/** Waking up costs more than reading an event. Findings appear up to this much later. */
-const WATCH_INTERVAL_MS = 250;
-
-/**
- * Watches a cluster: finds stuck Jobs, and measures the lag of caches. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while.
- *
- * Never writes to the cluster.
- */
-export class ClusterMonitor implements Monitor {
-  readonly options: Monitor["options"];
-  readonly env: Env;
-  readonly client: KubeClient;
-  readonly discovery: Discovery;
-  readonly heads: HeadSet;
-  readonly parts: readonly MonitorPart[];
-  readonly #instances: Map<PartType, MonitorPart> = new Map();
-  readonly #localCaches: LocalCaches;
-
-  /** Only the parts in `types` run, so it must have those that they use. Throws `BAD_FEATURE_GATE`. */
-  constructor(given: MonitorOptions, env: Env, types: readonly PartType[] = PARTS) {
-    const options = { ...defaults, ...given };
-    const { cluster, version, qps, burst, probeIntervalMs, lagBudgetMs } = options;
-    this.options = options;
-    this.env = env;
-    this.client = new KubeClient({
-      transport: cluster.transport,
-      env,
-      userAgent: `stalewatch/${version}`,
-      watchIntervalMs: WATCH_INTERVAL_MS,
-      ...omitUndefined({ qps, burst }),
-    });
-    this.discovery = new Discovery({ transport: cluster.transport, env, userAgent: `stalewatch/${version}` });
-    this.heads = new HeadSet({ client: this.client, probeIntervalMs, lagBudgetMs, env });
-    this.#localCaches = new LocalCaches({ ...options, heads: this.heads, informers: () => this.informers(), env });
-    this.parts = types.map((type) => this.part(type));
+  /** With `only`, it watches what a command needs for that feature. Throws `BAD_FEATURE_GATE`. */
+  constructor(given: MonitorOptions, env: Env, only?: Feature) {
+    const options = (this.options = { ...defaults, ...given });
+    const needs = { isOnlyControlPlane: only === "jobs", triesAllLeases: only === "jobs" || only === "controllers" };
+    const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
+    const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
+    const features = (this.features = new Features(source, () => evaluation, options, env));
+    this.caches = new CacheReport(source, evaluation, features, env);
+    const cronJobs = only === undefined || only === "cronJobs" ? [features.useCronJobs()] : [];
+    if (only !== "cronJobs") features.useControllers();
+    const publish: Task["run"] = ({ signal }) =>
+      whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));
+    this.#tasks = [...evaluation.tasks, ...source.tasks(), ...cronJobs, ...this.caches.tasks, { run: publish }];
   }
 
-  part<P extends MonitorPart>(type: PartType<P>): P {
-    return getOrCreate(this.#instances, type, () => new type(this)) as P;
-  }
-
-  informers(): readonly Informer[] {
-    return this.parts.flatMap((part) => Array.from(part.informers?.() ?? []));
-  }
-
-  healthOf(informer: Informer): CacheHealth {
-    const lag = this.#localCaches.status(informer);
-    return {
-      synced: informer.hasSynced(),
-      failure: this.heads.log.failureOf(informer.resource),
-      lag,
-      silence: this.#localCaches.silenceOf(informer, lag),
-    };
-  }
-
-  outage(): Outage | undefined {
-    const outage = outageOf(this.options.cluster, this.env.clock);
-    return outage && (outage.until === null || this.heads.log.hasFailuresSince(Date.parse(outage.since)))
-      ? outage
-      : undefined;
+  /** Whether the first answer is complete, apart from what cannot be read. */
+  async settle(signal: AbortSignal): Promise<boolean> {
+    return this.#evaluation.isSettled && (await this.source.settle(signal));
   }
 
   /** Runs until the signal aborts. If one task fails, stops the others and rejects. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const supervisor = new Supervisor(signal);
-    for (const task of [this.discovery, ...this.parts.flatMap(({ tasks }) => tasks), this.heads, this.#localCaches]) {
-      supervisor.start((stop) => task.run({ signal: stop }));
-    }
+    for (const task of this.#tasks) supervisor.start((stop) => task.run({ signal: stop }));
     await supervisor.ended();
   }
 

@@ -3,8 +3,11 @@ import { KubeClient } from "../../runtime/kube/index.ts";
 import { runProcess, type Workload } from "../../runtime/process/index.ts";
 import type { ListenerUrls, MetricsSecurity } from "../../runtime/server/index.ts";
 import { PrometheusMeter } from "../../runtime/telemetry/index.ts";
-import { catalog, ClusterMonitor, defaults, type MonitorOptions, sections } from "../parts/index.ts";
-import { monitorLayout, pageAssets } from "../status/index.ts";
+import { catalog, ClusterMonitor } from "./monitor.ts";
+import { defaults, type MonitorOptions } from "./options.ts";
+import { monitorLayout } from "./page/layout.ts";
+import { pageAssets } from "./page/page-assets.ts";
+import { partsOf } from "./routes.ts";
 import { serviceMonitorNotes } from "./service-monitors.ts";
 
 export interface SidecarOptions extends MonitorOptions, MetricsSecurity {
@@ -75,12 +78,12 @@ export class Sidecar {
     const monitor = new ClusterMonitor(this.#options, env);
     const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
     return {
-      parts: monitor.parts,
-      page: { layout: monitorLayout(sections), assets: pageAssets },
+      parts: partsOf(monitor, env.clock),
+      page: { layout: monitorLayout, assets: pageAssets },
       process: {
         scope: namespaces.join(", ") || "All namespaces",
         lagBudgetSeconds: lagBudgetMs / 1_000,
-        scrapeNotes: serviceMonitorNotes(client, monitor.discovery, env.clock, signal),
+        scrapeNotes: serviceMonitorNotes(client, monitor.source.discovery, env.clock, signal),
       },
       run() {
         env.log.info("Watching cluster", {

@@ -1,13 +1,37 @@
-// files/: dumps and recordings.
-// Start with read-files.ts.
-export { controllersInFiles } from "../files/controllers-in-files.ts";
+// sources/: where objects come from: a list of a cluster, its watches, a dump or a recording.
+// Start with source.ts, which is all that a feature can read.
+export { type AnswerBase, answerFrom, type Query } from "./answer.ts";
+export { affectsOthers, changesOnlyReadyCount } from "./changes.ts";
+export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
+export type { Bytes } from "./dump/bytes.ts";
+export { DumpSource } from "./dump/dump-source.ts";
+export { type Bound, DumpTimes, MAX_PAUSE_MS } from "./dump/dump-times.ts";
 export { describeNote, Dump } from "./dump/dump.ts";
-export type { ControllersInFiles } from "./dump/dump-source.ts";
-export { cronJobsInDump } from "./dump/dumped-cronjobs.ts";
-export { evaluateDump } from "./dump/dated-objects.ts";
-export { CREATE_DUMP } from "./dump/format.ts";
-export { dumpName, type DumpProgress, readDump } from "./dump/read-dump.ts";
-export { readDumpOrRecording } from "../answers/files.ts";
-export { cronJobsInRecording, jobsInRecording } from "./recording/recorded-answers.ts";
+export { DumpedDigests } from "./dump/dumped-digests.ts";
+export { CREATE_DUMP, type Recording } from "./dump/format.ts";
+export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/read-dump.ts";
+export { type ListedOptions, ListedSource, timeoutError } from "./listed/listed-source.ts";
+export { OwnerDiscovery } from "./owner-discovery.ts";
+export { findProfiledTypes, mayHideProfiledTypes } from "./profiled-types.ts";
+export { readRecording, type RecordedLine } from "./recording/format.ts";
 export { record, type RecordOptions } from "./recording/record.ts";
-export * from "../answers/replay.ts";
+export { type Change, recordedOwners } from "./recording/recorded-objects.ts";
+export { isDigestLine, RecordedSource } from "./recording/recorded-source.ts";
+export { twice } from "./recording/twice.ts";
+export { cachedScope, cacheName, eachNamespace, isInNamespaces } from "./scopes.ts";
+export type { Coverage, DigestObserver, Leases, ScrapedProcess, Sighting, Source, Suspect } from "./source.ts";
+export {
+  describeUndecodable,
+  lacksPods,
+  pluralOf,
+  type Unread,
+  unreadIn,
+  unreadOfCronJobs,
+  UnreadParts,
+} from "./unread.ts";
+export { type CacheHealth, staleness } from "./watched/cache-health.ts";
+export { CachedObjects, type CacheReader } from "./watched/cached-objects.ts";
+export { isExpected } from "./watched/checked-caches.ts";
+export { serverLagOf } from "./watched/server-lag.ts";
+export type { WatchedResource } from "./watched/watched-resources.ts";
+export { type Task, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";

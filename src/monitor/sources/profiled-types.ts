@@ -11,10 +11,9 @@ import {
   type ServedTypes,
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
-import { pluralOf, type Unread } from "../jobs/index.ts";
 import { matcherOf } from "../objects/index.ts";
-import type { Profile } from "../profiles/profile.ts";
-import { allProfiles, profileFor, type ServedType } from "../profiles/profiled-type.ts";
+import { allProfiles, controlPlaneProfiles, type Profile, profileFor, type ServedType } from "../profiles/index.ts";
+import { pluralOf, type Unread } from "./unread.ts";
 
 /** Each type costs the API server a watch. */
 const MAX_TYPES = 100;
@@ -26,6 +25,8 @@ export interface WantedTypes {
   readonly others: readonly Pick<Resource, "group" | "version" | "resource">[];
   /** If there are any, built-in profiles of cluster-scoped types are left out: a Role cannot grant them. */
   readonly namespaces: readonly string[];
+  /** Wants only the types whose controllers Jobs depend on. */
+  readonly isOnlyControlPlane?: boolean;
 }
 
 export interface FoundTypes {
@@ -36,14 +37,14 @@ export interface FoundTypes {
 
 /** Returns one version of each served type that has a profile or is wanted. */
 export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes): FoundTypes {
-  const { profiles: own, others, namespaces } = wanted;
+  const { profiles: own, others, namespaces, isOnlyControlPlane = false } = wanted;
   const { types: served, failure } = discovered;
   if (failure !== undefined) {
     const message = describeDiscoveryError(failure);
     return { types: [], unread: [{ what: "profiles", namespace: null, required: true, message }] };
   }
-  const profiles = allProfiles(own);
-  const otherNames = new Set(others.map(resourceName));
+  const profiles = isOnlyControlPlane ? controlPlaneProfiles : allProfiles(own);
+  const otherNames = new Set(isOnlyControlPlane ? [] : others.map(resourceName));
   const readable = served.filter((type) => isWatchable(type) && !isSecret(type));
   const found = [...Map.groupBy(readable, pluralOf).values()].flatMap((versions) => {
     const profile = versions[0] && profileFor(profiles, versions[0]);
@@ -106,4 +107,8 @@ function tooMany(excess: FoundTypes["types"]): readonly Unread[] {
   if (!first) return [];
   const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones: name fewer in --controllers`;
   return [{ what: "profiles", namespace: null, required: true, message }];
+}
+
+export function noLongerServed(type: string): string {
+  return `the API server no longer serves ${type}, so its controller is not checked`;
 }

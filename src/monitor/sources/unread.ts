@@ -12,6 +12,7 @@ import {
   type UndecodableObject,
 } from "../../runtime/kube/index.ts";
 import type { OwnerRules } from "../objects/index.ts";
+import { isInNamespaces } from "./scopes.ts";
 
 /** A part of the input that could not be read. */
 export interface Unread {
@@ -60,24 +61,24 @@ export class UnreadParts {
   addType(type: Type, namespace: string | undefined, message: string): void {
     const what = pluralOf(type);
     if (what === JOBS || what === PODS) this.#namespaces.add(namespace);
-    this.#add({ what, namespace: namespace ?? null, required: this.#required.has(what), message });
+    this.add({ what, namespace: namespace ?? null, required: this.#required.has(what), message });
   }
 
   /** Details about an object that already looks wrong are missing. */
   addLookup(type: Type, namespace: string | undefined, message: string): void {
-    this.#add({ what: pluralOf(type), namespace: namespace ?? null, required: false, message });
+    this.add({ what: pluralOf(type), namespace: namespace ?? null, required: false, message });
   }
 
   /** The evaluation of a Job waits for a lookup. */
   addHeldBack({ metadata }: DeepReadonly<KubeObject>): void {
     this.#jobs.add(metadata.uid);
     const message = oneLine(`Job ${keyOf(metadata)} is still being evaluated: try again in a few seconds`);
-    this.#add({ what: JOBS, namespace: metadata.namespace ?? null, required: true, message });
+    this.add({ what: JOBS, namespace: metadata.namespace ?? null, required: true, message });
   }
 
   /** The dump does not contain a type. */
   addAbsent(type: Type, message: string): void {
-    this.#add({ what: pluralOf(type), namespace: null, required: false, message });
+    this.add({ what: pluralOf(type), namespace: null, required: false, message });
   }
 
   /** The cluster does not serve a type. That matters only if no Job can be evaluated without it. */
@@ -97,26 +98,26 @@ export class UnreadParts {
     const job = object && (what === JOBS ? object.metadata.uid : what === PODS && controllerOf(object)?.uid);
     if (job) this.#jobs.add(job);
     this.#mayLackPods ||= what === PODS && !object;
-    this.#add({ what, namespace: object?.metadata.namespace ?? null, required: this.#required.has(what), message });
+    this.add({ what, namespace: object?.metadata.namespace ?? null, required: this.#required.has(what), message });
   }
 
   /** A file or a part of it may have contained any object. */
   addFile(message: string): void {
     this.#mayLackPods = true;
-    this.#add({ what: FILES, namespace: null, required: true, message });
+    this.add({ what: FILES, namespace: null, required: true, message });
   }
 
   /** A recording has a gap or a skipped line that does not make its findings wrong. */
   addRemark(message: string): void {
-    this.#add({ what: FILES, namespace: null, required: false, message });
+    this.add({ what: FILES, namespace: null, required: false, message });
   }
 
   /** A type that controls Jobs was discovered, but is not evaluated. */
   addOwners(message: string): void {
-    this.#add({ what: "owners", namespace: null, required: false, message });
+    this.add({ what: "owners", namespace: null, required: false, message });
   }
 
-  #add(first: Unread): void {
+  add(first: Unread): void {
     const key = `${first.what} ${first.namespace} ${first.required}`;
     getOrCreate(this.#parts, key, () => ({ first, messages: new Set<string>() })).messages.add(first.message);
   }
@@ -129,13 +130,12 @@ export class UnreadParts {
     return this.#mayLackPods && podsRead !== undefined && lacksPods(job, podsRead());
   }
 
-  list(namespaces: readonly string[] = []): readonly Unread[] {
-    const parts = Array.from(this.#parts.values(), ({ first, messages: { size } }) => {
+  list(): readonly Unread[] {
+    return Array.from(this.#parts.values(), ({ first, messages: { size } }) => {
       return size > 1
         ? { ...first, message: `${first.message} (and ${size - 1} more)`, firstProblem: first.message }
         : first;
     });
-    return unreadIn(parts, namespaces);
   }
 }
 
@@ -150,9 +150,7 @@ export function lacksPods(job: DeepReadonly<Job>, podsRead: number): boolean {
 
 /** The parts that concern these namespaces. Empty means all. */
 export function unreadIn(parts: readonly Unread[], namespaces: readonly string[]): readonly Unread[] {
-  return parts.filter(
-    ({ namespace }) => namespace === null || namespaces.length === 0 || namespaces.includes(namespace),
-  );
+  return parts.filter(({ namespace }) => namespace === null || isInNamespaces(namespaces, namespace));
 }
 
 /** The parts that a list of CronJobs and their runs depends on. */

@@ -10,12 +10,7 @@ export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 export { ScrapeError, splitRemedy } from "./scrape/errors.ts";
 export { type ExpositionLimits, ExpositionParser, type MetricsSource, type Scrape } from "./scrape/parser.ts";
+export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
 export type { TargetCacheStatus } from "./target-caches.ts";
-export {
-  parseTargetMetrics,
-  scrapeTarget,
-  type Target,
-  type TargetMetrics,
-  WHO_EXPORTS_VERSIONS,
-} from "./scraped-metrics.ts";
-export { Targets, type TargetStatus } from "./targets.ts";
+export { Targets } from "./targets.ts";
+export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";

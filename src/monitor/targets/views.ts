@@ -1,8 +1,42 @@
-import { type CacheView, type DelayView, type LagView, timestamp } from "../../runtime/status/index.ts";
-import type { DelayAnswer } from "../controllers/index.ts";
+import { type CacheView, type LagView, timestamp } from "../../runtime/status/index.ts";
 import type { LagStatus } from "../lag/index.ts";
-import type { TargetCacheStatus, TargetStatus } from "./index.ts";
-import type { TargetView } from "../jobs/answer.ts";
+import type { TargetMetrics } from "./scraped-metrics.ts";
+import type { TargetCacheStatus } from "./target-caches.ts";
+import type { TargetStatus } from "./targets.ts";
+
+/** `/api/v1/targets`. */
+export interface TargetsAnswer {
+  readonly at: string;
+  readonly targets: readonly TargetView[];
+}
+
+/** Another process whose caches Stalewatch evaluates. */
+export interface TargetView {
+  readonly name: string;
+  /** Without credentials and query. */
+  readonly address: string;
+  /** Whether the last scrape succeeded. Null before the first. */
+  readonly up: boolean | null;
+  /** The problem with the scrape or with the caches. */
+  readonly message: string | null;
+  readonly remedy: string | null;
+  readonly lastScrapeAt: string | null;
+  readonly lastSuccessAt: string | null;
+  readonly scrapeSeconds: number | null;
+  /** Null if the process does not use leader election. */
+  readonly leader: boolean | null;
+  readonly processStartedAt: string | null;
+  /** Number of times that another process responded than before. */
+  readonly restarts: number;
+  readonly caches: number;
+  /** Totals, including those from before a restart of the target. */
+  readonly staleSyncSkips: TargetMetrics["skips"];
+  /** Like `reconciles`, since the start of the target. */
+  readonly queues: TargetMetrics["queues"];
+  readonly reconciles: TargetMetrics["reconciles"];
+  /** Problems with single metrics of the target. */
+  readonly notes: readonly string[];
+}
 
 export function targetCacheView({ lag, storeVersion, ...cache }: TargetCacheStatus): CacheView {
   return { ...cache, storeResourceVersion: storeVersion, ...lagView(lag) };
@@ -22,16 +56,6 @@ export function lagView(lag: LagStatus): LagView {
     message: lag.message ?? null,
     history: [],
   };
-}
-
-export function delayView({ delay, resource: type, count, p50, p90, p99 }: DelayAnswer): DelayView {
-  const { group, version, resource } = type;
-  const percentiles = { p50: boundsView(p50), p90: boundsView(p90), p99: boundsView(p99) };
-  return { delay, group, version, resource, count, percentiles };
-}
-
-function boundsView({ lowerBoundMs, upperBoundMs }: DelayAnswer["p50"]): DelayView["percentiles"]["p50"] {
-  return { lowerBoundSeconds: lowerBoundMs / 1_000, upperBoundSeconds: upperBoundMs / 1_000 };
 }
 
 export function targetView(status: TargetStatus): TargetView {

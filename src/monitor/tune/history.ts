@@ -1,5 +1,6 @@
 // Derives the inputs of the model from what a controller's metrics were at each scrape. PromQL cannot do this well: increase() stretches the
 // jump of a resync, and offsets break at every restart.
+import { roundedDuration } from "../../runtime/base/index.ts";
 import {
   type Inputs,
   inputsFrom,
@@ -9,10 +10,9 @@ import {
   SHORTEST_SHARE,
   type Values,
 } from "../../runtime/tuning/index.ts";
-import { roundedDuration } from "../../runtime/base/index.ts";
 import { loadOf } from "./load.ts";
-import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import type { Batch } from "./resyncs.ts";
+import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import {
   allStepsOf,
   endOf,

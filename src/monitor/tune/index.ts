@@ -1,4 +1,4 @@
-// workload/: measures the load of a controller from the history of its metrics, for `stalewatch tune`.
+// tune/: measures the load of a controller from the history of its metrics, for `stalewatch tune`.
 // Start with history.ts.
 export { measureHistory } from "./history.ts";
 export { controllerNames, measureWithPrometheus, type Query, type QueryOptions } from "./queries.ts";

@@ -1,7 +1,4 @@
 import { oneLine, roundedDuration } from "../../runtime/base/index.ts";
-import type { Series } from "../targets/index.ts";
-import { measureHistory } from "./history.ts";
-import type { Scrape } from "./steps.ts";
 import {
   type Inputs,
   inputsFrom,
@@ -11,6 +8,9 @@ import {
   syncPeriod,
   valuesOf,
 } from "../../runtime/tuning/index.ts";
+import type { Series } from "../targets/index.ts";
+import { measureHistory } from "./history.ts";
+import type { Scrape } from "./steps.ts";
 
 /** Evaluates PromQL at a Unix time, which defaults to now. */
 export type Query = (promql: string, atSeconds?: number) => Promise<readonly Series[]>;

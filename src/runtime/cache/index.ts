@@ -3,6 +3,7 @@
 export type {
   HandlerRegistration,
   InformerEvent,
+  InformerHandler,
   InformerStatus,
   Lister,
   ObservedWatch,

@@ -55,6 +55,8 @@ export interface ControllerGroupOptions extends BaseManagerOptions {
   independent?: boolean;
   /** For optional resource types: starts the cache of a type when this promise resolves, or immediately if there is none. */
   startWhen?: (resource: Resource, signal: AbortSignal) => Promise<void> | undefined;
+  /** Called whenever a controller asks for a cache, before that cache has objects if it is new. */
+  onCache?: (informer: Informer) => void;
 }
 
 /** Options of `ControllerGroup.run`. */
@@ -221,7 +223,11 @@ export class ControllerGroup {
       env,
       syncPeriodMs: this.#syncPeriodMs,
       writeSpans: new WriteSpans(),
-      cacheOf: (resource, scope) => informers.get(resource, scope),
+      cacheOf: (resource, scope) => {
+        const informer = informers.get(resource, scope);
+        this.#options.onCache?.(informer);
+        return informer;
+      },
       waitsForOwnWrites: (kind) => this.#gates.get(consistencyGate(kind)) ?? true,
     };
     const attach = (controller: ManagedController): RunningController => {

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { beforeEach, expect, test, vi } from "vitest";
 import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
-import type { ReplayAnswer } from "../../../src/monitor/sources/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
 import { startSidecar } from "../../monitor/sidecar/rig.ts";
@@ -23,29 +23,21 @@ interface Disagreement extends Difference {
 /** When a field may differ, by its name in the docs. */
 type Exceptions = Readonly<Record<string, (disagreement: Disagreement) => boolean>>;
 
+const isFile = ({ source }: Disagreement): boolean => source === "dump" || source === "recording";
 const isDump = ({ source }: Disagreement): boolean => source === "dump";
 const hasHistory = ({ source }: Disagreement): boolean => source === "sidecar" || source === "recording";
 const hasNamespace = ({ command }: Disagreement): boolean => command.includes(" -n ");
-const watchesNamespace = (one: Disagreement): boolean => one.source === "watch" && hasNamespace(one);
 
 const CANNOT_KNOW: Exceptions = {
-  namespaces: watchesNamespace,
+  namespaces: (one) => one.source === "watch" && hasNamespace(one),
   observedSince: hasHistory,
   oldestAt: isDump,
-  "objects.pods": isDump,
+  "objects.pods": isFile,
   "objects.leases": isDump,
-  "objects.events": isDump,
+  "objects.events": isFile,
   "controllers[]": (one) => isDump(one) && (one.expected as ControllerView | undefined)?.objects?.total === 0,
   "controllers[].response": hasHistory,
   "controllers[].lastAnswerAt": hasNamespace,
-};
-
-const DEFECTS: Exceptions = {
-  "findings[].causedBy": ({ source, actual }) =>
-    source === "sidecar" && (actual as { kind: string } | undefined)?.kind === "Controller",
-  "controllers[].why": watchesNamespace,
-  "controllers[].status": watchesNamespace,
-  "controllers[].finding.severity": watchesNamespace,
 };
 
 function fieldOf({ path }: Difference): string {
@@ -62,10 +54,10 @@ beforeEach(() => {
   };
 });
 
-const SELECTIONS = ["-A", "-n shop", "-l team=a"];
+const SELECTIONS = ["-A", "-n shop", "-l team=a", "-n shop -l team=a"];
 
 /** Asks each source about the same moment, 50 minutes after the problems began. */
-async function disagreementsIn(seed: number): Promise<readonly Disagreement[]> {
+async function disagreementsIn(seed: number, hasLeader: boolean): Promise<readonly Disagreement[]> {
   await using cluster = await EmbeddedCluster.start({
     http: true,
     clock: new VirtualClock(),
@@ -73,11 +65,11 @@ async function disagreementsIn(seed: number): Promise<readonly Disagreement[]> {
   });
   seedCluster(cluster, seed);
   await cluster.settle({ advance: 50 * 60_000 });
-  renewLease(cluster);
+  if (hasLeader) renewLease(cluster);
   const endRecording = await startRecorder(cluster);
   await using sidecar = await startSidecar(cluster);
   await cluster.settle({ advance: 1_000 });
-  runJob(cluster);
+  if (hasLeader) runJob(cluster);
   await cluster.settle({ advance: 20_000 });
   const recording = await endRecording();
   expect(readFileSync(recording, "utf8")).not.toContain("kube-node-lease");
@@ -90,7 +82,7 @@ async function disagreementsIn(seed: number): Promise<readonly Disagreement[]> {
     watch: [...list, "--watch"],
     sidecar: [`--sidecar=${sidecar.urls.status}`, "--request-timeout=10m"],
     dump: ["-f", dump(cluster), `--at=${new Date().toISOString()}`],
-    recording: ["-f", recording],
+    recording: ["-f", recording, `--at=${new Date().toISOString()}`],
   };
   const found: Disagreement[] = [];
   const compare = (command: string, source: Source, expected: unknown, actual: unknown): void => {
@@ -102,7 +94,7 @@ async function disagreementsIn(seed: number): Promise<readonly Disagreement[]> {
       const listed = await answerOf([...argv, ...list]);
       expect(listed, command).toHaveProperty([{ jobs: "findings", cronjobs: "cronJobs" }[name] ?? name, 0]);
       for (const [source, flags] of Object.entries(sources) as [Source, readonly string[]][]) {
-        const isRefused = name === "controllers" ? source === "sidecar" && argv.includes("-l") : source === "recording";
+        const isRefused = name === "controllers" && source === "sidecar" && argv.includes("-l");
         if (!isRefused) compare(command, source, listed, await answerOf([...argv, ...flags]));
       }
       if (command !== "jobs -A") continue;
@@ -114,20 +106,22 @@ async function disagreementsIn(seed: number): Promise<readonly Disagreement[]> {
   return found;
 }
 
-test("a list, watches, a sidecar, a dump and a recording agree, apart from the exceptions", async () => {
-  const found = await disagreementsIn(1);
-  const exceptions = { ...CANNOT_KNOW, ...DEFECTS };
-  expect(found.filter((one) => exceptions[fieldOf(one)]?.(one) !== true)).toEqual([]);
+const unexplained = (found: readonly Disagreement[]) => found.filter((one) => !CANNOT_KNOW[fieldOf(one)]?.(one));
+
+test("all sources agree, apart from the exceptions, while kube-controller-manager leads but leaves objects waiting", async () => {
+  const found = await disagreementsIn(1, true);
+  expect(unexplained(found)).toEqual([]);
   // No exception outlives its reason.
-  expect(new Set(found.map(fieldOf))).toEqual(new Set(Object.keys(exceptions)));
+  expect(new Set(found.map(fieldOf))).toEqual(new Set(Object.keys(CANNOT_KNOW)));
 });
 
-test.each([
-  ["What a source cannot know", CANNOT_KNOW],
-  ["Where sources still disagree", DEFECTS],
-])("the exceptions are those under the heading: %s", (heading, exceptions) => {
+test("they also agree after it was killed", async () => {
+  expect(unexplained(await disagreementsIn(2, false))).toEqual([]);
+});
+
+test("the exceptions are those in the manual", () => {
   const page = readFileSync(new URL("../../../docs/jobs.md", import.meta.url), "utf8");
-  const section = page.split(/^#+ /m).find((text) => text.startsWith(heading)) ?? "";
+  const section = page.split(/^#+ /m).find((text) => text.startsWith("What a source cannot know")) ?? "";
   const cells = section.match(/^\|[^|]*/gm)?.join("") ?? "";
-  expect(Array.from(cells.matchAll(/`(.*?)`/g), ([, field]) => field)).toEqual(Object.keys(exceptions));
+  expect(Array.from(cells.matchAll(/`(.*?)`/g), ([, field]) => field)).toEqual(Object.keys(CANNOT_KNOW));
 });

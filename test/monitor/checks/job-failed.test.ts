@@ -99,7 +99,7 @@ function evaluated(jobs: readonly Job[]): { evaluation: OfflineEvaluation; clust
 }
 
 const owners = (evaluation: OfflineEvaluation): string[] =>
-  evaluation.answer({}).findings.map(({ owner }) => owner.name);
+  evaluation.findings.list(undefined).map(({ owner }) => owner.name);
 
 const chart = (version: string): Partial<ObjectMeta> => ({
   labels: { "app.kubernetes.io/managed-by": "Helm", "helm.sh/chart": `shop-${version}` },

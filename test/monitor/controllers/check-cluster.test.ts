@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { controllersInCluster } from "../../../src/monitor/controllers/index.ts";
 import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { controllersInCluster } from "../answers.ts";
 
 const STEP_MS = 400;
 const web = { namespace: "default", name: "web" };

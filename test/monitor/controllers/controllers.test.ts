@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type ControllersAnswer, type ControllerView, frameworks } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import { frameworks } from "../../../src/monitor/profiles/index.ts";
 import { defineResource, parseLabelSelector, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";

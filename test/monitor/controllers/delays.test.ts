@@ -17,6 +17,7 @@ import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { trials } from "../../trials.ts";
+import { WatchedSource } from "../../../src/monitor/sources/index.ts";
 
 interface Widget extends KubeObject {
   spec: { size: number };
@@ -163,15 +164,19 @@ describe("the exemplar of a delay", () => {
     const client = new KubeClient({ transport: cluster.transport(), env: resolveEnv({ clock }) });
     const kinds = [resources.jobs as Resource, resources.pods as Resource];
     const informers = kinds.map((resource) => new Informer({ client, resource, env: resolveEnv({ clock }) }));
-    const delays = new Delays({ informers: () => informers, since: clock.now(), env });
+    const options = { cluster: cluster.connect(), version: "test", lagBudgetMs: 1, targetIntervalMs: 1 };
+    const source = new WatchedSource(options, resolveEnv({ clock }));
+    for (const informer of informers) source.caches.add(informer);
+    const delays = new Delays(source, { since: clock.now(), env });
     const stop = new AbortController();
-    const running = [delays, ...informers].map((part) => part.run({ signal: stop.signal }));
+    const running = informers.map((part) => part.run({ signal: stop.signal }));
     simulateJobs(cluster);
     await cluster.settle();
     addJob("a");
     await cluster.settle({ advance: 10_000 });
     stop.abort();
     await Promise.all(running);
+    expect(delays.views()).not.toEqual([]);
     const { body } = await meter.scrape("application/openmetrics-text;version=1.0.0");
     return { page: body.toString(), spans };
   }

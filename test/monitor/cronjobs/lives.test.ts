@@ -1,14 +1,16 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cronJobOrder, jobOrder } from "../../../src/monitor/checks/index.ts";
-import { cronJobsIn } from "../../../src/monitor/cronjobs/index.ts";
 import { evaluateObject } from "../../../src/monitor/jobs/index.ts";
 import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
 import { Schedule } from "../../../src/monitor/objects/index.ts";
 import { type CronJob, isFinishedJob, type Job, resources } from "../../../src/runtime/kube/index.ts";
 import { trials } from "../../trials.ts";
+import { cronJobsInDump } from "../answers.ts";
 import { TestCluster } from "../test-cluster.ts";
 import { active, cronJob, dueRun, iso, LAST_MS } from "./scene.ts";
+import { cronJobTypes } from "../../../src/monitor/cronjobs/index.ts";
+import { Dump } from "../../../src/monitor/sources/index.ts";
 
 const RUNS = { numRuns: trials({ quick: 300, full: 5_000 }), seed: 1 };
 const MINUTE = 60_000;
@@ -115,7 +117,9 @@ describe("the life of a CronJob", () => {
         show(cluster, life, kept, listed);
         const now = (life.times[runs.length - 1] as number) + later * MINUTE;
         const checks = findingsIn(cluster, now).map(({ check }) => check);
-        const [status] = cronJobsIn(cluster, now).cronJobs;
+        const dump = new Dump(now, { at: now });
+        for (const type of cronJobTypes) for (const object of cluster.list(type)) dump.snapshot.set(type, object);
+        const [status] = cronJobsInDump(dump, {}).cronJobs;
         const isMissed = checks.includes("run-overdue") || checks.includes("run-blocked");
         const expected = isMissed ? /missed/ : checks.length > 0 ? /failed/ : /running|waiting|succeeded/;
         expect(status?.state).toMatch(expected);

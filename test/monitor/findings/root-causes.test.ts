@@ -11,17 +11,18 @@ const base = evaluateJob(job(), [waitingPod("ContainerCreating")], at(3_600)).fi
 function causesOf(...changes: readonly Partial<Finding>[]): (string | undefined)[] {
   const findings = new Findings({ meter: noopMeter });
   for (const [index, change] of changes.entries()) {
-    const object = { ...base.object, name: `object-${index}` };
-    findings.of(resources.jobs).set(`shop/${object.name}`, { ...base, object, ...change });
+    const object = change.object ?? { ...base.object, name: `object-${index}` };
+    findings.of(resources.jobs).set(`${object.namespace}/${object.name}`, { ...base, object, ...change });
   }
   return findings.list(undefined).map(({ causedBy }) => causedBy?.name);
 }
 
 describe("a pod that is not scheduled", () => {
-  const leader = { check: "stale-lock", cause: "leader of Lease kube-system/kube-scheduler" };
+  const object = { ...base.object, kind: "Lease", namespace: "kube-system", name: "kube-scheduler" };
+  const leader = { check: "stale-lock", reason: "LeaseNotRenewed", object };
 
   it("follows from a missing leader of kube-scheduler, unless it has another scheduler", () => {
-    expect(causesOf(leader, { cause: "scheduler default-scheduler" })).toEqual([undefined, "object-0"]);
+    expect(causesOf(leader, { cause: "scheduler default-scheduler" })).toEqual([undefined, "kube-scheduler"]);
     expect(causesOf(leader, { cause: "scheduler volcano" })).toEqual([undefined, undefined]);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
-import { evaluateCluster, LookupReader } from "../../../src/monitor/jobs/index.ts";
+import { LookupReader } from "../../../src/monitor/jobs/index.ts";
 import {
   type DeepReadonly,
   type KubeObject,
@@ -10,6 +10,7 @@ import {
 } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
+import { jobsInCluster } from "../answers.ts";
 
 const MINUTE = 60_000;
 const PAGE = 500;
@@ -106,7 +107,7 @@ async function evaluateOnce(cluster: EmbeddedCluster): Promise<object> {
   const { clock } = cluster;
   const startedAt = clock.now();
   const options = { userAgent: "test", namespaces: [], ownerRules: [], discoverOwners: false, thresholds: [] };
-  const evaluation = evaluateCluster({
+  const evaluation = jobsInCluster({
     ...options,
     cluster: { server: "embedded", transport },
     all: false,

@@ -1,12 +1,7 @@
 import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
 import { ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
-import {
-  EvaluationControllers,
-  FindingLog,
-  Findings,
-  LookupReader,
-  optionalTypes,
-} from "../../../src/monitor/jobs/index.ts";
+import { EvaluationControllers, FindingLog, Findings, LookupReader } from "../../../src/monitor/jobs/index.ts";
+import { optionalTypes } from "../../../src/monitor/sources/index.ts";
 import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
 import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
 import { Discovery, keyOf, KubeClient, resources, whenServed } from "../../../src/runtime/kube/index.ts";

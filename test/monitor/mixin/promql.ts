@@ -2,7 +2,7 @@
 import { parser } from "@prometheus-io/lezer-promql";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../../src/monitor/parts/index.ts";
+import { catalog } from "../../../src/monitor/sidecar/index.ts";
 
 /** Labels that Prometheus adds to every target. */
 const TARGET_LABELS = ["cluster", "namespace", "job", "instance", "pod"];

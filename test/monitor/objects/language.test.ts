@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { ownersFlag } from "../../../src/cli/flags/owners.ts";
-import { profiledType, profileFor } from "../../../src/monitor/controllers/index.ts";
+import { profiledType, profileFor } from "../../../src/monitor/profiles/index.ts";
 import { genericOwner, matcherOf, ownerResource, parseTest, textAt } from "../../../src/monitor/objects/index.ts";
 import { JsonObjects } from "../../../src/runtime/kube/index.ts";
 import { folderOf } from "../sources/files.ts";

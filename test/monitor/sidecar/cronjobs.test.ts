@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../../src/cli/index.ts";
-import type { CronJobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { CronJobsAnswer } from "../../../src/monitor/cronjobs/index.ts";
 import { type CronJob, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";

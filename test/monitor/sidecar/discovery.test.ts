@@ -1,13 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type ControllersAnswer, controllersInCluster } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import { type Diagnosis, examine } from "../../../src/monitor/doctor/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults, type GroupFault } from "../../runtime/kube/discovery-faults.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";
+import { controllersInCluster } from "../answers.ts";
 
 const MINUTE = 60_000;
 const METRICS = "metrics.k8s.io";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../../src/cli/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";

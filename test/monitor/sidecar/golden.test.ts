@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { LabelValues, MetricDefinition, SpanContext } from "../../../src/runtime/base/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../../src/monitor/parts/index.ts";
+import { catalog } from "../../../src/monitor/sidecar/index.ts";
 import { promtool, promtoolMissing } from "../../monitor/mixin/promtool.ts";
 import { ManualClock } from "../../runtime/telemetry/manual-clock.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ControllersAnswer, hasProblem } from "../../../src/monitor/controllers/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";

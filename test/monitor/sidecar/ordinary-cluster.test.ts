@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ExchangeRequest, seededRandom, type Transport } from "../../../src/runtime/base/index.ts";
 import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { connectionReset } from "../../../src/testing/errors.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";

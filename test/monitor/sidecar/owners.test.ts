@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Transport } from "../../../src/runtime/base/index.ts";
 import type { CachesAnswer, DelayView } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { captfOwners, genericOwner } from "../../../src/monitor/objects/index.ts";
 import { apiVersionOf, defineResource, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";

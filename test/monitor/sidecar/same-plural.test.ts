@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import { apiVersionOf, defineResource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";

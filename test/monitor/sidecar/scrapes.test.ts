@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
-import type { TargetsAnswer, TargetView } from "../../../src/monitor/status/index.ts";
+import { ScrapeError, type TargetsAnswer, type TargetView } from "../../../src/monitor/targets/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
-import { ScrapeError } from "../../../src/monitor/targets/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";

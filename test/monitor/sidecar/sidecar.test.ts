@@ -2,7 +2,7 @@ import { createServer } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Transport } from "../../../src/runtime/base/index.ts";
 import type { CachesAnswer, QueuesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { defineResource, resources } from "../../../src/runtime/kube/index.ts";
 import { Sidecar } from "../../../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";

@@ -6,9 +6,9 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vit
 import { noopLog, sleep } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
 import type { CachesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/status/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { EventStream } from "../../../src/runtime/status/page/event-stream.ts";
-import type { JobsPage } from "../../../src/monitor/findings/page/problems.ts";
+import type { JobsPage } from "../../../src/monitor/jobs/page/state.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager } from "../../../src/runtime/manager/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";

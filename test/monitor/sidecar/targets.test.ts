@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
-import type { TargetsAnswer, TargetView } from "../../../src/monitor/status/index.ts";
+import type { TargetsAnswer, TargetView } from "../../../src/monitor/targets/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { apiServices } from "../../../src/monitor/lag/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";

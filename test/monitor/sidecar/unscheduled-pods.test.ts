@@ -1,10 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import {
-  builtInProfiles,
-  type ControllersAnswer,
-  type ControllerView,
-  type Profile,
-} from "../../../src/monitor/controllers/index.ts";
+import { builtInProfiles, type Profile } from "../../../src/monitor/profiles/index.ts";
+import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import type { Transport } from "../../../src/runtime/base/index.ts";
 import { JOB_NAME_LABEL, KubeClient, parseLabelSelector, resources } from "../../../src/runtime/kube/index.ts";

@@ -2,12 +2,12 @@ import { utimesSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { evaluateCluster } from "../../../src/monitor/jobs/index.ts";
-import { controllersInFiles, cronJobsInDump, evaluateDump, readDump } from "../../../src/monitor/sources/index.ts";
+import { readDump } from "../../../src/monitor/sources/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";
 import { folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
+import { controllersInFiles, cronJobsInDump, jobsInCluster, jobsInDump } from "../answers.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -34,7 +34,7 @@ async function answerOf(
   }
   const options = { paths: [folder], stdin: Readable.from([]), now, ...(at === undefined ? {} : { at }) };
   const dump = await readDump(options);
-  return { answer: evaluateDump(dump), times: dump.times, dump, options };
+  return { answer: jobsInDump(dump), times: dump.times, dump, options };
 }
 
 /** Evaluates one file at a known time. */
@@ -49,7 +49,7 @@ function wireEvent(about: string, firstMs: number, lastMs: number): object {
   return { apiVersion: "v1", kind: "Event", metadata, involvedObject, type: "Warning", reason: "Failed", ...times };
 }
 
-function linesOf({ findings }: ReturnType<typeof evaluateDump>): readonly string[] {
+function linesOf({ findings }: ReturnType<typeof jobsInDump>): readonly string[] {
   return findings.map(({ object, check, state, severity, ageSeconds }) =>
     [object.kind, object.name, check, state === "pending" ? state : severity, ageSeconds ?? "unknown"].join(" "),
   );
@@ -105,7 +105,7 @@ describe("a dump of a live cluster", () => {
     });
     const madeMs = clock.now();
 
-    const evaluation = evaluateCluster({
+    const evaluation = jobsInCluster({
       cluster: cluster.connect(),
       userAgent: "test",
       namespaces: [],

@@ -2,19 +2,20 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { utimesSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { type ControllersInFiles, controllersInFiles } from "../../../src/monitor/sources/index.ts";
 import { folderOf, jsonList, NOW, wireJob, type WireObject } from "./files.ts";
 import { after } from "./recordings.ts";
+import { controllersInFiles } from "../answers.ts";
+import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 
 type Options = Partial<Parameters<typeof controllersInFiles>[0]>;
 
 /** Evaluates them at minute 60. */
-function answerFor(objects: readonly WireObject[], more: Options = {}): Promise<ControllersInFiles> {
+function answerFor(objects: readonly WireObject[], more: Options = {}): Promise<ControllersAnswer> {
   const stdin = Readable.from([Buffer.from(jsonList(objects))]);
   return controllersInFiles({ paths: ["-"], stdin, now: NOW, profiles: [], namespaces: [], limit: 10, ...more });
 }
 
-function rows({ controllers }: ControllersInFiles): readonly string[] {
+function rows({ controllers }: ControllersAnswer): readonly string[] {
   return controllers.map(({ name, status, waiting }) => `${name} ${status} ${waiting}`);
 }
 

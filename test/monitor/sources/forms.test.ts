@@ -2,18 +2,20 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { type Dump, evaluateDump, readDumpOrRecording } from "../../../src/monitor/sources/index.ts";
+import type { Dump } from "../../../src/monitor/sources/index.ts";
+import { readDumpOrRecording } from "../../../src/monitor/answers/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { FILE_FORMS } from "../../file-forms.ts";
 import { doneJob, dumpOf, folderOf, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
 import { after, end, listed, replay, until } from "./recordings.ts";
+import { jobsInDump } from "../answers.ts";
 
 const job = wireJob("export");
 const pod = wirePod("export-x", job, "ImagePullBackOff");
 const objects = [job, pod];
 
 function answerOf(dump: Dump): object {
-  const { findings } = evaluateDump(dump, { all: true });
+  const { findings } = jobsInDump(dump, { all: true });
   return { found: findings.map(({ check }) => check), kept: dump.kept, notes: dump.notes() };
 }
 
@@ -231,7 +233,7 @@ describe("joined recordings", () => {
   });
 
   it("end like the first one at a time between them", async () => {
-    expect(await replay(lines, until(60))).toEqual(await replay(lines.slice(0, 2), until(60)));
+    expect((await replay(lines, until(60))).answer).toEqual((await replay(lines.slice(0, 2), until(60))).answer);
   });
 
   it("fail at the first line that is out of order", async () => {

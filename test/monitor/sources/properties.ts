@@ -2,11 +2,13 @@ import * as fc from "fast-check";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type Dump, evaluateDump, replayRecording } from "../../../src/monitor/sources/index.ts";
-import { type EvaluationAnswer, recordedTypes } from "../../../src/monitor/jobs/index.ts";
+import { type Dump, recordedTypes } from "../../../src/monitor/sources/index.ts";
+import { replayRecording } from "../../../src/monitor/answers/index.ts";
 import { apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { arbitraryOf } from "../../runtime/kube/arbitrary-objects.ts";
 import { dumpOf, folderOf, jsonList, NOW, wireJob, yamlList } from "./files.ts";
+import { jobsInDump } from "../answers.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 
 type Json = Record<string, unknown>;
 
@@ -44,8 +46,9 @@ const texts: fc.Arbitrary<Uint8Array> = fc.oneof(
     }),
 );
 
-function evaluated(dump: Dump): EvaluationAnswer {
-  return evaluateDump(dump, { all: true });
+/** Notes name lines, which differ between formats. */
+function evaluated(dump: Dump): JobsAnswer {
+  return { ...jobsInDump(dump, { all: true }), notes: [] };
 }
 
 function messages(dump: Dump): readonly string[] {

@@ -3,10 +3,11 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { type Dump, evaluateDump, readDump } from "../../../src/monitor/sources/index.ts";
+import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED } from "../builders.ts";
 import { dumpOf, folderOf, jsonList, kyamlList, NOW, wireJob, type WireObject, yamlList } from "./files.ts";
+import { jobsInDump } from "../answers.ts";
 
 const two = [wireJob("a"), wireJob("b")];
 
@@ -294,7 +295,7 @@ describe("a problem affects no other object:", () => {
     const metadata = { ...wireJob("a").metadata, ownerReferences: owners };
     const dump = await dumpOf(jsonList([wireJob("a", { metadata }), two[1]]));
     expect(messages(dump)).toEqual([]);
-    const { findings, objects } = evaluateDump(dump, { all: true });
+    const { findings, objects } = jobsInDump(dump, { all: true });
     expect(objects).toMatchObject({ jobs: 2 });
     // None of them is its controller.
     expect(new Set(findings.map(({ owner }) => owner.kind))).toEqual(new Set(["Job"]));
@@ -312,7 +313,7 @@ describe("a problem affects no other object:", () => {
 
   it("a Job whose resourceVersion was removed", async () => {
     const { resourceVersion: _removed, ...metadata } = wireJob("a").metadata;
-    const answer = evaluateDump(await dumpOf(jsonList([wireJob("a", { metadata }), two[1]])), { all: true });
+    const answer = jobsInDump(await dumpOf(jsonList([wireJob("a", { metadata }), two[1]])), { all: true });
     expect(answer.findings.map(({ check, object: { name } }) => `${check} ${name}`)).toEqual([
       "stale-status a",
       "stale-status b",
@@ -332,7 +333,7 @@ describe("a problem affects no other object:", () => {
       },
     };
     const dump = await dumpOf(jsonList([lease, two[0]]));
-    const answer = evaluateDump(dump, { all: true });
+    const answer = jobsInDump(dump, { all: true });
     const found = answer.findings.map(({ check, object: { name }, since }) => `${check} ${name} ${since}`);
     expect(found).toContain("stale-lock kube-controller-manager 0000-01-01T00:00:00Z");
   });

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type Replayed, type ReplayOptions, replayRecording } from "../../../src/monitor/sources/index.ts";
+import { type Replayed, type ReplayOptions, replayRecording } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
 import { folderOf, jsonList, type WireObject } from "./files.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { type Replayed, replayRecording } from "../../../src/monitor/sources/index.ts";
+import { type Replayed, replayRecording } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
 import { doneJob, folderOf, wireJob, type WireObject, wirePod } from "./files.ts";
 import { after, end, event, listed, replay, until } from "./recordings.ts";
@@ -102,7 +102,9 @@ describe("a replay", () => {
       event(2, "ADDED", other),
       end(3),
     ];
-    expect(await replay(lines)).toEqual({
+    const { source, answers: _, ...replayed } = await replay(lines);
+    expect(source.now()).toBe(Date.parse(after(3)));
+    expect(replayed).toEqual({
       answer: {
         transitions: [],
         final: [],
@@ -112,7 +114,6 @@ describe("a replay", () => {
         ],
         controllers: expect.objectContaining({ transitions: [] }) as object,
       },
-      state: expect.objectContaining({ now: Date.parse(after(3)) }) as object,
       failure: undefined,
       startedAt: Date.parse(CREATED),
     });

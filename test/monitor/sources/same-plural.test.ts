@@ -1,10 +1,11 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { evaluateDump, readDump } from "../../../src/monitor/sources/index.ts";
+import { readDump } from "../../../src/monitor/sources/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import { CREATED } from "../builders.ts";
 import { doneJob, jsonList, NOW, wireJob, type WireObject, wirePod } from "./files.ts";
 import { end, listed, replay } from "./recordings.ts";
+import { jobsInDump } from "../answers.ts";
 
 const ownerRules = [
   genericOwner({ group: "batch.volcano.sh", version: "v1alpha1", kind: "Job", resource: "jobs", namespaced: true }),
@@ -27,7 +28,7 @@ describe("a custom resource with the plural of Jobs", () => {
     const deleted = volcanoJob("a", { deletionTimestamp: CREATED, finalizers: ["example.com/destroy"] });
     const stdin = Readable.from([Buffer.from(jsonList([owned, deleted]))]);
     const dump = await readDump({ paths: ["-"], stdin, ownerRules, now: NOW });
-    const answer = evaluateDump(dump);
+    const answer = jobsInDump(dump);
     expect(answer).toMatchObject({
       objects: { jobs: 1, pods: 0, "jobs.batch.volcano.sh": 1 },
       healthy: 1,

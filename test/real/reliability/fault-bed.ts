@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TargetsAnswer } from "../../../src/monitor/status/index.ts";
+import type { TargetsAnswer } from "../../../src/monitor/targets/index.ts";
 import { type Certificate, DelayingProxy, eventually, RealCluster, TcpProxy } from "../harness/index.ts";
 import { Changes, createWidgets } from "./changes.ts";
 import { ObservedSidecar } from "./observed-sidecar.ts";

@@ -1,8 +1,7 @@
 import { type Env, getOrCreate, type SpanContext } from "../../../runtime/base/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
+import type { Digest, ProfiledType } from "../../profiles/index.ts";
 import { responseSeconds, runLatenessSeconds } from "../metrics.ts";
-import type { Digest } from "../../profiles/digest.ts";
-import type { ProfiledType } from "../../profiles/profiled-type.ts";
 import { PRECISION_MS } from "../waits/starts.ts";
 import type { Change, WaitsListener } from "../waits/waits.ts";
 import { type CommitBounds, commitBoundsOf } from "./commit-bounds.ts";

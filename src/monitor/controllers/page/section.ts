@@ -17,7 +17,6 @@ import {
   type Tone,
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
-import type { RankedSection } from "../../sidecar/page/layout.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
@@ -25,7 +24,7 @@ type WaitingObject = PageController["waitingObjects"][number];
 
 const ID = "controllers";
 
-const controllersSection: Section<ControllersPage["state"]> = {
+export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
@@ -38,8 +37,6 @@ const controllersSection: Section<ControllersPage["state"]> = {
     return [...(names.length > 0 && !outage ? [unknown] : []), ...notes];
   },
 };
-
-export const sections: readonly RankedSection[] = [[15, controllersSection]];
 
 function toneOf({ status, hasProblem }: PageController): Tone {
   if (status === "ok") return status;

@@ -1,12 +1,5 @@
-import type { Digest } from "../../profiles/digest.ts";
-
-/** How an object became known. */
-export interface Sighting {
-  /** Wall time in milliseconds. */
-  readonly at: number;
-  /** A watch delivered it, so it was written just before. An object of a list can have any age. */
-  readonly isLive: boolean;
-}
+import type { Digest } from "../../profiles/index.ts";
+import type { Sighting } from "../../sources/index.ts";
 
 /** When a wait began: after `earliestMs` if that is known, and by `sinceMs`. Wall time in milliseconds. */
 export interface Start {

@@ -1,16 +1,7 @@
 import { JITTER } from "../../objects/index.ts";
-import type { Digest, Run } from "../../profiles/digest.ts";
-import type { ProfiledType } from "../../profiles/profiled-type.ts";
-import {
-  answeredChangeAt,
-  covers,
-  type Need,
-  needOf,
-  PRECISION_MS,
-  type Sighting,
-  type Start,
-  startOf,
-} from "./starts.ts";
+import type { Digest, ProfiledType, Run } from "../../profiles/index.ts";
+import type { Sighting } from "../../sources/index.ts";
+import { answeredChangeAt, covers, type Need, needOf, PRECISION_MS, type Start, startOf } from "./starts.ts";
 
 /** An object that waits for its controller. */
 export interface Wait extends Start {

@@ -1,5 +1,5 @@
 import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
-import type { Digest, Write } from "../../profiles/digest.ts";
+import type { Digest, Write } from "../../profiles/index.ts";
 
 /** An object that is rewritten several times per second. */
 export interface Loop {

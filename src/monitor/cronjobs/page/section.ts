@@ -14,9 +14,8 @@ import {
   spacedDuration,
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
-import type { CronJobStatus } from "../index.ts";
-import type { RankedSection } from "../../sidecar/page/layout.ts";
-import { type JobsState, ownerIdOf } from "../../findings/page/problems.ts";
+import { type FindingsState, ownerIdOf } from "../../findings/page/index.ts";
+import type { CronJobStatus } from "../cronjob-status.ts";
 
 const MAX_CRONJOBS = 100;
 const FIRST_ROWS = 5;
@@ -25,15 +24,13 @@ export interface CronJobsState {
   readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobStatus[] };
 }
 
-type CronJobsPage = Page<PageState & JobsState & CronJobsState>;
+type CronJobsPage = Page<PageState & FindingsState & CronJobsState>;
 
 export function cronJobsState(cronJobs: readonly CronJobStatus[]): CronJobsState {
   return { cronJobs: { total: cronJobs.length, listed: cronJobs.slice(0, MAX_CRONJOBS) } };
 }
 
-const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", render: renderCronJobs };
-
-export const sections: readonly RankedSection[] = [[50, cronJobsSection]];
+export const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", render: renderCronJobs };
 
 function renderCronJobs(page: CronJobsPage): Content {
   const { total, listed } = page.state.cronJobs;

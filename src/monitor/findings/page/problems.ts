@@ -1,15 +1,10 @@
 import type { Page, PageState } from "../../../runtime/status/page/index.ts";
-import type { Finding } from "../index.ts";
-import type { JobsAnswer } from "../../jobs/answer.ts";
+import type { Finding } from "../finding.ts";
 
-/** What the page knows about Jobs. */
-export interface JobsState {
+/** What the page knows about the findings of objects. */
+export interface FindingsState {
   readonly findings: PageFindings;
-  /** `isStarting`: some objects still wait for their first evaluation. */
-  readonly jobs: Pick<JobsAnswer, "objects" | "notes" | "unread"> & { readonly isStarting: boolean };
 }
-
-export type JobsPage = Page<PageState & JobsState>;
 
 /** The list that a problem belongs to. `muted`: silenced, or of severity `info`. */
 export type ProblemList = "stuck" | "failed" | "queued" | "muted";
@@ -43,7 +38,10 @@ export function ownerIdOf({ object, owner, check }: Problem["finding"]): string 
 }
 
 /** Finds the open problem by its own id, or by that of one of its owners. */
-export function openProblem({ state, view: { finding: id } }: Pick<JobsPage, "state" | "view">): Problem | undefined {
+export function openProblem({
+  state,
+  view: { finding: id },
+}: Pick<Page<PageState & FindingsState>, "state" | "view">): Problem | undefined {
   const problems = id === "" ? [] : state.findings.problems;
   return (
     problems.find((problem) => problem.id === id) ??

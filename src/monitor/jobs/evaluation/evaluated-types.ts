@@ -1,11 +1,4 @@
-import {
-  type DeepReadonly,
-  JOB_NAME_LABEL,
-  type KubeObject,
-  type Resource,
-  resources,
-  type Scope,
-} from "../../../runtime/kube/index.ts";
+import { type DeepReadonly, type KubeObject, type Resource, resources } from "../../../runtime/kube/index.ts";
 import {
   cronJobOrder,
   jobOrder,
@@ -15,17 +8,10 @@ import {
   type Stage,
   workloadOrder,
 } from "../../checks/index.ts";
-import {
-  isDeleting,
-  lookupResources,
-  NODE_LEASES,
-  type OwnerOptions,
-  ownerResource,
-  type OwnerRules,
-} from "../../objects/index.ts";
+import { isDeleting, lookupResources, NODE_LEASES, ownerResource, type OwnerRules } from "../../objects/index.ts";
 
-const { jobs, pods, cronJobs, leases, events } = resources;
-const { workloads, nodes, namespaces } = lookupResources;
+const { jobs, pods, cronJobs, leases } = resources;
+const { workloads } = lookupResources;
 
 /** A resource type whose objects can have findings. */
 export interface EvaluatedType<T extends KubeObject = KubeObject> {
@@ -59,32 +45,4 @@ export function evaluatedTypes(ownerRules: readonly OwnerRules[]): readonly Eval
 /** Custom resources that control Jobs. */
 export function ownerType(rules: OwnerRules): EvaluatedType {
   return { resource: ownerResource(rules), order: ownerOrder(rules), reads: [jobs] };
-}
-
-export const requiredTypes: readonly Resource[] = builtInTypes.map(({ resource }) => resource);
-
-/** Types that are evaluated if they are installed. */
-export function optionalTypes(ownerRules: readonly OwnerRules[] = []): readonly Resource[] {
-  return [workloads, ...ownerRules.map(ownerResource)];
-}
-
-/** Types that are read only if an object looks wrong. */
-export const lookupTypes: readonly Resource[] = [events, nodes, namespaces];
-
-/** Types that a dump or recording must contain for the same findings as in the cluster. */
-export function recordedTypes({
-  ownerRules = [],
-  discoverOwners = false,
-}: Partial<OwnerOptions> = {}): readonly Resource[] {
-  const withOwners = ownerRules.length > 0 || discoverOwners;
-  return [...requiredTypes, ...optionalTypes(ownerRules), events, nodes, ...(withOwners ? [namespaces] : [])];
-}
-
-/** The part of a type that a cache needs to hold. Without a namespace, that of all namespaces. */
-export function cachedScope(resource: Resource, namespace: string | undefined): Scope {
-  const scope = namespace === undefined || !resource.namespaced ? {} : { namespace };
-  // The API server adds the label to the pod template (Kubernetes 1.27 and later), unless the Job has a manual selector.
-  if (resource === pods) return { ...scope, labelSelector: JOB_NAME_LABEL };
-  if (resource === leases && namespace === undefined) return { fieldSelector: `metadata.namespace!=${NODE_LEASES}` };
-  return scope;
 }

@@ -14,6 +14,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { removedJobOrder } from "../../checks/index.ts";
+import { type Finding, OBSERVED, observedAt, type Since, type ThresholdRules } from "../../findings/index.ts";
 import {
   type ClusterView,
   type Gap,
@@ -24,27 +25,26 @@ import {
   type PodFailure,
   podLabelOf,
   stemOf,
+  typeOfOwner,
   waitingPods,
 } from "../../objects/index.ts";
-import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
-import { type Finding, OBSERVED, observedAt, type Since, type ThresholdRules } from "../../findings/index.ts";
-import type { Findings, TypeFindings } from "./open-findings.ts";
+import { changesOnlyReadyCount } from "../../sources/index.ts";
 import {
   byLabel,
   byName,
   byOwner,
-  changesOnlyReadyCount,
   Dependencies,
   type Dependency,
   eventsAbout,
   eventsByStem,
   isAboutSuspect,
-  typeOfOwner,
 } from "./dependencies.ts";
+import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
+import type { EvaluatedType } from "./evaluated-types.ts";
 import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
+import type { Findings, TypeFindings } from "./open-findings.ts";
 import { RememberedEvents, type Warnings } from "./remembered-events.ts";
 import { RunMemory } from "./run-memory.ts";
-import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** What users can set for the checks. */
 export interface CheckOptions {

@@ -1,23 +1,33 @@
 import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../../runtime/base/index.ts";
 import type { Informer } from "../../../runtime/cache/index.ts";
 import { ControllerGroup, writeMetrics } from "../../../runtime/controller/index.ts";
+import { type Resource, resources, whenServed } from "../../../runtime/kube/index.ts";
+import type { OwnerOptions, OwnerRules } from "../../objects/index.ts";
 import {
-  EvaluationControllers,
-  type FindingLog,
-  type Findings,
-  type LookupReader,
+  cacheName,
+  eachNamespace,
+  isExpected,
   optionalTypes,
   OwnerDiscovery,
-  requiredTypes,
-  type SavedStates,
-} from "../index.ts";
-import type { OwnerRules } from "../../objects/index.ts";
-import { type Discovery, type KubeClient, type Resource, resources, whenServed } from "../../../runtime/kube/index.ts";
-import { cacheName, type MonitorOptions } from "../../sidecar/options.ts";
+  type WatchedSource,
+} from "../../sources/index.ts";
+import type { CheckOptions } from "./evaluator.ts";
+import type { FindingLog } from "./finding-log.ts";
+import type { LookupReader } from "./lookups.ts";
+import type { Findings } from "./open-findings.ts";
+import { EvaluationControllers } from "./reconcilers.ts";
+import type { SavedStates } from "./saved-states.ts";
+
+export interface LiveOptions extends Partial<OwnerOptions>, CheckOptions {
+  readonly syncPeriodMs?: number;
+  /** Number of Jobs that are evaluated concurrently. */
+  readonly concurrency?: number;
+  readonly featureGates?: string;
+  /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */
+  readonly stateDir?: string;
+}
 
 export interface EvaluatorParts {
-  readonly client: KubeClient;
-  readonly discovery: Discovery;
   readonly findings: Findings;
   readonly findingLog: FindingLog;
   readonly lookups: LookupReader;
@@ -34,12 +44,17 @@ export interface JobsEvaluator {
 }
 
 /** One evaluator per namespace, so that a forbidden namespace does not stop the others. Without namespaces, one for the cluster. */
-export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): readonly JobsEvaluator[] {
-  const { namespaces = [], concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
+export function jobsEvaluators(
+  source: WatchedSource,
+  options: LiveOptions,
+  parts: EvaluatorParts,
+): readonly JobsEvaluator[] {
+  const { client, discovery, namespaces } = source;
+  const { concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
   const { syncPeriodMs, featureGates } = options;
-  const { client, discovery, findings, findingLog, lookups, savedStates, env } = parts;
+  const { findings, findingLog, lookups, savedStates, env } = parts;
   const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
-  const everywhere = namespaces.length > 0 ? namespaces : [undefined];
+  const everywhere = eachNamespace(namespaces);
   return everywhere.map((namespace, index) => {
     const evaluation = new EvaluationControllers({
       findings,
@@ -58,6 +73,7 @@ export function jobsEvaluators(options: MonitorOptions, parts: EvaluatorParts): 
       cacheName: cacheName(namespaces, namespace),
       independent: true,
       startWhen,
+      onCache: (informer) => source.caches.add(informer),
       ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
     });
     const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
@@ -86,11 +102,6 @@ function controllerName(plural: string, namespace: string, index: number): strin
   return name.length <= 63 ? name : `${plural}-${index + 1}`;
 }
 
-/** Caches of the group, without those of types that are not installed. */
-export function informersOf(group: ControllerGroup): readonly Informer[] {
-  return [...group.informers()].filter((informer) => informer.status().state !== "starting");
-}
-
 /** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
 export function hasEvaluatedFirstLists(group: ControllerGroup): boolean {
   const informers = [...group.informers()];
@@ -109,8 +120,7 @@ export function hasEvaluatedFirstLists(group: ControllerGroup): boolean {
   });
 }
 
-/** The cache of an optional type starts when the API server serves it. */
 function awaitsFirstList(informer: Informer): boolean {
-  const { synced, lastError, state } = informer.status();
-  return !synced && lastError === undefined && (requiredTypes.includes(informer.resource) || state !== "starting");
+  const { synced, lastError } = informer.status();
+  return !synced && lastError === undefined && isExpected(informer);
 }

@@ -35,12 +35,10 @@ import {
   stemOfEvent,
   typeKey,
 } from "../../objects/index.ts";
+import { cachedScope, type CacheReader, describeUndecodable, pluralOf, type UnreadParts } from "../../sources/index.ts";
 import { lookupsTotal } from "../metrics.ts";
-import { describeUndecodable, pluralOf, type UnreadParts } from "../../sources/unread.ts";
 import { byLabel, byName, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
-import type { CacheReader } from "../../sources/watched/cached-objects.ts";
-import { cachedScope } from "./evaluated-types.ts";
 
 /** Receives changed answers. */
 export interface LookupUser {

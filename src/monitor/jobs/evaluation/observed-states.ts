@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
+import type { ObservedState } from "../../findings/index.ts";
 
 /**
  * States of one object that the API has no timestamp for, and since when they were observed. Names and tokens are hashes, because tokens
@@ -8,13 +9,6 @@ import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 export interface ObservedStates {
   readonly uid: string;
   readonly states: ReadonlyMap<string, ObservedState>;
-}
-
-export interface ObservedState {
-  /** Changes when the state ends, so that a later one has its own age. */
-  readonly token: string;
-  /** Wall time in milliseconds. */
-  readonly sinceMs: number;
 }
 
 /** The observed states of one object during one evaluation. */

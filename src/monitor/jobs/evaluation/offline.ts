@@ -6,16 +6,15 @@ import {
   type KubeObject,
   type ObjectRef,
   refOf,
-  type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
 import { type ObjectReader, type Snapshot, typeKey } from "../../objects/index.ts";
-import { countJobs, type Finding, groupsOf, ObjectCounts } from "../../findings/index.ts";
-import { Findings } from "./open-findings.ts";
+import type { Change } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
+import type { EvaluatedType } from "./evaluated-types.ts";
+import type { JobsEvaluation } from "./evaluation.ts";
 import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
-import { type EvaluationAnswer, isNarrow, selectedAnswer, type Selection } from "../selection.ts";
-import { type EvaluatedType, lookupTypes } from "./evaluated-types.ts";
+import { Findings } from "./open-findings.ts";
 
 export interface OfflineEvaluationOptions extends Pick<
   EvaluatorOptions,
@@ -27,18 +26,6 @@ export interface OfflineEvaluationOptions extends Pick<
   /** Whether the snapshot lacks pods of a Job, besides those that it knows to be undecodable. */
   readonly hasUnreadPods?: EvaluatorOptions["hasUnreadPods"];
 }
-
-export interface AnswerOptions extends Selection {
-  /** Wall time in milliseconds, for the ages of findings. Defaults to when each object was evaluated. */
-  readonly now?: number;
-  /** Include pending findings. */
-  readonly all?: boolean;
-  /** Whether a Job without a finding is unknown. Defaults to none. */
-  readonly isUnread?: (job: DeepReadonly<Job>) => boolean;
-}
-
-/** An object that was added, updated or deleted. For an update, there is one for the old state and one for the new. */
-export type Change = readonly [Resource, DeepReadonly<KubeObject>];
 
 /** Keys of the objects of one type and when each is due. */
 interface Schedule {
@@ -74,17 +61,17 @@ export function pauseAfter(length: number): number {
  * Evaluates a dump or recording. Does for a snapshot what `EvaluationControllers` do for a live cluster, but immediately and by the clock
  * of the caller. `now` is wall time in milliseconds and must not decrease.
  */
-export class OfflineEvaluation {
+export class OfflineEvaluation implements JobsEvaluation {
+  readonly findings: Findings;
   readonly #snapshot: Snapshot;
-  readonly #findings: Findings;
   readonly #schedules: readonly Schedule[];
 
   constructor(snapshot: Snapshot, { types, objects = snapshot, ...others }: OfflineEvaluationOptions) {
     this.#snapshot = snapshot;
-    this.#findings = new Findings({ meter: noopMeter }, others.thresholds);
+    this.findings = new Findings({ meter: noopMeter }, others.thresholds);
     const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>
       snapshot.hasUndecodablePods(job.metadata.uid) || others.hasUnreadPods?.(job) === true;
-    const options = { ...others, objects, findings: this.#findings, hasUnreadPods };
+    const options = { ...others, objects, findings: this.findings, hasUnreadPods };
     this.#schedules = types.map((type) => ({
       evaluator: new Evaluator(type, options),
       due: new KeyedHeap(),
@@ -166,32 +153,8 @@ export class OfflineEvaluation {
     this.advance(now);
   }
 
-  /** In any order, including pending ones. */
-  findings(now: number): readonly Finding[] {
-    return this.#findings.filter(() => true, now);
-  }
-
-  answer({ now, all = false, isUnread = () => false, ...selection }: AnswerOptions): EvaluationAnswer {
-    const types = this.#schedules.map(({ evaluator }) => evaluator.type.resource);
-    if (isNarrow(selection)) {
-      const lists = types.map((type) => [type, [...this.#snapshot.list(type)]] as const);
-      return selectedAnswer({ lists, findings: this.#findings.list(now, { all }), isUnread }, selection);
-    }
-    const { namespaces = [] } = selection;
-    const isSelected = (namespace = ""): boolean => namespaces.length === 0 || namespaces.includes(namespace);
-    const findings = this.#findings.list(now, { all }).filter(({ object }) => isSelected(object.namespace));
-    const counts = new ObjectCounts();
-    for (const resource of [...types, ...lookupTypes]) {
-      const selected = [...this.#snapshot.list(resource)].filter(({ metadata }) => isSelected(metadata.namespace));
-      if (selected.length > 0) counts.add(resource, selected.length);
-    }
-    const jobs = [...this.#snapshot.list(resources.jobs)].filter(({ metadata }) => isSelected(metadata.namespace));
-    return {
-      objects: counts.byPlural(),
-      ...countJobs([jobs], findings, isUnread),
-      findings,
-      groups: groupsOf(findings),
-    };
+  keptJobs(): readonly DeepReadonly<Job>[] {
+    return this.#schedules.flatMap(({ evaluator }) => Array.from(evaluator.runs.kept(), ({ job }) => job));
   }
 
   #evaluate(schedule: Schedule, key: string, now: number): void {

@@ -1,17 +1,17 @@
-import { compareText, type Env, type Family, type Gauge, type LabelValues, oneLine } from "../../../runtime/base/index.ts";
+import { compareText, type Env, type Family, type Gauge, type LabelValues } from "../../../runtime/base/index.ts";
 import { keyOf, type Resource, resourceName } from "../../../runtime/kube/index.ts";
 import { checks } from "../../checks/index.ts";
 import {
   aged,
   byAge,
+  bySeverity,
+  causeLabel,
   defaultThresholds,
   type Finding,
+  messageLabel,
   RootCauses,
-  type Severity,
-  shortened,
   type ThresholdRules,
 } from "../../findings/index.ts";
-import { FirstSights } from "./first-sights.ts";
 import {
   checkStart,
   checkThreshold,
@@ -21,10 +21,9 @@ import {
   stuckObjects,
   stuckSince,
 } from "../metrics.ts";
+import { FirstSights } from "./first-sights.ts";
 
 type ResourceType = Pick<Resource, "group" | "version" | "resource">;
-
-const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
 /** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
 export class Findings {
@@ -77,7 +76,7 @@ export class Findings {
   list(now: number | undefined, options: { all?: boolean } = {}): readonly Finding[] {
     this.#linkCauses();
     const sorted = [...this.#all].sort(
-      (a, b) => RANK[a.severity] - RANK[b.severity] || byAge(a, b) || byKey(a.object, b.object),
+      (a, b) => bySeverity(a.severity, b.severity) || byAge(a, b) || byKey(a.object, b.object),
     );
     this.#all = new Set(sorted);
     return sorted
@@ -86,9 +85,9 @@ export class Findings {
   }
 
   /** Lists those that match in any order, including pending ones. */
-  filter(matches: (finding: Finding) => boolean, now: number): readonly Finding[] {
+  filter(matches: (finding: Finding) => boolean, now: number | undefined): readonly Finding[] {
     this.#linkCauses();
-    return [...this.#all].filter(matches).map((finding) => aged(finding, now));
+    return [...this.#all].filter(matches).map((finding) => (now === undefined ? finding : aged(finding, now)));
   }
 
   /** Objects are evaluated in any order, so findings are linked only when they are read. */
@@ -135,23 +134,6 @@ export class Findings {
 
 function byKey(a: Finding["object"], b: Finding["object"]): number {
   return compareText(a.namespace, b.namespace) || compareText(a.name, b.name) || compareText(a.kind, b.kind);
-}
-
-const MAX_CAUSE_LENGTH = 120;
-const MAX_MESSAGE_LENGTH = 200;
-
-/** Labels end up in chat messages, where angle brackets create links and mentions. */
-function labelText(text: string): string {
-  return oneLine(text).replaceAll("<", "(").replaceAll(">", ")");
-}
-
-export function messageLabel(message: string): string {
-  return shortened(labelText(message), MAX_MESSAGE_LENGTH);
-}
-
-/** Returns a cause as metrics and alerts have it. */
-export function causeLabel(cause: string): string {
-  return labelText(cause).slice(0, MAX_CAUSE_LENGTH);
 }
 
 /** Their cause only groups rows. Each owner may need a fix of its own, so the label stays empty and each has its alert. */

@@ -19,7 +19,7 @@ import {
   volumeMount,
 } from "../../checks/index.ts";
 import { type ClusterView, isDeleting, isTracked, type Snapshot } from "../../objects/index.ts";
-import type { EvaluatedType } from "../index.ts";
+import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** A dump may contain pods without their Jobs. Their problems are then reported for the pods. */
 export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {

@@ -21,13 +21,12 @@ import {
   type Scope,
 } from "../../../runtime/kube/index.ts";
 import type { ObjectReader, OwnerRules } from "../../objects/index.ts";
-import type { Findings } from "./open-findings.ts";
-import { CachedObjects } from "../../sources/watched/cached-objects.ts";
-import { affectsOthers } from "./dependencies.ts";
+import { affectsOthers, CachedObjects, cachedScope } from "../../sources/index.ts";
+import { type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
+import type { Findings } from "./open-findings.ts";
 import type { SavedStates } from "./saved-states.ts";
-import { cachedScope, type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 
 /** Time alone can change a finding. Each reconcile sets the actual delay. */
 const NextThreshold: Interval<"NextThreshold"> = defineInterval({

@@ -11,6 +11,7 @@ import {
   type Pod,
   resources,
 } from "../../../runtime/kube/index.ts";
+import { rfc3339 } from "../../findings/index.ts";
 import {
   type ClusterView,
   conditionOf,
@@ -27,7 +28,6 @@ import {
   type PodFailure,
   seriesOf,
 } from "../../objects/index.ts";
-import { rfc3339 } from "../../findings/index.ts";
 
 /** A few megabytes each. What was used longest ago is forgotten first. */
 const MAX_FAILURES = 5_000;

@@ -9,7 +9,8 @@ import {
   pause,
   readTextSync,
 } from "../../../runtime/base/index.ts";
-import type { ObservedState, ObservedStates } from "./observed-states.ts";
+import type { ObservedState } from "../../findings/index.ts";
+import type { ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
 

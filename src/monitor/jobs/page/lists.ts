@@ -16,7 +16,8 @@ import {
   type Tone,
   type View,
 } from "../../../runtime/status/page/index.ts";
-import type { JobsPage as Page, Problem, ProblemList } from "../../findings/page/problems.ts";
+import type { Problem, ProblemList } from "../../findings/page/index.ts";
+import type { JobsPage as Page } from "./state.ts";
 
 /** Rows of a list on the first page. A link leads to all of them. */
 const FIRST_ROWS = { stuck: 20, failed: 5 };

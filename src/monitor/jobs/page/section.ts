@@ -1,18 +1,9 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
-import {
-  failedList,
-  foldedProblems,
-  headlineOf,
-  openLink,
-  queuedList,
-  stuckList,
-  toneOf,
-  whereOf,
-} from "./lists.ts";
-import type { RankedSection } from "../../sidecar/page/layout.ts";
-import type { JobsPage, JobsState, Problem, ProblemList } from "../../findings/page/problems.ts";
+import type { Problem, ProblemList } from "../../findings/page/index.ts";
+import { failedList, foldedProblems, headlineOf, openLink, queuedList, stuckList, toneOf, whereOf } from "./lists.ts";
+import type { JobsPage, JobsState } from "./state.ts";
 
-const stuck: Section<PageState & JobsState> = {
+export const stuckSection: Section<PageState & JobsState> = {
   place: "top",
   render: (page, answer) => [answer && stuckList(page, answered(page, answer)), foldedProblems(page)],
   lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
@@ -30,17 +21,12 @@ const stuck: Section<PageState & JobsState> = {
   ],
 };
 
-const failed: Section<PageState & JobsState> = {
+export const failedSection: Section<PageState & JobsState> = {
   place: "narrow",
   render: (page, answer) => failedList(page, answered(page, answer)),
   lists: (page) => ({ failed: () => failedList(page) }),
   answers: (state) => worstOf(state, "failed"),
 };
-
-export const sections: readonly RankedSection[] = [
-  [10, stuck],
-  [30, failed],
-];
 
 function answered({ state }: JobsPage, answer: Answer | undefined): Problem | undefined {
   return state.findings.problems.find(({ id }) => id === answer?.id);

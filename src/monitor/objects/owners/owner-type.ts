@@ -3,6 +3,7 @@ import {
   type DeepReadonly,
   groupVersionOf,
   type Job,
+  type OwnerReference,
   type Resource,
 } from "../../../runtime/kube/index.ts";
 
@@ -38,4 +39,8 @@ export function isBuiltIn(group: string): boolean {
 /** Returns the same key for all versions of a type. */
 export function typeKey({ group, kind }: Pick<OwnerType, "group" | "kind">): string {
   return `${kind}.${group}`;
+}
+
+export function typeOfOwner({ apiVersion, kind }: DeepReadonly<OwnerReference>): Pick<Resource, "group" | "kind"> {
+  return { group: groupVersionOf(apiVersion).group, kind };
 }

@@ -9,38 +9,16 @@ import {
   type PageState,
   pluralize,
   queuesSection,
-  type Section,
   syncPeriodSection,
 } from "../../../runtime/status/page/index.ts";
-import { detail, headlineOf, stuckList } from "../../jobs/page/lists.ts";
-import type { ControllersState } from "../../controllers/page-state.ts";
-import { type JobsState, openProblem } from "../../findings/page/problems.ts";
+import type { ControllersState } from "../../controllers/index.ts";
+import { controllersSection } from "../../controllers/page/index.ts";
+import { cronJobsSection, type CronJobsState } from "../../cronjobs/page/index.ts";
+import { openProblem } from "../../findings/page/index.ts";
+import { detail, failedSection, headlineOf, type JobsState, stuckList, stuckSection } from "../../jobs/page/index.ts";
+import { targetsSection, type TargetsState } from "../../targets/page/index.ts";
 
-/** A lower rank is further up. Each file in sections/ exports its own as `sections`, where the script of the page finds them. */
-export type RankedSection = readonly [rank: number, section: Section];
-
-const OWN_SECTIONS: readonly RankedSection[] = [
-  [0, apiServerSection],
-  [20, cachesSection],
-  [40, queuesSection],
-  [70, lateRequeuesSection],
-  // The sidecar's own controllers rarely matter, so it shows them only if they need a change.
-  [80, syncPeriodSection(({ decision }) => decision === "change" || decision === "add-workers")],
-];
-
-type State = PageState & JobsState & ControllersState;
-
-/** The page of the sidecar, with the sections of its parts. */
-export function monitorLayout(sections: readonly RankedSection[]): Layout<State> {
-  return {
-    name: "Stalewatch",
-    sections: [...OWN_SECTIONS, ...sections].toSorted(([a], [b]) => a - b).map(([, section]) => section),
-    findings: findingList,
-    reconnect: "kubectl -n stalewatch port-forward deploy/stalewatch 8083",
-    ownProblem,
-    allClear,
-  };
-}
+type State = PageState & JobsState & ControllersState & CronJobsState & TargetsState;
 
 const findingList: FindingList<State> = {
   entries: ({ findings }) => findings.problems.map((problem) => ({ id: problem.id, headline: headlineOf(problem) })),
@@ -80,3 +58,25 @@ function allClear({ jobs: { objects }, caches, controllers: { listed } }: State)
     why: `Stalewatch has checked ${checked}. ${healthy} of ${caches.length} caches follow the API server. ${answering}.`,
   };
 }
+
+/** The page of the sidecar. */
+export const monitorLayout: Layout<State> = {
+  name: "Stalewatch",
+  sections: [
+    apiServerSection,
+    stuckSection,
+    controllersSection,
+    cachesSection,
+    failedSection,
+    queuesSection,
+    cronJobsSection,
+    targetsSection,
+    lateRequeuesSection,
+    // The sidecar's own controllers rarely matter, so it shows them only if they need a change.
+    syncPeriodSection(({ decision }) => decision === "change" || decision === "add-workers"),
+  ],
+  findings: findingList,
+  reconnect: "kubectl -n stalewatch port-forward deploy/stalewatch 8083",
+  ownProblem,
+  allClear,
+};

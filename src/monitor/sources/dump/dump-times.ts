@@ -6,9 +6,9 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import type { Unread } from "../../jobs/index.ts";
-import { leaseClassOf, typeKey } from "../../objects/index.ts";
 import { lastSeen, rfc3339, sinceOf } from "../../findings/index.ts";
+import { leaseClassOf, typeKey } from "../../objects/index.ts";
+import type { Unread } from "../unread.ts";
 
 /** Source of the time of a dump. */
 type TimeSource = "timestamp file" | "newest time in the dump";

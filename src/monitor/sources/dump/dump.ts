@@ -9,7 +9,6 @@ import {
   resources,
   type UndecodableObject,
 } from "../../../runtime/kube/index.ts";
-import { recordedTypes, UnreadParts } from "../../jobs/index.ts";
 import {
   type OwnerObject,
   type OwnerOptions,
@@ -18,6 +17,8 @@ import {
   Snapshot,
   typeKey,
 } from "../../objects/index.ts";
+import { recordedTypes } from "../checked-types.ts";
+import { UnreadParts } from "../unread.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
@@ -49,7 +50,7 @@ export interface DumpSettings extends Partial<OwnerOptions> {
   /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
   readonly at?: number;
   /** Receives the objects of all types. */
-  readonly onObject?: (origin: Origin, type: OwnerType, json: Json) => ObjectProblem | undefined;
+  readonly digests?: { add(origin: Origin, type: OwnerType, json: Json): ObjectProblem | undefined };
   /** How to create a dump with the types that the command needs. Defaults to those for Jobs. */
   readonly remedy?: string;
 }
@@ -110,7 +111,7 @@ export class Dump {
   readonly remedy: string;
   readonly #types: TypeIndex;
   readonly #now: number;
-  readonly #onObject: DumpSettings["onObject"];
+  readonly #digests: DumpSettings["digests"];
   readonly #objects: JsonObjects = new JsonObjects();
   /** The most important first. Each has its own limit, so that many notes about objects cannot hide a truncated file. */
   readonly #notes: Readonly<Record<"files" | "syntax" | "objects", Notes>> = {
@@ -125,6 +126,7 @@ export class Dump {
   readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
   /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
   readonly #deleted: Set<unknown> = new Set();
+  readonly #withRemedy: Set<string> = new Set();
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
   #others = 0;
@@ -134,13 +136,13 @@ export class Dump {
   /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
   constructor(
     now: number,
-    { at, ownerRules = [], discoverOwners = false, onObject, remedy = CREATE_DUMP }: DumpSettings = {},
+    { at, ownerRules = [], discoverOwners = false, digests, remedy = CREATE_DUMP }: DumpSettings = {},
   ) {
     this.remedy = remedy;
     const types = recordedTypes({ ownerRules, discoverOwners });
     this.#types = new TypeIndex(types);
     this.#now = at ?? now;
-    this.#onObject = onObject;
+    this.#digests = digests;
     this.times = new DumpTimes(now, at);
     this.unread = new UnreadParts(ownerRules);
     this.#ownerRules = ownerRules;
@@ -174,6 +176,16 @@ export class Dump {
   noteUnread(file: string, line: number | undefined, message: string): void {
     this.note(file, line, message);
     this.#addUnread(file, line, message);
+  }
+
+  /** Like `noteUnread`, for a message that ends with `remedy`. */
+  noteWithRemedy(file: string, message: string): void {
+    this.noteUnread(file, undefined, message);
+    this.#withRemedy.add(message);
+  }
+
+  hasRemedy({ message }: Note): boolean {
+    return this.#withRemedy.has(message);
   }
 
   #addUnread(file: string, line: number | undefined, message: string): void {
@@ -222,13 +234,26 @@ export class Dump {
     }
   }
 
-  /** Call this after the last file. `name` refers to all of them. */
-  end(name: string): void {
+  /** Call this after the last file. */
+  end(): void {
     this.#addOwners();
     this.times.end();
-    if (this.#kept === 0 && this.#others > 0 && !this.#onObject) {
+  }
+
+  /** Notes what the checks of Jobs lack. `name` refers to all files. */
+  noteMissingTypes(name: string): void {
+    if (this.#kept === 0 && this.#others > 0)
       this.note(name, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
-    }
+    const jobs = [...this.snapshot.list(resources.jobs)];
+    const hasPods = [...this.snapshot.list(resources.pods)].length > 0;
+    if (jobs.length > 0 === hasPods) return;
+    const message = hasPods
+      ? "there are no Jobs, so only problems of pods are reported"
+      : "there are no pods, so findings can be wrong or missing";
+    this.note(name, undefined, message);
+    // Jobs that have finished or wait need not have pods.
+    if (hasPods || jobs.some(({ status }) => status.active))
+      this.unread.addAbsent(hasPods ? resources.jobs : resources.pods, message);
   }
 
   #addOwners(): void {
@@ -269,7 +294,7 @@ export class Dump {
     const type = this.#types.find(apiVersion, kind);
     const { file, isEvent = false } = position;
     const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
-    const problem = this.#onObject?.({ file, isEvent, isDeleted }, { ...groupVersionOf(apiVersion), kind }, json);
+    const problem = this.#digests?.add({ file, isEvent, isDeleted }, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.
     if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${nameIn(json)}`));
     if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);

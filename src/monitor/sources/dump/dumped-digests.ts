@@ -1,17 +1,16 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
+import { nameOf } from "../../findings/index.ts";
+import type { OwnerType } from "../../objects/index.ts";
 import {
-  allProfiles,
   type Digest,
   digestResource,
   type Profile,
-  profiledType,
   type ProfiledType,
+  profiledType,
   profileFor,
-} from "../../controllers/index.ts";
-import { pluralOf, type Unread } from "../../jobs/index.ts";
-import { nameOf } from "../../findings/index.ts";
-import type { OwnerType } from "../../objects/index.ts";
+} from "../../profiles/index.ts";
+import { pluralOf, type Unread } from "../unread.ts";
 import type { Origin } from "./dump.ts";
 import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 
@@ -44,7 +43,7 @@ export class DumpedDigests {
   readonly #unread: Map<DumpedType, Unread> = new Map();
 
   constructor(profiles: readonly Profile[]) {
-    this.#profiles = allProfiles(profiles);
+    this.#profiles = profiles;
   }
 
   add({ file, isEvent, isDeleted }: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {

@@ -56,7 +56,7 @@ export async function readDump(options: DumpOptions): Promise<Dump> {
     const reading = { dump, signal, onRecording, expectsRecording, archives: 0, isInXz: false, seen: { files: 0 } };
     await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
   }
-  dump.end(paths.map(dumpName).join(", "));
+  dump.end();
   return dump;
 }
 
@@ -194,9 +194,8 @@ const MAX_PATH_LENGTH = 1_024;
 function noteDamage(file: string, error: unknown, dump: Dump, signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
   if (error instanceof StalewatchError) return dump.noteUnread(file, undefined, error.message);
-  return dump.noteUnread(
+  return dump.noteWithRemedy(
     file,
-    undefined,
     `cannot be read completely (${oneLine(fileProblem(error))}): copy it again, or ${dump.remedy}`,
   );
 }
@@ -211,10 +210,10 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void>
   try {
     const { start, pieces } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
-    if (BINARY.test(start)) return dump.noteUnread(name, undefined, `is a binary file: ${dump.remedy}`);
+    if (BINARY.test(start)) return dump.noteWithRemedy(name, `is a binary file: ${dump.remedy}`);
     const sections = new Sections(
       (parsed) => dump.add(name, parsed),
-      (problem) => dump.noteUnread(name, undefined, problem),
+      (problem) => dump.noteWithRemedy(name, problem),
       dump.remedy,
     );
     for await (const batch of pieces) for (const piece of batch) sections.add(piece);

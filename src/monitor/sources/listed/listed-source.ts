@@ -1,95 +1,214 @@
-import { type Env, messageOf, resolveEnv, StalewatchError, withTimeout } from "../../../runtime/base/index.ts";
+import { type Env, messageOf, pause, resolveEnv, StalewatchError, withTimeout } from "../../../runtime/base/index.ts";
 import {
   Availability,
   type Cluster,
-  type DeepReadonly,
   Discovery,
   isNotFound,
-  type Job,
   KubeClient,
   type KubeObject,
   type ListPage,
+  outageOf,
   type Resource,
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
 import { type OwnerOptions, type OwnerRules, Snapshot } from "../../objects/index.ts";
-import { type Unread, UnreadParts } from "../unread.ts";
-import type { Dependency } from "../../jobs/evaluation/dependencies.ts";
-import { LookupReader, ObjectsWithLookups } from "../../jobs/evaluation/lookups.ts";
-import { OfflineEvaluation } from "../../jobs/evaluation/offline.ts";
+import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
-import type { EvaluationAnswer, Selection } from "../../jobs/selection.ts";
-import { cachedScope, evaluatedTypes, optionalTypes, requiredTypes } from "../../jobs/evaluation/evaluated-types.ts";
-import type { CheckOptions } from "../../jobs/evaluation/evaluator.ts";
+import { SavedSource } from "../saved-source.ts";
+import { cachedScope, eachNamespace } from "../scopes.ts";
+import type { Leases, SourceInfo } from "../source.ts";
+import { UnreadParts } from "../unread.ts";
+import { type DigestChoice, WatchedDigests } from "../watched/watched-digests.ts";
 
-/** Lookups end after this part of the timeout: findings without details are better than none. */
-const LOOKUP_SHARE = 0.8;
-
-export interface ListClusterOptions {
+export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly cluster: Pick<Cluster, "server" | "transport">;
   readonly userAgent: string;
   /** Empty means all. */
   readonly namespaces: readonly string[];
-  /** Limit for all requests together. */
+  /** The limit for each step that reads. */
   readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   readonly env?: Partial<Env>;
   /** Called for each page of a list. */
   readonly onPage?: (resource: Resource, page: Pick<ListPage<KubeObject>, "items" | "last">) => void;
 }
 
-export interface EvaluateClusterOptions
-  extends ListClusterOptions, OwnerOptions, CheckOptions, Omit<Selection, "namespaces"> {
-  /** Include pending findings. */
-  readonly all: boolean;
-  /** Receives the objects before they are evaluated. */
-  readonly onListed?: (listed: Snapshot) => void;
-}
+const SYNC_POLL_MS = 10;
 
-export interface ClusterEvaluation extends EvaluationAnswer {
-  /** What could not be read: one line each. */
-  readonly notes: readonly string[];
-  readonly unread: readonly Unread[];
-}
-
-/**
- * Lists all objects of these types once, and adds undecodable ones to `unread`. Rejects if a type cannot be listed, and with
- * `EVALUATION_TIMEOUT`.
- */
-export async function listCluster(
-  types: readonly Resource[],
-  options: ListClusterOptions,
-  unread: UnreadParts,
-): Promise<Snapshot> {
-  return await withinTimeout(options, async ({ client, signal }) => {
-    const listed = new Snapshot();
-    await Promise.all(types.map((resource) => listInto(listed, resource, { ...options, client, signal, unread })));
-    return listed;
-  });
-}
-
-/**
- * Evaluates a cluster once: lists everything, like a dump, and reads more about objects that look wrong.
- * Rejects if Jobs cannot be listed, and with `EVALUATION_TIMEOUT`.
- */
-export async function evaluateCluster(options: EvaluateClusterOptions): Promise<ClusterEvaluation> {
-  return await withinTimeout(options, (reader) => evaluate(options, reader));
-}
-
-interface Reader {
+/** A cluster that is read once. It lists only what it is asked to, and watches the profiled types until it is closed. */
+export class ListedSource extends SavedSource implements AsyncDisposable {
+  readonly namespaces: readonly string[];
+  readonly isOnce = true;
+  readonly startedAt: number;
+  readonly digests: WatchedDigests;
+  readonly ownerRules: OwnerRules[];
   readonly client: KubeClient;
   readonly env: Env;
-  /** Aborts when the time is over. */
-  readonly signal: AbortSignal;
-}
+  readonly #options: ListedOptions;
+  readonly #discovery: Discovery;
+  readonly #notes: string[] = [];
+  #leases: Leases | undefined;
 
-async function withinTimeout<T>(options: ListClusterOptions, task: (reader: Reader) => Promise<T>): Promise<T> {
-  const { cluster, userAgent, timeoutMs: ms, signal } = options;
-  const env = resolveEnv(options.env);
-  const client = new KubeClient({ transport: cluster.transport, env, userAgent });
-  const limit = { clock: env.clock, ms, signal, timeoutError: () => timeoutError(cluster) };
-  return await withTimeout(limit, (limited) => task({ client, env, signal: limited }));
+  constructor(options: ListedOptions) {
+    const { cluster, userAgent, namespaces, ownerRules = [] } = options;
+    super(new Snapshot(), new UnreadParts(ownerRules));
+    const env = (this.env = resolveEnv(options.env));
+    this.#options = options;
+    this.namespaces = namespaces;
+    this.startedAt = env.clock.now();
+    this.ownerRules = [...ownerRules];
+    this.client = new KubeClient({ transport: cluster.transport, env, userAgent });
+    this.#discovery = new Discovery({ transport: cluster.transport, env, userAgent });
+    this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, env });
+  }
+
+  now(): number {
+    return this.env.clock.now();
+  }
+
+  notes(types?: readonly Resource[]): readonly string[] {
+    return types ? [] : this.#notes;
+  }
+
+  addNotes(notes: readonly string[]): void {
+    this.#notes.push(...notes);
+  }
+
+  describe(): SourceInfo {
+    const outage = outageOf(this.#options.cluster, this.env.clock);
+    return outage?.until === null ? { outage } : {};
+  }
+
+  override leases(): Leases {
+    return this.#leases ?? super.leases();
+  }
+
+  /** Rejects with `EVALUATION_TIMEOUT` when the time is over. */
+  async withinTimeout<T>(task: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const { cluster, timeoutMs: ms, signal } = this.#options;
+    return await withTimeout({ clock: this.env.clock, ms, signal, timeoutError: () => timeoutError(cluster) }, task);
+  }
+
+  /** Unlike `withinTimeout`, it lets the task end with what it has. */
+  async #inTime(task: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    const { cluster, signal, timeoutMs } = this.#options;
+    const late = new AbortController();
+    const timer = this.env.clock.setTimer(() => late.abort(timeoutError(cluster)), timeoutMs);
+    try {
+      await task(signal ? AbortSignal.any([signal, late.signal]) : late.signal);
+      signal?.throwIfAborted();
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  /** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
+  async read(type: Resource, signal: AbortSignal): Promise<void> {
+    const pages = await this.#pagesOf(type, this.namespaces, signal);
+    this.snapshot.declare(type);
+    for (const { items, undecodable = [] } of pages) {
+      for (const object of items) {
+        this.snapshot.set(type, object);
+        this.announce(type, { type: "add", object, cause: "list" });
+      }
+      for (const each of undecodable) this.unread().addObject(type, each);
+      for (const { object } of undecodable) if (object) this.snapshot.set(type, object);
+    }
+  }
+
+  async #pagesOf(
+    type: Resource,
+    namespaces: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly ListPage<KubeObject>[]> {
+    const pages: ListPage<KubeObject>[] = [];
+    for (const namespace of eachNamespace(namespaces, type)) {
+      for await (const page of this.client.list(type, { ...cachedScope(type, namespace), signal })) {
+        pages.push(page);
+        this.#options.onPage?.(type, page);
+      }
+    }
+    return pages;
+  }
+
+  /** Lists all types that the checks evaluate. Rejects if Jobs cannot be listed. */
+  async readCheckedTypes(signal: AbortSignal): Promise<void> {
+    await this.read(resources.jobs, signal);
+    if (this.#options.discoverOwners) await this.#discoverOwners(signal);
+    const others = [...requiredTypes, ...optionalTypes(this.ownerRules)].filter((type) => type !== resources.jobs);
+    await Promise.all(others.map((type) => this.#tryToRead(type, signal)));
+  }
+
+  async #tryToRead(type: Resource, signal: AbortSignal): Promise<void> {
+    try {
+      await this.read(type, signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      const problem = `cannot list ${resourceName(type)}: ${messageOf(error)}`;
+      if (isNotFound(error)) return this.unread().addNotServed(type, problem);
+      this.#notes.push(problem);
+      this.unread().addType(type, undefined, problem);
+    }
+  }
+
+  /** Finds the types that control the listed Jobs. Permissions may differ by namespace. */
+  async #discoverOwners(signal: AbortSignal): Promise<void> {
+    const [{ client, env, ownerRules: known }, discovery] = [this, this.#discovery];
+    const onFound = (rules: OwnerRules): void => void known.push(rules);
+    for (const namespace of eachNamespace(this.namespaces)) {
+      const owners = new OwnerDiscovery({ client, discovery, namespace, known, onFound, env });
+      for (const job of this.snapshot.list(resources.jobs)) {
+        if (namespace === undefined || job.metadata.namespace === namespace) owners.observe(job);
+      }
+      if (owners.isBusy) await owners.discover(discovery.latest ?? (await discovery.read(signal)), signal);
+      this.#notes.push(...owners.notes());
+      for (const problem of owners.notes()) this.unread().addOwners(problem);
+    }
+  }
+
+  /** Starts the watches of the profiled types, and waits for their lists. Rejects only if the API server does not answer. */
+  async watchDigests(): Promise<void> {
+    await this.#inTime(async (signal) => {
+      // Fails early with an error that would otherwise appear once per type.
+      await this.client.serverVersion(signal);
+      await this.digests.update(this.#discovery.latest ?? (await this.#discovery.read(signal)), signal);
+      while (!this.digests.isSettled && !signal.aborted) await pause(this.env.clock, SYNC_POLL_MS, signal);
+    });
+  }
+
+  /** Reads the leases and the objects that wait. Call it last, because an old copy of a lease looks expired. */
+  async confirm(): Promise<void> {
+    this.#leases = await this.#readLeases();
+    await this.#inTime(async (signal) => {
+      await this.digests.confirm(signal);
+      // Only the second failure makes a type unread, and until then its finding is missing.
+      await this.digests.confirm(signal);
+    });
+    const { cluster } = this.#options;
+    // While etcd hangs, the API server still tells its version.
+    if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasAnswered)
+      throw timeoutError(cluster);
+  }
+
+  async #readLeases(): Promise<Leases> {
+    const list = async (namespaces: readonly string[]): Promise<Leases["items"]> => {
+      const pages = await this.withinTimeout((signal) => this.#pagesOf(resources.leases, namespaces, signal));
+      return pages.flatMap(({ items }) => items as Leases["items"]);
+    };
+    try {
+      return { items: await list([]) };
+    } catch (error) {
+      this.#options.signal?.throwIfAborted();
+      // The first error is reported either way.
+      const items = this.namespaces.length > 0 ? await list(this.namespaces).catch(() => []) : [];
+      return { items, problem: messageOf(error) };
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.digests.close();
+  }
 }
 
 export function timeoutError({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
@@ -99,109 +218,4 @@ export function timeoutError({ server, transport }: Pick<Cluster, "server" | "tr
   }
   const remedy = "increase --request-timeout, or select fewer objects with --namespace";
   return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${server} timed out`, remedy);
-}
-
-async function evaluate(options: EvaluateClusterOptions, { client, env, signal }: Reader): Promise<ClusterEvaluation> {
-  const { namespaces, thresholds = [], all, selector, name } = options;
-  const lookUpUntil = env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
-  const listed = new Snapshot();
-  const notes: string[] = [];
-  const unread = new UnreadParts(options.ownerRules);
-  const tryToList = async (resource: Resource): Promise<void> => {
-    await listInto(listed, resource, { ...options, client, signal, unread }).catch((error: unknown) => {
-      signal.throwIfAborted();
-      const problem = `cannot list ${resourceName(resource)}: ${messageOf(error)}`;
-      if (isNotFound(error)) return unread.addNotServed(resource, problem);
-      notes.push(problem);
-      unread.addType(resource, undefined, problem);
-    });
-  };
-  await listInto(listed, resources.jobs, { ...options, client, signal, unread });
-  const ownerRules = [...options.ownerRules, ...(await ownersOf(listed, { options, client, env, notes, signal }))];
-  for (const problem of notes) unread.addOwners(problem);
-  const others = [...requiredTypes, ...optionalTypes(ownerRules)].filter((resource) => resource !== resources.jobs);
-  await Promise.all(others.map(tryToList));
-  options.onListed?.(listed);
-
-  const lookups = new LookupReader({ client, env, namespaces, once: true });
-  const evaluation = new OfflineEvaluation(listed, {
-    types: evaluatedTypes(ownerRules).filter(
-      ({ resource, reads }) => resource === resources.jobs || reads.every((type) => listed.knows(type)),
-    ),
-    // A Job that has failed is reported even then.
-    hasUnreadPods: () => !listed.knows(resources.pods),
-    thresholds,
-    cronTimeZone: options.cronTimeZone,
-    objects: new ObjectsWithLookups(listed, lookups),
-    once: true,
-  });
-  const now = env.clock.now();
-  const changed = (dependency: Dependency): void => evaluation.evaluateDependents(dependency, now);
-  lookups.addUser({ hasSuspect: () => true, changed });
-  const done = new AbortController();
-  const running = lookups.run({ signal: AbortSignal.any([signal, done.signal]) });
-  const timer = env.clock.setTimer(() => done.abort(), Math.max(0, lookUpUntil - env.clock.monotonic()));
-  try {
-    evaluation.evaluateAll(now);
-    await lookups.whenIdle();
-    signal.throwIfAborted();
-  } finally {
-    timer.cancel();
-    done.abort();
-    await running;
-  }
-  lookups.giveUp("no time is left: increase --request-timeout, or select fewer objects with --namespace");
-  lookups.addUnread(unread);
-  const isUnread = (job: DeepReadonly<Job>): boolean => unread.hides(job, () => listed.podsOf(job.metadata.uid).length);
-  const answer = evaluation.answer({ now, namespaces, selector, name, all, isUnread });
-  return { ...answer, notes: [...notes, ...lookups.notes()], unread: unread.list(namespaces) };
-}
-
-interface ListOptions extends Pick<ListClusterOptions, "namespaces" | "onPage">, Pick<Reader, "client" | "signal"> {
-  readonly unread: UnreadParts;
-}
-
-/** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
-async function listInto(
-  snapshot: Snapshot,
-  resource: Resource,
-  { client, namespaces, signal, unread, onPage }: ListOptions,
-): Promise<void> {
-  const pages: ListPage<KubeObject>[] = [];
-  for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
-    const options = { ...cachedScope(resource, namespace), signal };
-    for await (const page of client.list(resource, options)) {
-      pages.push(page);
-      onPage?.(resource, page);
-    }
-  }
-  snapshot.declare(resource);
-  for (const { items, undecodable = [] } of pages) {
-    for (const object of items) snapshot.set(resource, object);
-    for (const each of undecodable) unread.addObject(resource, each);
-    for (const { object } of undecodable) if (object) snapshot.set(resource, object, true);
-  }
-}
-
-interface OwnersParts extends Reader {
-  readonly options: EvaluateClusterOptions;
-  readonly notes: string[];
-}
-
-/** Types that control the listed Jobs. Permissions may differ by namespace. */
-async function ownersOf(listed: Snapshot, { options, client, env, notes, signal }: OwnersParts): Promise<OwnerRules[]> {
-  const { cluster, userAgent, namespaces, ownerRules, discoverOwners } = options;
-  const found: OwnerRules[] = [];
-  if (!discoverOwners) return found;
-  const discovery = new Discovery({ transport: cluster.transport, env, userAgent });
-  const onFound = (rules: OwnerRules): void => void found.push(rules);
-  for (const namespace of namespaces.length > 0 ? namespaces : [undefined]) {
-    const owners = new OwnerDiscovery({ client, discovery, namespace, known: [...ownerRules, ...found], onFound, env });
-    for (const job of listed.list(resources.jobs)) {
-      if (namespace === undefined || job.metadata.namespace === namespace) owners.observe(job);
-    }
-    if (owners.isBusy) await owners.discover(discovery.latest ?? (await discovery.read(signal)), signal);
-    notes.push(...owners.notes());
-  }
-  return found;
 }

@@ -1,6 +1,6 @@
 import { isRecord, type Json, messageOf } from "../../../runtime/base/index.ts";
-import { type Digest, type Profile, profiledType, type ProfiledType } from "../../controllers/index.ts";
-import type { Unread } from "../../jobs/index.ts";
+import { type Digest, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import type { Unread } from "../unread.ts";
 
 /**
  * A line about the profiled types (docs/files.md). Earlier releases skip these lines, because they do not know their types.

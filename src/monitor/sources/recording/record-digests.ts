@@ -1,14 +1,8 @@
 import { omitUndefined, type Supervisor } from "../../../runtime/base/index.ts";
 import { type Discovery, isUndecodable, type Resource, resourceName, type Scope } from "../../../runtime/kube/index.ts";
-import {
-  digestResource,
-  findProfiledTypes,
-  type FoundTypes,
-  type Profile,
-  profiledType,
-  type ProfiledType,
-  scopesOf,
-} from "../../controllers/index.ts";
+import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { findProfiledTypes, type FoundTypes } from "../profiled-types.ts";
+import { scopesOf } from "../scopes.ts";
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 

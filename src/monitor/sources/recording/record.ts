@@ -18,7 +18,6 @@ import {
   resources,
   type Scope,
 } from "../../../runtime/kube/index.ts";
-import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../targets/index.ts";
 import {
   annotationNames,
   isBuiltIn,
@@ -29,7 +28,10 @@ import {
   ownerResource,
   type OwnerRules,
 } from "../../objects/index.ts";
-import { cachedScope, OwnerDiscovery, recordedTypes } from "../../jobs/index.ts";
+import { currentTargets, scrapeTarget, type Target, type TargetGroup } from "../../targets/index.ts";
+import { recordedTypes } from "../checked-types.ts";
+import { OwnerDiscovery } from "../owner-discovery.ts";
+import { cachedScope, eachNamespace } from "../scopes.ts";
 import { RecordingFile } from "./format.ts";
 import { type DigestOptions, recordDigests } from "./record-digests.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
@@ -59,7 +61,7 @@ export async function record(options: RecordOptions, signal: AbortSignal): Promi
   parts.start((stop) => options.discovery.run({ signal: stop }));
   const owners = options.ownerRules.map(ownerResource).filter(({ group }) => !isBuiltIn(group));
   for (const resource of recordedTypes(options)) {
-    for (const namespace of resource.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
+    for (const namespace of eachNamespace(namespaces, resource)) {
       if (resource !== resources.jobs || !options.discoverOwners) {
         startType(resource, namespace);
         continue;

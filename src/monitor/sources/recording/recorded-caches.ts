@@ -1,9 +1,9 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
-import type { Surroundings } from "../../controllers/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
 import { knownScope, parseTargetMetrics, type TargetCacheStatus } from "../../targets/index.ts";
 import { itemTypeOf } from "../dump/format.ts";
+import type { ScrapedProcess } from "../source.ts";
 import type { RecordedLine, RecordedSample } from "./format.ts";
 
 interface Head {
@@ -23,7 +23,7 @@ interface Cache {
   storeVersion: string;
 }
 
-interface Scrape extends Pick<Surroundings["processes"][number], "queues"> {
+interface Scrape extends Pick<ScrapedProcess, "queues"> {
   readonly at: number;
   /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
   readonly validUntil: number;
@@ -65,7 +65,7 @@ export class RecordedCaches {
   }
 
   /** The targets that respond, without those on standby. */
-  processes(now: number): Surroundings["processes"] {
+  processes(now: number): readonly ScrapedProcess[] {
     return [...this.#scrapes].flatMap(([name, { validUntil, isLeader, queues }]) => {
       if (now > validUntil || isLeader === false) return [];
       const own = [...this.#caches.values()].filter(({ labels }) => labels.target === name);

@@ -1,7 +1,10 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
-import type { Controllers, Coverage, Digest, ProfiledType } from "../../controllers/index.ts";
-import { pluralOf, type Unread, unreadIn } from "../../jobs/index.ts";
+import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { noLongerServed } from "../profiled-types.ts";
+import { eachNamespace } from "../scopes.ts";
+import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
 
 /** What one list and its watch have delivered. */
@@ -20,11 +23,12 @@ interface RecordedType {
   readonly scopes: Map<string | undefined, Watched>;
 }
 
-/** Passes the digests of a recording to `Controllers`, as the caches of a sidecar do, and knows which are missing. */
-export class RecordedDigests {
+/** Passes the digests of a recording to an observer, as the caches of a sidecar do, and knows which are missing. */
+export class RecordedDigests implements DigestSource {
   /** Those that the recorder has watched. Empty means all. */
   namespaces: readonly string[] = [];
-  readonly #controllers: Controllers;
+  readonly #knownUntil: () => number;
+  #observer: DigestObserver | undefined;
   /** By `resourceName`. */
   readonly #types: Map<string, RecordedType> = new Map();
   readonly #removed: Set<string> = new Set();
@@ -37,8 +41,12 @@ export class RecordedDigests {
     },
   ];
 
-  constructor(controllers: Controllers) {
-    this.#controllers = controllers;
+  constructor(knownUntil: () => number) {
+    this.#knownUntil = knownUntil;
+  }
+
+  follow(observer: DigestObserver): void {
+    this.#observer = observer;
   }
 
   get isEmpty(): boolean {
@@ -63,13 +71,13 @@ export class RecordedDigests {
   }
 
   /** An answer that the recorder has missed would look like silence. */
-  coverageOf(type: ProfiledType, namespaces: readonly string[], now: number): Coverage {
+  coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
     const recorded = this.#types.get(resourceName(type));
     const failures = [...(recorded?.scopes.values() ?? [])].flatMap(({ failure, objects }) =>
       failure && objects.size > 0 ? failure.at : [],
     );
     const [first] = unreadIn(recorded ? unreadOf(recorded) : [], namespaces);
-    return { knownUntil: Math.min(now, ...failures), problem: first?.message };
+    return { knownUntil: Math.min(this.#knownUntil(), ...failures), problem: first?.message };
   }
 
   unread(): readonly Unread[] {
@@ -77,10 +85,7 @@ export class RecordedDigests {
   }
 
   notes(): readonly string[] {
-    return Array.from(
-      this.#removed,
-      (name) => `the API server no longer serves ${name}, so its controller is not checked`,
-    );
+    return Array.from(this.#removed, noLongerServed);
   }
 
   #setTypes({ types, namespaces, unread }: DigestLine & { type: "PROFILES" }, at: number): void {
@@ -90,13 +95,13 @@ export class RecordedDigests {
       if (names.has(name)) continue;
       this.#types.delete(name);
       this.#removed.add(name);
-      this.#controllers.removeType(type);
+      this.#observer?.removeType(type);
     }
     for (const type of types.filter((other) => !this.#types.has(resourceName(other)))) {
-      const scopes = type.namespaced && namespaces.length > 0 ? namespaces : [undefined];
+      const scopes = eachNamespace(namespaces, type);
       this.#types.set(resourceName(type), { type, scopes: new Map(scopes.map((name) => [name, unlisted(at)])) });
       this.#removed.delete(resourceName(type));
-      this.#controllers.addType(type);
+      this.#observer?.addType(type);
     }
   }
 
@@ -107,11 +112,11 @@ export class RecordedDigests {
     for (const [uid, object] of objects) {
       if (uids.has(uid)) continue;
       objects.delete(uid);
-      this.#controllers.remove(type, object, sighting);
+      this.#observer?.remove(type, object, sighting);
     }
     for (const object of line.items) {
       objects.set(object.metadata.uid, object);
-      this.#controllers.set(type, object, sighting);
+      this.#observer?.set(type, object, sighting);
     }
     undecodable.clear();
     if (line.undecodable > 0) undecodable.add("");
@@ -124,12 +129,12 @@ export class RecordedDigests {
     else undecodable.add(uid);
     if (digest && !isDeleted) {
       objects.set(uid, digest);
-      this.#controllers.set(type, digest, { at, isLive: true });
+      this.#observer?.set(type, digest, { at, isLive: true });
       return;
     }
     const last = digest ?? objects.get(uid);
     objects.delete(uid);
-    if (last) this.#controllers.remove(type, last, { at, isLive: digest !== undefined });
+    if (last) this.#observer?.remove(type, last, { at, isLive: digest !== undefined });
   }
 }
 

@@ -1,17 +1,20 @@
 import { isRecord, type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import type { InformerEvent } from "../../../runtime/cache/index.ts";
 import {
   apiVersionOf,
   asUndecodable,
+  type DeepReadonly,
   groupVersionOf,
   JsonObjects,
+  type KubeObject,
   type Resource,
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
+import type { OwnerRules, Snapshot } from "../../objects/index.ts";
 import { itemTypeOf, type Recording, TypeIndex } from "../dump/format.ts";
 import { OwnerCandidates } from "../dump/owner-candidates.ts";
-import type { Change, UnreadParts } from "../../jobs/index.ts";
-import type { OwnerRules, Snapshot } from "../../objects/index.ts";
+import type { UnreadParts } from "../unread.ts";
 import { type RecordedLine, readRecording } from "./format.ts";
 
 /** After other failures, a watch resumes without a gap. */
@@ -19,11 +22,10 @@ const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthori
 
 const ONLY_METADATA = "the recording has only its metadata";
 
-/** Of an object that cannot be decoded, `change` has only the metadata. */
-interface Decoded {
-  readonly change: Change;
-  readonly isUndecodable: boolean;
-}
+/** An object that was added, updated or deleted. For an update, there is one for the old state and one for the new. */
+export type Change = readonly [Resource, DeepReadonly<KubeObject>];
+
+type Listener = (type: Resource, event: InformerEvent<KubeObject>) => void;
 
 /** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
 export class RecordedObjects {
@@ -33,9 +35,13 @@ export class RecordedObjects {
   /** Why the watch of a type has last ended. */
   readonly #failures: Map<Resource, string> = new Map();
   readonly #objects: JsonObjects = new JsonObjects();
+  readonly #onChange: Listener;
+  readonly #notServed: Set<Resource> = new Set();
+  #cause: "list" | "watch" = "list";
 
   /** Ignores objects of other types. */
-  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts) {
+  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts, onChange: Listener) {
+    this.#onChange = onChange;
     this.#unread = unread;
     this.#snapshot = snapshot;
     this.#types = new TypeIndex(types);
@@ -43,6 +49,7 @@ export class RecordedObjects {
 
   /** Returns what changed. Throws an error that says in a few words why the line cannot be used. */
   apply(line: RecordedLine): readonly Change[] {
+    this.#cause = line.type === "LISTED" ? "list" : "watch";
     switch (line.type) {
       case "LISTED":
         return this.#replace(line);
@@ -50,7 +57,7 @@ export class RecordedObjects {
       case "MODIFIED":
         return this.#set(this.#decode(line.object), line.isUndecodable);
       case "DELETED":
-        return this.#delete(this.#decode(line.object)?.change);
+        return this.#delete(this.#decode(line.object));
       case "WATCH_ENDED":
         this.#noteEnd(line);
         return [];
@@ -62,6 +69,10 @@ export class RecordedObjects {
   /** Whether the recorder has tried to list a type, and has not succeeded so far. */
   isUnlisted(resource: Resource): boolean {
     return this.#failures.has(resource) && !this.#snapshot.knows(resource);
+  }
+
+  isServed(type: Resource): boolean {
+    return !this.#notServed.values().some((other) => resourceName(other) === resourceName(type));
   }
 
   /** Call this after the last line. */
@@ -76,8 +87,10 @@ export class RecordedObjects {
     const resource = this.#types.find(apiVersion, kind)?.resource;
     if (!resource) return;
     // The API server does not serve the type, so no objects exist.
-    if (reason === "NotFound") this.#snapshot.declare(resource);
-    else if (!DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
+    if (reason === "NotFound") {
+      if (!this.#snapshot.knows(resource)) this.#notServed.add(resource);
+      this.#snapshot.declare(resource);
+    } else if (!DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
   }
 
   /** Deletes objects that the list lacks, unless it contains objects without a name. */
@@ -93,7 +106,7 @@ export class RecordedObjects {
       this.#unread.addObject(listed, { object: undefined, why: "the recording lacks it" });
     for (const decoded of [...objects, ...named]) {
       if (!decoded) continue;
-      const [resource, { metadata }] = decoded.change;
+      const [resource, { metadata }] = decoded;
       uids.set(resource, (uids.get(resource) ?? new Set()).add(metadata.uid));
     }
     const missing = [...uids].flatMap(([resource, known]) => this.#missing(resource, known, namespace));
@@ -106,6 +119,7 @@ export class RecordedObjects {
 
   #missing(resource: Resource, uids: ReadonlySet<string>, namespace: string | undefined): readonly Change[] {
     this.#snapshot.declare(resource);
+    this.#notServed.delete(resource);
     return [...this.#snapshot.list(resource)].flatMap((object): Change[] => {
       const { metadata } = object;
       const isInScope = namespace === undefined || metadata.namespace === namespace;
@@ -113,25 +127,28 @@ export class RecordedObjects {
     });
   }
 
-  #set(decoded: Decoded | undefined, hasOnlyMetadata: boolean): readonly Change[] {
+  #set(decoded: Change | undefined, hasOnlyMetadata: boolean): readonly Change[] {
     if (!decoded) return [];
-    const { change, isUndecodable } = decoded;
-    const [resource, read] = change;
+    const [resource, read] = decoded;
     const object = hasOnlyMetadata ? asUndecodable({ metadata: read.metadata }) : read;
     const before = this.#snapshot.find(resource, object.metadata);
     if (hasOnlyMetadata) this.#unread.addObject(resource, { object, why: ONLY_METADATA });
-    this.#snapshot.set(resource, object, hasOnlyMetadata || isUndecodable);
+    this.#snapshot.set(resource, object);
+    const event = before ? ({ type: "update", old: before } as const) : ({ type: "add" } as const);
+    this.#onChange(resource, { ...event, object, cause: this.#cause });
     return (before ? [before, object] : [object]).map((state) => [resource, state]);
   }
 
   #delete(change: Change | undefined): readonly Change[] {
     if (!change) return [];
-    this.#snapshot.delete(change[0], change[1].metadata);
+    const [[resource, object], cause] = [change, this.#cause];
+    this.#snapshot.delete(resource, object.metadata);
+    this.#onChange(resource, { type: "delete", object, tombstone: cause === "list", cause });
     return [change];
   }
 
   /** Returns undefined for other types, and for an object without a name. */
-  #decode(json: Json): Decoded | undefined {
+  #decode(json: Json): Change | undefined {
     const { apiVersion, kind } = json;
     if (typeof apiVersion !== "string" || typeof kind !== "string") {
       throw new Error("an object has no apiVersion or no kind");
@@ -140,7 +157,7 @@ export class RecordedObjects {
     if (!resource) return undefined;
     const result = this.#objects.read(resource, json);
     if ("why" in result) this.#unread.addObject(resource, result);
-    return result.object && { change: [resource, result.object], isUndecodable: "why" in result };
+    return result.object && [resource, result.object];
   }
 }
 

@@ -1,8 +1,17 @@
-import type { Informer } from "../../../runtime/cache/index.ts";
-import type { UnreadParts } from "../../jobs/index.ts";
+import { formatDuration } from "../../../runtime/base/index.ts";
+import type { Informer, WatchFailure } from "../../../runtime/cache/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
-import { staleness } from "../../sidecar/readiness.ts";
-import type { CacheHealth } from "../../parts/definition.ts";
+import type { LagStatus } from "../../lag/index.ts";
+import type { UnreadParts } from "../unread.ts";
+
+export interface CacheHealth {
+  readonly synced: boolean;
+  /** Why its resource type cannot be listed or watched now. Its watch may still be open. */
+  readonly failure: WatchFailure | undefined;
+  readonly lag: LagStatus;
+  /** Why changes may not reach it, although it has no error and is not known to be stale. */
+  readonly silence: string | undefined;
+}
 
 /** Adds what a cache lacks: its first list, recent changes, or objects that cannot be decoded. */
 export function addUnread(unread: UnreadParts, informer: Informer, { failure, lag, silence }: CacheHealth): void {
@@ -18,9 +27,17 @@ export function addUnread(unread: UnreadParts, informer: Informer, { failure, la
 }
 
 /** Why a cache has never been filled. */
-export function listProblem(informer: Informer): string | undefined {
+export function listProblem(informer: Pick<Informer, "status" | "resource">): string | undefined {
   const { synced, lastError } = informer.status();
   return !synced && lastError !== undefined
     ? `cannot list ${resourceName(informer.resource)}: ${lastError}`
     : undefined;
+}
+
+const STALE: ReadonlySet<string> = new Set(["lagging", "stalled", "rewind"]);
+
+/** Undefined unless the cache is known to be stale. */
+export function staleness({ state, lowerBoundMs }: LagStatus): string | undefined {
+  if (!STALE.has(state)) return undefined;
+  return lowerBoundMs === undefined ? state : `${state} for at least ${formatDuration(lowerBoundMs)}`;
 }

@@ -11,8 +11,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Gap, type LabelRef, type ObjectReader, typeKey } from "../../objects/index.ts";
-import { typeOfOwner } from "../../jobs/evaluation/dependencies.ts";
+import { type Gap, type LabelRef, type ObjectReader, typeKey, typeOfOwner } from "../../objects/index.ts";
 
 /** Events are never cached. */
 export type CacheReader = Omit<ObjectReader, "eventsAbout" | "eventsOfRun">;

@@ -1,7 +1,7 @@
 import type { HandlerRegistration, Informer } from "../../../runtime/cache/index.ts";
 import { type DeepReadonly, type KubeClient, type Pod, resources } from "../../../runtime/kube/index.ts";
-import { asCacheOf } from "../../jobs/index.ts";
-import { type Digest, type LatestWrites, latestWrites } from "../../profiles/digest.ts";
+import { type Digest, type LatestWrites, latestWrites } from "../../profiles/index.ts";
+import { asCacheOf } from "./checked-caches.ts";
 
 type CachedPod = DeepReadonly<Pod>;
 

@@ -12,17 +12,15 @@ import {
   type Scope,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
-import { pluralOf, type Unread, unreadIn } from "../../jobs/index.ts";
-import type { Coverage } from "../../controllers/controller-view.ts";
-import type { Controllers } from "../../controllers/shares.ts";
+import { type Digest, digestResource, type KeptLabels, type ProfiledType, scheduler } from "../../profiles/index.ts";
+import { cacheName, scopesOf } from "../scopes.ts";
+import type { Coverage, DigestObserver } from "../source.ts";
+import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { JobPods } from "./job-pods.ts";
-import { scheduler } from "../../profiles/built-in.ts";
-import type { Digest, KeptLabels } from "../../profiles/digest.ts";
-import type { ProfiledType } from "../../profiles/profiled-type.ts";
 
 export interface TypeCacheOptions {
   readonly client: KubeClient;
-  readonly controllers: Controllers;
+  readonly observer: DigestObserver;
   /** Empty for all. */
   readonly namespaces: readonly string[];
   readonly keptLabels: KeptLabels;
@@ -42,31 +40,6 @@ interface ScopeCaches {
 const CONFIRM_AGAIN_MS = 60_000;
 /** The label `name` of the metrics of these caches. */
 const CACHE_NAME = "stalewatch-profiles";
-
-/** Returns the declaration whose lists and watches deliver digests. */
-export function digestResource(type: ProfiledType, labels: KeptLabels): Resource<Digest> {
-  const { group, version, kind, resource, namespaced } = type;
-  return {
-    group,
-    version,
-    kind,
-    resource,
-    namespaced,
-    protobuf: false,
-    read: (json) => type.digestOf(json, labels),
-  };
-}
-
-/** One scope per namespace, or one for all. */
-export function scopesOf(
-  { namespaced, profile: { fieldSelector } }: ProfiledType,
-  namespaces: readonly string[],
-): readonly Scope[] {
-  const selection = fieldSelector === undefined ? {} : { fieldSelector };
-  return namespaced && namespaces.length > 0
-    ? namespaces.map((namespace) => ({ ...selection, namespace }))
-    : [selection];
-}
 
 /**
  * Watches one profiled type with one watch per scope. An answer that this watch misses would look like silence, so a wait counts only until
@@ -90,7 +63,7 @@ export class TypeCache {
     this.type = type;
     this.#options = options;
     this.#resource = digestResource(type, options.keptLabels);
-    options.controllers.addType(type);
+    options.observer.addType(type);
   }
 
   /** Starts the caches that may be listed. A cache would retry a forbidden list forever, and raise an alert. */
@@ -118,7 +91,7 @@ export class TypeCache {
   #start(scope: Scope): ScopeCaches {
     const { client, namespaces, env } = this.#options;
     const { namespace } = scope;
-    const name = namespaces.length > 1 && namespace !== undefined ? `${CACHE_NAME}-${namespace}` : CACHE_NAME;
+    const name = cacheName(namespaces, namespace, CACHE_NAME);
     const borrowed = this.#borrow(namespace);
     const rest = borrowed ? { ...scope, labelSelector: `!${JOB_NAME_LABEL}` } : scope;
     const own = new Informer({ client, resource: this.#resource, scope: rest, name, env });
@@ -143,7 +116,7 @@ export class TypeCache {
   async close(): Promise<void> {
     this.#stop.abort();
     for (const { borrowed } of this.#caches.values()) borrowed?.handler.remove();
-    this.#options.controllers.removeType(this.type);
+    this.#options.observer.removeType(this.type);
     await this.#tasks.ended();
   }
 
@@ -180,9 +153,9 @@ export class TypeCache {
 
   /** Reads an object from the API server if a finding depends on it. Never rejects. */
   async confirm(signal: AbortSignal): Promise<void> {
-    const { controllers, env } = this.#options;
+    const { observer, env } = this.#options;
     const now = env.clock.now();
-    const suspects = controllers
+    const suspects = observer
       .suspects(this.type, now, this.#confirmedAt)
       .filter(({ isNew }) => isNew || now - this.#confirmedAt >= CONFIRM_AGAIN_MS);
     for (const { object } of suspects) {
@@ -229,15 +202,15 @@ export class TypeCache {
   }
 
   #set(object: Digest, isLive: boolean): void {
-    const { controllers, env } = this.#options;
-    if (!this.#stop.signal.aborted) controllers.set(this.type, object, { at: env.clock.now(), isLive });
+    const { observer, env } = this.#options;
+    if (!this.#stop.signal.aborted) observer.set(this.type, object, { at: env.clock.now(), isLive });
   }
 
   #remove(object: Digest, isLive: boolean): void {
-    const { controllers, env } = this.#options;
+    const { observer, env } = this.#options;
     // A pod whose label has changed moves between two caches, and the other may have received it first.
     if (this.#stop.signal.aborted || this.#holderOf(object)) return;
-    controllers.remove(this.type, object, { at: env.clock.now(), isLive });
+    observer.remove(this.type, object, { at: env.clock.now(), isLive });
   }
 }
 

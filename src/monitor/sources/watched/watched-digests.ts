@@ -1,43 +1,35 @@
 import { pause } from "../../../runtime/base/index.ts";
-import {
-  type Discovery,
-  type Outage,
-  parseLabelSelector,
-  resourceName,
-  type ServedTypes,
-} from "../../../runtime/kube/index.ts";
-import { pluralOf, type Unread, unreadIn } from "../../jobs/index.ts";
-import type { ControllersAnswer } from "../../controllers/answer.ts";
-import { Controllers, type ControllersOptions, type ControllersQuery } from "../../controllers/shares.ts";
-import { findProfiledTypes, type WantedTypes } from "../profiled-types.ts";
-import type { Profile } from "../../profiles/profile.ts";
-import { profiledType } from "../../profiles/profiled-type.ts";
+import { type Discovery, parseLabelSelector, resourceName, type ServedTypes } from "../../../runtime/kube/index.ts";
+import type { ThresholdRules } from "../../findings/index.ts";
+import type { HeadWatch } from "../../lag/index.ts";
+import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
+import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import { pluralOf, type Unread } from "../unread.ts";
 import { TypeCache, type TypeCacheOptions } from "./type-cache.ts";
 
-export interface WatchedControllersOptions
+/** Which objects to read for controllers. */
+export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">> {
+  /** Digests keep the labels that these select by. */
+  readonly thresholds?: ThresholdRules | undefined;
+  readonly selector?: string | undefined;
+}
+
+interface WatchedDigestsOptions
   extends
+    DigestChoice,
     Pick<TypeCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
-    Omit<ControllersOptions, "env" | "startedAt"> {
-  readonly profiles: readonly Profile[];
+    Pick<DigestSource, "headOf"> {
   readonly discovery: Discovery;
   /** Called repeatedly, because there may be more. */
   readonly others?: () => WantedTypes["others"];
 }
 
-/** What keeps the API server from sending changes at once. */
-interface ServerState {
-  /** The lag of its watch cache. */
-  readonly atMostMs: number;
-  readonly problem?: string | undefined;
-  readonly outage?: Outage | undefined;
-}
-
 const CONFIRM_INTERVAL_MS = 5_000;
 
 /** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */
-export class WatchedControllers {
-  readonly #options: WatchedControllersOptions;
-  readonly #controllers: Controllers;
+export class WatchedDigests implements DigestSource {
+  readonly #options: WatchedDigestsOptions;
   /** By `resourceName`. */
   readonly #caches: Map<string, TypeCache> = new Map();
   #unserved: readonly Unread[] = [
@@ -45,11 +37,15 @@ export class WatchedControllers {
   ];
   /** Types whose definition was deleted while they were watched. */
   readonly #removed: Set<string> = new Set();
+  #observer: DigestObserver | undefined;
   #hasStarted = false;
 
-  constructor(options: WatchedControllersOptions) {
+  constructor(options: WatchedDigestsOptions) {
     this.#options = options;
-    this.#controllers = new Controllers({ ...options, startedAt: options.env.clock.now() });
+  }
+
+  follow(observer: DigestObserver): void {
+    this.#observer = observer;
   }
 
   /** Resolves after the abort. The state of the cluster never makes it reject. */
@@ -78,8 +74,10 @@ export class WatchedControllers {
    * `confirm` and `close` itself.
    */
   async update(served: ServedTypes, signal: AbortSignal): Promise<void> {
-    const { profiles, namespaces, others, thresholds = [], selector = "" } = this.#options;
-    const { types, unread } = findProfiledTypes(served, { profiles, namespaces, others: others?.() ?? [] });
+    const observer = this.#observer;
+    if (!observer) return;
+    const { profiles = [], others, thresholds = [], selector = "" } = this.#options;
+    const { types, unread } = findProfiledTypes(served, { ...this.#options, profiles, others: others?.() ?? [] });
     const names = new Set(types.map(({ type }) => resourceName(type)));
     for (const [name, cache] of this.#caches) {
       if (names.has(name)) continue;
@@ -94,7 +92,7 @@ export class WatchedControllers {
     for (const { type, profile } of types) {
       this.#removed.delete(pluralOf(type));
       if (this.#caches.has(resourceName(type))) continue;
-      const options = { ...this.#options, controllers: this.#controllers, keptLabels };
+      const options = { ...this.#options, observer, keptLabels };
       this.#caches.set(resourceName(type), new TypeCache(profiledType(type, profile), options));
     }
     this.#unserved = unread;
@@ -120,32 +118,19 @@ export class WatchedControllers {
     await Promise.all(Array.from(this.#caches.values(), (cache) => cache.close()));
   }
 
-  get lastWriteAt(): number {
-    return this.#controllers.lastWriteAt;
+  coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
+    return this.#caches.get(resourceName(type))?.coverage(namespaces) ?? { knownUntil: this.#options.env.clock.now() };
   }
 
-  hasPendingLoop(now: number, until: number): boolean {
-    return this.#controllers.hasPendingLoop(now, until);
+  unread(): readonly Unread[] {
+    return [...this.#unserved, ...[...this.#caches.values()].flatMap((cache) => cache.unread())];
   }
 
-  /** A controller cannot answer a change before the API server has sent it, so the lag of the API server does not count as waiting. */
-  answer(
-    query: Omit<ControllersQuery, "coverageOf">,
-    server: ServerState = { atMostMs: 0 },
-  ): Omit<ControllersAnswer, "at" | "namespaces"> {
-    const { namespaces = [], now } = query;
-    const { outage } = server;
-    const problem = outage?.until === null ? "the API server is unavailable" : server.problem;
-    const coverageOf: ControllersQuery["coverageOf"] = (type) => {
-      const own = this.#caches.get(resourceName(type))?.coverage(namespaces);
-      return { knownUntil: (own?.knownUntil ?? now) - server.atMostMs, problem: problem ?? own?.problem };
-    };
-    const { controllers, notes } = this.#controllers.answer({ ...query, coverageOf });
-    const unread = [...this.#unserved, ...[...this.#caches.values()].flatMap((cache) => cache.unread())];
-    const removed = Array.from(
-      this.#removed,
-      (name) => `the API server no longer serves ${name}, so its controller is not checked`,
-    );
-    return { controllers, notes: [...notes, ...removed], unread: unreadIn(unread, namespaces), outage };
+  notes(): readonly string[] {
+    return Array.from(this.#removed, noLongerServed);
+  }
+
+  headOf(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined {
+    return this.#options.headOf?.(type, object);
   }
 }

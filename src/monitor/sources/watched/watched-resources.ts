@@ -1,21 +1,45 @@
-import { type Counter, messageOf } from "../../../runtime/base/index.ts";
-import { type FailureReason, type Informer, InformerSet, listFailures, reasonOf } from "../../../runtime/cache/index.ts";
-import { isBuiltIn } from "../../objects/index.ts";
-import { optionalTypes } from "../../jobs/index.ts";
+import { type Counter, type Env, messageOf } from "../../../runtime/base/index.ts";
+import {
+  type FailureReason,
+  type Informer,
+  InformerSet,
+  listFailures,
+  reasonOf,
+} from "../../../runtime/cache/index.ts";
 import {
   describeNotServed,
   type DiscoveredResource,
+  type Discovery,
   discoveryErrorOf,
   findServed,
   isWatchable,
+  type KubeClient,
   metadataOf,
   resourceName,
   resources,
   type ServedTypes,
   withFallbacks,
 } from "../../../runtime/kube/index.ts";
-import type { Monitor, MonitorPart, Task } from "../../parts/definition.ts";
-import { cacheName, type WatchedResource } from "../../sidecar/options.ts";
+import { isBuiltIn, type OwnerOptions } from "../../objects/index.ts";
+import { optionalTypes } from "../checked-types.ts";
+import { cacheName, eachNamespace } from "../scopes.ts";
+
+/** A resource type as it appears in API paths. */
+export interface WatchedResource {
+  /** "" is the core group. */
+  readonly group: string;
+  readonly version: string;
+  /** Plural, such as `deployments`. */
+  readonly resource: string;
+}
+
+interface WatchedResourcesOptions extends Partial<OwnerOptions> {
+  readonly watchResources?: readonly WatchedResource[];
+  readonly namespaces?: readonly string[];
+  readonly client: KubeClient;
+  readonly discovery: Discovery;
+  readonly env: Env;
+}
 
 /** The checks cache all objects of these types, so a second cache would add nothing. */
 const EVALUATED: ReadonlySet<string> = new Set([resources.jobs, resources.cronJobs].map(resourceName));
@@ -28,24 +52,26 @@ const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
  * Caches the metadata of the types in `--watch-resource`. Types that the API server does not serve are logged once and counted as failed
  * lists, and cached as soon as they are served.
  */
-export class WatchedResources implements MonitorPart {
-  readonly tasks: readonly Task[];
-  readonly #monitor: Monitor;
+export class WatchedResources {
+  readonly #options: WatchedResourcesOptions;
   readonly #informers: InformerSet;
   readonly #missing: Map<string, WatchedResource>;
   readonly #problems: Map<string, string> = new Map();
   readonly #failures: Map<string, Readonly<Record<FailureReason, Counter>>>;
 
-  constructor(monitor: Monitor) {
-    const { client, env, options } = monitor;
-    const { watchResources = [] } = options;
-    this.#monitor = monitor;
+  constructor(options: WatchedResourcesOptions) {
+    const { client, env, watchResources = [] } = options;
+    this.#options = options;
     this.#informers = new InformerSet({ client, env });
     const types = watchResources.filter((type) => !EVALUATED.has(resourceName(type)));
     this.#missing = new Map(types.map((type) => [resourceName(type), type]));
     this.#failures = new Map(types.map((type) => [resourceName(type), listFailures(env.meter, type)]));
     for (const name of this.#missing.keys()) this.#problems.set(name, "not discovered yet");
-    this.tasks = [this.#informers, { run: ({ signal }) => this.#discover(signal) }];
+  }
+
+  /** Resolves after the abort. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    await Promise.all([this.#informers.run({ signal }), this.#discover(signal)]);
   }
 
   informers(): Iterable<Informer> {
@@ -58,7 +84,7 @@ export class WatchedResources implements MonitorPart {
   }
 
   async #discover(signal: AbortSignal): Promise<void> {
-    for await (const served of this.#monitor.discovery.follow(signal)) {
+    for await (const served of this.#options.discovery.follow(signal)) {
       for (const [name, type] of this.#missing) this.#cache(name, type, served);
       if (this.#missing.size === 0) return;
     }
@@ -75,9 +101,9 @@ export class WatchedResources implements MonitorPart {
     if (!isWatchable(found)) {
       return this.#fail(name, "rejected", `${name} does not support list and watch: remove it from --watch-resource`);
     }
-    const { namespaces = [] } = this.#monitor.options;
+    const { namespaces = [] } = this.#options;
     const suffix = this.#isEvaluated(found) ? ":metadata" : "";
-    for (const namespace of found.namespaced && namespaces.length > 0 ? namespaces : [undefined]) {
+    for (const namespace of eachNamespace(namespaces, found)) {
       const scope = namespace === undefined ? {} : { namespace };
       this.#informers.get(metadataOf(found), scope, cacheName(namespaces, namespace) + suffix);
     }
@@ -87,7 +113,7 @@ export class WatchedResources implements MonitorPart {
 
   /** The checks may have another cache of this type, which needs another name. */
   #isEvaluated(found: DiscoveredResource): boolean {
-    const { ownerRules = [], discoverOwners = false } = this.#monitor.options;
+    const { ownerRules = [], discoverOwners = false } = this.#options;
     if (PARTLY_EVALUATED.has(resourceName(found)) || (discoverOwners && !isBuiltIn(found.group))) return true;
     return ownerRules.some(({ resource }) => resourceName(resource) === resourceName(found));
   }
@@ -97,6 +123,6 @@ export class WatchedResources implements MonitorPart {
     this.#failures.get(name)?.[reason].inc();
     if (this.#problems.get(name) === problem) return;
     this.#problems.set(name, problem);
-    this.#monitor.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
+    this.#options.env.log.warn("Cannot cache resource type", { resource: name, error: problem });
   }
 }

@@ -11,8 +11,7 @@ import {
   type Section,
   section,
 } from "../../../runtime/status/page/index.ts";
-import type { TargetView } from "../../jobs/answer.ts";
-import type { RankedSection } from "../../sidecar/page/layout.ts";
+import type { TargetView } from "../views.ts";
 
 type PageTarget = Pick<TargetView, "name" | "up" | "message" | "remedy" | "lastSuccessAt" | "leader" | "caches">;
 
@@ -33,7 +32,7 @@ export function targetsState(targets: readonly TargetView[]): TargetsState {
   };
 }
 
-const targetsSection: Section<PageState & TargetsState> = {
+export const targetsSection: Section<PageState & TargetsState> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
@@ -48,8 +47,6 @@ const targetsSection: Section<PageState & TargetsState> = {
     ["targets", "Targets down", targets.filter(isDown).length, "warning", `of ${targets.length}`],
   ],
 };
-
-export const sections: readonly RankedSection[] = [[60, targetsSection]];
 
 function isDown({ up }: PageTarget): boolean {
   return up === false;

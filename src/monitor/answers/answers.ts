@@ -1,0 +1,124 @@
+import { type Env, resolveEnv } from "../../runtime/base/index.ts";
+import {
+  Controllers,
+  type ControllersAnswer,
+  type ControllersOptions,
+  type ControllersQuery,
+  type ControllerView,
+} from "../controllers/index.ts";
+import { CronJobs, type CronJobsAnswer } from "../cronjobs/index.ts";
+import {
+  explainByServer,
+  type Finding,
+  type FindingCore,
+  mayFollowFromControlPlane,
+  RootCauses,
+  serverFinding,
+  withoutTerminationMessage,
+} from "../findings/index.ts";
+import {
+  type CheckOptions,
+  evaluateLeases,
+  Jobs,
+  type JobsAnswer,
+  type JobsEvaluation,
+  type JobsQuery,
+} from "../jobs/index.ts";
+import { isInNamespaces, type Query, type Source } from "../sources/index.ts";
+
+/** The questions that a source can be asked. Commands, routes, metrics and the page all use these answers. */
+export interface Answers {
+  jobs(query: JobsQuery): JobsAnswer;
+  cronJobs(query: Query): CronJobsAnswer;
+  controllers(query: ControllersQuery): ControllersAnswer;
+}
+
+export type Feature = keyof Answers;
+
+export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "delayHistoryMs"> {
+  /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */
+  readonly terminationMessages?: boolean;
+}
+
+/**
+ * Joins the features of one source: what one of them has found can be the root cause of what another has. A feature starts when it is first
+ * used, and misses earlier changes.
+ */
+export class Features implements Answers {
+  readonly #source: Source;
+  readonly #evaluation: () => JobsEvaluation;
+  readonly #options: FeatureOptions & { readonly env: Env };
+  #jobs: Jobs | undefined;
+  #cronJobs: CronJobs | undefined;
+  #controllers: Controllers | undefined;
+
+  constructor(source: Source, evaluation: () => JobsEvaluation, options: FeatureOptions, env: Env = resolveEnv()) {
+    this.#source = source;
+    this.#evaluation = evaluation;
+    this.#options = { ...options, env };
+  }
+
+  useJobs(): Jobs {
+    return (this.#jobs ??= new Jobs(this.#source, this.#evaluation()));
+  }
+
+  useCronJobs(): CronJobs {
+    return (this.#cronJobs ??= new CronJobs(this.#source, this.#options));
+  }
+
+  useControllers(): Controllers {
+    return (this.#controllers ??= new Controllers(this.#source, this.#options));
+  }
+
+  jobs(query: JobsQuery): JobsAnswer {
+    return this.useJobs().answer(query, this.findings(query));
+  }
+
+  cronJobs(query: Query): CronJobsAnswer {
+    return this.useCronJobs().answer(query);
+  }
+
+  controllers(query: ControllersQuery): ControllersAnswer {
+    return this.useControllers().answer(query, this.#findingsOfControllers());
+  }
+
+  /** Without the controllers of Jobs and CronJobs, whose findings follow from those of objects. */
+  profiledControllers(query: ControllersQuery): readonly ControllerView[] {
+    return this.useControllers().views(query, this.#findingsOfControllers());
+  }
+
+  /**
+   * The findings of objects with all their causes. Metrics have only the causes among objects, because the rules of an earlier release
+   * would otherwise raise no alert at all.
+   */
+  findings(query: JobsQuery & { readonly areAged?: boolean }): readonly Finding[] {
+    const server = this.#server();
+    const own = this.useJobs().findings(query);
+    const seen = server ? own.map((finding) => explainByServer(finding, server)) : own;
+    const explained = seen.some(mayFollowFromControlPlane) ? this.#explainByControlPlane(seen, query) : seen;
+    return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
+  }
+
+  #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: Query): readonly Finding[] {
+    const ofObjects = this.#findingsOfControllers();
+    const views = this.useControllers().views({ namespaces, limit: 0 }, ofObjects);
+    const causes = new RootCauses([...ofObjects, ...views.flatMap(({ finding }) => finding ?? [])]);
+    return findings.map((finding) => (mayFollowFromControlPlane(finding) ? causes.link(finding) : finding));
+  }
+
+  /** Includes the leases of namespaces that the checks do not evaluate, and leaves out what the lag of the API server explains. */
+  #findingsOfControllers(): readonly Finding[] {
+    const { namespaces } = this.#source;
+    const all = namespaces.length > 0 ? this.#source.leases().items : [];
+    const others = all.filter(({ metadata }) => !isInNamespaces(namespaces, metadata.namespace));
+    const ofOthers = others.length > 0 ? evaluateLeases(others, this.#options, this.#source.now()) : [];
+    const server = this.#server();
+    return [...this.useJobs().findingsOfControllers(), ...ofOthers].filter(
+      (finding) => explainByServer(finding, server) === finding,
+    );
+  }
+
+  #server(): FindingCore | undefined {
+    return serverFinding(this.#source.serverLag().atMostMs, this.#source.now());
+  }
+}

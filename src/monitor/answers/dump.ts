@@ -1,0 +1,128 @@
+import { keyOf } from "../../runtime/kube/index.ts";
+import { type ControllersAnswer, type ControllersQuery, hasProblem } from "../controllers/index.ts";
+import type { CronJobsAnswer } from "../cronjobs/index.ts";
+import { bySeverity, type Finding, needsAttention } from "../findings/index.ts";
+import { evaluateDump, type JobsAnswer, type JobsQuery } from "../jobs/index.ts";
+import {
+  type Bound,
+  type Dump,
+  type DumpedDigests,
+  DumpSource,
+  type DumpTimes,
+  MAX_PAUSE_MS,
+  pluralOf,
+  type Query,
+  type Unread,
+} from "../sources/index.ts";
+import { type Answers, type FeatureOptions, Features } from "./answers.ts";
+
+/**
+ * Answers as of the earliest time at which a dump may have been made. What is a problem only if the dump is newer is not healthy, but
+ * unknown.
+ */
+export function answersOfDump(dump: Dump, digests: DumpedDigests, options: FeatureOptions): Answers {
+  const asOf = (bound: Bound): Answers => {
+    const source = new DumpSource(dump, digests, bound);
+    const features = new Features(source, () => evaluateDump(source, options), options);
+    return {
+      jobs: (query) => features.jobs(query),
+      cronJobs: (query) => features.cronJobs(query),
+      controllers: (query) => withMissingAges(features.controllers(query), digests),
+    };
+  };
+  const { times } = dump;
+  if (times.isCertain) return asOf("earliest");
+  const bounds = { earliest: asOf("earliest"), latest: asOf("latest"), times };
+  return {
+    jobs: (query) => jobsAtEveryTime(bounds, query),
+    cronJobs: (query) => cronJobsAtEveryTime(bounds, query),
+    controllers: (query) => controllersAtEveryTime(bounds, query),
+  };
+}
+
+interface Bounds extends Record<Bound, Answers> {
+  readonly times: DumpTimes;
+}
+
+/** The pending finding of an object that may be stuck is listed without an age. */
+function jobsAtEveryTime({ earliest, latest, times }: Bounds, query: JobsQuery): JobsAnswer {
+  const possible = byUid(latest.jobs(query).findings.filter(needsAttention));
+  const answer = earliest.jobs({ ...query, all: true, doubtful: new Set(possible.keys()) });
+  const findings = answer.findings
+    .filter(({ state, object }) => query.all === true || state !== "pending" || possible.has(object.uid))
+    .map((finding) => atEveryTime(finding, possible.get(finding.object.uid)))
+    .toSorted((a, b) => bySeverity(a.severity, b.severity));
+  return {
+    ...answer,
+    findings,
+    unread: [...answer.unread, ...doubtOf([...possible.values()], answer.findings, times)],
+  };
+}
+
+function byUid(findings: readonly Finding[]): ReadonlyMap<string, Finding> {
+  return new Map(findings.map((finding) => [finding.object.uid, finding]));
+}
+
+/** Keeps what the findings of an object at the earliest and at the latest time have in common. */
+function atEveryTime(earliest: Finding, latest: Finding | undefined): Finding {
+  if (!latest) return earliest;
+  if (earliest.state === "pending") return { ...earliest, severity: "info", ageSeconds: null };
+  const severity = bySeverity(earliest.severity, latest.severity) < 0 ? latest.severity : earliest.severity;
+  // The problem is the newest thing in its file, so the file says nothing about its age.
+  const isUndated = isMuchOlder(latest, earliest) && (earliest.ageSeconds ?? 0) * 1_000 < MAX_PAUSE_MS;
+  return { ...earliest, severity, ageSeconds: isUndated ? null : earliest.ageSeconds };
+}
+
+function isMuchOlder(a: Finding, b: Finding): boolean {
+  return ((a.ageSeconds ?? 0) - (b.ageSeconds ?? 0)) * 1_000 >= MAX_PAUSE_MS;
+}
+
+function doubtOf(latest: readonly Finding[], earliest: readonly Finding[], times: DumpTimes): readonly Unread[] {
+  const certain = byUid(earliest.filter(needsAttention));
+  const hidden = latest.filter(({ object }) => !certain.has(object.uid));
+  if (hidden.length > 0) return times.doubtAbout(hidden.map(nameIn), "may be stuck");
+  const older = latest.filter((finding) => {
+    const reported = certain.get(finding.object.uid) ?? finding;
+    return finding.severity !== reported.severity || isMuchOlder(finding, reported);
+  });
+  return times.doubtAbout(older.map(nameIn), "may have had the problem for longer", false);
+}
+
+function nameIn({ object }: Finding): string {
+  return `${object.kind} ${keyOf(object)}`;
+}
+
+function cronJobsAtEveryTime({ earliest, latest, times }: Bounds, query: Query): CronJobsAnswer {
+  const answer = earliest.cronJobs(query);
+  const states = new Map(answer.cronJobs.map((cronJob) => [keyOf(cronJob), cronJob.state]));
+  const doubtful = latest.cronJobs(query).cronJobs.filter((cronJob) => cronJob.state !== states.get(keyOf(cronJob)));
+  const names = doubtful.map((cronJob) => `CronJob ${keyOf(cronJob)}`);
+  return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have missed runs")] };
+}
+
+function controllersAtEveryTime({ earliest, latest, times }: Bounds, query: ControllersQuery): ControllersAnswer {
+  const answer = earliest.controllers(query);
+  const certain = new Set(answer.controllers.filter(hasProblem).map(({ name }) => name));
+  const doubtful = latest.controllers(query).controllers.filter((view) => hasProblem(view) && !certain.has(view.name));
+  const names = doubtful.map(({ name }) => `controller ${name}`);
+  return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have stopped answering")] };
+}
+
+/** A wait without an age never reaches a threshold, so it may hide a finding. */
+function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): ControllersAnswer {
+  const missing = digests.list().types.flatMap(({ type, objects }): readonly Unread[] => {
+    const what = pluralOf(type);
+    const isUndated = answer.controllers.some(
+      ({ resources: own, status, waitingObjects }) =>
+        own.includes(what) &&
+        (status === "unknown" || waitingObjects.some(({ kind, since }) => kind === type.kind && since === null)),
+    );
+    if (!isUndated) return [];
+    const hasWrites = [...objects.values()].some(({ object }) => object.specWrite ?? object.otherWrite);
+    const message = hasWrites
+      ? `the dump does not show since when some ${what} wait: use stalewatch record, which sees the changes`
+      : `the dump has no managedFields, which show since when ${what} wait: create it with kubectl get --show-managed-fields`;
+    return [{ what, namespace: null, required: true, message }];
+  });
+  return { ...answer, unread: [...answer.unread, ...missing] };
+}

@@ -1,0 +1,56 @@
+import { StalewatchError } from "../../runtime/base/index.ts";
+import { type Dump, dumpName, type DumpOptions, readDump } from "../sources/index.ts";
+import { DEFAULT_STEP_MS, type Replayed, type ReplayOptions, replayRecording } from "./replay.ts";
+
+type ReadOptions = Omit<DumpOptions, "onRecording"> & Partial<ReplayOptions>;
+
+export type NamedReplay = Replayed & { readonly name: string };
+
+interface Files {
+  /** The objects, and the problems of the files. */
+  readonly dump: Dump;
+  /** Set if the files have one recording, and no dump. */
+  readonly recording?: NamedReplay;
+}
+
+/**
+ * Reads dumps, or replays one recording until `at`. Rejects with `BAD_RECORDING` if it is unclear which to evaluate, with `NO_OBJECTS` if
+ * the recording starts after `at`, and like `readDump` and `replayRecording`.
+ */
+export async function readDumpOrRecording(options: ReadOptions): Promise<Files> {
+  const { paths, at, until = at, stepMs = DEFAULT_STEP_MS, expectsRecording = false, signal } = options;
+  const found: { readonly name: string; readonly isNamed: boolean }[] = [];
+  const replays: Promise<Replayed>[] = [];
+  const dump = await readDump({
+    ...options,
+    async onRecording(recording, isNamed) {
+      found.push({ name: recording.name, isNamed });
+      if (found.length > 1 || (isNamed && paths.length > 1)) return;
+      replays.push(replayRecording(recording, { ...options, stepMs, until }));
+      // A failure matters only if the other files have no objects.
+      await Promise.allSettled(replays);
+    },
+  });
+  signal?.throwIfAborted();
+  const named = found.find(({ isNamed }) => isNamed);
+  if (named && paths.length > 1) {
+    throw new StalewatchError("BAD_RECORDING", `${named.name} is a recording`, "pass it without other files");
+  }
+  const [[first, second], [replay]] = [found, replays];
+  if (!first || !replay || (dump.hasObjects && !expectsRecording)) {
+    for (const { name } of found) {
+      dump.noteUnread(name, undefined, "is a recording, which is skipped next to a dump: pass it without other files");
+    }
+    return { dump };
+  }
+  if (second) {
+    const message = `${paths.map(dumpName).join(", ")} has several recordings, such as ${first.name} and ${second.name}`;
+    throw new StalewatchError("BAD_RECORDING", message, "pass one of them, after unpacking an archive");
+  }
+  const replayed = await replay;
+  if (at !== undefined && at < replayed.startedAt) {
+    const message = `${first.name} starts at ${new Date(replayed.startedAt).toISOString()}`;
+    throw new StalewatchError("NO_OBJECTS", message, "set a later --at");
+  }
+  return { dump, recording: { ...replayed, name: first.name } };
+}

@@ -1,0 +1,114 @@
+import { compareText, type Env } from "../../runtime/base/index.ts";
+import { parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
+import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
+import {
+  answerFrom,
+  isInNamespaces,
+  type Leases,
+  pluralOf,
+  type Query,
+  type Source,
+  type Unread,
+  unreadIn,
+  unreadOfCronJobs,
+} from "../sources/index.ts";
+import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
+import type { QueryContext } from "./controller-view.ts";
+import { Delays } from "./delays/delays.ts";
+import { jobControllerViews } from "./job-controllers.ts";
+import { Shares } from "./shares.ts";
+
+export interface ControllersOptions {
+  readonly thresholds?: ThresholdRules | undefined;
+  /** Also measures the delays of objects that existed before the start, if they are younger than this. Defaults to 0. */
+  readonly delayHistoryMs?: number;
+  readonly env: Env;
+}
+
+/** With a selector, the answer lacks the controllers without a matching object, and those of Jobs and CronJobs. */
+export interface ControllersQuery extends Query {
+  /** The maximum length of each list of objects. */
+  readonly limit: number;
+}
+
+/** Finds the controllers that have stopped answering, and measures how long the others take. */
+export class Controllers {
+  readonly shares: Shares;
+  readonly delays: Delays;
+  readonly #source: Source;
+
+  constructor(source: Source, { thresholds, delayHistoryMs = 0, env }: ControllersOptions) {
+    this.#source = source;
+    this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
+    this.shares = new Shares({
+      thresholds,
+      startedAt: source.startedAt,
+      headOf: (type, object) => source.digests.headOf?.(type, object),
+      onGeneration: (type, object, measured) => this.delays.addGeneration(type, object, measured),
+      env,
+    });
+    source.digests.follow(this.shares);
+  }
+
+  /** The controllers of the profiled types. `findings` are those of objects that blame a controller or a lease. */
+  views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
+    return this.shares.views(this.#contextOf(query, findings));
+  }
+
+  /** Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
+  answer(query: ControllersQuery, findings: readonly Finding[]): ControllersAnswer {
+    const { namespaces = [], selector } = query;
+    const source = this.#source;
+    const context = this.#contextOf(query, findings);
+    const ofJobs = unreadIn(unreadOfCronJobs(source.unread().list()), namespaces);
+    const count = (type: Resource): number | string | undefined =>
+      ofJobs.find(({ what }) => what === pluralOf(type))?.message ?? source.count(type, namespaces);
+    const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
+    const { activity, accounts: delays } = this.delays;
+    const views = [
+      ...this.shares.views(context),
+      ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
+    ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
+    return answerFrom(source, query, {
+      controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
+      notes: [...source.notes([]), ...this.shares.notes(context.isSelected), ...source.digests.notes()],
+      unread: [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)],
+    });
+  }
+
+  #contextOf({ namespaces = [], selector = "", limit }: ControllersQuery, all: readonly Finding[]): QueryContext {
+    const source = this.#source;
+    const hasLabels = parseLabelSelector(selector);
+    const lag = source.serverLag();
+    const ofServer = source.describe().outage?.until === null ? "the API server is unavailable" : lag.problem;
+    return {
+      now: source.now(),
+      limit,
+      isOnce: source.isOnce,
+      isSelected: ({ metadata }) => isInNamespaces(namespaces, metadata.namespace) && hasLabels(metadata.labels),
+      // A controller cannot answer a change before the API server has sent it, so that time does not count as waiting.
+      coverageOf(type) {
+        const { knownUntil, problem } = source.digests.coverageOf(type, namespaces);
+        return { knownUntil: knownUntil - lag.atMostMs, problem: ofServer ?? problem };
+      },
+      around: {
+        leases: source.leases().items,
+        findings: all.filter(({ object }) => isInNamespaces(namespaces, object.namespace)),
+        causes: new RootCauses(all),
+        processes: source.processes(),
+      },
+    };
+  }
+}
+
+function rank({ status }: ControllerView): number {
+  return CONTROLLER_STATUSES.indexOf(status);
+}
+
+/** A stopped controller whose lease is missing can look uninstalled, which is only a remark. */
+function unreadLeases({ problem }: Leases, views: readonly ControllerView[]): readonly Unread[] {
+  if (problem === undefined) return [];
+  const required = views.some(({ finding }) => finding?.cause === "not-installed");
+  const message = `cannot determine which controllers have a leader: ${problem}`;
+  return [{ what: pluralOf(resources.leases), namespace: null, required, message }];
+}

@@ -1,0 +1,81 @@
+import { resources } from "../../../runtime/kube/index.ts";
+import type { Finding } from "../../findings/index.ts";
+import { Snapshot } from "../../objects/index.ts";
+import type { DumpSource, Leases, ListedSource } from "../../sources/index.ts";
+import type { Dependency } from "./dependencies.ts";
+import { evaluatedTypes } from "./evaluated-types.ts";
+import type { JobsEvaluation } from "./evaluation.ts";
+import type { CheckOptions } from "./evaluator.ts";
+import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
+import { OfflineEvaluation } from "./offline.ts";
+import { podsWithoutJob } from "./pods-without-job.ts";
+
+// Evaluations of objects that were seen once.
+
+/** Evaluates each object of a dump as of the time of its files. */
+export function evaluateDump(source: DumpSource, checks: CheckOptions): JobsEvaluation {
+  const { snapshot, objects, ownerRules } = source;
+  const types = evaluatedTypes(ownerRules).filter(({ resource }) => resource !== resources.pods);
+  const evaluation = new OfflineEvaluation(snapshot, {
+    ...checksOf(checks),
+    types: [...types, podsWithoutJob(snapshot)],
+    objects,
+    hasUnreadPods: (job) => source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
+    once: true,
+  });
+  evaluation.evaluateEach((object, evaluate) => objects.evaluate(object, evaluate));
+  return evaluation;
+}
+
+/** Evaluates what was listed, and reads more about objects that look wrong until the monotonic time `lookUpUntil`. */
+export async function evaluateList(
+  source: ListedSource,
+  options: CheckOptions & { readonly lookUpUntil: number },
+  signal: AbortSignal,
+): Promise<JobsEvaluation> {
+  const { snapshot, client, env, namespaces, ownerRules } = source;
+  const lookups = new LookupReader({ client, env, namespaces, once: true });
+  const evaluation = new OfflineEvaluation(snapshot, {
+    ...checksOf(options),
+    types: evaluatedTypes(ownerRules).filter(
+      ({ resource, reads }) => resource === resources.jobs || reads.every((type) => snapshot.knows(type)),
+    ),
+    // A Job that has failed is reported even then.
+    hasUnreadPods: () => !snapshot.knows(resources.pods),
+    objects: new ObjectsWithLookups(snapshot, lookups),
+    once: true,
+  });
+  const now = source.now();
+  const changed = (dependency: Dependency): void => evaluation.evaluateDependents(dependency, now);
+  lookups.addUser({ hasSuspect: () => true, changed });
+  const done = new AbortController();
+  const running = lookups.run({ signal: AbortSignal.any([signal, done.signal]) });
+  const timer = env.clock.setTimer(() => done.abort(), Math.max(0, options.lookUpUntil - env.clock.monotonic()));
+  try {
+    evaluation.evaluateAll(now);
+    await lookups.whenIdle();
+    signal.throwIfAborted();
+  } finally {
+    timer.cancel();
+    done.abort();
+    await running;
+  }
+  lookups.giveUp("no time is left: increase --request-timeout, or select fewer objects with --namespace");
+  lookups.addUnread(source.unread());
+  source.addNotes(lookups.notes());
+  return evaluation;
+}
+
+/** The findings that leases have without any other object: those of the control plane, which always needs a leader. */
+export function evaluateLeases(leases: Leases["items"], checks: CheckOptions, now: number): readonly Finding[] {
+  const snapshot = new Snapshot();
+  for (const lease of leases) snapshot.set(resources.leases, lease);
+  const types = evaluatedTypes([]).filter(({ resource }) => resource === resources.leases);
+  const evaluation = new OfflineEvaluation(snapshot, { ...checksOf(checks), types, once: true });
+  evaluation.evaluateAll(now);
+  return evaluation.findings.list(now, { all: true });
+}
+
+function checksOf({ thresholds = [], cronTimeZone }: CheckOptions): CheckOptions {
+  return { thresholds, cronTimeZone };
+}

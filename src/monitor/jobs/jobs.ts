@@ -1,0 +1,73 @@
+import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
+import { blamesController, type Finding } from "../findings/index.ts";
+import { answerFrom, lacksPods, type Source, type UnreadParts } from "../sources/index.ts";
+import type { JobsAnswer, JobsQuery } from "./answer.ts";
+import type { JobsEvaluation } from "./evaluation/evaluation.ts";
+import { pageFindings } from "./page-state.ts";
+import type { JobsState } from "./page/state.ts";
+import { countObjects, select } from "./selection.ts";
+
+/** Tells which Jobs are stuck or have failed. */
+export class Jobs {
+  readonly #source: Source;
+  readonly #evaluation: JobsEvaluation;
+
+  constructor(source: Source, evaluation: JobsEvaluation) {
+    this.#source = source;
+    this.#evaluation = evaluation;
+  }
+
+  /** Worst first. Without `areAged`, unchanged findings are the same objects as in the last call. */
+  findings({ all = false, areAged = true }: { all?: boolean; areAged?: boolean }): readonly Finding[] {
+    return this.#evaluation.findings.list(areAged ? this.#now() : undefined, { all });
+  }
+
+  /** The findings that blame a controller or a lease, in any order and including pending ones. */
+  findingsOfControllers(): readonly Finding[] {
+    return this.#evaluation.findings.filter(blamesController, this.#now());
+  }
+
+  /** An object that was seen once has the age that it had then. */
+  #now(): number | undefined {
+    return this.#source.isOnce ? undefined : this.#source.now();
+  }
+
+  /** `findings` are those of `findings()`, with the causes that other features know. Throws `BAD_SELECTOR`. */
+  answer(query: JobsQuery, findings: readonly Finding[]): JobsAnswer {
+    const source = this.#source;
+    const unread = this.#unread();
+    const knowsPods = source.count(resources.pods, []) !== undefined;
+    const isUnread = (job: DeepReadonly<Job>): boolean =>
+      query.doubtful?.has(job.metadata.uid) === true ||
+      unread.hides(job, () => source.podsOf(job.metadata.uid, job.metadata.namespace).length) ||
+      (!knowsPods && lacksPods(job, 0));
+    const selected = select(source, { findings, isUnread, keptJobs: () => this.#evaluation.keptJobs() }, query);
+    return answerFrom(source, query, { ...selected, notes: this.#notes(), unread: unread.list() });
+  }
+
+  /** Unlike `answer`, it visits no healthy Job. */
+  pageState(findings: readonly Finding[]): JobsState {
+    const unread = this.#source.unread().list();
+    return {
+      findings: pageFindings(findings),
+      jobs: {
+        objects: countObjects(this.#source, []),
+        notes: this.#source.describe().outage ? [] : this.#notes().slice(0, 10),
+        isStarting: this.#evaluation.isStarting === true,
+        unread: unread.filter(({ required }) => required).slice(0, 1),
+      },
+    };
+  }
+
+  #unread(): UnreadParts {
+    const unread = this.#source.unread();
+    if (this.#evaluation.isStarting && unread.list().every(({ required }) => !required))
+      unread.addType(resources.jobs, undefined, "the sidecar has not evaluated all objects yet");
+    this.#evaluation.addUnread?.(unread);
+    return unread;
+  }
+
+  #notes(): readonly string[] {
+    return [...this.#source.notes(), ...(this.#evaluation.notes?.() ?? [])];
+  }
+}

@@ -1,0 +1,11 @@
+import type { Page, PageState } from "../../../runtime/status/page/index.ts";
+import type { FindingsState } from "../../findings/page/index.ts";
+import type { JobsAnswer } from "../answer.ts";
+
+/** What the page knows about Jobs. */
+export interface JobsState extends FindingsState {
+  /** `isStarting`: some objects still wait for their first evaluation. */
+  readonly jobs: Pick<JobsAnswer, "objects" | "notes" | "unread"> & { readonly isStarting: boolean };
+}
+
+export type JobsPage = Page<PageState & JobsState>;

@@ -1,0 +1,80 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
+import type { InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
+import { type DeepReadonly, type KubeObject, type Pod, type Resource, resources } from "../../runtime/kube/index.ts";
+import type { OwnerRules, Snapshot } from "../objects/index.ts";
+import { skipUndecodable } from "./changes.ts";
+import { lookupTypes, optionalTypes, requiredTypes } from "./checked-types.ts";
+import { isInNamespaces } from "./scopes.ts";
+import type { DigestSource, Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "./source.ts";
+import type { UnreadParts } from "./unread.ts";
+
+/** A source that holds its objects in a `Snapshot`: a list, a dump or a recording. */
+export abstract class SavedSource implements Source {
+  abstract readonly namespaces: readonly string[];
+  abstract readonly isOnce: boolean;
+  abstract readonly startedAt: number;
+  abstract readonly digests: DigestSource;
+  /** The custom resources that control Jobs. */
+  abstract readonly ownerRules: readonly OwnerRules[];
+  readonly snapshot: Snapshot;
+  readonly #unread: UnreadParts;
+  readonly #handlers: Map<Resource, InformerHandler<KubeObject>[]> = new Map();
+
+  constructor(snapshot: Snapshot, unread: UnreadParts) {
+    this.snapshot = snapshot;
+    this.#unread = unread;
+  }
+
+  abstract now(): number;
+  abstract notes(types?: readonly Resource[]): readonly string[];
+  abstract describe(): SourceInfo;
+
+  knownUntil(_types: readonly Resource[], _object?: DeepReadonly<KubeObject>): number {
+    return this.now();
+  }
+
+  types(): readonly Resource[] {
+    return [...requiredTypes, ...optionalTypes(this.ownerRules), ...lookupTypes].filter((type) =>
+      this.snapshot.knows(type),
+    );
+  }
+
+  list<T extends KubeObject>(type: Resource<T>): readonly DeepReadonly<T>[] {
+    return [...this.snapshot.list(type)];
+  }
+
+  count(type: Resource, namespaces: readonly string[]): number | undefined {
+    if (!this.snapshot.knows(type)) return undefined;
+    return this.list(type).filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace)).length;
+  }
+
+  podsOf(uid: string): readonly DeepReadonly<Pod>[] {
+    return this.snapshot.podsOf(uid);
+  }
+
+  follow<T extends KubeObject>(type: Resource<T>, handler: InformerHandler<T>): void {
+    for (const object of this.snapshot.listDecodable(type)) handler({ type: "add", object, cause: "list" });
+    getOrCreate(this.#handlers, type, () => []).push(skipUndecodable(handler) as InformerHandler<KubeObject>);
+  }
+
+  /** Call this after the snapshot has changed. */
+  protected announce(type: Resource, event: InformerEvent<KubeObject>): void {
+    for (const handler of this.#handlers.get(type) ?? []) handler(event);
+  }
+
+  leases(): Leases {
+    return { items: this.snapshot.listDecodable(resources.leases) };
+  }
+
+  processes(): readonly ScrapedProcess[] {
+    return [];
+  }
+
+  serverLag(): ServerLag {
+    return { atMostMs: 0 };
+  }
+
+  unread(): UnreadParts {
+    return this.#unread;
+  }
+}

@@ -1,0 +1,259 @@
+import { type Env, getOrCreate, omitUndefined } from "../../../runtime/base/index.ts";
+import { Informer, type InformerHandler } from "../../../runtime/cache/index.ts";
+import {
+  type Cluster,
+  type DeepReadonly,
+  describeDiscoveryError,
+  Discovery,
+  discoveryErrorOf,
+  isUndecodable,
+  KubeClient,
+  type KubeObject,
+  type Lease,
+  type Outage,
+  outageOf,
+  type Pod,
+  type Resource,
+  resourceName,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
+import { isBuiltIn, lookupResources, type OwnerOptions } from "../../objects/index.ts";
+import { type Target, targetCacheView, type TargetGroup, Targets, targetView } from "../../targets/index.ts";
+import { skipUndecodable } from "../changes.ts";
+import { cachedScope } from "../scopes.ts";
+import type { Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "../source.ts";
+import { pluralOf, UnreadParts } from "../unread.ts";
+import { addUnread, type CacheHealth, listProblem } from "./cache-health.ts";
+import { CheckedCaches, isExpected } from "./checked-caches.ts";
+import { JobPods } from "./job-pods.ts";
+import { serverLagOf } from "./server-lag.ts";
+import { type DigestChoice, WatchedDigests } from "./watched-digests.ts";
+import { type WatchedResource, WatchedResources } from "./watched-resources.ts";
+
+/** What to watch in a cluster, and how. */
+export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
+  /** The caller closes its connections after `run` has returned. */
+  readonly cluster: Pick<Cluster, "server" | "transport">;
+  /** Defaults to all namespaces. */
+  readonly namespaces?: readonly string[];
+  /** With `namespaces`, also tries to watch the leases of all others. A Role cannot grant that. */
+  readonly triesAllLeases?: boolean;
+  /** Types to cache in addition to those that the checks need. Only their metadata is cached. */
+  readonly watchResources?: readonly WatchedResource[];
+  /** Interval between probes of the API server. 0 disables probes; lag then has no upper bound. Defaults to probes on demand. */
+  readonly probeIntervalMs?: number | undefined;
+  /** Lag up to which a cache counts as fresh. */
+  readonly lagBudgetMs: number;
+  /** Processes whose caches are monitored too. Closed when `run` returns. */
+  readonly targets?: readonly (Target | TargetGroup)[];
+  readonly targetIntervalMs: number;
+  /** Requests per second to the API server. Defaults to no limit. */
+  readonly qps?: number;
+  readonly burst?: number;
+  /** Sent in the user agent and exported as `stalewatch_build_info`. */
+  readonly version: string;
+}
+
+/** Waking up costs more than reading an event. Findings appear up to this much later. */
+const WATCH_INTERVAL_MS = 250;
+/** Its Workloads are cached for the checks, and own no Jobs. */
+const KUEUE = lookupResources.workloads.group;
+
+/** A cluster that is watched: by the sidecar permanently, by `stalewatch lag` and `--watch` for a while. Never writes to the cluster. */
+export class WatchedSource implements Source {
+  readonly namespaces: readonly string[];
+  readonly isOnce = false;
+  readonly startedAt: number;
+  readonly digests: WatchedDigests;
+  readonly client: KubeClient;
+  readonly discovery: Discovery;
+  readonly heads: HeadSet;
+  readonly targets: Targets;
+  /** The caches of the types that the checks read. */
+  readonly caches: CheckedCaches;
+  /** The caches of `--watch-resource`. */
+  readonly watchedResources: WatchedResources;
+  readonly #options: WatchedOptions;
+  readonly #env: Env;
+  readonly #localCaches: LocalCaches;
+  readonly #allLeases: Informer<Lease> | undefined;
+  readonly #headsOfCaches: WeakMap<Informer, HeadWatch> = new WeakMap();
+
+  constructor(options: WatchedOptions, env: Env) {
+    const { cluster, version, qps, burst, probeIntervalMs, lagBudgetMs, namespaces = [], targets = [] } = options;
+    const connection = { transport: cluster.transport, env, userAgent: `stalewatch/${version}` };
+    this.#options = options;
+    this.#env = env;
+    this.namespaces = namespaces;
+    this.startedAt = env.clock.now();
+    const limits = omitUndefined({ qps, burst });
+    const client = (this.client = new KubeClient({ ...connection, watchIntervalMs: WATCH_INTERVAL_MS, ...limits }));
+    const discovery = (this.discovery = new Discovery(connection));
+    const heads = (this.heads = new HeadSet({ client, probeIntervalMs, lagBudgetMs, env }));
+    this.#localCaches = new LocalCaches({ ...options, heads, informers: () => this.informers(), env });
+    this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
+    this.caches = new CheckedCaches(env.clock);
+    this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
+    this.digests = new WatchedDigests({
+      ...options,
+      client,
+      discovery,
+      namespaces,
+      jobPods: new JobPods(client, () => this.caches.started()),
+      others: () => this.#withoutProfile(),
+      headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
+      env,
+    });
+    const leases = { resource: resources.leases, scope: cachedScope(resources.leases, undefined) };
+    if (options.triesAllLeases && namespaces.length > 0) this.#allLeases = new Informer({ ...leases, client, env });
+  }
+
+  /** What must run, each until the signal aborts. */
+  tasks(): readonly Task[] {
+    const { discovery, targets, watchedResources, digests, heads } = this;
+    return [discovery, targets, watchedResources, digests, heads, this.#localCaches, this.#allLeases ?? []].flat();
+  }
+
+  /** Whether the followers have each first list that can be read. If so, it confirms the waits now, instead of seconds later. */
+  async settle(signal: AbortSignal): Promise<boolean> {
+    const hasLeases = !this.#allLeases || this.#allLeases.hasSynced() || listProblem(this.#allLeases) !== undefined;
+    const isSettled = hasLeases && this.caches.haveDelivered && this.digests.hasStarted && this.digests.isSettled;
+    if (isSettled) await this.digests.confirm(signal);
+    return isSettled;
+  }
+
+  now(): number {
+    return this.#env.clock.now();
+  }
+
+  knownUntil(types: readonly Resource[]): number {
+    return this.caches.seenUntil(types);
+  }
+
+  types(): readonly Resource[] {
+    return [...new Map(this.caches.started().map(({ resource }) => [resourceName(resource), resource])).values()];
+  }
+
+  list<T extends KubeObject>(type: Resource<T>): readonly DeepReadonly<T>[] {
+    const lists = this.caches.of(type).map(({ lister }) => lister.list());
+    // `flat` is slow for long lists.
+    return ([] as DeepReadonly<T>[]).concat(...lists);
+  }
+
+  count(type: Resource, namespaces: readonly string[]): number {
+    const counts = this.caches.of(type).flatMap((cache) => {
+      return namespaces.length > 0 ? namespaces.map((name) => cache.lister.list(name).length) : cache.status().objects;
+    });
+    return counts.reduce((sum, one) => sum + one, 0);
+  }
+
+  podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[] {
+    return this.caches.of(resources.pods).flatMap(({ lister }) => lister.ownedBy({ metadata: { uid, namespace } }));
+  }
+
+  follow<T extends KubeObject>(type: Resource<T>, handler: InformerHandler<T>): void {
+    this.caches.follow(type, skipUndecodable(handler));
+  }
+
+  leases(): Leases {
+    const all = this.#allLeases;
+    const caches = all?.hasSynced() ? [all] : this.caches.of(resources.leases);
+    const items = caches.flatMap(({ lister }) => lister.list().filter((lease) => !isUndecodable(lease)));
+    return { items, problem: all?.status().lastError };
+  }
+
+  processes(): readonly ScrapedProcess[] {
+    const caches = this.targets.caches().map(targetCacheView);
+    return this.targets
+      .status()
+      .map(targetView)
+      .filter(({ up, leader }) => up === true && leader !== false)
+      .map(({ name, queues }) => ({ name, queues, caches: caches.filter(({ target }) => target === name) }));
+  }
+
+  serverLag(): ServerLag {
+    return serverLagOf(this.heads.watchCaches(), this.now());
+  }
+
+  unread(): UnreadParts {
+    const unread = new UnreadParts(this.#options.ownerRules);
+    const served = this.discovery.latest;
+    const informers = this.caches.all();
+    if (informers.length === 0) unread.addType(resources.jobs, undefined, "the caches have not started yet");
+    for (const informer of informers) {
+      if (isExpected(informer)) addUnread(unread, informer, this.healthOf(informer));
+      const error = isExpected(informer) ? undefined : served && discoveryErrorOf(served, informer.resource.group);
+      if (error !== undefined) unread.addType(informer.resource, undefined, describeDiscoveryError(error));
+    }
+    const outage = this.outage();
+    // An open watch does not show that the API server hangs, or has lost etcd.
+    for (const type of [resources.jobs, resources.cronJobs]) {
+      if (outage && unread.list().every(({ what }) => what !== pluralOf(type)))
+        unread.addType(type, undefined, outage.message);
+    }
+    return unread;
+  }
+
+  notes(types?: readonly Resource[]): readonly string[] {
+    const caches = this.caches.started().filter(({ resource }) => types?.includes(resource) ?? true);
+    return caches.flatMap((informer) => listProblem(informer) ?? []);
+  }
+
+  describe(): SourceInfo {
+    const { namespaces } = this;
+    return { outage: this.outage(), ...(namespaces.length > 0 && { namespaces }) };
+  }
+
+  /** Set while the API server is unavailable, and until the caches have recovered. */
+  outage(): Outage | undefined {
+    const outage = outageOf(this.#options.cluster, this.#env.clock);
+    return outage && (outage.until === null || this.heads.log.hasFailuresSince(Date.parse(outage.since)))
+      ? outage
+      : undefined;
+  }
+
+  /** The caches whose lag is measured. */
+  informers(): readonly Informer[] {
+    return [...this.caches.started(), ...this.watchedResources.informers()];
+  }
+
+  healthOf(informer: Informer): CacheHealth {
+    const lag = this.#localCaches.status(informer);
+    return {
+      synced: informer.hasSynced(),
+      failure: this.heads.log.failureOf(informer.resource),
+      lag,
+      silence: this.#localCaches.silenceOf(informer, lag),
+    };
+  }
+
+  /** The caches of custom resources that control Jobs. */
+  #owners(): readonly Informer[] {
+    return this.caches.started().filter(({ resource: { group } }) => !isBuiltIn(group) && group !== KUEUE);
+  }
+
+  /** Types that are watched anyway, and that follow the conventions unless they have a profile. */
+  #withoutProfile(): readonly WatchedResource[] {
+    const { watchResources = [] } = this.#options;
+    return [...watchResources, ...this.#owners().map(({ resource }) => resource)].filter(
+      ({ group }) => group !== "batch",
+    );
+  }
+
+  /** Only a head that measures another cache already, so that a profile adds no second watch. Probes on demand are too far apart. */
+  #headOf(type: WatchedResource, namespace: string | undefined): HeadWatch | undefined {
+    if (this.heads.probeIntervalMs === undefined) return undefined;
+    const informer = [...this.watchedResources.informers(), ...this.#owners()].find(({ resource, scope }) => {
+      return resourceName(resource) === resourceName(type) && (scope.namespace ?? namespace) === namespace;
+    });
+    return (
+      informer && getOrCreate(this.#headsOfCaches, informer, () => this.heads.get(informer.resource, informer.scope))
+    );
+  }
+}
+
+/** Runs until the signal aborts. */
+export interface Task {
+  run(options: { readonly signal: AbortSignal }): Promise<void>;
+}
