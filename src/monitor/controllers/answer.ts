@@ -1,5 +1,5 @@
 import type { FindingCore } from "../findings/index.ts";
-import type { AnswerBase } from "../sources/index.ts";
+import type { AnswerBase, Unchecked } from "../sources/index.ts";
 import type { Wait } from "./waits/waits.ts";
 
 // The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null.
@@ -7,6 +7,10 @@ import type { Wait } from "./waits/waits.ts";
 export interface ControllersAnswer extends AnswerBase {
   /** Worst first. */
   readonly controllers: readonly ControllerView[];
+  /** The types that were checked, such as `deployments.apps`, including those without objects. Sorted. */
+  readonly checked: readonly string[];
+  /** The other types, except those in `unread`. Sorted. */
+  readonly unchecked: readonly Unchecked[];
 }
 
 /**
@@ -56,6 +60,8 @@ export interface ControllerView {
   /** From when a run was due until it happened. */
   readonly lateness: readonly (DurationsView & { readonly interval: string })[];
   readonly finding: ControllerFinding | null;
+  /** What is known about its process, and how each of its types shows an answer. One line per fact, without ages. */
+  readonly evidence: readonly string[];
 }
 
 export interface ObjectName {
@@ -66,6 +72,8 @@ export interface ObjectName {
 
 export interface WaitingObject extends ObjectName {
   readonly reason: WaitReason;
+  /** What it waits in or for, such as a finalizer or a condition. */
+  readonly detail?: string;
   /** The wait had begun by then. */
   readonly since: string | null;
   /** The field that `since` comes from, `watch` if Stalewatch saw the change, or `first seen` if the object waited before. */

@@ -96,6 +96,7 @@ export function controllerView(shares: readonly [Share, ...Share[]], context: Vi
       const durations = durationsView(account);
       return durations ? { interval, ...durations } : [];
     }),
+    evidence: [],
     finding: isShown ? findingOf(name, program, worst) : null,
   };
 }

@@ -71,6 +71,8 @@ export class Controllers {
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
     return answerFrom(source, query, {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
+      checked: views.flatMap(({ resources: types }) => types).toSorted(),
+      unchecked: source.digests.unchecked(),
       notes: [...source.notes([]), ...this.shares.notes(context.isSelected), ...source.digests.notes()],
       unread: [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)],
     });

@@ -70,6 +70,7 @@ export function jobControllerViews(sources: JobSources, options: ViewOptions): r
       response: name === "job" ? responseView(sources.delays.job_start) : null,
       lateness: lateness ? [{ interval: "schedule", ...lateness }] : [],
       finding: null,
+      evidence: [],
     };
     const leaderless = withoutLeader(CONTROLLER_MANAGER.lease, options.around);
     const problem = worstOf([problemOf(name, waiting, lastAnswerAt, options), leaderless]);

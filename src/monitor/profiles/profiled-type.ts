@@ -8,9 +8,16 @@ import type { Profile } from "./profile.ts";
 /** A resource type as the API server serves it. A dump does not know the plural. */
 export type ServedType = Pick<Resource, "group" | "version" | "kind" | "resource" | "namespaced">;
 
+/**
+ * Why a type is checked. built-in, user: it has such a profile. named: it has none, but is in `--watch-resource` or `--owners`. found: it
+ * has a status, and only the conventions apply.
+ */
+export type TypeOrigin = "built-in" | "user" | "named" | "found";
+
 /** A resource type with its profile. */
 export interface ProfiledType extends ServedType {
   readonly profile: Profile;
+  readonly origin: TypeOrigin;
   readonly controller: string;
   /** Its profile does not say how it acknowledges, so it counts only after one of its objects has. */
   readonly isAssumed: boolean;
@@ -54,8 +61,10 @@ function isPluralOf(kind: string, resource: string): boolean {
 /** Without a profile, the type follows the conventions of `observedGeneration`. Throws like `checkProfile`. */
 export function profiledType(
   type: ServedType,
-  given: Profile = { group: type.group, resource: type.resource },
+  own?: Profile,
+  origin: TypeOrigin = own ? (builtInProfiles.includes(own) ? "built-in" : "user") : "named",
 ): ProfiledType {
+  const given = own ?? { group: type.group, resource: type.resource };
   const { group, version, kind, resource, namespaced } = type;
   const isAssumed = (given.acknowledges ?? given.handledSpec ?? given.reconciled) === undefined;
   const profile = isAssumed ? { ...conventions, ...omitUndefined(given), group, resource } : given;
@@ -68,6 +77,7 @@ export function profiledType(
     resource,
     namespaced,
     profile,
+    origin,
     controller,
     isAssumed,
     deletionMs,

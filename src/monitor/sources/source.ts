@@ -3,6 +3,7 @@ import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../
 import type { HeadWatch } from "../lag/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
+import type { Unchecked } from "./unchecked.ts";
 
 /**
  * Where objects come from: a list of a cluster, its watches, a dump or a recording. Features read nothing else, so each of them answers in
@@ -87,6 +88,8 @@ export interface DigestSource {
   follow(observer: DigestObserver): void;
   coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage;
   unread(): readonly Unread[];
+  /** The types without a profile that it does not deliver. */
+  unchecked(): readonly Unchecked[];
   notes(): readonly string[];
   /** The head of an object's type and scope, if one is watched anyway. Its bounds hold even if Stalewatch's own watch is late. */
   headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined;

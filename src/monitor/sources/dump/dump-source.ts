@@ -43,6 +43,7 @@ export class DumpSource extends SavedSource {
         problem: unread.find(({ what, required }) => required && what === pluralOf(type))?.message,
       }),
       unread: () => unread,
+      unchecked: () => [],
       notes: () => [],
     };
   }

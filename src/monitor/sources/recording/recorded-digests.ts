@@ -6,6 +6,7 @@ import { eachNamespace } from "../scopes.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
+import type { Unchecked } from "../unchecked.ts";
 
 /** What one list and its watch have delivered. */
 interface Watched {
@@ -82,6 +83,10 @@ export class RecordedDigests implements DigestSource {
 
   unread(): readonly Unread[] {
     return [...this.#unserved, ...[...this.#types.values()].flatMap(unreadOf)];
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return [];
   }
 
   notes(): readonly string[] {

@@ -7,6 +7,7 @@ import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { TypeCache, type TypeCacheOptions } from "./type-cache.ts";
+import type { Unchecked } from "../unchecked.ts";
 
 /** Which objects to read for controllers. */
 export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">> {
@@ -124,6 +125,10 @@ export class WatchedDigests implements DigestSource {
 
   unread(): readonly Unread[] {
     return [...this.#unserved, ...[...this.#caches.values()].flatMap((cache) => cache.unread())];
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return [];
   }
 
   notes(): readonly string[] {

@@ -1,0 +1,51 @@
+import { type Resource, resources } from "../../runtime/kube/index.ts";
+import { pluralOf } from "./unread.ts";
+
+/**
+ * Why the controller of a type is not checked.
+ *
+ * forbidden: the type may not be listed. unreadable: its list fails, or has objects that cannot be decoded. too-many-objects, limit: it has
+ * too many objects, or there are too many types. no-status: it has no status to answer in. skipped: other checks cover it, or no
+ * controller answers it. no-convention: its status does not show whether a change was seen. no-times: it does not show since when.
+ */
+export const UNCHECKED_REASONS = [
+  "forbidden",
+  "unreadable",
+  "too-many-objects",
+  "limit",
+  "no-convention",
+  "no-times",
+  "no-status",
+  "skipped",
+] as const;
+
+/** A type without a profile that an answer does not cover. Unlike `Unread`, it changes no exit code. */
+export interface Unchecked {
+  /** Such as `widgets.example.com`. */
+  readonly type: string;
+  readonly reason: (typeof UNCHECKED_REASONS)[number];
+  /** One sentence without a full stop, with what to do if something can be done. */
+  readonly message: string;
+}
+
+/** Their objects are many or large, and Jobs' checks or no controller at all look after them. */
+const SKIPPED: Readonly<Record<string, string>> = {
+  nodes: "kubelets write the status of nodes",
+  "customresourcedefinitions.apiextensions.k8s.io": "the API server writes the status of definitions",
+  "workloads.kueue.x-k8s.io": "stalewatch jobs checks them",
+};
+
+/** The rows `job` and `cronjob` cover them. */
+export function hasOwnChecks(type: Pick<Resource, "group" | "resource">): boolean {
+  return [resources.jobs, resources.cronJobs].some((other) => pluralOf(other) === pluralOf(type));
+}
+
+/** Returns why the conventions are not applied to a type without a profile, or undefined if they are. */
+export function whyNotByConventions(
+  type: Pick<Resource, "group" | "resource"> & { readonly hasStatus: boolean },
+): Unchecked | undefined {
+  const name = pluralOf(type);
+  const message = Object.hasOwn(SKIPPED, name) ? SKIPPED[name] : undefined;
+  if (message !== undefined) return { type: name, reason: "skipped", message };
+  return type.hasStatus ? undefined : { type: name, reason: "no-status", message: "it has no status" };
+}
