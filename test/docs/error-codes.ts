@@ -41,7 +41,7 @@ export function errorCodesOf(root: string, folder: string, tsconfig: string): Er
     };
     return {
       codes: all(nodes.map(codeIn)),
-      reasons: all([...nodes.map(reasonIn), ...calls.flatMap(comparedReasons)]),
+      reasons: all([...nodes.flatMap((node) => reasonsIn(node, checker, calls)), ...calls.flatMap(comparedReasons)]),
       answers: all(calls.map((call) => (call.expression.getText() === "sendError" ? call.arguments[2] : undefined))),
       open,
     };
@@ -59,10 +59,18 @@ function codeIn(node: Node): Node | undefined {
   return extended.includes("StalewatchError") && subclass?.name?.text !== "ApiError" ? node.arguments[0] : undefined;
 }
 
-function reasonIn(node: Node): Node | undefined {
-  if (!is.isNewExpression(node) || node.expression.getText() !== "ApiError") return undefined;
-  const [options] = node.arguments ?? [];
-  return (options && propertyOf(options, "reason")) ?? options;
+function reasonsIn(node: Node, checker: Checker, calls: readonly Node[]): readonly Node[] {
+  if (!is.isNewExpression(node) || node.expression.getText() !== "ApiError") return [];
+  /** Follows spreads and parameters. Returns the options themselves if their reason is unknown. */
+  const reasonsOf = (options: Node): readonly Node[] => {
+    const reason = propertyOf(options, "reason");
+    if (reason) return [reason];
+    const sources = is.isObjectLiteralExpression(options)
+      ? options.properties.flatMap((property) => (is.isSpreadAssignment(property) ? [property.expression] : []))
+      : originsOf(options, checker, calls);
+    return sources.length > 0 ? sources.flatMap(reasonsOf) : [options];
+  };
+  return (node.arguments ?? []).flatMap(reasonsOf);
 }
 
 /** Returns the value of a property if `node` is an object literal. */

@@ -26,9 +26,9 @@ test("docs/errors.md lists every error code exactly once", () => {
   expect([...raised.open]).toEqual(["status.reason"]);
 });
 
-test("finds codes in literals, subclasses, constants, unions, parameters, options, tables and return values", () => {
+test("finds codes in literals, subclasses, constants, unions, parameters, options, spreads, tables and return values", () => {
   const { codes, reasons, open } = errorCodesOf(root, "test/docs/fixture", "test/docs/fixture/tsconfig.json");
   expect([...codes].toSorted().join(" ")).toBe("CONSTANT EITHER LITERAL OR PARAMETER PROPERTY SUPER UNION_A UNION_B");
-  expect([...reasons].toSorted()).toEqual(["FromTable", "Returned", "Written"]);
+  expect([...reasons].toSorted()).toEqual(["FromTable", "Returned", "Spread", "Written"]);
   expect([...open]).toEqual(["said.reason"]);
 });
