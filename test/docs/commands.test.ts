@@ -1,4 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
+import { nameOf } from "../../src/cli/flags/definition.ts";
+import { runFlags } from "../../src/cli/flags/run.ts";
 import { main } from "../../src/cli/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { codeBlocks, codeSpans, documents, read } from "./markdown.ts";
@@ -61,7 +63,9 @@ describe("commands in the docs", () => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
     foreign.push("--ignore-scripts", "--global"); // of npm
     foreign.push("--reset-then-reuse-values"); // of Helm
-    const known = new Set([...flags.values(), foreign].flat());
+    // The changelog announces that a flag has left the help.
+    const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
+    const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());
     // This table lists the flags of other programs.
     const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
     // The first column of the upgrade steps names old flags.
