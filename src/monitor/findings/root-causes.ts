@@ -54,7 +54,7 @@ export class RootCauses<F extends AnyFinding = AnyFinding> {
     return root ? { ...unlinked, causedBy: referenceTo(root) } : unlinked;
   }
 
-  /** The finding that says that nobody holds this lease. */
+  /** The finding that says that this lease has no leader. */
   ofLease(lease: ObjectRef): F | undefined {
     return this.#causes.get(leaderCause(lease));
   }

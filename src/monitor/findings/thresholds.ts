@@ -97,7 +97,7 @@ export function nextThresholdAt(sinceMs: number, now: number, thresholds: AgeThr
   return nextAfter(now, [sinceMs + infoMs, sinceMs + warningMs, sinceMs + criticalMs]);
 }
 
-/** The most severe first. Undefined is no finding. */
+/** The most severe first. Undefined means that there is no finding. */
 export const SEVERITIES: readonly (Severity | undefined)[] = ["critical", "warning", "info", undefined];
 
 /** Sorts the most severe first. */

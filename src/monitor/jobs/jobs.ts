@@ -7,7 +7,7 @@ import { pageFindings } from "./page-state.ts";
 import type { JobsState } from "./page/state.ts";
 import { countObjects, select } from "./selection.ts";
 
-/** Tells which Jobs are stuck or have failed. */
+/** Reports the Jobs that are stuck or have failed. */
 export class Jobs {
   readonly #source: Source;
   readonly #evaluation: JobsEvaluation;

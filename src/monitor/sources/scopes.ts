@@ -5,7 +5,7 @@ import type { ProfiledType } from "../profiles/index.ts";
 
 // An empty list of namespaces means all.
 
-/** The namespaces that need a list or watch of their own. Undefined stands for the whole cluster. */
+/** The namespaces that need a list or watch of their own. Undefined represents the whole cluster. */
 export function eachNamespace(
   namespaces: readonly string[],
   { namespaced }: Pick<Resource, "namespaced"> = { namespaced: true },

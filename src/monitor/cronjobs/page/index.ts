@@ -1,2 +1,2 @@
-// What the status page needs. Unlike the folder's own index, it also works in a browser.
+// Exports for the status page. Unlike the folder's own index, they also work in a browser.
 export { cronJobsSection, type CronJobsState, cronJobsState } from "./section.ts";

@@ -1,4 +1,4 @@
-// What the status page needs. Unlike the folder's own index, it also works in a browser.
+// Exports for the status page. Unlike the folder's own index, they also work in a browser.
 export {
   type FindingsState,
   type ObjectName,

@@ -1,4 +1,4 @@
-// What the status page needs. Unlike the folder's own index, it also works in a browser.
+// Exports for the status page. Unlike the folder's own index, they also work in a browser.
 export { detail, headlineOf, stuckList } from "./lists.ts";
 export { failedSection, stuckSection } from "./section.ts";
 export type { JobsState } from "./state.ts";

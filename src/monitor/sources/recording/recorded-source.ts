@@ -58,7 +58,7 @@ export class RecordedSource extends SavedSource {
     return this.#objects.apply(line);
   }
 
-  /** Call this after the last line. `isCut`: the recording goes on, without a change until the time of the answer. */
+  /** Call this after the last line. `isCut`: the recording continues, without a change until the time of the answer. */
   end(isCut: boolean): void {
     this.#objects.end();
     if (!isCut) this.#endedAt = this.#now;
