@@ -108,14 +108,18 @@ export class Features implements Answers {
 
   /** Includes the leases of namespaces that the checks do not evaluate, and leaves out what the lag of the API server explains. */
   #findingsOfControllers(): readonly Finding[] {
-    const { namespaces } = this.#source;
-    const all = namespaces.length > 0 ? this.#source.leases().items : [];
-    const others = all.filter(({ metadata }) => !isInNamespaces(namespaces, metadata.namespace));
-    const ofOthers = others.length > 0 ? evaluateLeases(others, this.#options, this.#source.now()) : [];
     const server = this.#server();
-    return [...this.useJobs().findingsOfControllers(), ...ofOthers].filter(
+    return [...this.useJobs().findingsOfControllers(), ...this.#findingsOfOtherLeases()].filter(
       (finding) => explainByServer(finding, server) === finding,
     );
+  }
+
+  #findingsOfOtherLeases(): readonly Finding[] {
+    const { namespaces } = this.#source;
+    if (namespaces.length === 0) return [];
+    const { items, knownUntil = this.#source.now() } = this.#source.leases();
+    const others = items.filter(({ metadata }) => !isInNamespaces(namespaces, metadata.namespace));
+    return others.length > 0 ? evaluateLeases(others, this.#options, knownUntil) : [];
   }
 
   #server(): FindingCore | undefined {

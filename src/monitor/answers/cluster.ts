@@ -29,25 +29,31 @@ export async function askCluster<A>(
   options: ClusterOptions,
   ask: (answers: Answers) => A,
 ): Promise<A> {
-  await using source = new ListedSource({ ...options, isOnlyControlPlane: feature === "jobs" });
+  const late = new AbortController();
+  const signal = options.signal ? AbortSignal.any([options.signal, late.signal]) : late.signal;
+  await using source = new ListedSource({ ...options, signal, isOnlyControlPlane: feature === "jobs" });
+  const { clock } = source.env;
   let evaluation: JobsEvaluation = new OfflineEvaluation(source.snapshot, { types: [] });
   const features = new Features(source, () => evaluation, options, source.env);
   if (feature === "cronJobs") {
     await source.withinTimeout((signal) => Promise.all(cronJobTypes.map((type) => source.read(type, signal))));
   } else if (feature === "jobs") {
+    const lookUpUntil = endOfLookups(clock, options);
     evaluation = await evaluate(source, options);
     if (evaluation.findings.filter(mayFollowFromControlPlane, undefined).length > 0) {
       features.useControllers();
+      const timer = clock.setTimer(() => late.abort(), Math.max(0, lookUpUntil - clock.monotonic()));
       // The findings stand without their cause.
       await source
         .watchDigests()
         .then(() => source.confirm())
-        .catch(() => options.signal?.throwIfAborted());
+        .catch(() => options.signal?.throwIfAborted())
+        .finally(() => timer.cancel());
     }
   } else {
     const { shares } = features.useControllers();
     await source.watchDigests();
-    await watchLoops(shares, source.env.clock, options);
+    await watchLoops(shares, clock, options);
     evaluation = await evaluate(source, options).catch((error: unknown) => {
       options.signal?.throwIfAborted();
       for (const type of [resources.jobs, resources.cronJobs])
@@ -59,8 +65,13 @@ export async function askCluster<A>(
   return ask(features);
 }
 
+/** Monotonic time, for a step that starts now. */
+function endOfLookups(clock: Clock, { timeoutMs }: ClusterOptions): number {
+  return clock.monotonic() + timeoutMs * LOOKUP_SHARE;
+}
+
 async function evaluate(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation> {
-  const lookUpUntil = source.env.clock.monotonic() + options.timeoutMs * LOOKUP_SHARE;
+  const lookUpUntil = endOfLookups(source.env.clock, options);
   return await source.withinTimeout(async (signal) => {
     await source.readCheckedTypes(signal);
     return await evaluateList(source, { ...options, lookUpUntil }, signal);

@@ -59,6 +59,8 @@ export interface SourceInfo {
 
 export interface Leases {
   readonly items: readonly DeepReadonly<Lease>[];
+  /** Until when it would have seen a renewal. Defaults to now. */
+  readonly knownUntil?: number | undefined;
   /** Why those of some namespaces are missing. */
   readonly problem?: string | undefined;
 }

@@ -9,7 +9,6 @@ import {
   isUndecodable,
   KubeClient,
   type KubeObject,
-  type Lease,
   type Outage,
   outageOf,
   type Pod,
@@ -25,7 +24,8 @@ import { cachedScope } from "../scopes.ts";
 import type { Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "../source.ts";
 import { pluralOf, UnreadParts } from "../unread.ts";
 import { addUnread, type CacheHealth, listProblem } from "./cache-health.ts";
-import { CheckedCaches, isExpected } from "./checked-caches.ts";
+import { CachedObjects } from "./cached-objects.ts";
+import { asCacheOf, CheckedCaches, isExpected } from "./checked-caches.ts";
 import { JobPods } from "./job-pods.ts";
 import { serverLagOf } from "./server-lag.ts";
 import { type DigestChoice, WatchedDigests } from "./watched-digests.ts";
@@ -77,7 +77,8 @@ export class WatchedSource implements Source {
   readonly #options: WatchedOptions;
   readonly #env: Env;
   readonly #localCaches: LocalCaches;
-  readonly #allLeases: Informer<Lease> | undefined;
+  readonly #allLeases: Informer | undefined;
+  readonly #allLeasesSeenUntil: () => number;
   readonly #headsOfCaches: WeakMap<Informer, HeadWatch> = new WeakMap();
 
   constructor(options: WatchedOptions, env: Env) {
@@ -105,8 +106,11 @@ export class WatchedSource implements Source {
       headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
       env,
     });
-    const leases = { resource: resources.leases, scope: cachedScope(resources.leases, undefined) };
+    const resource: Resource = resources.leases;
+    const leases = { resource, scope: cachedScope(resource, undefined) };
     if (options.triesAllLeases && namespaces.length > 0) this.#allLeases = new Informer({ ...leases, client, env });
+    const ofLeases = new CachedObjects(() => (this.#allLeases ? [this.#allLeases] : []));
+    this.#allLeasesSeenUntil = ofLeases.seenUntil([resources.leases], env.clock);
   }
 
   /** What must run, each until the signal aborts. */
@@ -157,10 +161,10 @@ export class WatchedSource implements Source {
   }
 
   leases(): Leases {
-    const all = this.#allLeases;
+    const all = this.#allLeases && asCacheOf(this.#allLeases, resources.leases);
     const caches = all?.hasSynced() ? [all] : this.caches.of(resources.leases);
     const items = caches.flatMap(({ lister }) => lister.list().filter((lease) => !isUndecodable(lease)));
-    return { items, problem: all?.status().lastError };
+    return { items, knownUntil: all && this.#allLeasesSeenUntil(), problem: all?.status().lastError };
   }
 
   processes(): readonly ScrapedProcess[] {
