@@ -37,7 +37,7 @@ export const command: Command<ReplaySettings> = {
       throw new StalewatchError("BAD_RECORDING", message, "use stalewatch jobs -f for files with objects");
     }
     const { name, failure, startedAt } = recording;
-    const answer = { ...recording.answer, unread: [...recording.answer.unread, ...dump.unread.list()] };
+    const answer = withUnread(recording.answer, dump.unread.list());
     if (until !== undefined && until < startedAt) {
       warn(terminal, `${name} starts at ${new Date(startedAt).toISOString()}, after --until`);
     }
@@ -52,6 +52,13 @@ export const command: Command<ReplaySettings> = {
     return EXIT.success;
   },
 };
+
+/** Adds what could not be read of the files around the recording. */
+function withUnread(answer: ReplayAnswer, more: ReplayAnswer["unread"]): ReplayAnswer {
+  const { final } = answer.controllers;
+  const controllers = { ...answer.controllers, final: { ...final, unread: [...final.unread, ...more] } };
+  return { ...answer, unread: [...answer.unread, ...more], controllers };
+}
 
 type Result = Omit<ReplayAnswer, "caches"> & { readonly caches: readonly CacheView[] };
 

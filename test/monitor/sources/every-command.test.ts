@@ -3,6 +3,7 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { main } from "../../../src/cli/index.ts";
+import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { type Files, tar, zip } from "./archives.ts";
 import { doneJob, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
@@ -95,5 +96,16 @@ describe("the Jobs in a recording", () => {
     expect((await jobs("-f", folderOf(dump))).code).toBe(0);
     const { code, err } = await jobs("-f", folderOf({ ...dump, "r.ndjson": recording }));
     expect([code, err]).toEqual([1, expect.stringContaining("r.ndjson: is a recording, which is skipped")]);
+  });
+});
+
+describe("the controllers of a replay", () => {
+  it.each([
+    ["whole", undefined, ["profiles"]],
+    ["cut", -4, ["profiles", "files"]],
+  ])("say what is unread if the archive around the recording is %s", async (_, length, unread) => {
+    const archive = gzipSync(await tar({ "r.ndjson": recording })).subarray(0, length);
+    const { controllers } = JSON.parse((await run(["replay", "-o", "json", "-"], archive)).out) as ReplayAnswer;
+    expect(controllers.final.unread.map(({ what }) => what)).toEqual(unread);
   });
 });
