@@ -88,8 +88,9 @@ export class CronJobs {
     const cronJobs = this.#history.list(this.#knownUntil()).flatMap((status) => {
       const object = objects.get(keyOf(status));
       if (!object) return [];
+      if (!source.isOnce) return status;
       const readAt = this.#knownUntil(object);
-      return source.isOnce && readAt < source.startedAt ? { ...status, at: new Date(readAt).toISOString() } : status;
+      return readAt < source.startedAt ? { ...status, at: new Date(readAt).toISOString() } : status;
     });
     return answerFrom(source, query, {
       observedSince: rfc3339(source.startedAt),

@@ -29,7 +29,7 @@ export function partsOf({ options, source, features, caches }: ClusterMonitor, c
     },
     {
       routes: {
-        controllers: ({ limit, namespaces }) => features.controllers({ limit, namespaces, selector: options.selector }),
+        controllers: ({ limit, namespaces }) => features.controllers({ limit, namespaces }),
       },
       pageState: () => controllersState(features.controllers({ limit: MAX_CONTROLLER_OBJECTS })),
     },
