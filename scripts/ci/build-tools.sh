@@ -125,3 +125,20 @@ external_secrets() {
 }
 secrets=github.com/external-secrets/external-secrets@v0.16.2
 provide external-secrets "$secrets" external_secrets "$secrets"
+
+# with_crds NAME MODULE PACKAGE FOLDER GCFLAGS...: builds a program with the dependencies of a module in tools/, and keeps the CRDs that are in
+# this folder of its own module. The tests need no optimized code.
+with_crds() {
+  cd "$tools/$2"
+  go build -gcflags='all=-N -l -dwarf=false' -gcflags=std=-dwarf=false "${@:5}" -ldflags="-s -w" -o "$work/$1" "$3"
+  awk 'FNR == 1 { print "---" } 1' "$(go list -f '{{.Module.Dir}}' "$3")/$4"/*.yaml >"$bin/$1.crds.yaml"
+  mv "$work/$1" "$bin/$1"
+  cd "$OLDPWD"
+}
+# What Flux shares with kube-apiserver keeps its flags, so it is not compiled again.
+mapfile -t shared < <(sed -n 's|^\t\([^ ]*\) v.*|-gcflags=\1/...=-dwarf=false|p' "$tools/real-components/go.mod")
+for name in kustomize-controller source-controller; do
+  provide "$name" "$(cat "$tools"/flux/go.{mod,sum} | sha256sum | cut -c1-64)" \
+    with_crds "$name" flux "github.com/fluxcd/$name" config/crd/bases "${shared[@]}"
+done
+provide kueue "$(cat "$tools"/kueue/go.{mod,sum} | sha256sum | cut -c1-64)" with_crds kueue kueue sigs.k8s.io/kueue/cmd/kueue config/components/crd/bases
