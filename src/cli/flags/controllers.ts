@@ -42,7 +42,18 @@ const TEXTS = [
   "workload",
   "queue",
 ] as const;
-const LISTS = ["acknowledges", "reconciled", "finalizers", "paused", "failing", "foreign", "progress"] as const;
+const LISTS = [
+  "acknowledges",
+  "reconciled",
+  "finalizers",
+  "paused",
+  "failing",
+  "foreign",
+  "progress",
+  "requested",
+  "working",
+  "timeout",
+] as const;
 const SWITCHES = ["releasesByFinalizer", "tested"] as const;
 /** `namespaced` lets the lines that name a type be the same as for `--owners`. The API server knows it anyway. */
 const KEYS = ["group", "resource", "namespaced", "like", ...TEXTS, ...LISTS, ...SWITCHES, "schedule"];
@@ -59,6 +70,9 @@ const FIELDS = {
   paused: parseTest,
   failing: parseTest,
   foreign: parseTest,
+  requested: parseTest,
+  working: parseTest,
+  timeout: parseInterval,
   finalizers: checkPattern,
   lease: checkPattern,
   workload: checkPattern,
@@ -94,7 +108,11 @@ function frameworkOf(name: string): Partial<Profile> {
 function scheduleOf(parent: Entry): Profile["schedule"] {
   if (parent.get("schedule") === undefined) return undefined;
   const entry = parent.entry("schedule", SCHEDULE_KEYS);
-  const [every, last, due] = [entry.text("every"), entry.text("last"), entry.text("due")];
+  const [every, last, due] = [
+    entry.text("every"),
+    typeof entry.get("last") === "string" ? entry.text("last") : entry.texts("last"),
+    entry.text("due"),
+  ];
   const others = { every, last, due, unless: listOf(entry, "unless"), provesWatch: switchOf(entry, "provesWatch") };
   return { name: entry.text("name") ?? "run", ...omitUndefined(others) };
 }

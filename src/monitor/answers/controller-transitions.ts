@@ -40,12 +40,12 @@ export class ControllerTransitions {
 
   /** Notes what has changed since the last look. The findings of Jobs, CronJobs and leases have their own transitions. */
   look(now: number): void {
-    if (this.#open.size === 0 && this.#features.useControllers().shares.isQuiet(now)) return;
+    if (this.#open.size === 0 && this.#features.useControllers().isQuiet()) return;
     const controllers = this.#features.profiledControllers(this.#query);
     const waiting = controllers.reduce((sum, controller) => sum + controller.waiting, 0);
     this.#pausedUntil = now + pauseAfter(waiting);
     const views = controllers
-      .filter(({ finding }) => finding !== null && finding.reason !== "NoLeader")
+      .filter(({ finding }) => finding !== null && !(finding.reason === "NoLeader" && finding.causedBy))
       .toSorted((a, b) => bySeverity(a.finding?.severity, b.finding?.severity) || compareText(a.name, b.name));
     const open = new Map(views.map((view) => [view.name, view]));
     const at = new Date(now).toISOString();

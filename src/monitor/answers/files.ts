@@ -35,7 +35,7 @@ const CREATE_CONTROLLERS_DUMP =
  */
 export async function answersOfFiles(feature: Feature, options: FilesOptions): Promise<Answers> {
   const profiles = { jobs: controlPlaneProfiles, cronJobs: [], controllers: allProfiles(options.profiles) }[feature];
-  const digests = new DumpedDigests(profiles);
+  const digests = new DumpedDigests(profiles, feature === "controllers");
   const remedy = feature === "controllers" ? CREATE_CONTROLLERS_DUMP : CREATE_DUMP;
   const { dump, recording } = await readDumpOrRecording({ ...options, remedy, digests });
   if (recording) return answersOfRecording(feature, recording, dump, options);

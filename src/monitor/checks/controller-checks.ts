@@ -6,10 +6,11 @@ import type { CheckInfo } from "./definition.ts";
 export const noAnswer: CheckInfo = {
   id: "no-answer",
   title: "Controller does not answer",
-  description: "A controller does not answer a change, a new object, a deletion or a scheduled run.",
+  description: "A controller does not run, or does not answer a change, a new object, a deletion or a scheduled run.",
   detects:
-    "An object shows no answer in the fields that its profile names, such as `status.observedGeneration`, finalizers or the time of the last run. Other writes are not answers, because they may come from a timer. A sidecar reads a waiting object again before it reports it, in case its own watch has missed the answer.",
-  healthyCase: "The object is failing or paused, or belongs to another controller.",
+    "A program that should run has no leader or no ready pod. Or an object shows no answer in the fields that its profile or the conventions name, such as `status.observedGeneration`, finalizers or the time of the last run. Other writes are not answers, because they may come from a timer. A sidecar reads a waiting object again before it reports it, in case its own watch has missed the answer.",
+  healthyCase:
+    "The object is paused or belongs to another controller. Or it is failing or in progress, and its deadline has not passed.",
   explanation:
     "The controller does not run, has no leader, receives no events, or has more work than its workers can do. Its health checks usually stay green, and it may still renew its lease and write from timers.",
   remedy: [
@@ -20,13 +21,16 @@ export const noAnswer: CheckInfo = {
   ],
   thresholds: criticalAfter(2 * 60_000),
   severity:
-    "warning after 2m. A deletion also gets the `deletionTakes` of its profile, and a scheduled run a tenth of its interval. The finding is critical if several objects wait, the controller has answered none since, and its profile is tested. It is info if the controller is scaled to zero, is not installed, or has answered newer objects without ever touching this one",
+    "warning after 2m, which start at the [deadline](controllers.md#what-waits) of the object. It is [critical](controllers.md#when-it-is-critical) if the process is dead and has work to do, or if it is silent about several objects. It is info if the controller is scaled to zero, is not installed, or has answered newer objects without ever touching this one",
   reasons: {
     ChangeNotAcknowledged: "a change of the spec is not acknowledged",
     NeverReconciled: "a new object was never reconciled",
     DeletionWaiting: "a deletion waits for the controller's finalizer",
     RunOverdue: "a run is overdue by the object's own interval",
-    NoLeader: "the controller has no leader",
+    RequestNotHandled: "a requested reconcile or operation has not begun",
+    WorkOverdue: "work has been in progress for too long",
+    NoLeader: "the controller should run, but has no leader",
+    NotRunning: "the controller should run, but has no ready pod",
   },
   sources: [
     "https://github.com/fluxcd/kustomize-controller/issues/1624",
@@ -38,9 +42,8 @@ export const writeLoop: CheckInfo = {
   id: "write-loop",
   title: "Object is rewritten in a loop",
   description:
-    "An object is written several times per second, by one manager or by several that undo each other's changes.",
-  detects:
-    "At least 15 updates of one object in each period of 10 seconds. `metadata.managedFields` names the writers.",
+    "An object is written every second or more often, by one program or by several that undo each other's changes.",
+  detects: "At least 9 updates of one object in each period of 10 seconds. `metadata.managedFields` names the writers.",
   healthyCase:
     "A timer, a refresh or a retry writes every few seconds, or a rollout changes the numbers of pods in the status.",
   explanation:

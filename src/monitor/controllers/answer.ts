@@ -1,6 +1,6 @@
 import type { FindingCore } from "../findings/index.ts";
 import type { AnswerBase, Unchecked } from "../sources/index.ts";
-import type { Wait } from "./waits/waits.ts";
+import type { Wait } from "./waits/deadlines.ts";
 
 // The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null.
 
@@ -25,6 +25,7 @@ type WaitReason = Wait["reason"];
 
 export const CONTROLLER_CAUSES = [
   "no-leader",
+  "not-running",
   "stale-cache",
   "hung-worker",
   "deep-queue",
@@ -42,11 +43,11 @@ export interface ControllerView {
   readonly status: ControllerStatus;
   /** One sentence without a full stop and without ages. Empty if it is `ok`. */
   readonly why: string;
-  /** Its profile was tested against the real program, so it can be critical. */
+  /** Its profile was tested against the real program. */
   readonly tested: boolean;
   /** Such as `deployments.apps`. */
   readonly resources: readonly string[];
-  /** Its objects. Failing and paused ones never wait. */
+  /** Its objects. Paused ones never wait. */
   readonly objects: { readonly total: number; readonly failing: number; readonly paused: number };
   readonly waiting: number;
   /** The oldest first. `?limit=` limits the list. */
@@ -101,7 +102,7 @@ export interface DurationsView {
 
 /** Its check is `no-answer` or `write-loop`. */
 export interface ControllerFinding extends FindingCore {
-  readonly reason: WaitReason | LoopView["reason"] | "NoLeader";
+  readonly reason: WaitReason | LoopView["reason"] | "NoLeader" | "NotRunning";
   /** Null if it is not known. */
   readonly cause: ControllerCause | null;
 }

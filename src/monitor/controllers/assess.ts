@@ -9,15 +9,15 @@ import {
   thresholdsFor,
 } from "../findings/index.ts";
 import type { Digest } from "../profiles/index.ts";
-import type { Wait } from "./waits/waits.ts";
+import type { Wait } from "./waits/deadlines.ts";
 import type { Loop } from "./waits/write-loops.ts";
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
 export interface Assessment {
   /** Undefined while all waits are younger than their thresholds. */
   readonly severity: Severity | undefined;
-  /** silent: it has answered none since. slow: it answers older ones. forgotten: it has answered newer ones. ignored: and never touched these. */
-  readonly pattern: "silent" | "slow" | "forgotten" | "ignored";
+  /** silent: it has answered none since. slow: it answers older ones. forgotten: it has answered newer ones. ignored: and never touched these. held: see `Wait.isHeld`. */
+  readonly pattern: "silent" | "slow" | "forgotten" | "ignored" | "held";
   /** The waits behind the severity, oldest first. */
   readonly due: readonly Wait[];
   /** Set if annotations silence all of them. Wall time in milliseconds. */
@@ -51,9 +51,10 @@ export function assess(waits: readonly Wait[], rules: ThresholdRules, now: numbe
 function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): Assessment {
   const rated = waits.map((wait) => {
     const thresholds = thresholdsOf(wait.object, noAnswer, rules);
-    const silentMs = wait.isOvertaken ? Number.NEGATIVE_INFINITY : now - wait.silentSinceMs - wait.graceMs;
+    const silentMs =
+      wait.isOvertaken || wait.isHeld ? Number.NEGATIVE_INFINITY : now - wait.silentSinceMs - wait.graceMs;
     const severity = atMost(
-      isIgnored(wait) ? "info" : "warning",
+      wait.isRemark ? "info" : "warning",
       severityAt(now - wait.sinceMs - wait.graceMs, thresholds),
     );
     return {
@@ -70,14 +71,13 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
   const severity = SEVERITIES.find((rank) => rated.some((one) => one.severity === rank));
   const due = rated.filter((one) => severity !== undefined && one.severity === severity);
   if (due.some(({ silence }) => silence !== undefined)) return { severity, pattern: "silent", due: oldestFirst(due) };
-  const isSlow = due.some(({ wait }) => !wait.isOvertaken);
-  const pattern = due.every(({ wait }) => isIgnored(wait)) ? "ignored" : isSlow ? "slow" : "forgotten";
-  return { severity, pattern, due: oldestFirst(due) };
+  return { severity, pattern: patternOf(due.map(({ wait }) => wait)), due: oldestFirst(due) };
 }
 
-/** A controller that selects its objects by a label or a class leaves no trace on the others. */
-export function isIgnored({ reason, isOvertaken }: Wait): boolean {
-  return reason === "NeverReconciled" && isOvertaken;
+function patternOf(due: readonly Wait[]): Assessment["pattern"] {
+  if (due.every(({ reason, isOvertaken }) => reason === "NeverReconciled" && isOvertaken)) return "ignored";
+  if (due.every(({ isHeld }) => isHeld)) return "held";
+  return due.every(({ isOvertaken, isHeld }) => isOvertaken || isHeld) ? "forgotten" : "slow";
 }
 
 function oldestFirst(rated: readonly { readonly wait: Wait }[]): readonly Wait[] {

@@ -1,49 +1,30 @@
 import { writeLoop } from "../checks/index.ts";
-import type { ThresholdRules } from "../findings/index.ts";
-import type { Digest, ProfiledType } from "../profiles/index.ts";
-import { type Coverage, pluralOf } from "../sources/index.ts";
+import { type Digest, domainOf, type ProfiledType } from "../profiles/index.ts";
+import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { assess, isIgnored, severityOfLoop } from "./assess.ts";
+import { assess, severityOfLoop } from "./assess.ts";
+import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import {
   findingOf,
   loopProblem,
-  missingAcknowledgement,
   type Problem,
   silencedUntil,
   silenceProblem,
-  withoutLeader,
+  stopProblem,
   worstOf,
 } from "./problems.ts";
-import { examineProgram, type Program, type Surroundings, type Workload } from "./program.ts";
+import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
+import { isTested, missingAcknowledgement } from "./severity.ts";
+import type { QueryContext, Row, Share } from "./share.ts";
 import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject } from "./views.ts";
-import { FIRST_SEEN } from "./waits/starts.ts";
-import type { Wait, Waits } from "./waits/waits.ts";
-import type { Loop, WriteLoops } from "./waits/write-loops.ts";
-
-/** The objects of one type that one controller is responsible for. */
-export interface Share {
-  readonly controller: string;
-  readonly waits: Waits;
-  readonly loops: WriteLoops;
-}
-
-/** What a query and its source decide. */
-export interface QueryContext {
-  /** Wall time in milliseconds. */
-  readonly now: number;
-  readonly limit: number;
-  readonly isOnce: boolean;
-  readonly isSelected: (object: Digest) => boolean;
-  readonly coverageOf: (type: ProfiledType) => Coverage;
-  readonly around: Surroundings;
-}
+import type { Wait } from "./waits/deadlines.ts";
+import type { Loop } from "./waits/write-loops.ts";
 
 interface ViewContext extends QueryContext {
-  readonly recentFrom: number;
-  readonly workloads: () => Iterable<Workload>;
-  readonly thresholds: ThresholdRules;
   readonly times: ResponseTimes;
+  /** Returns the stopped controller on which an object depends. */
+  readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => Row | undefined;
 }
 
 /** Younger waits are the normal time of an answer. */
@@ -56,33 +37,44 @@ interface Examined {
   readonly problems: readonly Problem[];
 }
 
+/** Leaves out the rows that say nothing: those of types without a profile that follow no convention and have no finding. */
+export function controllerViews(
+  rows: readonly Row[],
+  query: QueryContext,
+  times: ResponseTimes,
+): readonly ControllerView[] {
+  const stopped = rows.filter(({ process }) => process.stoppedAt !== undefined);
+  const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): Row | undefined =>
+    stopped.find(({ shares }) =>
+      shares.some(({ waits: { type } }) => type.kind === refersTo && domainOf(type.group) === domainOf(group)),
+    );
+  const context = { ...query, times, stoppedDependencyOf };
+  return rows.flatMap((row) => {
+    const view = controllerView(row, context);
+    const isKnown = row.shares.some((share) => share.waits.type.origin !== "found" || followsConvention(share));
+    return isKnown || view.finding !== null || view.status === "pending" ? view : [];
+  });
+}
+
 /** Each type is assessed alone, because the watch of one can be dead while the controller answers the others. */
-export function controllerView(shares: readonly [Share, ...Share[]], context: ViewContext): ControllerView {
+function controllerView(row: Row, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
-  const [
-    {
-      controller: name,
-      waits: { type },
-    },
-  ] = shares;
-  const examined = shares.map((share) => examine(share, context));
-  const worst = worstOf([
-    ...examined.flatMap(({ problems }) => problems),
-    withoutLeader(leaseOf(shares[0]), context.around),
-  ]);
-  const program = programOf(type, name);
+  const { name, program, shares, process } = row;
+  const examined = shares.map((share) => examine(share, row, context));
+  const worst = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const waiting = examined
     .flatMap(({ share, waits }) => waits.map((wait) => ({ kind: share.waits.type.kind, wait })))
-    .toSorted((a, b) => Number(isIgnored(a.wait)) - Number(isIgnored(b.wait)) || a.wait.sinceMs - b.wait.sinceMs);
+    .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
   const lastAnswerAt = Math.max(...shares.map(({ waits }) => waits.lastTraceAt));
-  const calm = statusWithoutFinding(examined, lastAnswerAt, context);
+  const calm = statusWithoutFinding(row, examined, lastAnswerAt, context);
   // An unknown status matters more than a remark.
   const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
+  const profiled = shares.filter(({ waits }) => waits.type.origin !== "found");
   return {
     name,
     program,
     ...(isShown ? { status: worst.severity, why: worst.message } : calm),
-    tested: shares.every(isTested),
+    tested: profiled.length > 0 && profiled.every(isTested),
     resources: shares.map(({ waits }) => pluralOf(waits.type)),
     objects: countObjects(shares, context),
     waiting: waiting.length,
@@ -96,81 +88,65 @@ export function controllerView(shares: readonly [Share, ...Share[]], context: Vi
       const durations = durationsView(account);
       return durations ? { interval, ...durations } : [];
     }),
-    evidence: [],
     finding: isShown ? findingOf(name, program, worst) : null,
+    evidence: [...evidenceOf(process), ...shares.map(conventionOf)],
   };
 }
 
-/** Returns nothing for a type that follows no known convention. */
-export function waitsOf({ waits }: Share, now: number): readonly Wait[] {
-  return waits.type.isAssumed && !waits.hasReconciled ? [] : [...waits.at(now)];
-}
-
-function examine(share: Share, context: ViewContext): Examined {
-  const { now, recentFrom, isSelected, thresholds } = context;
+function examine(share: Share, row: Row, context: ViewContext): Examined {
+  const { now, isSelected, thresholds } = context;
   const { type } = share.waits;
-  const waits = waitsOf(share, now).filter(({ object }) => isSelected(object));
+  // `unchecked` names a type without a profile whose waits have no age.
+  const isCounted = (wait: Wait): boolean => type.origin !== "found" || !isUndated(wait, context);
+  const waits = share.waits.at(now).filter((wait) => isSelected(wait.object) && isCounted(wait));
   const loops = share.loops
     .at(now)
     .filter(({ object }) => isSelected(object))
     .toSorted((a, b) => a.sinceMs - b.sinceMs);
   const assessment = assess(waits, thresholds, Math.min(now, context.coverageOf(type).knownUntil));
-  if (assessment.severity === undefined && loops.length === 0) return { share, waits, loops, problems: [] };
-  const program = programBehind(share, context);
+  const dependency = assessment.due
+    .values()
+    .map(({ object }) => context.stoppedDependencyOf(type, object))
+    .find((other) => other !== undefined && other !== row);
   const problems = [
-    silenceProblem(share.waits, assessment, { program, isTested: isTested(share), now, recentFrom }),
+    silenceProblem({ share, row, assessment, dependency }, context),
     ...loops.map((loop) => {
       const severity = severityOfLoop(loop, thresholds, now);
-      return (
-        severity &&
-        loopProblem(type, loop, severity, silencedUntil([loop.object, ...program.objects], writeLoop.id, now))
-      );
+      const until = silencedUntil([loop.object, ...objectsOf(row.process)], writeLoop.id, now);
+      return severity && loopProblem(type, loop, severity, until);
     }),
   ];
   return { share, waits, loops, problems: problems.filter((problem) => problem !== undefined) };
 }
 
-function programBehind({ controller, waits: { type } }: Share, context: ViewContext): Program {
-  const { group, resource, kind, profile } = type;
-  // An object can name another controller than that of the profile, such as a second scheduler.
-  const own = controller === type.controller ? profile : { lease: controller, workload: controller };
-  const names = { queue: kind.toLowerCase(), ...own, group, resource, program: programOf(type, controller) };
-  return examineProgram(names, context.around, names.workload === undefined ? [] : context.workloads(), context);
-}
-
-function leaseOf({ controller, waits: { type } }: Share): string | undefined {
-  return controller === type.controller ? type.profile.lease : controller;
-}
-
-function programOf(type: ProfiledType, controller: string): string {
-  return (controller === type.controller ? type.profile.program : undefined) ?? controller;
-}
-
-function isTested({ controller, waits: { type } }: Share): boolean {
-  return type.profile.tested === true && controller === type.controller;
-}
-
 function statusWithoutFinding(
+  { process, shares }: Row,
   examined: readonly Examined[],
   lastAnswerAt: number,
   context: ViewContext,
 ): Pick<ControllerView, "status" | "why"> {
-  const { now, isOnce, coverageOf } = context;
-  const waits = examined.flatMap((one) => one.waits).filter((wait) => !isIgnored(wait));
-  const isUndated = isOnce && waits.some(({ source }) => source === FIRST_SEEN);
+  const { now, coverageOf } = context;
+  const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
+  const isUnknown = waits.some((wait) => isUndated(wait, context));
   const problem =
-    examined.map(({ share }) => coverageOf(share.waits.type).problem).find(Boolean) ??
-    (isUndated ? "objects wait, but their managedFields do not show since when" : undefined);
+    shares.map((share) => coverageOf(share.waits.type).problem).find(Boolean) ??
+    (isUnknown ? "objects wait, but their managedFields do not show since when" : undefined);
+  if (problem === undefined && process.stoppedAt !== undefined)
+    return { status: "pending", why: describeStop(process) };
   const isPending =
     examined.some(({ loops }) => loops.length > 0) ||
     waits.some(({ sinceMs, graceMs }) => now - sinceMs - graceMs >= PENDING_AFTER_MS);
   const calm = calmStatus({ problem, isPending, lastAnswerAt, now });
   if (calm.status !== "idle") return calm;
   if (waits.length > 0) return calmStatus({ problem, isPending: true, lastAnswerAt, now });
-  const unproven = examined.find(
-    ({ share: { waits: all } }) => all.type.isAssumed && !all.hasReconciled && all.size > 0,
-  );
-  return unproven ? { ...calm, why: `Nothing is known: ${missingAcknowledgement(unproven.share.waits.type)}` } : calm;
+  const types = shares.map(({ waits: all }) => all);
+  const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
+  if (unproven && unproven.type.origin !== "found")
+    return { ...calm, why: `Nothing is known: ${missingAcknowledgement(unproven.type)}` };
+  // The name of a program does not say what was looked at.
+  const [only, other] = types.map(({ type }) => type);
+  const isUnnamed = only?.origin === "found" && only.profile.controller === undefined && !other;
+  return isUnnamed ? { ...calm, why: `No answer was seen in the last hour, and no ${only.kind} waits` } : calm;
 }
 
 function countObjects(shares: readonly Share[], { isSelected }: ViewContext): ControllerView["objects"] {

@@ -13,9 +13,13 @@ import {
   unreadOfCronJobs,
 } from "../sources/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
-import type { QueryContext } from "./controller-view.ts";
+import { controllerViews } from "./controller-view.ts";
+import { coverageOf } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
+import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
+import { rowsOf } from "./rows.ts";
+import type { QueryContext } from "./share.ts";
 import { Shares } from "./shares.ts";
 
 export interface ControllersOptions {
@@ -36,13 +40,14 @@ export class Controllers {
   readonly shares: Shares;
   readonly delays: Delays;
   readonly #source: Source;
+  readonly #thresholds: ThresholdRules;
 
   constructor(source: Source, { thresholds, delayHistoryMs = 0, env }: ControllersOptions) {
     this.#source = source;
+    this.#thresholds = thresholds ?? [];
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
     this.shares = new Shares({
       thresholds,
-      startedAt: source.startedAt,
       headOf: (type, object) => source.digests.headOf?.(type, object),
       onGeneration: (type, object, measured) => this.delays.addGeneration(type, object, measured),
       env,
@@ -50,9 +55,19 @@ export class Controllers {
     source.digests.follow(this.shares);
   }
 
-  /** The controllers of the profiled types. `findings` are those of objects that blame a controller or a lease. */
+  /** Without the controllers of Jobs and CronJobs. `findings` are those of objects that blame a controller or a lease. */
   views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
-    return this.shares.views(this.#contextOf(query, findings));
+    return this.#views(this.#contextOf(query, findings));
+  }
+
+  /** Whether no controller can have a finding. Much cheaper than an answer. */
+  isQuiet(): boolean {
+    const now = this.#source.now();
+    return this.shares.isQuiet(now) && !mayHaveStopped(this.#source.leases().items, this.shares.workloads, now);
+  }
+
+  #views(context: QueryContext): readonly ControllerView[] {
+    return controllerViews(rowsOf(this.shares.shown(), context), context, this.shares.times);
   }
 
   /** Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
@@ -66,15 +81,23 @@ export class Controllers {
     const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
     const { activity, accounts: delays } = this.delays;
     const views = [
-      ...this.shares.views(context),
+      ...this.#views(context),
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
+    const unread = [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)];
+    const { checked, unchecked } = coverageOf(
+      this.shares.all(),
+      source.digests.unchecked(),
+      unreadIn(unread, namespaces),
+      context,
+    );
+    const withOwnChecks = [resources.jobs, resources.cronJobs].filter((type) => typeof count(type) === "number");
     return answerFrom(source, query, {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
-      checked: views.flatMap(({ resources: types }) => types).toSorted(),
-      unchecked: source.digests.unchecked(),
+      checked: [...checked, ...(selector === undefined ? withOwnChecks.map(pluralOf) : [])].toSorted(compareText),
+      unchecked,
       notes: [...source.notes([]), ...this.shares.notes(context.isSelected), ...source.digests.notes()],
-      unread: [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)],
+      unread,
     });
   }
 
@@ -83,8 +106,10 @@ export class Controllers {
     const hasLabels = parseLabelSelector(selector);
     const lag = source.serverLag();
     const ofServer = source.describe().outage?.until === null ? "the API server is unavailable" : lag.problem;
+    const [now, recentFrom] = [source.now(), source.startedAt - UNINSTALLED_AFTER_MS];
+    const evidence = { leases: source.leases().items, workloads: this.shares.workloads, causes: new RootCauses(all) };
     return {
-      now: source.now(),
+      now,
       limit,
       isOnce: source.isOnce,
       isSelected: ({ metadata }) => isInNamespaces(namespaces, metadata.namespace) && hasLabels(metadata.labels),
@@ -93,12 +118,11 @@ export class Controllers {
         const { knownUntil, problem } = source.digests.coverageOf(type, namespaces);
         return { knownUntil: knownUntil - lag.atMostMs, problem: ofServer ?? problem };
       },
-      around: {
-        leases: source.leases().items,
-        findings: all.filter(({ object }) => isInNamespaces(namespaces, object.namespace)),
-        causes: new RootCauses(all),
-        processes: source.processes(),
-      },
+      findings: all.filter(({ object }) => isInNamespaces(namespaces, object.namespace)),
+      targets: source.processes(),
+      processes: new Processes({ ...evidence, now, recentFrom }),
+      thresholds: this.#thresholds,
+      recentFrom,
     };
   }
 }

@@ -3,10 +3,12 @@ import { noAnswer } from "../checks/index.ts";
 import { controllerCause, type Finding, needsAttention, referenceTo } from "../findings/index.ts";
 import { CONTROLLER_MANAGER } from "../profiles/index.ts";
 import type { ControllerView, WaitingObject } from "./answer.ts";
-import type { QueryContext } from "./controller-view.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
-import { findingOf, type Problem, withoutLeader, worstOf } from "./problems.ts";
-import { examineProgram } from "./program.ts";
+import { findingOf, type Problem, stopProblem, worstOf } from "./problems.ts";
+import { describeStop, diagnose, evidenceOf } from "./process/diagnosis.ts";
+import { causeInside } from "./process/inside.ts";
+import type { Process } from "./process/processes.ts";
+import type { QueryContext } from "./share.ts";
 import { calmStatus, durationsView, responseView, timeOrNull } from "./views.ts";
 
 /** When the Job controller last started a Job, and when the CronJob controller last created one. */
@@ -37,16 +39,15 @@ interface JobSources {
   readonly delays: Readonly<Record<"job_start" | "cronjob_schedule", DelayAccount>>;
 }
 
-type ViewOptions = Pick<QueryContext, "now" | "limit" | "around">;
-
 const CAUSES: Readonly<Record<JobController, string>> = { job: controllerCause.job, cronjob: controllerCause.cronJob };
 
 /** The checks already know which objects wait for these two controllers, and their findings raise the alert. */
-export function jobControllerViews(sources: JobSources, options: ViewOptions): readonly ControllerView[] {
+export function jobControllerViews(sources: JobSources, options: QueryContext): readonly ControllerView[] {
+  const process = options.processes.of({ lease: CONTROLLER_MANAGER.lease, lastSeenAt: Number.NEGATIVE_INFINITY });
   return (["job", "cronjob"] as const).flatMap((name) => {
     const objects = sources.objects[name];
     if (objects === undefined) return [];
-    const waiting = options.around.findings
+    const waiting = options.findings
       .filter(({ cause }) => cause === CAUSES[name])
       .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || keyOf(a.object).localeCompare(keyOf(b.object)));
     const lastAnswerAt = sources.activity.lastAnswerAt(name);
@@ -70,28 +71,33 @@ export function jobControllerViews(sources: JobSources, options: ViewOptions): r
       response: name === "job" ? responseView(sources.delays.job_start) : null,
       lateness: lateness ? [{ interval: "schedule", ...lateness }] : [],
       finding: null,
-      evidence: [],
+      evidence: [...evidenceOf(process), `stalewatch jobs checks ${name}s.batch`],
     };
-    const leaderless = withoutLeader(CONTROLLER_MANAGER.lease, options.around);
-    const problem = worstOf([problemOf(name, waiting, lastAnswerAt, options), leaderless]);
-    if (!problem) return view;
+    const problem = worstOf([
+      problemOf({ name, process, waiting, lastAnswerAt }, options),
+      stopProblem(process, options),
+    ]);
+    if (!problem)
+      return process.stoppedAt === undefined ? view : { ...view, status: "pending", why: describeStop(process) };
     return { ...view, status: problem.severity, why: problem.message, finding: findingOf(name, view.program, problem) };
   });
 }
 
-function problemOf(
-  name: JobController,
-  waiting: readonly Finding[],
-  lastAnswerAt: number,
-  { around, now }: ViewOptions,
-): Problem | undefined {
+interface JobCase {
+  readonly name: JobController;
+  readonly process: Process;
+  readonly waiting: readonly Finding[];
+  readonly lastAnswerAt: number;
+}
+
+function problemOf({ name, process, waiting, lastAnswerAt }: JobCase, { targets }: QueryContext): Problem | undefined {
   const stuck = waiting.filter(({ state, severity }) => state === "stuck" && severity !== "info");
   const first = stuck.find(needsAttention) ?? stuck[0];
   if (!first) return undefined;
   const unanswered = waiting.filter(({ since }) => !(lastAnswerAt > Date.parse(since ?? "")));
   const severity = first.severity === "critical" && unanswered.length > 1 ? "critical" : "warning";
   const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name };
-  const program = examineProgram(names, around, [], { now, recentFrom: now });
+  const program = diagnose(process, causeInside(names, targets));
   const { since, silencedUntil } = first;
   return {
     check: noAnswer.id,
@@ -100,7 +106,7 @@ function problemOf(
     since,
     message: `${first.message}${program.remark}`,
     cause: program.cause,
-    causedBy: program.causedBy ?? referenceTo(first),
+    causedBy: referenceTo(process.leaseFinding ?? first),
     next: [...program.next, { text: "List the objects that wait.", command: "stalewatch jobs" }],
     ...(silencedUntil && { silencedUntil }),
   };

@@ -1,13 +1,16 @@
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
-import { type DeepReadonly, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
+import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
 import { noAnswer, silenceOf, writeLoop } from "../checks/index.ts";
-import { atMost, bySeverity, type NextStep, referenceTo, rfc3339, type Severity, shell } from "../findings/index.ts";
+import { bySeverity, type NextStep, referenceTo, rfc3339, type Severity, shell } from "../findings/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerFinding } from "./answer.ts";
 import type { Assessment } from "./assess.ts";
-import { latestLease, type Program, type Surroundings } from "./program.ts";
-import type { Wait, Waits } from "./waits/waits.ts";
+import { describeStop, diagnose, objectsOf } from "./process/diagnosis.ts";
+import type { Process } from "./process/processes.ts";
+import { type Case, judge, severityOfStop } from "./severity.ts";
+import type { QueryContext } from "./share.ts";
+import type { Wait } from "./waits/deadlines.ts";
 import type { Loop } from "./waits/write-loops.ts";
 
 /** A finding, before it is known whose it is. */
@@ -26,101 +29,81 @@ export function worstOf(problems: readonly (Problem | undefined)[]): Problem | u
     .toSorted((a, b) => isSilenced(a) - isSilenced(b) || bySeverity(a.severity, b.severity))[0];
 }
 
-/** A controller whose lease has a finding answers nothing, even if nothing waits for it yet. */
-export function withoutLeader(pattern: string | undefined, around: Surroundings): Problem | undefined {
-  const lease = latestLease(pattern, around);
-  const cause = lease && around.causes.ofLease(lease.metadata);
-  if (cause?.state !== "stuck") return undefined;
-  const { severity, since, next, silencedUntil: until } = cause;
+/** A process that has stopped answers nothing, even if nothing waits for it yet. */
+export function stopProblem(process: Process, context: QueryContext): Problem | undefined {
+  const severity = severityOfStop(process, context);
+  const { stoppedAt, leaseFinding, state } = process;
+  if (severity === undefined || stoppedAt === undefined) return undefined;
+  const { cause, next } = diagnose(process, undefined);
+  const untilMs = silencedUntil(objectsOf(process), noAnswer.id, context.now);
   return {
     check: noAnswer.id,
-    reason: "NoLeader",
+    reason: state === "not-running" ? "NotRunning" : "NoLeader",
     severity,
-    since,
-    message: `Lease ${keyOf(cause.object)} has no leader`,
-    cause: "no-leader",
+    since: rfc3339(stoppedAt),
+    message: oneLine(describeStop(process)),
+    cause,
     next,
-    causedBy: referenceTo(cause),
-    ...omitUndefined({ silencedUntil: until }),
+    ...(leaseFinding && { causedBy: referenceTo(leaseFinding) }),
+    ...omitUndefined({ silencedUntil: untilMs === undefined ? leaseFinding?.silencedUntil : rfc3339(untilMs) }),
   };
 }
 
-interface SilenceOptions {
-  readonly program: Program;
-  readonly isTested: boolean;
-  readonly now: number;
-  /** Answers from before this wall time may be those of a controller that was uninstalled. */
-  readonly recentFrom: number;
-}
-
-/** Limits the severity to what the evidence against the controller supports. */
-export function silenceProblem(waits: Waits, assessment: Assessment, options: SilenceOptions): Problem | undefined {
-  const { program, now } = options;
-  const [oldest] = assessment.due;
-  const { limit, remark, cause } = evidenceAgainst(waits, assessment, options);
-  const severity = atMost(limit, assessment.severity);
-  if (!oldest || severity === undefined) return undefined;
-  const isOwnFault = assessment.pattern === "silent" || assessment.pattern === "slow";
-  const silencedUntilMs = assessment.silencedUntilMs ?? silencedUntil(program.objects, noAnswer.id, now);
+export function silenceProblem(given: Case, context: QueryContext): Problem | undefined {
+  const { share, row, assessment, dependency } = given;
+  const [{ type }, [oldest], { now }] = [share.waits, assessment.due, context];
+  if (!oldest) return undefined;
+  const { severity, cause, remark, next, isOwnFault } = judge(given, context);
+  if (severity === undefined) return undefined;
+  const { leaseFinding, stoppedAt } = row.process;
+  const ofDependency = stoppedAt === undefined ? dependency : undefined;
+  const causedBy = ofDependency
+    ? { check: noAnswer.id, kind: "Controller", namespace: "", name: ofDependency.name }
+    : isOwnFault && leaseFinding && referenceTo(leaseFinding);
+  const silencedUntilMs = assessment.silencedUntilMs ?? silencedUntil(objectsOf(row.process), noAnswer.id, now);
   return {
     check: noAnswer.id,
     reason: oldest.reason,
     severity,
     since: rfc3339(oldest.sinceMs),
-    message: `${describeWaits(waits.type, assessment, oldest, now)}${remark}`,
+    message: oneLine(`${describeWaits(type, assessment, oldest, now)}${remark}`),
     cause,
     next: [
-      ...(isOwnFault ? program.next : []),
-      stepFor(waits.type, oldest.object, "Read the state of the oldest object.", "describe"),
+      ...(isOwnFault || ofDependency ? next : []),
+      stepFor(type, oldest.object, "Read the state of the oldest object.", "describe"),
     ],
-    ...(isOwnFault && program.causedBy && { causedBy: program.causedBy }),
+    ...(causedBy && { causedBy }),
     ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
   };
 }
 
-function evidenceAgainst(
-  { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt, lastListedWriteAt }: Waits,
-  { pattern }: Assessment,
-  { program, isTested, recentFrom }: SilenceOptions,
-): Pick<Program, "cause" | "remark"> & { readonly limit: Severity } {
-  const { shouldRun, cause, remark } = program;
-  if (shouldRun === false) return { limit: "info", cause, remark };
-  if (pattern === "forgotten" || pattern === "ignored") return { limit: "warning", cause: null, remark: "" };
-  const wasSeen = Math.max(lastAnswerAt, lastRunAt) >= recentFrom;
-  if (shouldRun || wasSeen) return { limit: isTested ? "critical" : "warning", cause, remark };
-  // A part of the control plane that has ever answered was not uninstalled.
-  const isPermanent = hasReconciled && type.profile.lease?.startsWith("kube-system/") === true;
-  if (isPermanent || Math.max(lastTraceAt, lastListedWriteAt) >= recentFrom)
-    return { limit: "warning", cause, remark: remark || ", and no lease or Deployment shows whether it should run" };
-  const wrongPath =
-    hasReconciled || type.profile.tested ? "" : `, or its profile is wrong: ${missingAcknowledgement(type)}`;
-  return { limit: "info", cause: "not-installed", remark: `: nothing shows that it is installed${wrongPath}` };
-}
-
-export function missingAcknowledgement({
-  kind,
-  profile: { acknowledges, handledSpec, reconciled = [] },
-}: ProfiledType): string {
-  return `no ${kind} has ${(acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec])).join(" or ")}`;
-}
-
-function describeWaits({ kind }: ProfiledType, { pattern, due }: Assessment, oldest: Wait, now: number): string {
+function describeWaits(
+  { kind, origin }: ProfiledType,
+  { pattern, due }: Assessment,
+  oldest: Wait,
+  now: number,
+): string {
+  const { reason, detail, object } = oldest;
   const since = timeText(oldest.sinceMs, now);
-  const which = `${nameOf(kind, oldest.object)}${due.length > 1 ? " and others" : ""}`;
+  const which = `${nameOf(kind, object)}${due.length > 1 ? " and others" : ""}`;
+  const others = pattern === "forgotten" ? ", although it has answered others" : "";
+  if (reason === "WorkOverdue") return `No progress of ${which} since ${since}, in ${detail}${others}`;
+  if (reason === "DeletionWaiting" && detail)
+    return `The deletion of ${which} has waited since ${since} for the ${detail}`;
   if (pattern === "ignored") return `It has never touched ${which}, but has answered newer objects`;
   if (pattern === "slow") return `It answers, but ${which} still wait${due.length > 1 ? "" : "s"} since ${since}`;
-  const { run } = oldest.object;
   const missing = {
-    ChangeNotAcknowledged: "answer to the change",
-    NeverReconciled: "answer to the creation",
-    DeletionWaiting: "answer to the deletion",
-    RunOverdue: run?.name ?? "run",
-  }[oldest.reason];
-  if (pattern === "forgotten") return `No ${missing} of ${which} since ${since}, although it has answered others`;
-  if (due.length === 1) return `No ${missing} of ${which} since ${since}`;
-  if (oldest.reason !== "RunOverdue") return `No answer since ${since}`;
-  const lastMs = due.reduce((last, { object }) => Math.max(last, object.run?.lastAt ?? 0), 0);
-  return `No ${missing} since ${lastMs > 0 ? timeText(lastMs, now) : since}`;
+    ChangeNotAcknowledged: `answer to the change${detail ? ` of the ${detail}` : " of"}`,
+    NeverReconciled: "answer to the creation of",
+    DeletionWaiting: "answer to the deletion of",
+    RequestNotHandled: "answer to the request for",
+    RunOverdue: `${object.run?.name ?? "run"} of`,
+  }[reason];
+  if (pattern !== "silent" || due.length === 1 || origin === "found")
+    return `No ${missing} ${which} since ${since}${others}`;
+  if (reason !== "RunOverdue") return `No answer since ${since}`;
+  const lastMs = due.reduce((last, wait) => Math.max(last, wait.object.run?.lastAt ?? 0), 0);
+  return `No ${object.run?.name ?? "run"} since ${lastMs > 0 ? timeText(lastMs, now) : since}`;
 }
 
 export function loopProblem(

@@ -1,9 +1,10 @@
+import { oneLine } from "../../runtime/base/index.ts";
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
 import type { Digest } from "../profiles/index.ts";
 import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
+import type { Wait } from "./waits/deadlines.ts";
 import { FIRST_SEEN } from "./waits/starts.ts";
-import type { Wait } from "./waits/waits.ts";
 import type { Loop } from "./waits/write-loops.ts";
 
 /** An older answer says nothing about now. */
@@ -35,11 +36,12 @@ function objectName(kind: string, { metadata: { namespace = "", name } }: Digest
 
 /** `isOnce`: Stalewatch has not watched the object, so the time at which it first saw it says nothing. */
 export function waitingObject(kind: string, wait: Wait, now: number, isOnce: boolean): WaitingObject {
-  const { object, reason, sinceMs, earliestMs, source } = wait;
+  const { object, reason, detail, sinceMs, earliestMs, source } = wait;
   const isKnown = !isOnce || source !== FIRST_SEEN;
   return {
     ...objectName(kind, object),
     reason,
+    ...(detail !== undefined && { detail: oneLine(detail) }),
     since: isKnown ? rfc3339(sinceMs) : null,
     sinceSource: source,
     ageSeconds: isKnown ? ageSeconds(sinceMs, now) : null,

@@ -36,6 +36,7 @@ export {
   invalidInterval,
   JITTER,
   latestTimeAt,
+  millisecondsOf,
   nextRun,
   parseInterval,
   timeIn,
@@ -125,5 +126,5 @@ export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, st
 export { namePrefixOf, seriesOf } from "./series.ts";
 export { Snapshot } from "./snapshot.ts";
 export { describeStep } from "./step-text.ts";
-export { ttlOf, unsuccessfulRuns, type UnsuccessfulRuns } from "./unsuccessful-runs.ts";
+export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./waiting-containers.ts";

@@ -1,3 +1,5 @@
+import { isBuiltIn } from "../objects/index.ts";
+import { domainOf } from "./conventions.ts";
 import type { Profile } from "./profile.ts";
 
 type Conventions = Omit<Profile, "group" | "resource">;
@@ -6,23 +8,20 @@ const OBSERVED_GENERATION = ["status.observedGeneration", "status.conditions[*].
 const NOT_READY = "status.conditions[type=Ready].status=False";
 const CLUSTER_API_PAUSED = ["spec.paused", "metadata.annotations[cluster.x-k8s.io/paused]"];
 
-/** For a type whose profile does not say how it acknowledges. */
-export const conventions: Conventions = {
-  acknowledges: OBSERVED_GENERATION,
-  paused: ["spec.suspend", ...CLUSTER_API_PAUSED],
-};
+/** Where kopf keeps the last spec that it has handled. */
+export const KOPF_SPEC = "metadata.annotations[kopf.zalando.org/last-handled-configuration].spec";
 
 /** Frameworks without fixed types. A profile takes their fields with `like`. */
 export const frameworks: Readonly<Record<"kopf" | "crossplane", Conventions>> = {
   kopf: {
-    handledSpec: "metadata.annotations[kopf.zalando.org/last-handled-configuration].spec",
+    handledSpec: KOPF_SPEC,
     retryAt: "metadata.annotations[kopf.zalando.org/*].delayed",
     finalizers: ["kopf.zalando.org/KopfFinalizerMarker"],
     releasesByFinalizer: true,
     tested: true,
   },
+  // Only later versions acknowledge a generation, which the conventions find out.
   crossplane: {
-    acknowledges: OBSERVED_GENERATION,
     finalizers: ["finalizer.managedresource.crossplane.io"],
     deletionTakes: "30m",
     paused: ["metadata.annotations[crossplane.io/paused]=true"],
@@ -40,7 +39,13 @@ export const CONTROLLER_MANAGER: Required<Pick<Profile, "program" | "lease" | "t
 const ROLLOUT = ["status[*eplicas]", "status[number*]", "status[*NumberScheduled]"];
 
 const workloads: readonly Profile[] = [
-  { kind: "Deployment", resource: "deployments", replicas: "spec.replicas" },
+  {
+    kind: "Deployment",
+    resource: "deployments",
+    replicas: "spec.replicas",
+    // If a quota or a webhook refuses the ReplicaSet, the controller does not acknowledge the generation.
+    failing: ["status.conditions[type=Progressing].reason=ReplicaSetCreateError"],
+  },
   { kind: "StatefulSet", resource: "statefulsets", replicas: "spec.replicas" },
   { kind: "DaemonSet", resource: "daemonsets" },
 ].map((type) => ({
@@ -64,10 +69,28 @@ export const scheduler: Profile = {
   controllerFrom: "spec.schedulerName",
   // The API server itself writes the reason SchedulingGated.
   reconciled: ["spec.nodeName", "status.conditions[type=PodScheduled].reason!=SchedulingGated"],
-  paused: ["spec.schedulingGates", "status.phase=Failed", "status.phase=Succeeded"],
+  // The scheduler holds a pod back without a condition until its ResourceClaims exist.
+  paused: ["spec.schedulingGates", "spec.resourceClaims", "status.phase=Failed", "status.phase=Succeeded"],
   lease: "kube-system/kube-scheduler",
   tested: true,
 };
+
+const FLUX_SOURCES = "source.toolkit.fluxcd.io";
+
+function ofFlux(controller: string): Conventions {
+  return {
+    controller,
+    acknowledges: OBSERVED_GENERATION,
+    finalizers: ["finalizers.fluxcd.io"],
+    deletionTakes: "10m",
+    // A HelmRepository of type oci is only data.
+    paused: ["spec.suspend", "spec.type=oci"],
+    failing: [NOT_READY],
+    // A shard adds a hash.
+    lease: `${controller}-leader-election*`,
+    workload: controller,
+  };
+}
 
 const flux: readonly Profile[] = [
   {
@@ -78,28 +101,27 @@ const flux: readonly Profile[] = [
     schedule: {
       name: "reconcile",
       every: "spec.interval",
-      last: "status.history[*].lastReconciled",
-      unless: ["status.conditions[type=Reconciling].status=True"],
+      // The history exists since 1.7.
+      last: [
+        "status.history[*].lastReconciled",
+        "status.conditions[reason=ReconciliationSucceeded].lastTransitionTime",
+      ],
     },
+    timeout: ["spec.timeout", "spec.interval"],
   },
-  { controller: "helm-controller", group: "helm.toolkit.fluxcd.io", kind: "HelmRelease", resource: "helmreleases" },
-  ...["Git", "OCI", "Helm"].map((source) => ({
-    controller: "source-controller",
-    group: "source.toolkit.fluxcd.io",
-    kind: `${source}Repository`,
-    resource: `${source.toLowerCase()}repositories`,
-  })),
-].map((type) => ({
-  ...type,
-  acknowledges: OBSERVED_GENERATION,
-  finalizers: ["finalizers.fluxcd.io"],
-  deletionTakes: "10m",
-  // A HelmRepository of type oci is only data.
-  paused: ["spec.suspend", "spec.type=oci"],
-  failing: [NOT_READY],
-  lease: `${type.controller}-leader-election`,
-  workload: type.controller,
-}));
+  {
+    controller: "helm-controller",
+    group: "helm.toolkit.fluxcd.io",
+    kind: "HelmRelease",
+    resource: "helmreleases",
+    timeout: ["spec.upgrade.timeout", "spec.install.timeout", "spec.timeout", "5m"],
+  },
+  ...Object.entries({
+    GitRepository: "gitrepositories",
+    OCIRepository: "ocirepositories",
+    HelmRepository: "helmrepositories",
+  }).map(([kind, resource]) => ({ controller: "source-controller", group: FLUX_SOURCES, kind, resource })),
+].map((type) => ({ ...type, ...ofFlux(type.controller) }));
 
 const certManager: Profile = {
   controller: "cert-manager",
@@ -107,7 +129,7 @@ const certManager: Profile = {
   kind: "Certificate",
   resource: "certificates",
   acknowledges: ["status.conditions[*].observedGeneration"],
-  schedule: { name: "renewal", due: "status.renewalTime", unless: ["status.conditions[type=Issuing]"] },
+  schedule: { name: "renewal", due: "status.renewalTime" },
   failing: ["status.lastFailureTime"],
   lease: "cert-manager-controller",
   workload: "*cert-manager",
@@ -120,12 +142,17 @@ const argoCd: Profile = {
   kind: "Application",
   resource: "applications",
   reconciled: ["status.reconciledAt", "status.conditions"],
-  // Its interval is in a ConfigMap, and is three minutes by default.
-  schedule: { name: "refresh", every: "15m", last: "status.reconciledAt" },
-  finalizers: ["resources-finalizer.argocd.argoproj.io*"],
+  // Its interval is in a ConfigMap. It is three minutes by default, and often an hour with webhooks.
+  schedule: { name: "refresh", every: "1h", last: "status.reconciledAt" },
+  requested: ["operation", "metadata.annotations[argocd.argoproj.io/refresh]"],
+  working: ["Running", "Terminating"].map((phase) => `status.operationState.phase=${phase}`),
+  finalizers: ["*-finalizer.argocd.argoproj.io*"],
   deletionTakes: "30m",
-  paused: ["metadata.annotations[argocd.argoproj.io/skip-reconcile]=true"],
-  failing: ["InvalidSpecError", "ComparisonError", "DeletionError"].map((type) => `status.conditions[type=${type}]`),
+  paused: ["true", "True", "TRUE", "t", "T", "1"].map(
+    (value) => `metadata.annotations[argocd.argoproj.io/skip-reconcile]=${value}`,
+  ),
+  // Unlike ComparisonError, these stop reconciledAt.
+  failing: ["InvalidSpecError", "UnknownError", "DeletionError"].map((type) => `status.conditions[type=${type}]`),
   workload: "*application-controller",
   queue: "app_reconciliation_queue",
 };
@@ -140,7 +167,7 @@ const externalSecrets: Profile = {
     name: "refresh",
     every: "spec.refreshInterval",
     last: "status.refreshTime",
-    unless: ["spec.refreshPolicy=OnChange"],
+    unless: ["spec.refreshPolicy=OnChange", "spec.syncWindows"],
     provesWatch: true,
   },
   finalizers: ["externalsecrets.external-secrets.io/*"],
@@ -167,13 +194,26 @@ const clusterApi: readonly Profile[] = ["Cluster", "MachineDeployment", "Machine
   kind,
   resource: `${kind.toLowerCase()}s`,
   acknowledges: OBSERVED_GENERATION,
-  finalizers: [`${kind.toLowerCase()}.cluster.x-k8s.io`],
+  finalizers: [`${kind.toLowerCase()}.cluster.x-k8s.io`, `cluster.x-k8s.io/${kind.toLowerCase()}`],
   deletionTakes: "1h",
   // The spec.paused of a Cluster also pauses its other objects, which show that only in this condition.
   paused: [...CLUSTER_API_PAUSED, "status.conditions[type=Paused].status=True"],
   progress: ROLLOUT,
   lease: "controller-leader-election-capi",
   workload: "capi-controller-manager",
+}));
+
+/** Whether a Workload waits for Kueue or for quota shows only next to its Job, so the checks of Jobs look at those. */
+const kueue: readonly Profile[] = ["ClusterQueue", "LocalQueue"].map((kind) => ({
+  controller: "kueue",
+  group: "kueue.x-k8s.io",
+  kind,
+  resource: `${kind.toLowerCase()}s`,
+  acknowledges: ["status.conditions[type=Active].observedGeneration"],
+  progress: ["status[*Workloads]", "status[flavors*]"],
+  lease: "*.kueue.x-k8s.io",
+  workload: "*kueue-controller-manager",
+  queue: `${kind.toLowerCase()}_controller`,
 }));
 
 /** The Job and CronJob controllers need none: the checks already know what waits for them (job-controllers.ts). */
@@ -186,9 +226,40 @@ export const builtInProfiles: readonly Profile[] = [
   externalSecrets,
   ...crossplane,
   ...clusterApi,
+  ...kueue,
 ];
 
-/** The profiles of kube-controller-manager and kube-scheduler, on which Jobs depend. */
-export const controlPlaneProfiles: readonly Profile[] = builtInProfiles.filter(({ lease }) =>
-  lease?.startsWith("kube-system/kube-"),
-);
+/** The profiles of the controllers on which Jobs depend. */
+export const controlPlaneProfiles: readonly Profile[] = [...workloads, scheduler, ...kueue];
+
+const { program, lease } = CONTROLLER_MANAGER;
+const ofManager = { program, lease };
+
+/** What the conventions cannot tell about some types that need no profile, and no permission either. */
+const hints: readonly Profile[] = [
+  { ...ofManager, controller: "replicaset", group: "apps", resource: "replicasets", acknowledges: OBSERVED_GENERATION },
+  {
+    ...ofManager,
+    controller: "horizontalpodautoscaler",
+    group: "autoscaling",
+    resource: "horizontalpodautoscalers",
+    reconciled: ["status.conditions", "metadata.annotations[autoscaling.alpha.kubernetes.io/conditions]"],
+  },
+  { ...ofManager, controller: "namespace", group: "", resource: "namespaces" },
+  {
+    controller: "persistentvolumeclaim",
+    group: "",
+    resource: "persistentvolumeclaims",
+    // The annotation asks a provisioner for a volume. Until then, a claim may wait for its first pod.
+    reconciled: ["status.phase!=Pending", "!metadata.annotations[volume.kubernetes.io/storage-provisioner]"],
+  },
+  ...["helmcharts", "buckets"].map((resource) => ({ ...ofFlux("source-controller"), group: FLUX_SOURCES, resource })),
+];
+
+/** The profile of a type that has none. Its controller's finalizers usually have the domain of its group. */
+export function profileByConventions({ group, resource }: Pick<Profile, "group" | "resource">): Profile {
+  const hint = hints.find((other) => other.group === group && other.resource === resource);
+  const finalizers = isBuiltIn(group) ? [] : [`*${domainOf(group)}*`];
+  const progress = [...ROLLOUT, "status[*rogress*]", "status[*ytes*]", "status[*ercent*]", "status.used"];
+  return { group, resource, finalizers, deletionTakes: "1h", progress, ...hint };
+}

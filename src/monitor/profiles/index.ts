@@ -1,7 +1,8 @@
 // profiles/: how the objects of a type show that their controller has answered.
 // Start with profile.ts, then digest.ts.
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
-export { type Digest, type KeptLabels, latestWrites, type LatestWrites, type Run, type Write } from "./digest.ts";
+export { domainOf } from "./conventions.ts";
+export { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 export type { Profile } from "./profile.ts";
 export {
   allProfiles,
@@ -11,4 +12,7 @@ export {
   type ProfiledType,
   profileFor,
   type ServedType,
+  usualPluralOf,
 } from "./profiled-type.ts";
+export type { KeptLabels } from "./read-digest.ts";
+export { type LatestWrites, latestWrites, type Write } from "./writes.ts";

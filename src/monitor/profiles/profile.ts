@@ -34,6 +34,12 @@ export interface Profile {
   readonly releasesByFinalizer?: boolean;
   /** When the next run of an object is due: at `due`, or `every` after `last`. */
   readonly schedule?: ProfileSchedule;
+  /** Tests that someone has asked for work that the controller has not begun. */
+  readonly requested?: readonly string[];
+  /** Tests that the controller is at work, in addition to the usual conditions and phases. */
+  readonly working?: readonly string[];
+  /** After how long the controller gives up a step of its work: intervals or their paths. The first that an object has counts. Defaults to `spec.timeout`. */
+  readonly timeout?: readonly string[];
   /** Path of the time of the next retry. An object that has one is failing. */
   readonly retryAt?: string;
 
@@ -48,13 +54,13 @@ export interface Profile {
   /** For types that run controllers: path of the wanted number of pods. */
   readonly replicas?: string;
 
-  /** The controller's Lease, as NAME or NAMESPACE/NAME. May be a pattern. */
+  /** The controller's Lease, as NAME or NAMESPACE/NAME. May be a pattern. Needed only if Stalewatch does not find it. */
   readonly lease?: string;
   /** The Deployment or StatefulSet of the controller, as NAME or NAMESPACE/NAME. May be a pattern. */
   readonly workload?: string;
   /** The name of its work queue in the metrics of a target. Defaults to the lower-case kind. */
   readonly queue?: string;
-  /** True if the profile was tested against the real program. Only then can its finding be critical. */
+  /** True if the profile was tested against the real program. Only then can the finding of your own profile be critical. */
   readonly tested?: boolean;
 }
 
@@ -64,8 +70,8 @@ export interface ProfileSchedule {
   readonly name: string;
   /** An interval, or its path. */
   readonly every?: string;
-  /** Path of the time of the last run. The latest counts. */
-  readonly last?: string;
+  /** Paths of the time of the last run. The latest counts. */
+  readonly last?: string | readonly string[];
   /** Path of the time of the next run. */
   readonly due?: string;
   /** Tests that an object has no such runs now. */

@@ -1,9 +1,10 @@
-import { omitUndefined, parseDuration, StalewatchError } from "../../runtime/base/index.ts";
+import { parseDuration, StalewatchError } from "../../runtime/base/index.ts";
 import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from "../../runtime/kube/index.ts";
 import { matcherOf } from "../objects/index.ts";
-import { builtInProfiles, conventions } from "./built-in.ts";
-import { type Digest, type DigestReader, digestReader, type KeptLabels } from "./digest.ts";
+import { builtInProfiles, profileByConventions } from "./built-in.ts";
+import type { Digest } from "./digest.ts";
 import type { Profile } from "./profile.ts";
+import { type DigestReader, digestReader, isAssumed, type KeptLabels } from "./read-digest.ts";
 
 /** A resource type as the API server serves it. A dump does not know the plural. */
 export type ServedType = Pick<Resource, "group" | "version" | "kind" | "resource" | "namespaced">;
@@ -19,7 +20,7 @@ export interface ProfiledType extends ServedType {
   readonly profile: Profile;
   readonly origin: TypeOrigin;
   readonly controller: string;
-  /** Its profile does not say how it acknowledges, so it counts only after one of its objects has. */
+  /** Its profile does not say how it acknowledges, so its objects must show which conventions it follows. */
   readonly isAssumed: boolean;
   readonly deletionMs: number;
   readonly digestOf: DigestReader;
@@ -54,20 +55,26 @@ const PLURAL_ENDINGS = [
   [/z$/, "zzes"],
 ] as const;
 
+/** For a dump, which does not have the plural. */
+export function usualPluralOf(kind: string): string {
+  const singular = kind.toLowerCase();
+  if (/[^aeiou]y$/.test(singular)) return `${singular.slice(0, -1)}ies`;
+  if (/(?:[sui]s|x|z|ch|sh)$/.test(singular)) return `${singular}es`;
+  return singular.endsWith("s") ? singular : `${singular}s`;
+}
+
 function isPluralOf(kind: string, resource: string): boolean {
   return PLURAL_ENDINGS.some(([ending, plural]) => kind.toLowerCase().replace(ending, plural) === resource);
 }
 
-/** Without a profile, the type follows the conventions of `observedGeneration`. Throws like `checkProfile`. */
+/** Without a profile, the type follows the conventions. Throws like `checkProfile`. */
 export function profiledType(
   type: ServedType,
   own?: Profile,
   origin: TypeOrigin = own ? (builtInProfiles.includes(own) ? "built-in" : "user") : "named",
 ): ProfiledType {
-  const given = own ?? { group: type.group, resource: type.resource };
+  const profile = own ?? profileByConventions(type);
   const { group, version, kind, resource, namespaced } = type;
-  const isAssumed = (given.acknowledges ?? given.handledSpec ?? given.reconciled) === undefined;
-  const profile = isAssumed ? { ...conventions, ...omitUndefined(given), group, resource } : given;
   const controller = profile.controller ?? kind.toLowerCase();
   const deletionMs = parseDuration(profile.deletionTakes ?? "0");
   return {
@@ -79,7 +86,7 @@ export function profiledType(
     profile,
     origin,
     controller,
-    isAssumed,
+    isAssumed: isAssumed(profile),
     deletionMs,
     digestOf: digestReader(profile),
   };

@@ -37,7 +37,7 @@ export class ResponseTimes {
   }
 
   /** `counts` is false while the type has never acknowledged anything. */
-  listenerFor(type: ProfiledType, controller: string, counts: () => boolean): WaitsListener {
+  listenerFor(type: ProfiledType, nameOf: () => string, counts: () => boolean): WaitsListener {
     const { headOf, onGeneration, env } = this.#options;
     return {
       onChange: (change, object) => {
@@ -48,6 +48,7 @@ export class ResponseTimes {
       onAnswer: (change, object, at) => {
         const measured = this.#measure(type, change, object, at);
         if (!measured) return;
+        const controller = nameOf();
         const exemplar = typeof change.wanted === "number" ? onGeneration?.(type, object, measured) : undefined;
         const create = (): DelayAccount =>
           new DelayAccount(env.meter.histogram(responseSeconds).labels({ controller }));
@@ -57,6 +58,7 @@ export class ResponseTimes {
         );
       },
       onRun: ({ name: interval }, lateMs) => {
+        const controller = nameOf();
         const create = (): DelayAccount =>
           new DelayAccount(env.meter.histogram(runLatenessSeconds).labels({ controller, interval }));
         const accounts = getOrCreate(this.#lateness, controller, () => new Map());

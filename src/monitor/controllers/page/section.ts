@@ -97,6 +97,8 @@ const REASONS: Readonly<Record<WaitingObject["reason"], string>> = {
   NeverReconciled: "its creation has waited",
   DeletionWaiting: "its deletion has waited",
   RunOverdue: "its run has been overdue",
+  RequestNotHandled: "its request has waited",
+  WorkOverdue: "it has made no progress",
 };
 
 /** The link of an alert leads to the list of controllers, so problems are not folded there. */

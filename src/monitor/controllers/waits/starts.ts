@@ -32,9 +32,16 @@ export function covers(handled: Digest["handled"], wanted: Digest["wanted"]): bo
   return typeof handled === "number" && typeof wanted === "number" ? handled >= wanted : handled === wanted;
 }
 
-/** The arrival of an event dates it even if clocks differ. `isKnown`: the object was seen before. */
-export function startOf(object: Digest, need: Need, { at, isLive }: Sighting, isKnown: boolean): Start {
-  const [stampMs, source] = stampOf(object, need, isKnown, isLive);
+interface Known {
+  /** The object was seen before. */
+  readonly isKnown: boolean;
+  /** The controller may write the status without acknowledging a change. */
+  readonly mayWriteFirst: boolean;
+}
+
+/** The arrival of an event dates it even if clocks differ. */
+export function startOf(object: Digest, need: Need, { at, isLive }: Sighting, known: Known): Start {
+  const [stampMs, source] = stampOf(object, need, known, isLive);
   if (isLive)
     return { sinceMs: at, earliestMs: stampMs === undefined ? undefined : Math.min(stampMs, at), source: "watch" };
   if (stampMs === undefined) return { sinceMs: at, earliestMs: undefined, source: FIRST_SEEN };
@@ -43,12 +50,18 @@ export function startOf(object: Digest, need: Need, { at, isLive }: Sighting, is
   return { sinceMs: Math.min(stampMs + PRECISION_MS, at), earliestMs, source };
 }
 
-function stampOf(object: Digest, need: Need, isKnown: boolean, isLive: boolean): readonly [number | undefined, string] {
+function stampOf(
+  object: Digest,
+  need: Need,
+  { isKnown, mayWriteFirst }: Known,
+  isLive: boolean,
+): readonly [number | undefined, string] {
   const { createdAt, deletedAt, specWrite, otherWrite, wanted } = object;
   if (need === "DeletionWaiting") return [deletedAt, "metadata.deletionTimestamp"];
   if (need === "NeverReconciled" && !isKnown) return [createdAt, "metadata.creationTimestamp"];
   // Removing a field leaves no time. Then the spec looks older than the status that acknowledged its previous generation.
-  const isOutdated = !isLive && typeof wanted === "number" && (specWrite?.at ?? 0) < (otherWrite?.at ?? 0);
+  const isOutdated =
+    !isLive && !mayWriteFirst && typeof wanted === "number" && (specWrite?.at ?? 0) < (otherWrite?.at ?? 0);
   return [isOutdated ? undefined : specWrite?.at, "metadata.managedFields"];
 }
 
@@ -57,4 +70,16 @@ export function answeredChangeAt({ createdAt, specWrite, otherWrite, isReconcile
   if (!isReconciled) return undefined;
   const isAnswered = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
   return isAnswered ? specWrite.at : createdAt;
+}
+
+/** A controller that has added its finalizer to a new object has seen it. The author of an object can add the finalizer too. */
+export function isSeen({ hasFinalizer, isReconciled, specWrite, otherWrite }: Digest): boolean {
+  return hasFinalizer && !isReconciled && (otherWrite !== undefined || specWrite === undefined);
+}
+
+/** The time of a change that has no acknowledgement, but a finalizer or a failure in response. */
+export function seenChangeAt(object: Digest): number | undefined {
+  const { state, createdAt, specWrite, statusWrite } = object;
+  if (isSeen(object)) return createdAt;
+  return state === "failing" && (specWrite?.at ?? 0) <= (statusWrite?.at ?? 0) ? specWrite?.at : undefined;
 }

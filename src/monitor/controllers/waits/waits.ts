@@ -1,19 +1,17 @@
-import { JITTER } from "../../objects/index.ts";
 import type { Digest, ProfiledType, Run } from "../../profiles/index.ts";
 import type { Sighting } from "../../sources/index.ts";
-import { answeredChangeAt, covers, type Need, needOf, PRECISION_MS, type Start, startOf } from "./starts.ts";
-
-/** An object that waits for its controller. */
-export interface Wait extends Start {
-  readonly object: Digest;
-  readonly reason: Need | "RunOverdue";
-  /** This much of its age is normal. */
-  readonly graceMs: number;
-  /** The controller has handled something newer, so it has forgotten or ignores this one. */
-  readonly isOvertaken: boolean;
-  /** Since when the controller has not answered anything like it. */
-  readonly silentSinceMs: number;
-}
+import { mayWait, type ObjectHistory, type Wait, waitsAmong } from "./deadlines.ts";
+import { Habits } from "./habits.ts";
+import {
+  answeredChangeAt,
+  covers,
+  type Need,
+  needOf,
+  PRECISION_MS,
+  seenChangeAt,
+  type Start,
+  startOf,
+} from "./starts.ts";
 
 /** A change that has no answer yet. */
 export interface Change extends Start {
@@ -28,14 +26,13 @@ export interface WaitsListener {
   onRun(run: Run, lateMs: number): void;
 }
 
-interface Entry {
+interface Entry extends ObjectHistory {
   object: Digest;
   /** Oldest first. */
   changes: readonly Change[];
-  /** How far the controller's clock is behind, as its last run has shown. */
   skewMs: number;
-  /** No run was due before the object last changed or became active. */
   activeSinceMs: number;
+  changedAt: number;
 }
 
 const NONE: readonly Change[] = [];
@@ -58,15 +55,21 @@ export class Waits {
   lastListedWriteAt: number = NEVER;
   /** Some object has been reconciled. */
   hasReconciled = false;
+  /** The latest write of any status. */
+  lastStatusAt: number = NEVER;
+  readonly habits: Habits;
   readonly #listener: WaitsListener;
   readonly #entries: Map<string, Entry> = new Map();
   /** The time of the newest change that has an answer, and the due time of the newest run. */
   #answeredUpTo: number = NEVER;
   #ranUpTo: number = NEVER;
+  /** The time of the newest change that the controller has seen, although it has not acknowledged it. */
+  #sawUpTo: number = NEVER;
   #usesFinalizer = false;
 
   constructor(type: ProfiledType, listener: WaitsListener) {
     this.type = type;
+    this.habits = new Habits(type);
     this.#listener = listener;
   }
 
@@ -92,7 +95,7 @@ export class Waits {
   set(object: Digest, sighting: Sighting): void {
     const { uid } = object.metadata;
     const known = this.#entries.get(uid);
-    const entry = known ?? { object, changes: NONE, skewMs: 0, activeSinceMs: NEVER };
+    const entry = known ?? { object, changes: NONE, skewMs: 0, activeSinceMs: NEVER, changedAt: sighting.at };
     const old = known?.object;
     entry.object = object;
     this.#entries.set(uid, entry);
@@ -101,6 +104,9 @@ export class Waits {
     if (old) this.#compare(entry, old, need, sighting);
     if (!sighting.isLive) this.#readTraces(object, need);
     this.hasReconciled ||= object.isReconciled;
+    this.lastStatusAt = Math.max(this.lastStatusAt, object.statusWrite?.at ?? NEVER);
+    this.#sawUpTo = Math.max(this.#sawUpTo, seenChangeAt(object) ?? NEVER);
+    this.habits.observe(object, old === undefined && !sighting.isLive);
     if (need) this.#addChange(entry, need, old, sighting);
     else entry.changes = NONE;
   }
@@ -117,48 +123,12 @@ export class Waits {
     if (hasLeftSelection) this.hasReconciled = true;
   }
 
-  *at(now: number): Iterable<Wait> {
-    for (const entry of this.#entries.values()) {
-      const {
-        object,
-        changes: [change],
-      } = entry;
-      if ((!change && !object.run) || this.isPaused(object)) continue;
-      const wait = change ? this.#waitForAnswer(object, change) : this.#waitForRun(entry, now);
-      if (wait) yield wait;
-    }
-  }
-
-  #waitForAnswer(object: Digest, { sinceMs, earliestMs, source }: Change): Wait | undefined {
-    const reason = needOf(object);
-    const graceMs = reason === "DeletionWaiting" ? this.type.deletionMs : 0;
-    const isOvertaken = this.#answeredUpTo > (source === "watch" ? sinceMs : sinceMs - 1);
-    const silentSinceMs = Math.max(sinceMs, this.lastAnswerAt);
-    return reason && { object, reason, sinceMs, earliestMs, source, graceMs, isOvertaken, silentSinceMs };
-  }
-
-  #waitForRun({ object, skewMs, activeSinceMs }: Entry, now: number): Wait | undefined {
-    const { run, deletedAt } = object;
-    if (!run || (deletedAt !== undefined && !object.hasFinalizer)) return undefined;
-    const sinceMs = Math.max(run.dueAt + skewMs, activeSinceMs) + PRECISION_MS;
-    const graceMs = JITTER * (run.dueAt - (run.lastAt ?? run.dueAt));
-    if (now <= sinceMs + graceMs) return undefined;
-    return {
-      object,
-      reason: "RunOverdue",
-      sinceMs,
-      earliestMs: run.dueAt,
-      source: this.#sourceOf(run),
-      graceMs,
-      isOvertaken: Math.max(this.#answeredUpTo, this.#ranUpTo) > sinceMs + graceMs,
-      silentSinceMs: Math.max(sinceMs, this.lastAnswerAt, this.lastRunAt),
-    };
-  }
-
-  #sourceOf({ name }: Run): string {
-    const { schedule, retryAt = "" } = this.type.profile;
-    if (name !== schedule?.name) return retryAt;
-    return schedule.due ?? `${schedule.last} + ${schedule.every}`;
+  at(now: number): readonly Wait[] {
+    const { type, habits, lastAnswerAt, lastRunAt } = this;
+    const progress = { answeredUpTo: this.#answeredUpTo, ranUpTo: this.#ranUpTo, sawUpTo: this.#sawUpTo };
+    const controller = { type, habits, lastAnswerAt, lastRunAt, hasReconciled: this.hasReconciled, ...progress };
+    const entries = this.#entries.values().filter((entry) => mayWait(entry) && !this.isPaused(entry.object));
+    return waitsAmong([...entries], this.size, controller, now);
   }
 
   #compare(entry: Entry, old: Digest, need: Need | undefined, sighting: Sighting): void {
@@ -174,7 +144,11 @@ export class Waits {
         : changes.length;
       this.#answer(entry, answered, sighting);
     }
-    if (changes.length > 0 || object.state !== old.state) entry.activeSinceMs = sighting.at;
+    if (old.request && !object.request) this.#noteAnswer(old.request.at ?? entry.changedAt, sighting.at);
+    if (object.work?.name !== old.work?.name || Boolean(object.request) !== Boolean(old.request))
+      entry.changedAt = sighting.at;
+    // A change that has no answer yet must not make an overdue run younger.
+    if ((changes.length > 0 && hasAnswered) || object.state !== old.state) entry.activeSinceMs = sighting.at;
     if (sighting.isLive && object.run?.dueAt !== old.run?.dueAt)
       this.#ran(entry, old, changes.length === 0, sighting.at);
   }
@@ -184,9 +158,15 @@ export class Waits {
     const [first] = answered;
     if (!first) return;
     entry.changes = entry.changes.slice(count);
-    this.#answeredUpTo = Math.max(this.#answeredUpTo, ...answered.map(({ sinceMs }) => sinceMs));
+    this.#noteAnswer(Math.max(...answered.map(({ sinceMs }) => sinceMs)), at);
+    if (!isLive) return;
+    this.habits.addAnswer(at - first.sinceMs);
+    this.#listener.onAnswer(first, entry.object, at);
+  }
+
+  #noteAnswer(changedAt: number, at: number): void {
+    this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
     this.lastAnswerAt = this.lastTraceAt = at;
-    if (isLive) this.#listener.onAnswer(first, entry.object, at);
   }
 
   #ran(entry: Entry, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
@@ -207,7 +187,9 @@ export class Waits {
     const changedAt = need || object.state !== "active" ? NEVER : (answeredChangeAt(object) ?? NEVER);
     const ranAt = object.run?.lastAt ?? NEVER;
     this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
-    const provenAt = this.type.profile.schedule?.provesWatch ? 2 * ranAt - (object.run?.dueAt ?? 0) : ranAt;
+    // Such a run shows that the cache had the run before it, one interval earlier.
+    const intervalMs = this.type.profile.schedule?.provesWatch ? (object.run?.dueAt ?? 0) - ranAt : 0;
+    const provenAt = ranAt - intervalMs;
     this.#ranUpTo = Math.max(this.#ranUpTo, provenAt);
     this.lastTraceAt = Math.max(this.lastTraceAt, changedAt, ranAt);
     if (object.isReconciled) this.lastListedWriteAt = Math.max(this.lastListedWriteAt, object.otherWrite?.at ?? NEVER);
@@ -219,7 +201,8 @@ export class Waits {
     const last = entry.changes.at(-1);
     if (last && (last.wanted === object.wanted || need === "DeletionWaiting" || entry.changes.length >= MAX_CHANGES))
       return;
-    const change = { ...startOf(object, need, sighting, old !== undefined), wanted: object.wanted };
+    const known = { isKnown: old !== undefined, mayWriteFirst: this.type.origin === "found" };
+    const change = { ...startOf(object, need, sighting, known), wanted: object.wanted };
     entry.changes = [...entry.changes, change];
     if (sighting.isLive) this.#listener.onChange(change, object);
   }

@@ -1,7 +1,8 @@
 import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
 import type { Digest, Write } from "../../profiles/index.ts";
+import { wordsOf } from "../process/names.ts";
 
-/** An object that is rewritten several times per second. */
+/** An object that is rewritten every second, or more often. */
 export interface Loop {
   readonly object: Digest;
   /** Wall time in milliseconds. */
@@ -9,14 +10,14 @@ export interface Loop {
   readonly writesPerSecond: number;
   /** From managedFields. Empty if the object has none. */
   readonly managers: readonly string[];
-  /** Several managers overwrite the same part of the object. */
+  /** Several programs overwrite the same part of the object. */
   readonly isFight: boolean;
 }
 
 /** A loop shows after this time. */
 export const LOOP_WINDOW_MS = 10_000;
-/** Retries, timers and leases write every few seconds at most. */
-const MIN_WRITES = 15;
+/** Retries, timers and leases write every few seconds at most. A write per second may miss the end of a window. */
+const MIN_WRITES = 9;
 /** A manager that wrote in fewer seconds of a window is a bystander. */
 const MIN_SECONDS = 3;
 
@@ -81,7 +82,9 @@ function loopOf({ object, startedAt, writes, spec, other, loop }: Window): Loop 
   const ofSpec = activeIn(spec);
   const managers = ofSpec.length > 0 ? ofSpec : activeIn(other);
   const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
-  return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight: managers.length > 1 };
+  // A program may name its managers after its parts, as in cert-manager-certificates-trigger.
+  const isFight = new Set(managers.map((manager) => wordsOf(manager)[0] ?? manager)).size > 1;
+  return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight };
 }
 
 function activeIn(seconds: Map<string, Set<number>>): readonly string[] {

@@ -14,7 +14,7 @@ export interface Path {
 export type Test = (json: unknown) => boolean;
 
 const NAME = String.raw`(?:\\\.|[\w/*-])+`;
-const BARE_PATH = String.raw`(?:\$?\.)?(?:metadata|spec|status)(?:\.${NAME}|\.?\[[^[\]]+\])*`;
+const BARE_PATH = String.raw`(?:\$?\.)?(?:metadata|spec|status|operation)(?:\.${NAME}|\.?\[[^[\]]+\])*`;
 const PATH = String.raw`(?:${BARE_PATH}|\{${BARE_PATH}\})`;
 const WHOLE_PATH = new RegExp(`^${PATH}$`);
 const STEP = new RegExp(String.raw`\[([^\]]+)\]|${NAME}`, "g");

@@ -1,10 +1,12 @@
 import { parseDuration, parseGoDuration } from "../../../runtime/base/index.ts";
-import type { OnDoubt } from "./patterns.ts";
 import { parsePath, type Path } from "./paths.ts";
+import type { OnDoubt } from "./patterns.ts";
 import { textOf } from "./steps.ts";
 
 /** Returns the intervals of an object: numbers of seconds, or durations of Go. It has `steps` if it is a path. */
 export type Interval = Path | ((json: unknown) => readonly number[]);
+
+type Values = (json: unknown) => readonly unknown[];
 
 /** Wall times in milliseconds. */
 export interface NextRun {
@@ -24,7 +26,7 @@ export function parseInterval(text: string, onDoubt: OnDoubt = () => {}): Interv
 }
 
 /** Returns undefined if the object has no interval above 0, or has never run. The latest run counts. */
-export function nextRun(json: unknown, every: Interval, last: Path): NextRun | "invalid" | undefined {
+export function nextRun(json: unknown, every: Interval, last: Values): NextRun | "invalid" | undefined {
   const [value = 0] = every(json);
   const ms = millisecondsOf(value);
   if (Number.isNaN(ms)) return "invalid";
@@ -39,11 +41,11 @@ export function invalidInterval(every: string): string {
   return `${every} is not a duration such as 1h30m`;
 }
 
-export function latestTimeAt(path: Path, json: unknown): number | undefined {
+export function latestTimeAt(path: Values, json: unknown): number | undefined {
   return timesAt(path, json).toSorted((a, b) => b - a)[0];
 }
 
-export function timesAt(path: Path, json: unknown): readonly number[] {
+export function timesAt(path: Values, json: unknown): readonly number[] {
   return path(json).flatMap((value) => timeIn(value) ?? []);
 }
 
@@ -52,7 +54,8 @@ export function timeIn(value: unknown): number | undefined {
   return Number.isNaN(ms) ? undefined : ms;
 }
 
-function millisecondsOf(value: unknown): number {
+/** NaN unless it is a number of seconds or a duration of Go. */
+export function millisecondsOf(value: unknown): number {
   try {
     return typeof value === "number" ? value * 1_000 : parseGoDuration(textOf(value) ?? "");
   } catch {

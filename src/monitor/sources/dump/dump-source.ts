@@ -24,7 +24,7 @@ export class DumpSource extends SavedSource {
 
   constructor(dump: Dump, digests: DumpedDigests, bound: Bound) {
     super(dump.snapshot, dump.unread);
-    const { types, unread } = digests.list();
+    const { types, unread, unchecked } = digests.list();
     const timeOf = (file: string): number => dump.times.ofFile(file, bound);
     const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
     const ofOthers = dump.kept > 0 || types.length === 0 ? dump.times.range(bound) : [];
@@ -43,7 +43,7 @@ export class DumpSource extends SavedSource {
         problem: unread.find(({ what, required }) => required && what === pluralOf(type))?.message,
       }),
       unread: () => unread,
-      unchecked: () => [],
+      unchecked: () => unchecked,
       notes: () => [],
     };
   }
@@ -99,7 +99,7 @@ function deliver(
   // A bound pod shows only that the scheduler has answered its creation. Its later writes are those of the kubelet.
   for (const { object, file } of answered.values()) {
     const sighting = { at: timeOf(file), isLive: false };
-    const writes = { specWrite: undefined, otherWrite: undefined, deletedAt: undefined };
+    const writes = { specWrite: undefined, otherWrite: undefined, statusWrite: undefined, deletedAt: undefined };
     observer.set(type, { ...object, ...writes, state: "active", isReconciled: true }, sighting);
     observer.remove(type, object, sighting);
   }

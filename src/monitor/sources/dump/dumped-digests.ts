@@ -1,7 +1,7 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
 import { nameOf } from "../../findings/index.ts";
-import type { OwnerType } from "../../objects/index.ts";
+import { isBuiltIn, type OwnerType } from "../../objects/index.ts";
 import {
   type Digest,
   digestResource,
@@ -9,7 +9,9 @@ import {
   type ProfiledType,
   profiledType,
   profileFor,
+  usualPluralOf,
 } from "../../profiles/index.ts";
+import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import type { Origin } from "./dump.ts";
 import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
@@ -34,15 +36,25 @@ export interface DumpedType {
   hasStatus: boolean;
 }
 
-/** Keeps a digest of each object of a dump whose type has a profile. */
+interface DumpedTypes {
+  readonly types: readonly DumpedType[];
+  readonly unread: readonly Unread[];
+  readonly unchecked: readonly Unchecked[];
+}
+
+/** Keeps a digest of each object of a dump whose type has a profile, or with `findsOthers` may have a status. */
 export class DumpedDigests {
   readonly #profiles: readonly Profile[];
+  readonly #findsOthers: boolean;
+  /** By group and kind. */
+  readonly #skipped: Map<string, Unchecked | undefined> = new Map();
   readonly #decoder: JsonObjects = new JsonObjects();
   /** By group and kind. */
   readonly #types: Map<string, DumpedType> = new Map();
   readonly #unread: Map<DumpedType, Unread> = new Map();
 
-  constructor(profiles: readonly Profile[]) {
+  constructor(profiles: readonly Profile[], findsOthers: boolean = false) {
+    this.#findsOthers = findsOthers;
     this.#profiles = profiles;
   }
 
@@ -59,8 +71,8 @@ export class DumpedDigests {
     // The copy does not keep the text of the file in memory.
     const object = structuredClone(result.object) as Digest;
     const { metadata } = object;
-    if (!metadata.uid) return MANIFEST;
-    dumped.hasStatus ||= json["status"] !== undefined;
+    if (!metadata.uid) return type.origin === "found" ? undefined : MANIFEST;
+    dumped.hasStatus ||= json["status"] !== undefined || object.handled !== undefined || object.finalizer !== undefined;
     dumped.namespaces.add(metadata.namespace ?? "");
     const key = keyOf(metadata);
     if (isDeleted) {
@@ -69,28 +81,49 @@ export class DumpedDigests {
     }
     const { isOlder, problem } = compareWithKnown(metadata, known.get(key), isEvent);
     if (!isOlder) keep(dumped, { object, file }, json);
-    return problem;
+    return type.origin === "found" ? undefined : problem;
   }
 
   /** A wildcard also matches types that no controller answers. Only discovery can tell them from those that it has never answered. */
-  list(): { readonly types: readonly DumpedType[]; readonly unread: readonly Unread[] } {
-    const all = [...this.#types.values()].filter(({ namespaces }) => namespaces.size > 0);
-    const skipped = all.filter(({ type, hasStatus }) => type.profile.resource === "*" && !hasStatus);
-    const remarks = skipped.map(({ type }) => {
+  list(): DumpedTypes {
+    const all = [...this.#types.values()].filter((dumped) => dumped.namespaces.size > 0 || this.#unread.has(dumped));
+    const unread: Unread[] = [];
+    const unchecked = [...this.#skipped.values()].filter((one) => one !== undefined);
+    const types = all.filter((dumped) => {
+      const { type, hasStatus, namespaces } = dumped;
+      const [what, problem] = [pluralOf(type), this.#unread.get(dumped)];
+      if (type.origin === "found") {
+        const why = problem ? ({ type: what, reason: "unreadable", message: problem.message } as const) : undefined;
+        const reason = why ?? whyNotByConventions({ ...type, hasStatus });
+        if (reason) unchecked.push(reason);
+        return reason === undefined;
+      }
+      if (problem) unread.push(problem);
+      if (namespaces.size === 0 || hasStatus || type.profile.resource !== "*") return namespaces.size > 0;
       const message = `no ${type.kind} has a status, so the type is not checked: name it in --controllers`;
-      return { what: pluralOf(type), namespace: null, required: false, message };
+      unread.push({ what, namespace: null, required: false, message });
+      return false;
     });
-    return { types: all.filter((type) => !skipped.includes(type)), unread: [...this.#unread.values(), ...remarks] };
+    return { types, unread, unchecked };
   }
 
-  #typeOf({ group, version, kind }: OwnerType, { metadata }: Json): DumpedType | undefined {
+  #typeOf({ group, version, kind }: OwnerType, json: Json): DumpedType | undefined {
     const key = `${group}/${kind}`;
-    const profile = this.#types.get(key)?.type.profile ?? profileFor(this.#profiles, { group, kind });
-    if (!profile) return undefined;
+    if (this.#skipped.has(key)) return undefined;
+    const known = this.#types.get(key);
+    if (known) return known;
+    const profile = profileFor(this.#profiles, { group, kind });
+    const { metadata } = json;
+    const resource = profile && profile.resource !== "*" ? profile.resource : usualPluralOf(kind);
+    if (!profile) {
+      // Kubernetes' own types with a status always have one.
+      const why = whyNotByConventions({ group, resource, hasStatus: !isBuiltIn(group) || "status" in json });
+      const isOthers = !this.#findsOthers || hasOwnChecks({ group, resource });
+      if (why || isOthers) return void this.#skipped.set(key, isOthers ? undefined : why);
+    }
     return getOrCreate(this.#types, key, () => {
-      const resource = profile.resource === "*" ? kind.toLowerCase() : profile.resource;
       const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
-      const type = profiledType({ group, version, kind, resource, namespaced }, profile);
+      const type = profiledType({ group, version, kind, resource, namespaced }, profile, profile ? undefined : "found");
       const empty = {
         objects: new Map(),
         known: new Map(),

@@ -35,6 +35,7 @@ export interface PodSpec {
   nodeName?: string;
   schedulerName?: string;
   schedulingGates?: SchedulingGate[];
+  resourceClaims?: { name: string }[];
 }
 
 export interface PodContainer {
@@ -129,6 +130,7 @@ export const podShape: Shape<Pod> = shape<Pod>({
       nodeName: string(10),
       schedulerName: string(19),
       schedulingGates: messages(38, shape<SchedulingGate>({ name: requiredString(1) })),
+      resourceClaims: messages(39, shape<{ name: string }>({ name: requiredString(1) })),
     }),
   ),
   status: required(

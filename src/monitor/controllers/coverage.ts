@@ -1,0 +1,63 @@
+import { compareText, oneLine } from "../../runtime/base/index.ts";
+import { isBuiltIn } from "../objects/index.ts";
+import { pluralOf, type Unchecked, type Unread } from "../sources/index.ts";
+import type { ControllersAnswer } from "./answer.ts";
+import type { QueryContext, Share } from "./share.ts";
+import type { Wait } from "./waits/deadlines.ts";
+import { FIRST_SEEN } from "./waits/starts.ts";
+
+/** Whether a stopped controller would show in a type without a profile at its next change. */
+export function followsConvention({ waits: { type, habits, size } }: Share): boolean {
+  const hasProfile = type.origin === "built-in" || type.origin === "user" || !type.isAssumed;
+  // A namespace waits only for its deletion.
+  return hasProfile || size === 0 || habits.acknowledges || habits.hasRuns || type.profile.controller !== undefined;
+}
+
+/** Which types an answer covers. `others` are those that the source does not deliver, and `unread` those that it should. */
+export function coverageOf(
+  shares: readonly Share[],
+  others: readonly Unchecked[],
+  unread: readonly Unread[],
+  context: QueryContext,
+): Pick<ControllersAnswer, "checked" | "unchecked"> {
+  const own = shares.filter(({ controller, waits }) => controller === waits.type.controller);
+  const unchecked = [...others, ...own.flatMap((share) => whyUnchecked(share, context) ?? [])];
+  const missing = new Set([
+    ...unchecked.map(({ type }) => type),
+    ...unread.filter(({ required }) => required).map(({ what }) => what),
+  ]);
+  const types = new Set(shares.map(({ waits }) => pluralOf(waits.type)));
+  return {
+    checked: [...types].filter((type) => !missing.has(type)),
+    unchecked: unchecked.toSorted((a, b) => compareText(a.type, b.type)),
+  };
+}
+
+function whyUnchecked(share: Share, context: QueryContext): Unchecked | undefined {
+  const { type, hasReconciled } = share.waits;
+  if (!followsConvention(share)) {
+    const rest = hasReconciled && !isBuiltIn(type.group) ? "new objects, work in progress and deletions" : "deletions";
+    const message = `its status does not show whether a change was seen, so only ${rest} are checked: add a profile`;
+    return { type: pluralOf(type), reason: "no-convention", message };
+  }
+  if (type.origin !== "found" || !share.waits.at(context.now).some((wait) => isUndated(wait, context)))
+    return undefined;
+  const message = "objects wait, but their managedFields do not show since when: use a sidecar or --watch";
+  return { type: pluralOf(type), reason: "no-times", message };
+}
+
+/** A source that saw the object once does not know since when it waits. */
+export function isUndated({ source, object, isRemark }: Wait, { isOnce, isSelected }: QueryContext): boolean {
+  return isOnce && source === FIRST_SEEN && !isRemark && isSelected(object);
+}
+
+/** How the objects of a type show an answer. */
+export function conventionOf({ waits: { type, habits, size } }: Share): string {
+  const { acknowledges, handledSpec, reconciled } = type.profile;
+  const ofProfile = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);
+  const found = [habits.acknowledges ? "an observed generation" : "a first status", habits.hasRuns ? "a next run" : []];
+  const manager = habits.manager === undefined || size === 0 ? "" : `, and ${habits.manager} writes their status`;
+  return oneLine(
+    `${pluralOf(type)} show an answer in ${ofProfile?.join(" or ") ?? found.flat().join(" and ")}${manager}`,
+  );
+}

@@ -1,0 +1,74 @@
+import { oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
+import { type NextStep, rfc3339, shell } from "../../findings/index.ts";
+import type { ControllerCause } from "../answer.ts";
+import type { Process } from "./processes.ts";
+import type { Workload } from "./workloads.ts";
+
+/** Why a process does not answer, as far as that is known. */
+export interface Diagnosis {
+  readonly cause: ControllerCause | null;
+  /** Continues the sentence about its silence. */
+  readonly remark: string;
+  readonly next: readonly NextStep[];
+}
+
+/** `inside` is what its metrics show, if it is a target. */
+export function diagnose(process: Process, inside: Diagnosis | undefined): Diagnosis {
+  const { state, lease, workload } = process;
+  const steps = workload && workload.object.replicas !== 0 ? workloadSteps(workload) : [];
+  if (state === "uninstalled") return { cause: "not-installed", remark: ": it was uninstalled", next: [] };
+  if (state === "scaled-to-zero" && workload)
+    return { cause: state, remark: `: ${nameOfWorkload(workload)} is scaled to zero`, next: [] };
+  if (state === "no-leader" || state === "not-running") {
+    const namespace = (workload?.object ?? lease)?.metadata.namespace ?? "";
+    const check = { text: "Check that its pods run.", command: shell`kubectl -n ${namespace} get pods` };
+    return { cause: state, remark: `: ${describeStop(process)}`, next: [check, ...steps] };
+  }
+  const remark = state === "leading" ? ", although its lease is renewed" : "";
+  return { cause: null, remark, ...inside, next: [...(inside?.next ?? []), ...steps] };
+}
+
+/** A sentence without a full stop. */
+export function describeStop({ lease, workload }: Process): string {
+  const noPod = workload?.object.downSince === undefined ? [] : `${nameOfWorkload(workload)} has no ready pod`;
+  return [lease ? `Lease ${keyOf(lease.metadata)} has no leader` : [], noPod].flat().join(", and ");
+}
+
+/** One line per fact. */
+export function evidenceOf({ state, lease, workload }: Process): readonly string[] {
+  const lines = [];
+  if (lease) {
+    const { holderIdentity: holder, renewTime = "never" } = lease.spec;
+    const how =
+      state === "leading" ? `is renewed by ${holder}` : `was last renewed at ${renewTime.replace(/\.\d+/, "")}`;
+    lines.push(`Lease ${keyOf(lease.metadata)} ${how}`);
+  }
+  if (workload) {
+    const { replicas = 1, downSince } = workload.object;
+    const down = downSince === undefined ? "" : `, and has had none ready since ${rfc3339(downSince)}`;
+    lines.push(`${nameOfWorkload(workload)} wants ${pluralize(replicas, "pod")}${down}`);
+  }
+  return lines.length > 0 ? lines.map(oneLine) : ["No Lease, Deployment or StatefulSet was found for it"];
+}
+
+/** Annotations on these objects can silence the controller. */
+export function objectsOf({ lease, workload }: Process): readonly DeepReadonly<KubeObject>[] {
+  return [lease ?? [], workload?.object ?? []].flat();
+}
+
+function nameOfWorkload({ kind, object }: Workload): string {
+  return `${kind} ${keyOf(object.metadata)}`;
+}
+
+function workloadSteps({ kind, object: { metadata } }: Workload): readonly NextStep[] {
+  const { namespace = "", name } = metadata;
+  const type = kind.toLowerCase();
+  return [
+    { text: "Read its log.", command: shell`kubectl -n ${namespace} logs ${type}/${name} --tail=100` },
+    {
+      text: "If it runs but does nothing, restart it.",
+      command: shell`kubectl -n ${namespace} rollout restart ${type}/${name}`,
+    },
+  ];
+}

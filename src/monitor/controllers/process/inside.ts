@@ -1,0 +1,56 @@
+import { identifier, shell } from "../../findings/index.ts";
+import type { Profile } from "../../profiles/index.ts";
+import type { ScrapedProcess } from "../../sources/index.ts";
+import type { Diagnosis } from "./diagnosis.ts";
+
+// What the metrics of a target show about a controller that does not answer.
+
+interface QueueNames extends Pick<Profile, "group" | "resource"> {
+  readonly program: string;
+  readonly queue: string;
+}
+
+const HUNG_SECONDS = 60;
+const DEEP_QUEUE = 10;
+
+export function causeInside(
+  { program, queue: queueName, group, resource }: QueueNames,
+  processes: readonly ScrapedProcess[],
+): Diagnosis | undefined {
+  for (const { name, queues, caches } of processes) {
+    const queue = queues.find((other) => other.name === queueName);
+    const cache = caches.find((other) => other.group === group && other.resource === resource);
+    if (!queue && name !== program && cache?.name !== program) continue;
+    if (cache?.state === "lagging" || cache?.state === "stalled") {
+      const next = [{ text: "Read how to fix a stale cache.", command: "stalewatch explain StalewatchCacheStalled" }];
+      return { cause: "stale-cache", remark: `: its cache of ${resource} is ${cache.state}`, next };
+    }
+    if (queue) return causeOfQueue(queue);
+  }
+  return undefined;
+}
+
+function causeOfQueue({ name, depth, longestRunningSeconds }: ScrapedProcess["queues"][number]): Diagnosis | undefined {
+  if (longestRunningSeconds >= HUNG_SECONDS) {
+    return {
+      cause: "hung-worker",
+      remark: ": one of its workers hangs",
+      next: [{ text: "Save its log, and restart it." }],
+    };
+  }
+  if (depth >= DEEP_QUEUE) {
+    const next = [
+      {
+        text: "Find out how many workers it needs.",
+        command: shell`stalewatch tune ${identifier(name)} --prometheus URL`,
+      },
+    ];
+    return { cause: "deep-queue", remark: ": its work queue is deep", next };
+  }
+  if (depth > 0) return undefined;
+  return {
+    cause: "empty-queue",
+    remark: ": its work queue is empty, so it receives no events",
+    next: [{ text: "Restart it, which opens new watches." }],
+  };
+}

@@ -1,0 +1,184 @@
+import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
+import type { Finding, RootCauses } from "../../findings/index.ts";
+import { leaseClassOf } from "../../objects/index.ts";
+import type { Profile } from "../../profiles/index.ts";
+import { type Clues, commonDomain, isNamed, likenessTo, workloadNameIn } from "./names.ts";
+import type { Workload, Workloads } from "./workloads.ts";
+
+/** What Leases and workloads say about the process of a controller. Times are wall time in milliseconds. */
+export interface Process {
+  /**
+   * leading: it renews a Lease. running: its workload wants pods, and nothing shows that they have stopped. no-leader, not-running: it
+   * should run, but its Lease has expired, or it has no ready pod. unknown: nothing shows that it exists.
+   */
+  readonly state: "leading" | "running" | "no-leader" | "not-running" | "scaled-to-zero" | "uninstalled" | "unknown";
+  /** When it stopped, if there is no doubt that it has and that it should run. A Lease alone may be left over. */
+  readonly stoppedAt?: number | undefined;
+  readonly lease?: DeepReadonly<Lease> | undefined;
+  readonly workload?: Workload | undefined;
+  /** The finding of the checks about its Lease. */
+  readonly leaseFinding?: Finding | undefined;
+  /** The profile names its Lease or workload. */
+  readonly isNamed: boolean;
+}
+
+/** Where to look for a process. */
+export interface Wanted extends Pick<Profile, "lease" | "workload"> {
+  /** Used if the names match nothing. */
+  readonly clues?: Clues;
+  /** When its objects last showed that it works. */
+  readonly lastSeenAt: number;
+}
+
+interface Election {
+  readonly lease: DeepReadonly<Lease>;
+  /** That of its holder. */
+  readonly workload: Workload | undefined;
+}
+
+interface Evidence {
+  readonly leases: readonly DeepReadonly<Lease>[];
+  readonly workloads: Workloads;
+  readonly causes: RootCauses<Finding>;
+  readonly now: number;
+  /** Evidence from before this time may be that of a controller that was uninstalled. */
+  readonly recentFrom: number;
+}
+
+/** Clocks differ, and a standby needs some seconds to take over. */
+const LEASE_SLACK_MS = 15_000;
+/** An uninstalled controller leaves its Lease behind. */
+export const UNINSTALLED_AFTER_MS: number = 24 * 3_600_000;
+
+/** Matches Leases, workloads and field managers, as of one moment. */
+export class Processes {
+  readonly #evidence: Evidence;
+  readonly #elections: readonly Election[];
+  /** The Leases that belong to a controller with objects. */
+  readonly #claimed: Set<DeepReadonly<Lease>> = new Set();
+
+  constructor(evidence: Evidence) {
+    this.#evidence = evidence;
+    const leases = evidence.leases.filter((lease) => leaseClassOf(lease) === "election");
+    this.#elections = leases.map((lease) => ({ lease, workload: this.#workloadOf(lease) }));
+  }
+
+  /** A pod that uses the network of its node has the node's name as its identity. */
+  #workloadOf({ metadata, spec }: DeepReadonly<Lease>): Workload | undefined {
+    const ofHolder = workloadNameIn(spec.holderIdentity ?? "");
+    const name = ofHolder ?? /^(.+?)-leader/.exec(metadata.name)?.[1];
+    const all = this.#evidence.workloads.named(name).filter(({ isDeleted }) => !isDeleted);
+    const near = all.find(({ object }) => object.metadata.namespace === metadata.namespace);
+    return near ?? (ofHolder !== undefined && all.length === 1 ? all[0] : undefined);
+  }
+
+  of(wanted: Wanted): Process {
+    const leases = this.#evidence.leases.filter(isNamed(wanted.lease));
+    const workloads = this.#evidence.workloads.named(wanted.workload);
+    const isByName = leases.length + workloads.length > 0;
+    const found = isByName || !wanted.clues ? { leases, workloads } : this.#search(wanted.clues);
+    const own = this.#elections.filter(({ lease, workload }) => {
+      return found.leases.includes(lease) || found.workloads.some((other) => isSame(other, workload));
+    });
+    const holders = own.flatMap(({ workload }) => workload ?? []);
+    const allLeases = [...new Set([...found.leases, ...own.map(({ lease }) => lease)])];
+    for (const lease of allLeases) this.#claimed.add(lease);
+    // A program can have several elections, and then only the named one is that of this controller.
+    const relevant = isByName && leases.length > 0 ? leases : allLeases;
+    return { ...this.#stateOf(relevant, [...holders, ...found.workloads], wanted), isNamed: isByName };
+  }
+
+  /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */
+  others(): readonly (Process & { readonly workload: Workload })[] {
+    const held = this.#elections.filter(({ lease, workload }) => workload && lease.spec.holderIdentity);
+    return [...Map.groupBy(held, ({ workload }) => workload?.object.metadata.uid).values()].flatMap((elections) => {
+      const leases = elections.map(({ lease }) => lease);
+      const workload = elections[0]?.workload;
+      if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
+      const process = this.#stateOf(leases, [workload], { lastSeenAt: Number.NEGATIVE_INFINITY });
+      return process.stoppedAt === undefined ? [] : { ...process, workload, isNamed: false };
+    });
+  }
+
+  /** Returns the best fit. A Lease with the domain of the group is better than a similar name, and worse than the name of the manager. */
+  #search(clues: Clues): { readonly leases: readonly DeepReadonly<Lease>[]; readonly workloads: readonly Workload[] } {
+    const likeness = likenessTo(clues);
+    const key = ` ${clues.group} ${clues.kind} ${clues.manager}`;
+    const workloads = this.#evidence.workloads.search(key, ({ metadata }) => likeness(metadata.name, false) > 0);
+    const rated = [
+      ...workloads.map((workload) => ({
+        workload,
+        lease: undefined,
+        score: likeness(workload.object.metadata.name, false),
+      })),
+      ...this.#elections.map(({ lease, workload }) => {
+        const labels = commonDomain(lease.metadata.name, clues.group);
+        const byName = Math.max(
+          ...[lease, workload?.object ?? lease].map(({ metadata }) => likeness(metadata.name, true)),
+        );
+        // Of a program's workloads, the one that leads runs the controllers.
+        return { workload, lease, score: Math.max(labels && 1 + labels / 100, byName && byName + 0.01) };
+      }),
+    ];
+    const best = rated.reduce((max, { score }) => Math.max(max, score), Number.MIN_VALUE);
+    const fits = rated.filter(({ score }) => score === best);
+    return {
+      leases: fits.flatMap(({ lease }) => lease ?? []),
+      workloads: fits.flatMap(({ workload }) => workload ?? []),
+    };
+  }
+
+  /** With several instances or shards, the process works if one of them does. */
+  #stateOf(leases: readonly DeepReadonly<Lease>[], all: readonly Workload[], wanted: Wanted): Omit<Process, "isNamed"> {
+    const { now, causes } = this.#evidence;
+    const [lease] = leases.toSorted((a, b) => renewedAt(b) - renewedAt(a));
+    const existing = all.filter(({ isDeleted }) => !isDeleted);
+    const wanting = existing.filter(({ object }) => object.replicas !== 0);
+    const holder = this.#elections.find((election) => election.lease === lease)?.workload;
+    const workload =
+      wanting.find((other) => isSame(other, holder)) ??
+      wanting.find(({ object }) => object.downSince === undefined) ??
+      wanting[0];
+    if (lease?.spec.holderIdentity && now <= expiryOf(lease) + LEASE_SLACK_MS)
+      return { state: "leading", lease, workload };
+    if (!workload && all.length > 0)
+      return { state: existing.length > 0 ? "scaled-to-zero" : "uninstalled", lease, workload: existing[0] };
+    const leaseFinding = lease && causes.ofLease(lease.metadata);
+    if (lease && leaseFinding) return { state: "no-leader", lease, workload, leaseFinding, stoppedAt: expiryOf(lease) };
+    if (lease && !this.#isLeftOver(lease, workload, wanted))
+      return { state: "no-leader", lease, workload, stoppedAt: workload && Math.min(now, expiryOf(lease)) };
+    const downSince = workload?.object.downSince;
+    if (downSince !== undefined && wanted.lastSeenAt < downSince)
+      return { state: "not-running", workload, stoppedAt: downSince };
+    return { state: workload ? "running" : "unknown", workload };
+  }
+
+  /** Its program was removed, has turned its election off, or uses another Lease now. */
+  #isLeftOver(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): boolean {
+    const isOld = renewedAt(lease) < this.#evidence.recentFrom;
+    // A program without a workload, such as kube-scheduler, has nothing else to show that it should run.
+    if (!workload) return isOld && (wanted.lease === undefined || wanted.workload !== undefined);
+    if (wanted.lastSeenAt > expiryOf(lease) + LEASE_SLACK_MS) return true;
+    const { downSince, specWrite } = workload.object;
+    return isOld && downSince === undefined && (specWrite?.at ?? Number.POSITIVE_INFINITY) > renewedAt(lease);
+  }
+}
+
+/** False if no process that has been looked for can have stopped. */
+export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads, now: number): boolean {
+  return (
+    workloads.hasFoundDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now)
+  );
+}
+
+function isSame(a: Workload, b: Workload | undefined): boolean {
+  return a.object.metadata.uid === b?.object.metadata.uid;
+}
+
+function renewedAt({ spec }: DeepReadonly<Lease>): number {
+  return Date.parse(spec.renewTime ?? "") || 0;
+}
+
+function expiryOf(lease: DeepReadonly<Lease>): number {
+  return renewedAt(lease) + (lease.spec.leaseDurationSeconds ?? 0) * 1_000;
+}

@@ -1,0 +1,98 @@
+import { noAnswer } from "../checks/index.ts";
+import { atMost, type Severity, severityAt, thresholdsFor } from "../findings/index.ts";
+import type { ProfiledType } from "../profiles/index.ts";
+import type { Assessment } from "./assess.ts";
+import { diagnose, type Diagnosis } from "./process/diagnosis.ts";
+import { causeInside } from "./process/inside.ts";
+import type { Process } from "./process/processes.ts";
+import type { QueryContext, Row, Share } from "./share.ts";
+
+/** The waits of one type, and whose they are. */
+export interface Case {
+  readonly share: Share;
+  readonly row: Row;
+  readonly assessment: Assessment;
+  /** A stopped controller whose objects they need. */
+  readonly dependency: Row | undefined;
+}
+
+/** What the evidence against a controller supports. */
+interface Judgement extends Diagnosis {
+  readonly severity: Severity | undefined;
+  /** The evidence is about the controller, and not only about these objects. */
+  readonly isOwnFault: boolean;
+}
+
+export function isTested({ controller, waits: { type } }: Share): boolean {
+  return type.profile.tested === true && controller === type.controller;
+}
+
+/** A page needs a dead process with work to do, or silence about several objects of a type whose answers are known. */
+export function judge(given: Case, context: QueryContext): Judgement {
+  const { share, row, assessment, dependency } = given;
+  const { process } = row;
+  const { pattern, due } = assessment;
+  const { type } = share.waits;
+  const names = { ...type, program: row.program, queue: type.profile.queue ?? type.kind.toLowerCase() };
+  const diagnosis = diagnose(process, causeInside(names, context.targets));
+  const limited = (limit: Severity, rest: Partial<Judgement> = {}): Judgement => {
+    return { ...diagnosis, severity: atMost(limit, assessment.severity), isOwnFault: true, ...rest };
+  };
+  const aboutObjects = { cause: null, remark: "", isOwnFault: false };
+  if (process.state === "scaled-to-zero" || process.state === "uninstalled") return limited("info");
+  if (process.stoppedAt !== undefined) {
+    const hasWork = type.origin !== "user" && due.some(({ isHeld, isRemark }) => !isHeld && !isRemark);
+    if (hasWork && severityOfStop(process, context) !== undefined) return limited("critical", { severity: "critical" });
+  } else if (dependency) {
+    const remark = `: it depends on ${dependency.name}, which has stopped`;
+    return limited("warning", { ...aboutObjects, remark, next: diagnose(dependency.process, undefined).next });
+  }
+  // A deletion that hangs is a problem even if its controller is gone.
+  const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
+  const isAboutObjects = pattern !== "silent" && pattern !== "slow";
+  if (isAboutObjects && (isDeletion || (type.origin !== "found" && pattern !== "held")))
+    return limited("warning", aboutObjects);
+  const presence = presenceOf(share, process, context.recentFrom);
+  if (presence === "none" && !(isDeletion && type.origin === "found")) return limited("info", notInstalled(share));
+  if (isAboutObjects) return limited("warning", aboutObjects);
+  if (presence === "certain") return limited(mayPage(given, context.recentFrom) ? "critical" : "warning");
+  return limited("warning", { remark: diagnosis.remark || ", and no lease or Deployment shows whether it should run" });
+}
+
+/** Whether the controller is installed. */
+function presenceOf({ waits }: Share, { state }: Process, recentFrom: number): "certain" | "likely" | "none" {
+  const { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt, lastListedWriteAt } = waits;
+  if (state !== "unknown" || Math.max(lastAnswerAt, lastRunAt) >= recentFrom) return "certain";
+  // A part of the control plane that has ever answered was not uninstalled.
+  const isPermanent = hasReconciled && type.profile.lease?.startsWith("kube-system/") === true;
+  return isPermanent || Math.max(lastTraceAt, lastListedWriteAt) >= recentFrom ? "likely" : "none";
+}
+
+/** Whether silence alone is enough. */
+function mayPage({ share, row: { process } }: Case, recentFrom: number): boolean {
+  const { type, habits, lastAnswerAt, lastRunAt } = share.waits;
+  if (habits.answersLast && habits.usualMs === undefined && process.stoppedAt === undefined) return false;
+  if (type.origin === "built-in") return share.controller === type.controller;
+  return isTested(share) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
+}
+
+function notInstalled({ waits: { type, hasReconciled } }: Share): Partial<Judgement> {
+  const isDoubtful = !hasReconciled && !type.profile.tested && (type.origin === "user" || type.origin === "named");
+  const wrongPath = isDoubtful ? `, or its profile is wrong: ${missingAcknowledgement(type)}` : "";
+  return { cause: "not-installed", remark: `: nothing shows that it is installed${wrongPath}` };
+}
+
+export function missingAcknowledgement({ kind, profile }: ProfiledType): string {
+  const { acknowledges, handledSpec, reconciled = ["a status"] } = profile;
+  return `no ${kind} has ${(acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec])).join(" or ")}`;
+}
+
+/** Of a process that has stopped, whether or not anything waits. Undefined until its threshold. */
+export function severityOfStop(process: Process, { now, thresholds }: QueryContext): Severity | undefined {
+  const { stoppedAt, leaseFinding, workload, lease } = process;
+  if (leaseFinding) return leaseFinding.state === "stuck" ? leaseFinding.severity : undefined;
+  const object = workload?.object ?? lease;
+  if (stoppedAt === undefined || !object) return undefined;
+  const ages = thresholdsFor(object, noAnswer, { ownerOf: () => undefined }, thresholds);
+  return atMost("warning", severityAt(now - stoppedAt, ages));
+}

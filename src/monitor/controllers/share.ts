@@ -1,0 +1,42 @@
+import type { Finding, ThresholdRules } from "../findings/index.ts";
+import type { Digest, ProfiledType } from "../profiles/index.ts";
+import type { Coverage, ScrapedProcess } from "../sources/index.ts";
+import type { Process, Processes } from "./process/processes.ts";
+import type { Waits } from "./waits/waits.ts";
+import type { WriteLoops } from "./waits/write-loops.ts";
+
+/** The objects of one type that one controller is responsible for. */
+export interface Share {
+  /** From the profile, the kind, or the objects. */
+  readonly controller: string;
+  readonly waits: Waits;
+  readonly loops: WriteLoops;
+  /** The name of its row. Without a profile, it follows from what writes the status. */
+  row: string;
+}
+
+/** One row of the answer. */
+export interface Row {
+  readonly name: string;
+  readonly program: string;
+  /** Those with a profile first. Empty for a process whose types are not known. */
+  readonly shares: readonly Share[];
+  readonly process: Process;
+}
+
+/** What a query and its source decide. */
+export interface QueryContext {
+  /** Wall time in milliseconds. */
+  readonly now: number;
+  readonly limit: number;
+  readonly isOnce: boolean;
+  readonly isSelected: (object: Digest) => boolean;
+  readonly coverageOf: (type: ProfiledType) => Coverage;
+  /** The findings of the selected objects that blame a controller, including pending ones. */
+  readonly findings: readonly Finding[];
+  readonly targets: readonly ScrapedProcess[];
+  readonly processes: Processes;
+  readonly thresholds: ThresholdRules;
+  /** Evidence from before this wall time may be that of a controller that was uninstalled. */
+  readonly recentFrom: number;
+}

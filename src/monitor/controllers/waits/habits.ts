@@ -1,0 +1,68 @@
+import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { needOf } from "./starts.ts";
+
+const MAX_SAMPLES = 15;
+/** A later write of the status is a new event, and not the answer to the last change. */
+const MAX_ANSWER_MS = 3_600_000;
+/** For a type that only the conventions describe: while its usual time is unknown, at least, and at most. */
+const GRACE_MS = { unknown: 8 * 60_000, min: 3 * 60_000, max: 30 * 60_000 };
+/** An answer may take this many times as long as usual. */
+const MARGIN = 3;
+/** A controller that usually answers within this time needs no more than the threshold. */
+const PROMPT_MS = 20_000;
+
+/** What the objects of one type show about their controller: which conventions it follows, and how long it usually takes. */
+export class Habits {
+  /** Some object has an observed generation or a handled spec. */
+  acknowledges = false;
+  /** Some object has had a change acknowledged, and not only its creation. */
+  acknowledgesChanges = false;
+  /** Some object names the time of its next run. */
+  hasRuns = false;
+  /** The field manager of the latest write of a status. */
+  manager: string | undefined;
+  readonly #type: ProfiledType;
+  readonly #samples: number[] = [];
+  #managerAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(type: ProfiledType) {
+    this.#type = type;
+  }
+
+  /** `isListed`: this is all that is known about its past. */
+  observe(object: Digest, isListed: boolean): void {
+    const { wanted, handled, run, specWrite, otherWrite, statusWrite } = object;
+    this.acknowledges ||= handled !== undefined;
+    this.acknowledgesChanges ||= wanted === handled && wanted !== undefined && wanted !== 1;
+    this.hasRuns ||= run !== undefined;
+    if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
+      [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
+    const answer = typeof handled === "string" ? otherWrite : statusWrite;
+    if (isListed && object.isReconciled && needOf(object) === undefined)
+      this.addAnswer((answer?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN));
+  }
+
+  addAnswer(tookMs: number): void {
+    if (!(tookMs >= 0 && tookMs <= MAX_ANSWER_MS)) return;
+    if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
+  }
+
+  /** The median. Undefined before the first answer. */
+  get usualMs(): number | undefined {
+    return this.#samples.toSorted((a, b) => a - b)[this.#samples.length >> 1];
+  }
+
+  /** It writes nothing until it has finished, so silence may be work of any length. */
+  get answersLast(): boolean {
+    return this.#type.profile.handledSpec !== undefined;
+  }
+
+  /** How long an answer may take before the threshold starts. A profile names what its controller writes at once. */
+  get graceMs(): number {
+    const { usualMs } = this;
+    const learnedMs = Math.min(GRACE_MS.max, MARGIN * (usualMs ?? 0));
+    if (this.#type.origin === "found")
+      return usualMs === undefined ? GRACE_MS.unknown : Math.max(GRACE_MS.min, learnedMs);
+    return this.answersLast && (usualMs ?? 0) > PROMPT_MS ? learnedMs : 0;
+  }
+}

@@ -1,0 +1,174 @@
+import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
+import { shortened } from "../findings/index.ts";
+import { textOf, timeIn } from "../objects/index.ts";
+
+// What the objects of most operators have in common. Each function takes the JSON of one object.
+
+const GENERATION = /^(?:last)?(?:observed|reconciled|handled|synced|applied|processed)Generation$/i;
+/** Below `status`, as in `parents[].conditions[].observedGeneration`. */
+const MAX_GENERATION_DEPTH = 5;
+
+/** The latest generation that the controller has seen. Undefined if the status has none, or has a hash or a text in its place. */
+export function observedGenerationIn(json: Json): number | undefined {
+  const { generation } = mapIn(json, "metadata");
+  if (typeof generation !== "number") return undefined;
+  const isGeneration = (value: number): boolean => value > 0 && value <= generation;
+  const status = mapIn(json, "status");
+  const own = [status, ...recordsIn(status["conditions"])].flatMap((part) => generationsIn(part, 1));
+  // Deeper ones may be those of other objects.
+  const seen = (own.length > 0 ? own : generationsIn(status, MAX_GENERATION_DEPTH)).filter(isGeneration);
+  return seen.length > 0 ? seen.reduce((a, b) => Math.max(a, b)) : undefined;
+}
+
+function generationsIn(value: unknown, depth: number): readonly number[] {
+  if (depth === 0 || typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, part]: [string, unknown]) =>
+    GENERATION.test(key) ? [Number(textOf(part))] : generationsIn(part, depth - 1),
+  );
+}
+
+const DEFAULT_TEXT = /^(?:|0|-1|false|new|pending|unknown)$/i;
+
+/** Whether the status has more than a definition can set as its default. */
+export function hasWrittenStatus(json: Json): boolean {
+  return isWritten(json["status"], MAX_GENERATION_DEPTH);
+}
+
+function isWritten(value: unknown, depth: number): boolean {
+  if (typeof value !== "object" || value === null) return !DEFAULT_TEXT.test(textOf(value) ?? "");
+  // A default condition has no real time.
+  if (isRecord(value) && timeIn(value["lastTransitionTime"]) === 0) return false;
+  return depth === 0 || Object.values(value).some((part) => isWritten(part, depth - 1));
+}
+
+const PAUSE_KEY = /pause|suspend|skip-reconcil|unmanaged/i;
+const RECONCILE_KEY = /reconcil|managed$/i;
+
+export function isPaused(json: Json): boolean {
+  const [spec, { annotations, labels }] = [mapIn(json, "spec"), mapIn(json, "metadata")];
+  const marks = [annotations, labels].flatMap((map) => (isRecord(map) ? Object.entries(map) : []));
+  return (
+    Object.keys(spec).some((key) => spec[key] === true && PAUSE_KEY.test(key)) ||
+    /^(?:Unmanaged|Removed)$/.test(textOf(spec["managementState"]) ?? "") ||
+    marks.some(([key, value]) =>
+      /^(?:false|disabled)$/i.test(String(value))
+        ? RECONCILE_KEY.test(key) && !PAUSE_KEY.test(key)
+        : PAUSE_KEY.test(key),
+    ) ||
+    conditionsIn(json).some(({ type, status }) => status === "True" && /^(?!Un|Not).*(?:Paused|Suspended)$/.test(type))
+  );
+}
+
+const HEALTH = /^(?:Ready|Synced|Available|Reconciled|Healthy|Accepted|Succeeded)$/;
+const ERROR = /fail|error|invalid|retry|denied|forbidden|notfound|missing|stalled|degraded/i;
+const AT_WORK =
+  /^(?:in.?progress|pending|(?:apply|creat|delet|deploy|initiali[sz]|install|issu|process|progress|provision|reconcil|restor|start|sync|terminat|updat|upgrad)ing)$/i;
+/** Deployments and their imitations stay `Progressing` after a rollout. */
+const DONE = /available|complete|succe|ready|done|expected/i;
+
+/** The controller has said that it cannot bring the object into the wanted state. */
+export function isFailing(json: Json): boolean {
+  const conditions = conditionsIn(json);
+  if (ERROR.test(phaseIn(json)) || conditions.some(isError)) return true;
+  return conditions.some(isUnhealthy) && workIn(json) === undefined;
+}
+
+function isError(condition: Condition): boolean {
+  if (isUnhealthy(condition)) return ERROR.test(condition.reason);
+  return condition.status === "True" && ERROR.test(condition.type) && !/^(?:No|Not)[A-Z]/.test(condition.type);
+}
+
+function isUnhealthy({ type, status }: Condition): boolean {
+  return status === "False" && HEALTH.test(type);
+}
+
+/** Names the work that the controller says it is doing, such as `Reconciling=True`. `at` is when that began, if the object says so. */
+export function workIn(json: Json): { readonly name: string; readonly at: number | undefined } | undefined {
+  const condition = conditionsIn(json).find(({ type, status, reason, at }) => {
+    if (status === "True") return AT_WORK.test(type) && !DONE.test(reason);
+    return type === "Ready" && at !== 0 && (status === "Unknown" || AT_WORK.test(reason));
+  });
+  if (condition) return { name: `${condition.type}=${condition.status}`, at: condition.at };
+  const phase = phaseIn(json);
+  return AT_WORK.test(phase) && hasWrittenStatus(json) ? { name: `phase ${phase}`, at: undefined } : undefined;
+}
+
+/** The condition that best explains why an object does not get on, such as `Ready=False (NotFound)`. */
+export function obstacleIn(json: Json): string | undefined {
+  const conditions = conditionsIn(json);
+  const found =
+    conditions.find(isError) ??
+    conditions.find(({ type, status }) => status === "True" && type.endsWith("Remaining")) ??
+    conditions.find(isUnhealthy);
+  return found && shortened(`${found.type}=${found.status}${found.reason && ` (${found.reason})`}`, MAX_NAME_LENGTH);
+}
+
+const NEXT_TIME = /^next(?:[A-Z]\w*)?(?:Time|Timestamp|At|Run|Schedule|Scheduled|Sync|Reconcile)$/;
+
+/** The earliest time at which the status promises a run, and its field. */
+export function nextTimeIn(json: Json): readonly [field: string, ms: number] | undefined {
+  const times = Object.entries(mapIn(json, "status")).flatMap(([key, value]) => {
+    const ms = NEXT_TIME.test(key) && /^\d{4}-/.test(String(value)) ? timeIn(value) : undefined;
+    // Go writes an unset time as the year 1.
+    return ms !== undefined && ms > 0 ? [[`status.${key}`, ms] as const] : [];
+  });
+  return times.toSorted(([, a], [, b]) => a - b)[0];
+}
+
+/** The value of an annotation that requests a reconcile, unless the status repeats it. */
+export function unhandledRequestIn(json: Json): string | undefined {
+  const annotations = mapIn(mapIn(json, "metadata"), "annotations");
+  const key = Object.keys(annotations).find((name) => /^reconcile\..*\/requestedAt$/.test(name));
+  const requested = key === undefined ? undefined : textOf(annotations[key]);
+  return requested === mapIn(json, "status")["lastHandledReconcileAt"] ? undefined : requested;
+}
+
+/** The kind of the object that the spec refers to, as in `sourceRef`. */
+export function referredKindIn(json: Json): string | undefined {
+  const refs = Object.entries(mapIn(json, "spec")).filter(([key]) => key.endsWith("Ref"));
+  const kind = refs.map(([, ref]) => (isRecord(ref) ? textOf(ref["kind"]) : undefined)).find(Boolean);
+  return kind?.slice(0, MAX_NAME_LENGTH);
+}
+
+/** Since when a workload has had no ready pod. Undefined if it has one, or if no controller has counted them. */
+export function downSinceIn(json: Json, statusWrittenAt: number | undefined): number | undefined {
+  const { readyReplicas, observedGeneration } = mapIn(json, "status");
+  if (readyReplicas || observedGeneration === undefined) return undefined;
+  const unavailable = conditionsIn(json).find(({ type, status }) => type === "Available" && status === "False");
+  return unavailable?.at ?? statusWrittenAt;
+}
+
+/** `s3.aws.upbound.io` has the domain `upbound.io`. Projects of Kubernetes share theirs, so it has one label more. */
+export function domainOf(group: string): string {
+  const labels = group.split(".");
+  return labels.slice(/k8s$/.test(labels.at(-2) ?? "") ? -3 : -2).join(".");
+}
+
+/** Texts of an object end up in messages, and take memory. */
+export const MAX_NAME_LENGTH = 120;
+
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly at: number | undefined;
+}
+
+function conditionsIn(json: Json): readonly Condition[] {
+  return recordsIn(mapIn(json, "status")["conditions"]).map(({ type, status, reason, lastTransitionTime }) => ({
+    type: textOf(type)?.slice(0, MAX_NAME_LENGTH) ?? "",
+    status: textOf(status) ?? "",
+    reason: textOf(reason)?.slice(0, MAX_NAME_LENGTH) ?? "",
+    at: timeIn(lastTransitionTime),
+  }));
+}
+
+function phaseIn(json: Json): string {
+  const { phase, state, status } = mapIn(json, "status");
+  return (textOf(phase) ?? textOf(state) ?? textOf(status) ?? "").slice(0, MAX_NAME_LENGTH);
+}
+
+function mapIn(json: Json, key: string): Json {
+  const value = json[key];
+  return isRecord(value) ? value : {};
+}

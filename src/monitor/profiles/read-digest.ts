@@ -1,0 +1,273 @@
+import { createHash } from "node:crypto";
+import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
+import type { ObjectMeta } from "../../runtime/kube/index.ts";
+import {
+  annotationNames,
+  invalidInterval,
+  isBuiltIn,
+  matcherOf,
+  millisecondsOf,
+  nextRun,
+  parseInterval,
+  parsePath,
+  parseTest,
+  type Path,
+  shallow,
+  type Test,
+  textOf,
+  timeIn,
+  timesAt,
+} from "../objects/index.ts";
+import { KOPF_SPEC } from "./built-in.ts";
+import {
+  downSinceIn,
+  hasWrittenStatus,
+  isFailing,
+  isPaused,
+  MAX_NAME_LENGTH,
+  nextTimeIn,
+  observedGenerationIn,
+  obstacleIn,
+  referredKindIn,
+  unhandledRequestIn,
+  workIn,
+} from "./conventions.ts";
+import { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
+import type { Profile, ProfileSchedule } from "./profile.ts";
+import { latestRequestAt, type LatestWrites, latestWrites } from "./writes.ts";
+
+/** The keys of the labels that a digest keeps. Labels take memory, and only thresholds and selectors read them. */
+export type KeptLabels = readonly string[] | "all";
+
+/** The JSON must have `metadata`. Throws `DecodeError` if a field of the profile is nested too deeply. */
+export type DigestReader = (json: Json, labels: KeptLabels) => Digest;
+
+/** The conventions decide what a profile leaves open. Throws `BAD_PROFILE` or `BAD_DURATION`. */
+export function digestReader(profile: Profile): DigestReader {
+  const [controller, replicas, retryAt] = [profile.controllerFrom, profile.replicas, profile.retryAt].map(
+    pathOrNothing,
+  ) as [Path, Path, Path];
+  const progress = (profile.progress ?? []).map((text) => parsePath(text));
+  const stateOf = stateReader(profile);
+  const acknowledgement = acknowledgementReader(profile);
+  const deletion = deletionReader(profile);
+  const activity = activityReader(profile);
+  const runOf = profile.schedule ? runReader(profile.schedule) : promisedRun;
+  return (json, labels) => {
+    const metadata = json["metadata"] as Json;
+    const writes = latestWrites(metadata["managedFields"]);
+    const { wanted, handled, isReconciled } = acknowledgement(json, writes);
+    const retries = timesAt(retryAt, json);
+    const state = stateOf(json, retries.length > 0);
+    const scheduled = state === "active" ? runOf(json, writes) : undefined;
+    const retry =
+      retries.length > 0 && state === "failing"
+        ? { name: "retry", dueAt: Math.min(...retries), lastAt: undefined }
+        : undefined;
+    const { deletedAt, hasFinalizer, finalizer, isGarbage } = deletion(json);
+    const { work, request, refersTo } = activity(json, writes);
+    const counters = progress.map((path) => path(json));
+    const wantedPods = replicas(json).find((count) => typeof count === "number");
+    return {
+      metadata: keptMetadata(metadata, labels),
+      controller: isGarbage ? GARBAGE_COLLECTOR : controller(json).find((name) => typeof name === "string"),
+      state,
+      createdAt: timeIn(metadata["creationTimestamp"]),
+      deletedAt,
+      hasFinalizer,
+      wanted,
+      handled,
+      isReconciled: isReconciled || state === "failing",
+      run: retry ?? (typeof scheduled === "object" ? scheduled : undefined),
+      specWrite: writes.specWrite,
+      otherWrite: writes.otherWrite,
+      statusWrite: writes.statusWrite,
+      progress: counters.some(({ length }) => length > 0) ? hashOf(counters) : undefined,
+      replicas: wantedPods,
+      problem: typeof scheduled === "string" ? scheduled : undefined,
+      work,
+      request,
+      finalizer,
+      obstacle: finalizer === undefined ? undefined : obstacleIn(json),
+      refersTo,
+      downSince: wantedPods ? downSinceIn(json, writes.statusWrite?.at) : undefined,
+    };
+  };
+}
+
+/** The profile does not say how objects show an answer. */
+export function isAssumed({ acknowledges, handledSpec, reconciled }: Profile): boolean {
+  return (acknowledges ?? handledSpec ?? reconciled) === undefined;
+}
+
+function stateReader(profile: Profile): (json: Json, hasRetry: boolean) => Digest["state"] {
+  const testOf = (tests: readonly string[] | undefined, convention: (json: Json) => boolean): typeof convention =>
+    tests === undefined && isAssumed(profile) ? convention : anyOf(tests);
+  const [foreign, paused] = [anyOf(profile.foreign), testOf(profile.paused, isPaused)];
+  const failing = testOf(profile.failing, isFailing);
+  return (json, hasRetry) => {
+    if (foreign(json)) return "foreign";
+    if (paused(json)) return "paused";
+    return hasRetry || failing(json) ? "failing" : "active";
+  };
+}
+
+type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
+
+function acknowledgementReader(profile: Profile): (json: Json, writes: LatestWrites) => Acknowledgement {
+  if (isAssumed(profile)) return assumedReader(profile);
+  const read = profile.handledSpec === undefined ? generationReader(profile) : copyReader(profile.handledSpec);
+  const isReconciled = anyOf(profile.reconciled);
+  return (json) => {
+    const [wanted, handled] = read(json);
+    return { wanted, handled, isReconciled: handled !== undefined || isReconciled(json) };
+  };
+}
+
+function assumedReader({ group }: Profile): (json: Json, writes: LatestWrites) => Acknowledgement {
+  const ofKopf = copyReader(KOPF_SPEC);
+  const isKopf = parseTest(KOPF_SPEC.replace(/\.spec$/, ""));
+  return (json, { statusWrite }) => {
+    if (isKopf(json)) {
+      const [wanted, handled] = ofKopf(json);
+      return { wanted, handled, isReconciled: true };
+    }
+    const handled = observedGenerationIn(json);
+    // Most Services, for example, never get a status.
+    const isReconciled = statusWrite !== undefined || isBuiltIn(group) || hasWrittenStatus(json);
+    return { wanted: handled === undefined && isReconciled ? undefined : generationOf(json), handled, isReconciled };
+  };
+}
+
+type WantedAndHandled = (json: Json) => readonly [Digest["wanted"], Digest["handled"]];
+
+function copyReader(handledSpec: string): WantedAndHandled {
+  const copy = parsePath(handledSpec);
+  // The copy of an object without a spec has none either.
+  const holder = parsePath(handledSpec.replace(/\.spec(?=\}?$)/, ""));
+  return (json) => [hashOf(json["spec"] ?? {}), holder(json).length > 0 ? hashOf(copy(json)[0] ?? {}) : undefined];
+}
+
+function generationReader({ acknowledges = [] }: Profile): WantedAndHandled {
+  const paths = acknowledges.map((text) => parsePath(text));
+  if (paths.length === 0) return () => [undefined, undefined];
+  return (json) => {
+    // Flux has the default -1.
+    const seen = paths
+      .flatMap((path) => path(json))
+      .map((value) => Number.parseInt(textOf(value) ?? "", 10))
+      .filter((number) => number > 0);
+    return [generationOf(json), seen.length > 0 ? Math.max(...seen) : undefined];
+  };
+}
+
+function generationOf(json: Json): number | undefined {
+  const { generation } = json["metadata"] as Json;
+  return typeof generation === "number" ? generation : undefined;
+}
+
+type Deletion = Pick<Digest, "deletedAt" | "hasFinalizer" | "finalizer"> & { readonly isGarbage?: boolean };
+
+function deletionReader({ finalizers = [], fieldSelector }: Profile): (json: Json) => Deletion {
+  const patterns = finalizers.map(matcherOf);
+  return ({ metadata, spec }) => {
+    const { deletionTimestamp, finalizers: all } = metadata as Json;
+    const names = listOf(all).map((name) => textOf(name) ?? "");
+    const own = names.find((name) => patterns.some((matches) => matches(name)));
+    const deletion = { deletedAt: timeIn(deletionTimestamp), hasFinalizer: own !== undefined };
+    // A selection shows only a part of the life of an object.
+    if (deletion.deletedAt === undefined || fieldSelector !== undefined) return deletion;
+    const others = names.filter((name) => name !== "foregroundDeletion" && name !== "orphan");
+    // A namespace has its own in the spec.
+    const finalizer = own ?? others[0] ?? names[0] ?? textOf(listOf(isRecord(spec) && spec["finalizers"])[0]);
+    const isGarbage = names.length > 0 && others.length === 0 && own === undefined;
+    return { ...deletion, finalizer: finalizer?.slice(0, MAX_NAME_LENGTH), isGarbage };
+  };
+}
+
+type Activity = Pick<Digest, "work" | "request" | "refersTo">;
+
+/** Kubernetes' own types use the same words for states that last, such as a claim that is Pending. */
+function activityReader(profile: Profile): (json: Json, writes: LatestWrites) => Activity {
+  if (isBuiltIn(profile.group)) return () => ({});
+  const [isWorking, isRequested] = [anyOf(profile.working), anyOf(profile.requested)];
+  const timeouts = (profile.timeout ?? ["spec.timeout"]).map((text) => parseInterval(text));
+  return (json, { statusWrite }) => {
+    const found = isWorking(json) ? { name: "an operation", at: undefined } : workIn(json);
+    const work = found && {
+      name: found.name,
+      at: Math.max(found.at ?? 0, statusWrite?.at ?? 0) || undefined,
+      timeoutMs: timeouts.map((interval) => millisecondsOf(interval(json)[0] ?? 0)).find((ms) => ms > 0),
+    };
+    const value = unhandledRequestIn(json);
+    const request = (value !== undefined || isRequested(json)) && {
+      at: latestRequestAt((json["metadata"] as Json)["managedFields"]) ?? timeIn(value),
+    };
+    return { work, request: request || undefined, refersTo: referredKindIn(json) };
+  };
+}
+
+/** A time that the controller has left in the past when it wrote the status is no promise. */
+function promisedRun(json: Json, { statusWrite }: LatestWrites): Run | undefined {
+  const [field, dueAt] = nextTimeIn(json) ?? [];
+  if (field === undefined || dueAt === undefined || dueAt < (statusWrite?.at ?? 0)) return undefined;
+  return { name: "run", dueAt, lastAt: undefined, field };
+}
+
+/** The reader returns a text if the interval is invalid. */
+function runReader({ name, every, last, due, unless }: ProfileSchedule): (json: Json) => Run | string | undefined {
+  if ((due === undefined) === (every === undefined || last === undefined)) {
+    throw new StalewatchError(
+      "BAD_PROFILE",
+      `the schedule "${name}" is incomplete`,
+      "set either due, or every and last",
+    );
+  }
+  const [isExempt, dueAt] = [anyOf(unless), pathOrNothing(due)];
+  const lastPaths = [last ?? []].flat().map((text) => parsePath(text));
+  const lastAt = (json: unknown): readonly unknown[] => lastPaths.flatMap((path) => path(json));
+  const interval = every === undefined ? pathOrNothing(every) : parseInterval(every);
+  return (json) => {
+    if (isExempt(json)) return undefined;
+    const [dueMs] = timesAt(dueAt, json);
+    if (dueMs !== undefined) return { name, dueAt: dueMs, lastAt: undefined };
+    const run = nextRun(json, interval, lastAt);
+    return run === "invalid" ? invalidInterval(every ?? "") : run && { name, ...run };
+  };
+}
+
+function keptMetadata(metadata: Json, keys: KeptLabels): ObjectMeta {
+  const { name, namespace, uid, resourceVersion, labels, annotations } = metadata as Partial<ObjectMeta>;
+  const silence = annotations?.[annotationNames.silence];
+  const kept = omitUndefined({
+    labels: keys === "all" ? labels : pickLabels(labels, keys),
+    annotations: typeof silence === "string" ? { [annotationNames.silence]: silence } : undefined,
+  });
+  return { name, namespace, uid, resourceVersion, ...kept } as ObjectMeta;
+}
+
+function pickLabels(labels: ObjectMeta["labels"], keys: readonly string[]): ObjectMeta["labels"] {
+  const entries = Object.entries(labels ?? {}).filter(([key]) => keys.includes(key));
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+/** Ignores the order of keys. */
+function hashOf(value: unknown): string {
+  const text = JSON.stringify(shallow(value, "a field of its profile"), (_, part: unknown) =>
+    isRecord(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => compareText(a, b))) : part,
+  );
+  return createHash("sha256").update(text).digest("base64").slice(0, 10);
+}
+
+function pathOrNothing(text: string | undefined): Path {
+  return text === undefined ? Object.assign(() => [], { text: "", steps: [] }) : parsePath(text);
+}
+
+function anyOf(texts: readonly string[] = []): Test {
+  const tests = texts.map((text) => parseTest(text));
+  return (json) => tests.some((test) => test(json));
+}
+
+function listOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}

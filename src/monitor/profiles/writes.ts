@@ -1,0 +1,52 @@
+import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
+import { textOf, timeIn } from "../objects/index.ts";
+
+// What `metadata.managedFields` says about who wrote an object, and when.
+
+export interface Write {
+  /** Those with the same second, separated by newlines. */
+  readonly managers: string;
+  /** Whole seconds. Undefined if a manager has no time, as after `kubectl scale`. */
+  readonly at: number | undefined;
+}
+
+export interface LatestWrites {
+  /** The latest write to the spec, to anything else, and to the status. Undefined without managedFields. */
+  readonly specWrite: Write | undefined;
+  readonly otherWrite: Write | undefined;
+  readonly statusWrite?: Write | undefined;
+}
+
+export function latestWrites(managedFields: unknown): LatestWrites {
+  const entries = recordsIn(managedFields);
+  const otherWrite = latestWrite(entries.filter((entry) => !ownsSpec(entry)));
+  const ofStatus = latestWrite(entries.filter(ownsStatus));
+  const isSame = ofStatus?.at === otherWrite?.at && ofStatus?.managers === otherWrite?.managers;
+  return { specWrite: latestWrite(entries.filter(ownsSpec)), otherWrite, statusWrite: isSame ? otherWrite : ofStatus };
+}
+
+/** The latest write of anyone who writes no status. A request, such as an annotation, was made by then. */
+export function latestRequestAt(managedFields: unknown): number | undefined {
+  const entries = recordsIn(managedFields);
+  const controllers = new Set(entries.filter(ownsStatus).map(({ manager }) => manager));
+  return latestWrite(entries.filter(({ manager }) => !controllers.has(manager)))?.at;
+}
+
+function ownsSpec({ fieldsV1 }: Json): boolean {
+  return isRecord(fieldsV1) && "f:spec" in fieldsV1;
+}
+
+/** Whoever creates an object of a type without the subresource may send an empty status. */
+function ownsStatus({ subresource, fieldsV1 }: Json): boolean {
+  const fields = isRecord(fieldsV1) ? fieldsV1["f:status"] : undefined;
+  if (subresource === "status" || fields === undefined) return subresource === "status";
+  return !ownsSpec({ fieldsV1 }) || (isRecord(fields) && Object.keys(fields).some((key) => key !== "."));
+}
+
+function latestWrite(entries: readonly Json[]): Write | undefined {
+  if (entries.length === 0) return undefined;
+  const times = entries.map(({ time }) => timeIn(time) ?? Number.POSITIVE_INFINITY);
+  const at = Math.max(...times);
+  const names = entries.filter((_, index) => times[index] === at).map(({ manager }) => textOf(manager) ?? "");
+  return { managers: [...new Set(names)].join("\n"), at: Number.isFinite(at) ? at : undefined };
+}
