@@ -256,7 +256,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer"
-          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}The oldest object has waited for {{ $value | humanizeDuration }} or more. Next: stalewatch controllers'
+          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value | humanizeDuration }} or more. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}'
       - alert: StalewatchWriteLoop
         expr: time() - min by (cluster, program) (stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"})
         for: 2m
@@ -265,7 +265,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop"
-          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers'
+          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}'
   - name: stalewatch.controllers
     rules:
       - record: controller:stale_sync_skips:total

@@ -20,9 +20,13 @@ export class UsageError extends StalewatchError {
 
 /** `unknown command verzion: did you mean version?` */
 export function unknownName(what: string, typed: string, names: readonly string[], otherwise: string): UsageError {
+  return new UsageError(`${what} ${oneLine(typed)}`, didYouMean(typed, names) ?? otherwise);
+}
+
+/** Returns undefined if no name is similar. */
+export function didYouMean(typed: string, names: readonly string[]): string | undefined {
   const similar = similarNames(typed, names);
-  const remedy = similar.length === 0 ? otherwise : `did you mean ${similar.join(" or ")}?`;
-  return new UsageError(`${what} ${oneLine(typed)}`, remedy);
+  return similar.length === 0 ? undefined : `did you mean ${similar.join(" or ")}?`;
 }
 
 const MIN_PART = 3;

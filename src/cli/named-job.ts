@@ -2,19 +2,19 @@ import { oneLine, StalewatchError } from "../runtime/base/index.ts";
 import type { JobsAnswer } from "../monitor/jobs/index.ts";
 import { UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
+import { looksLikeDump } from "./read-files.ts";
 import { mayHideFindings } from "./unread.ts";
 
 // The argument of `stalewatch jobs NAME`.
 
 /** The spellings of kubectl, of `-o name` and of the table. */
 const JOB_TYPE = /^jobs?(\.v1)?(\.batch)?\//i;
-const DUMP_FILE = /\.(ya?ml|json|gz|tgz|tar|xz|zip)$|\/$/;
 
 /** Returns the name in `NAME` or `job/NAME`. Throws a `UsageError`. */
 export function jobNameOf(argument: string): string {
   const name = argument.replace(JOB_TYPE, "");
   const typed = oneLine(argument);
-  if (name === argument && DUMP_FILE.test(name)) {
+  if (name === argument && looksLikeDump(name)) {
     throw new UsageError(`${typed} looks like a file`, `use -f ${typed}, or job/${typed} for a Job with that name`);
   }
   if (name === "" || name.includes("/")) {

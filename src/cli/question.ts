@@ -47,6 +47,8 @@ export interface Question<A extends AnswerBase> {
   complete?(answer: A, connection: { transport: Transport; timeoutMs: number }): Promise<A>;
   /** Throws if the answer makes the question pointless. */
   check?(answer: A, namespaces: readonly string[]): void;
+  /** Keeps the part that the user has named. `check` gets the whole answer. */
+  select?(answer: A): A;
   listing(answer: A, view: ListingView): Listing;
   /** Defaults to success. */
   exitCode?(answer: A): number;
@@ -65,11 +67,12 @@ export async function runQuestion<A extends AnswerBase>(
     const { watchCluster } = await import("./watch.ts");
     return await watchCluster(question, settings, context);
   }
-  const answer = await answerOf(question, settings, context);
+  const whole = await answerOf(question, settings, context);
+  const answer = question.select?.(whole) ?? whole;
   const selected = namespacesOf(settings);
   const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
   printRemarks(terminal, answer);
-  question.check?.(answer, namespaces);
+  question.check?.(whole, namespaces);
   const listing = question.listing(answer, { namespaces, isWide: settings.output === "wide" });
   await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
   return question.exitCode?.(answer) ?? EXIT.success;

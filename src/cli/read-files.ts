@@ -28,3 +28,8 @@ export function progressOf(terminal: Context["terminal"]): (progress: DumpProgre
 function megabytes(bytes: number): string {
   return `${Math.round(bytes / 1e6)} MB`;
 }
+
+/** Whether an argument is probably a path whose `-f` is missing. */
+export function looksLikeDump(argument: string): boolean {
+  return /\.(ya?ml|json|gz|tgz|tar|xz|zip)$|\/$/.test(argument);
+}

@@ -44,7 +44,8 @@ export async function watchCluster<A extends AnswerBase>(
     question.check?.(question.ask(monitor.features, []), namespaces);
     let wasComplete = false;
     do {
-      const answer = question.ask(monitor.features, []);
+      const whole = question.ask(monitor.features, []);
+      const answer = question.select?.(whole) ?? whole;
       const isComplete = !mayHideFindings(answer.unread);
       // A gap that ends before the next look, such as a lookup of Events, is not worth a warning.
       if (isComplete || !wasComplete) await printer.print(answer, question.listing(answer, view));

@@ -60,6 +60,23 @@ describe("stalewatch controllers of a cluster", () => {
     expect(out).toMatch(/^No controller needs attention: /m);
   });
 
+  it.each([
+    ["deployment", 10, /^Status: +critical$[^]*^Deployment shop\/a +NeverReconciled [^]*^Next:$/m],
+    ["StatefulSet", 0, /^Name: +statefulset\nProgram: +kube-controller-manager\nStatus: +idle$/m],
+  ])("describes %s", async (name, code, text) => {
+    deployments({});
+    expect(await live([name])).toEqual({ code, err: "", out: expect.stringMatching(text) as string });
+  });
+
+  it.each([
+    ["deployment", 1],
+    ["statefulset", 0],
+  ])("counts forbidden Deployments against %s with exit code %i", async (name, code) => {
+    cluster.forbid({ verb: "list", resource: "deployments" });
+    const result = await live([name]);
+    expect([result.code, `${result.out}${result.err}`.includes("deployments.")]).toEqual([code, code === 1]);
+  });
+
   it("says that a namespace has no objects", async () => {
     deployments({});
     const { code, out } = await live(["-n", "other"]);
@@ -197,6 +214,11 @@ describe("stalewatch controllers -f", () => {
     expect(out).toMatch(row);
   });
 
+  it("describes one controller of a dump", async () => {
+    const { out } = await controllers(["deployments", "-f", "FOLDER/dump", "--at=2026-01-02T03:10:00Z"], files);
+    expect(out).toMatch(/^Name: +deployment$[^]*^Deployment shop\/b +NeverReconciled /m);
+  });
+
   it("says as of when it evaluates a dump", async () => {
     expect((await controllers(["-f", "FOLDER/dump"], files)).out).toMatch(/\nEvaluated as of \S+ \(.*\)\.\n$/);
   });
@@ -232,6 +254,7 @@ describe("stalewatch controllers --sidecar", () => {
     response: { count: 3, usuallySeconds: 0.2, percentiles: { p50: bounds, p90: bounds, p99: bounds } },
     lateness: [],
     finding: null,
+    evidence: [],
   };
 
   function silent(text: string, more: Partial<ControllerView["finding"]> = {}): ControllerView {
@@ -259,7 +282,7 @@ describe("stalewatch controllers --sidecar", () => {
   }
 
   function answerOf(...rows: ControllerView[]): ControllersAnswer {
-    return { at: since, controllers: rows, notes: [], unread: [] };
+    return { at: since, controllers: rows, checked: ["deployments.apps"], unchecked: [], notes: [], unread: [] };
   }
 
   it("prints the table, the details of each finding and a summary", async () => {
@@ -283,7 +306,7 @@ web (web-operator):
   Next: Restart web.
     kubectl delete pod web
 
-1 of 2 controllers needs attention: 1 critical, 1 ok.
+1 of 2 controllers needs attention: 1 critical, 1 ok. 1 type checked.
 `,
     });
     expect(JSON.parse((await controllers([sidecar, "-o", "json"])).out)).toEqual(answer);
@@ -310,6 +333,166 @@ web (web-operator):
       err: "warning: the sidecar does not watch namespace other: omit --sidecar\n",
     });
     expect(asked).toEqual(["/api/v1/controllers?namespace=shop", "/api/v1/controllers?namespace=shop&namespace=other"]);
+  });
+
+  const widget: ControllerView = {
+    ...silent("web"),
+    resources: ["policies.example.com", "widgets.example.com"],
+    waiting: 1,
+    waitingObjects: silent("web")
+      .waitingObjects.slice(1)
+      .map((object) => ({ ...object, detail: "example.com/cleanup" })),
+    evidence: ["Lease shop/web is renewed"],
+  };
+  const mixed: ControllersAnswer = {
+    ...answerOf(widget, calm, { ...calm, name: "statefulset", resources: ["statefulsets.apps"] }),
+    checked: ["deployments.apps", "ingresses.example.org", ...widget.resources, "statefulsets.apps"],
+    unchecked: [
+      { type: "backups.example.org", reason: "no-convention", message: "its status has no generation" },
+      { type: "gadgets.example.org", reason: "unreadable", message: "its webhook is down" },
+      { type: "restores.example.org", reason: "forbidden", message: "may not list it" },
+      { type: "services", reason: "forbidden", message: "may not list it" },
+    ],
+  };
+
+  it("says which types it has checked, without another exit code", async () => {
+    const { sidecar } = await serve({ ...mixed, controllers: [calm] });
+    const covered = "5 types checked, 2 forbidden, 1 unreadable, 1 without a convention";
+    const { code, out } = await controllers([sidecar, "--exit-code"]);
+    expect([code, out.split("\n").at(-2)]).toEqual([
+      0,
+      `No controller needs attention: 1 ok. ${covered} (see -o wide).`,
+    ]);
+    expect((await controllers([sidecar, "-o", "wide"])).out).toContain(`
+5 types checked:
+  apps          deployments, statefulsets
+  example.com   policies, widgets
+  example.org   ingresses
+
+2 types forbidden (stalewatch doctor prints the rules to add):
+  core          services
+  example.org   restores
+
+1 type unreadable:
+  gadgets.example.org   its webhook is down
+`);
+  });
+
+  it("names hundreds of types in short lines, also for a reason of a later release", async () => {
+    const unchecked = Array.from({ length: 300 }, (_, at) => ({ type: `t${at}s.example.com`, reason: "forbidden" }));
+    const later = { type: "as.example.com", reason: "later", message: "why" };
+    const { out } = await controllers([
+      (await serve({ ...mixed, unchecked: [...unchecked, later] })).sidecar,
+      "--output=wide",
+    ]);
+    const lines = out.split("\n").filter((line) => /t\d+s/.test(line));
+    expect(lines.join("").match(/t\d+s/g)).toHaveLength(300);
+    expect(lines.length).toBeLessThan(30);
+    expect(lines.filter(({ length }) => length > 100)).toEqual([]);
+    expect(out).toContain("5 types checked, 300 forbidden, 1 later.\n");
+  });
+
+  const many = (length: number, status: ControllerView["status"]): ControllerView[] =>
+    Array.from({ length }, (_, at) => ({ ...calm, name: `row-${status}-${at}`, status }));
+
+  it.each([
+    [7, 7, 15, undefined],
+    [7, 8, 8, "and 8 more that are idle: use -o wide"],
+    [15, 8, 1, "and 23 more that are ok or idle: use -o wide"],
+  ])("shortens a table with %i ok and %i idle controllers to %i rows", async (ok, idle, rows, more) => {
+    const { sidecar } = await serve(answerOf(...many(1, "pending"), ...many(ok, "ok"), ...many(idle, "idle")));
+    const { out } = await controllers([sidecar]);
+    expect([out.match(/^row-/gm)?.length, /^and .*/m.exec(out)?.[0]]).toEqual([rows, more]);
+    for (const flag of ["--output=wide", "--output=name", "--no-headers"])
+      expect((await controllers([sidecar, flag])).out.match(/^row-/gm)).toHaveLength(1 + ok + idle);
+  });
+
+  it("prints the next steps of a stopped program once", async () => {
+    const stopped = { ...silent("web"), waiting: 0, waitingObjects: [], loops: [] };
+    const { out } = await controllers([(await serve(answerOf(stopped, { ...stopped, name: "db" }))).sidecar]);
+    expect(out).toContain("\n\nweb, db (web-operator):\n  Next: Restart web.\n    kubectl delete pod web\n\n2 of 2");
+  });
+
+  it("describes one controller", async () => {
+    expect((await controllers([(await serve(mixed)).sidecar, "web"])).out).toBe(`\
+Name:          web
+Program:       web-operator
+Status:        critical
+Why:           No refresh of web
+Check:         no-answer (RunOverdue)
+Since:         2026-01-02T10:42:07Z (0s ago)
+Types:         policies.example.com, widgets.example.com
+Objects:       20 total, 1 waiting, 0 failing, 0 paused
+Last answer:   2026-01-02T10:42:07Z (0s ago)
+Usually:       answers in 0.2s
+
+Evidence:
+  Lease shop/web is renewed
+
+WAITING           REASON       AGE       AGE FROM   DETAIL
+Widget shop/web   RunOverdue   >=6m10s   watch      example.com/cleanup
+REWRITTEN         REASON        AGE     WRITES/S   MANAGERS
+Widget shop/web   WriterFight   >=40s   4.5        web, helm
+
+Next:
+  1. Restart web.
+     kubectl delete pod web
+`);
+  });
+
+  it.each([
+    ...["web", "web-operator", "widgets", "widgets.example.com", "widgets.example", "Widget", "Policy"].map(
+      (name) => [name, 10, ["web"], widget.resources] as const,
+    ),
+    ["kube-controller-manager", 0, ["deployment", "statefulset"], ["deployments.apps", "statefulsets.apps"]] as const,
+    ["Ingress", 0, [], ["ingresses.example.org"]] as const,
+    ["Backup", 1, [], ["backups.example.org"]] as const,
+  ])("selects by %s, and exits with %i", async (name, code, rows, types) => {
+    const result = await controllers([(await serve(mixed)).sidecar, name, "--exit-code", "--output=json"]);
+    const { controllers: selected, checked, unchecked } = JSON.parse(result.out) as ControllersAnswer;
+    const named = [...checked, ...unchecked.map(({ type }) => type)];
+    expect([result.code, selected.map((one) => one.name), named]).toEqual([code, rows, types]);
+  });
+
+  it.each([
+    ["backups", "Not checked: backups.example.org: its status has no generation.\n"],
+    ["ingresses", "No ingresses.example.org found that need a controller.\n"],
+  ])("says why %s have no controller", async (name, out) => {
+    expect(await controllers([(await serve(mixed)).sidecar, name])).toEqual({ code: 0, out, err: "" });
+  });
+
+  it.each([
+    ["web-operater", 1, "no controller, program or type web-operater found: did you mean web-operator?"],
+    ["widgets.example.org", 1, "did you mean widgets.example.com?"],
+    ["xyz", 1, "stalewatch controllers -o wide lists all"],
+    ["dump.yaml", 2, "use -f dump.yaml"],
+    ["", 2, "the name is empty"],
+  ])("rejects the name %j", async (name, code, problem) => {
+    const err = expect.stringContaining(problem) as string;
+    expect(await controllers([(await serve(mixed)).sidecar, name])).toEqual({ code, out: "", err });
+  });
+
+  it("reads the answer of an earlier release, and does not claim that it covers all types", async () => {
+    const answer = { at: since, controllers: [{ ...calm, evidence: undefined }], notes: [], unread: [] };
+    const { sidecar } = await serve(answer);
+    for (const flag of ["--output=table", "--output=wide"])
+      expect((await controllers([sidecar, flag])).out).toContain("1 ok. 1 type checked: upgrade the sidecar to check");
+    expect((await controllers([sidecar, "Deployment"])).out).toMatch(/^Status: +ok$/m);
+    expect(JSON.parse((await controllers([sidecar, "deployment", "--output=json"])).out)).toEqual(answer);
+  });
+
+  it("escapes what a terminal obeys in the evidence and the types", async () => {
+    const text = "a\u001b[2J\u202e";
+    const waitingObjects = widget.waitingObjects.map((object) => ({ ...object, detail: text }));
+    const { sidecar } = await serve({
+      ...answerOf({ ...widget, resources: [text], evidence: [text], waitingObjects }),
+      unchecked: [{ type: text, reason: text, message: text }],
+    });
+    for (const argument of ["web", "--output=wide"]) {
+      const { out } = await controllers([sidecar, argument]);
+      expect(out).toContain("[2J");
+      expect(out.replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+    }
   });
 
   it("says that a sidecar may be too old", async () => {

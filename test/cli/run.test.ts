@@ -245,7 +245,9 @@ describe("stalewatch doctor", () => {
       "ok    clock",
       ...Array.from({ length: 4 }, () => "ok    access"),
       "ok    profiles",
-      ...Array.from({ length: 7 }, () => "ok    access"),
+      ...Array.from({ length: 3 }, () => "ok    access"),
+      "ok    coverage",
+      ...Array.from({ length: 4 }, () => "ok    access"),
     ]);
   });
 

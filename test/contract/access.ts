@@ -147,6 +147,20 @@ export function accessContract(client: () => Promise<Client>): void {
       expect(theirs.json.status.allowed).toBe(false);
     });
 
+    test("lists the rules that hold outside of every namespace", async () => {
+      const api = await client();
+      const path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
+      const body = { spec: { namespace: "all.namespaces" } };
+      const listable = async (as?: "nobody"): Promise<number> => {
+        const { status, json } = await api.call("POST", path, { body, ...(as && { as }) });
+        expect([status, json.status.incomplete]).toEqual([201, false]);
+        const rules = json.status.resourceRules as { verbs: string[] }[];
+        return rules.filter(({ verbs }) => verbs.includes("list") || verbs.includes("*")).length;
+      };
+      expect(await listable()).toBeGreaterThan(0);
+      expect(await listable("nobody")).toBe(0);
+    });
+
     test("rejects an unknown token in a token review", async () => {
       const api = await client();
       const body = { spec: { token: "nobody-has-this" } };

@@ -31,7 +31,7 @@ it("grants only list, watch and reviews, and neither Secrets nor wildcards", () 
   expect(words.filter((word) => /\*|^secrets/.test(word))).toEqual([]);
 });
 
-it("lets the sidecar watch the types of its checks and of the built-in profiles, and no others", () => {
+it("lets the sidecar watch the types of its checks, of the built-in profiles and of the usual controllers, and no others", () => {
   const watched = manifests
     .flatMap(({ rules = [] }) => rules)
     .filter(({ verbs }) => verbs.includes("list") && verbs.includes("watch"))
@@ -40,7 +40,17 @@ it("lets the sidecar watch the types of its checks and of the built-in profiles,
     );
   const ofChecks = ["batch/jobs", "batch/cronjobs", "/pods", "coordination.k8s.io/leases", "kueue.x-k8s.io/workloads"];
   const profiled = builtInProfiles.map(({ group, resource }) => `${group}/${resource}`);
-  expect(new Set(watched)).toEqual(new Set([...ofChecks, ...profiled]));
+  const usual = [
+    "apps/replicasets",
+    "autoscaling/horizontalpodautoscalers",
+    "/persistentvolumeclaims",
+    "/namespaces",
+    "source.toolkit.fluxcd.io/helmcharts",
+    "source.toolkit.fluxcd.io/buckets",
+    "kueue.x-k8s.io/clusterqueues",
+    "kueue.x-k8s.io/localqueues",
+  ];
+  expect(new Set(watched)).toEqual(new Set([...ofChecks, ...profiled, ...usual]));
 });
 
 it("runs the sidecar with valid flags", async () => {

@@ -83,6 +83,18 @@ describeReal("the templates of the chart", ["helm"], () => {
     expect(missing).toEqual(builtInProfiles.filter(({ group }) => group === "pkg.crossplane.io"));
   });
 
+  test.each([
+    ["cluster", "ClusterRoleBinding"],
+    ["namespace", "RoleBinding"],
+  ])("bind the role view in mode %s only with rbac.view", async (mode, kind) => {
+    const bindings = async (...args: string[]): Promise<Json[]> =>
+      objectsOf(await template(`--set=mode=${mode}`, ...args)).filter(({ roleRef }) => roleRef?.name === "view");
+    expect(await bindings()).toEqual([]);
+    expect(await bindings("--set=rbac.view=true")).toMatchObject([
+      { kind, metadata: { name: "stalewatch-view" }, subjects: [{ name: "stalewatch", namespace: "shop" }] },
+    ]);
+  });
+
   test.each(["/own.yaml", "[/own.yaml]"])("add the value controllers to the flag's value %s", async (own) => {
     const values = `{controllers: [{group: example.com, resource: backups}], config: {controllers: ${own}}}`;
     const data = objectsOf(await template("-f", fileWith(values))).find(({ kind }) => kind === "ConfigMap")?.["data"];
@@ -315,6 +327,23 @@ describeReal(
         /"secrets"|\*/,
       );
     });
+
+    test.each(["cluster", "namespace"])(
+      "reads every type with the values that doctor prints in mode %s",
+      async (mode) => {
+        await install(CHART, `--set=mode=${mode}`);
+        const scope = mode === "namespace" ? ["--namespace=shop"] : [];
+        const args = ["doctor", ...scope, `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
+        const { code, stdout } = await stalewatch(...args);
+        const [values = ""] = /^rbac:\n(?: .*\n)+/m.exec(stdout) ?? [];
+        expect(code).toBe(0);
+        expect(values).toMatch(/"monitoring\.coreos\.com".*"prometheuses"/);
+        await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", "-f", fileWith(values));
+        await eventually("doctor misses no type", async () =>
+          /^ok +coverage +can list/m.test((await stalewatch(...args)).stdout),
+        );
+      },
+    );
 
     test("stores the labels of `stalewatch rules --operator` as they were typed", async () => {
       const labels = { page: "yes", version: "1.10", team: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' };

@@ -68,9 +68,13 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
     return access.kubeconfig({ credentials: { token }, namespace: NAMESPACE });
   }
 
-  async function denied(): Promise<readonly Diagnosis[]> {
+  async function diagnoses(): Promise<readonly Diagnosis[]> {
     const { stdout } = await stalewatch("doctor", "--metrics-secure", `--kubeconfig=${kubeconfig()}`, "-o", "json");
-    return (JSON.parse(stdout) as Diagnosis[]).filter(({ ok }) => !ok);
+    return JSON.parse(stdout) as Diagnosis[];
+  }
+
+  async function denied(): Promise<readonly Diagnosis[]> {
+    return (await diagnoses()).filter(({ ok }) => !ok);
   }
 
   test("grants the permissions that the sidecar needs, and no others", async () => {
@@ -92,8 +96,12 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
           const less = rules.with(index, { ...rule, verbs: rule.verbs.filter((other) => other !== verb) });
           await access.raw.patch(path, { rules: less.filter(({ verbs }) => verbs.length > 0) });
           await eventually(`doctor misses ${verb} on ${String(rule.resources)}`, async () => {
-            const [first] = await denied();
-            return first?.message.includes(` ${verb} `) ?? false;
+            // A type without a profile is only a remark.
+            return (await diagnoses()).some(({ ok, message, values = "" }) =>
+              ok
+                ? rule.resources?.some((resource) => values.includes(`"${resource}"`))
+                : message.includes(` ${verb} `) && rule.resources?.some((resource) => message.includes(resource)),
+            );
           });
         }
       }

@@ -23,7 +23,16 @@ rules:
     verbs: [list, watch]
   # Show whether their controllers answer. Each is watched only if it is installed.
   - apiGroups: [apps]
-    resources: [deployments, statefulsets, daemonsets]
+    resources: [deployments, replicasets, statefulsets, daemonsets]
+    verbs: [list, watch]
+  - apiGroups: [autoscaling]
+    resources: [horizontalpodautoscalers]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims{{ if $clusterWide }}, namespaces{{ end }}]
+    verbs: [list, watch]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [localqueues{{ if $clusterWide }}, clusterqueues{{ end }}]
     verbs: [list, watch]
   - apiGroups: [kustomize.toolkit.fluxcd.io]
     resources: [kustomizations]
@@ -32,7 +41,7 @@ rules:
     resources: [helmreleases]
     verbs: [list, watch]
   - apiGroups: [source.toolkit.fluxcd.io]
-    resources: [gitrepositories, ocirepositories, helmrepositories]
+    resources: [gitrepositories, ocirepositories, helmrepositories, helmcharts, buckets]
     verbs: [list, watch]
   - apiGroups: [cert-manager.io]
     resources: [certificates]
@@ -53,7 +62,7 @@ rules:
   {{- end }}
   # Listed only to find the cause of a problem.
   - apiGroups: [""]
-    resources: [events{{ if $clusterWide }}, nodes, namespaces{{ end }}]
+    resources: [events{{ if $clusterWide }}, nodes{{ end }}]
     verbs: [list]
   {{- if $clusterWide }}
   # Names the aggregated API that keeps a cache from syncing.
@@ -90,6 +99,21 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "stalewatch.serviceAccount" . }}
     namespace: {{ .Release.Namespace | quote }}
+{{- if .Values.rbac.view }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  {{- toYaml (merge (dict "name" (printf "%s-view" $metadata.name)) $metadata) | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: view
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "stalewatch.serviceAccount" . }}
+    namespace: {{ .Release.Namespace | quote }}
+{{- end }}
 {{- if $reviews }}
 {{- $reader := merge (dict "name" (printf "%s-metrics-reader" $metadata.name)) $metadata }}
 ---

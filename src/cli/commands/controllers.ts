@@ -1,4 +1,4 @@
-import { type ControllersAnswer, hasProblem } from "../../monitor/controllers/index.ts";
+import { hasProblem } from "../../monitor/controllers/index.ts";
 import type { Profile } from "../../monitor/profiles/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
@@ -16,6 +16,8 @@ import { toggle } from "../flags/definition.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { thresholdsFlag } from "../flags/thresholds.ts";
 import { listingFlags } from "../listing.ts";
+import { controllerNameOf, requireController, selectControllers, type ShownAnswer } from "../named-controller.ts";
+import { controllerListing } from "../tables/controller.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
 import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
@@ -48,22 +50,25 @@ export const command: Command<ControllersSettings> = {
     ...clusterFlags,
     ...sidecarFlags(["filename", "at", "controllers", "thresholds", "cron-time-zone", "kubeconfig", "context"]),
   },
+  argument: ["[NAME]", "show this controller with its evidence, objects and next steps; a program or a type works too"],
   examples: [
     "stalewatch controllers",
+    "stalewatch controllers kustomize-controller",
     "stalewatch controllers -o wide --watch",
     "stalewatch controllers -n shop --controllers profiles.yaml --exit-code",
     "stalewatch controllers --sidecar http://127.0.0.1:8083 -o json",
     "kubectl get deployments,pods,leases -A -o yaml --show-managed-fields | stalewatch controllers -f -",
   ],
   async run(settings, context) {
-    const { terminal } = context;
+    const { terminal, argument } = context;
+    const name = argument === undefined ? undefined : controllerNameOf(argument);
     const { profiles, thresholds, cronTimeZone, selector } = settings;
     if (selector !== undefined && settings.sidecar !== undefined) {
       throw new UsageError("--selector cannot be used with --sidecar", "a sidecar does not keep these labels");
     }
     if (selector !== undefined)
       note(terminal, "--selector leaves out the Job and CronJob controllers: use stalewatch jobs");
-    const question: Question<ControllersAnswer> = {
+    const question: Question<ShownAnswer> = {
       feature: "controllers",
       types: USUAL_TYPES,
       isPartial: true,
@@ -71,23 +76,30 @@ export const command: Command<ControllersSettings> = {
       ask: (answers, namespaces) => answers.controllers({ namespaces, selector, limit: LIMIT }),
       askSidecar: () => fromSidecar(settings, context),
       listing: (answer, view) => controllersListing(answer, view, terminal),
-      exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings) : EXIT.success),
+      exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings, name) : EXIT.success),
+      ...(name !== undefined && {
+        check: (answer, namespaces) => requireController(answer, name, namespaces),
+        select: (answer) => selectControllers(answer, name),
+        listing: (answer, view) => controllerListing(answer, name, view, terminal),
+      }),
     };
     return await runQuestion(question, settings, context);
   },
 };
 
-function exitCodeOf(answer: ControllersAnswer, settings: ControllersSettings): number {
+function exitCodeOf(answer: ShownAnswer, settings: ControllersSettings, name: string | undefined): number {
   if (answer.controllers.some(hasProblem)) return EXIT.found;
-  const hasNoMatch = settings.selector !== undefined && answer.controllers.length === 0;
+  // A script that names a type must not get an all-clear if nothing of it was checked.
+  const isUnchecked = name !== undefined && !answer.checked?.length;
+  const hasNoMatch = (settings.selector !== undefined || isUnchecked) && answer.controllers.length === 0;
   return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
 }
 
-async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ControllersAnswer> {
+async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ShownAnswer> {
   const namespaces = namespacesOf(settings);
   const query = new URLSearchParams(namespaces.map((name): [string, string] => ["namespace", name])).toString();
   const path = query === "" ? "controllers" : `controllers?${query}`;
-  const answer = await querySidecar<ControllersAnswer>(path, "controllers", settings, signal);
+  const answer = await querySidecar<ShownAnswer>(path, "controllers", settings, signal);
   const unwatched = namespaces
     .filter((name) => answer.namespaces?.includes(name) === false)
     .map((namespace) => {

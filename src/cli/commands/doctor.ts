@@ -68,7 +68,10 @@ function reviewsTokens(settings: DoctorSettings, cluster: Cluster): boolean {
   return isSecured("metrics", metrics, settings.metricsSecure) || isSecured("status", status, settings.metricsSecure);
 }
 
-function lineOf({ ok, check, message, remedy }: Diagnosis, terminal: Terminal): string {
-  const result = ok ? styled(terminal, "green", "ok  ") : styled(terminal, "red", "FAIL");
-  return `${result}  ${check.padEnd(11)}  ${oneLine(remedy === undefined ? message : `${message}: ${remedy}`)}\n`;
+function lineOf({ ok, check, message, remedy, values }: Diagnosis, terminal: Terminal): string {
+  const passed = values === undefined ? styled(terminal, "green", "ok  ") : styled(terminal, "yellow", "note");
+  const result = ok ? passed : styled(terminal, "red", "FAIL");
+  // Not indented, so that they can be pasted.
+  const block = values?.replaceAll(/(?<=^ *)\S.*/gm, oneLine) ?? "";
+  return `${result}  ${check.padEnd(11)}  ${oneLine(remedy === undefined ? message : `${message}: ${remedy}`)}\n${block}`;
 }

@@ -1,25 +1,30 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
-import { type ControllersAnswer, type ControllerView, hasProblem } from "../../monitor/controllers/index.ts";
+import { hasProblem, type TypeCoverage, typeCoverage } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import { colored, renderTable } from "../output.ts";
+import type { ShownAnswer, ShownController } from "../named-controller.ts";
+import { colored, type Paint, renderRows, renderTable, widthsOf } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
-type WaitingObject = ControllerView["waitingObjects"][number];
+type WaitingObject = ShownController["waitingObjects"][number];
 
 const HEADER = ["CONTROLLER", "STATUS", "WAITING", "OLDEST", "USUALLY", "WHY"];
 const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow", unknown: "yellow" };
 /** Of each list below the table. */
 const SHOWN = 5;
+/** A longer table leaves out the idle controllers, and then those that are ok. */
+const SHORT_TABLE = 15;
+/** Of the names in a line of a list of types. */
+const NAMES_WIDTH = 80;
 
 /** Something that could not be read may hide a silent controller. */
-export function mayHideProblems({ controllers, unread, outage }: ControllersAnswer): boolean {
+export function mayHideProblems({ controllers, unread, outage }: ShownAnswer): boolean {
   return outage !== undefined || mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
 }
 
 /** Renders a row per controller, the details of each finding, and a summary. `namespaces` are those that the user selected. */
 export function renderControllers(
-  answer: ControllersAnswer,
+  answer: ShownAnswer,
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color">,
 ): string {
@@ -27,40 +32,58 @@ export function renderControllers(
 }
 
 export function controllersListing(
-  answer: ControllersAnswer,
+  answer: ShownAnswer,
   { namespaces, isWide }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
   const { controllers, outage } = answer;
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
-  const rows = controllers.map((controller) => ({
-    key: controller.name,
-    name: controller.name,
-    cells: rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(answer.at)) : [])),
-  }));
-  const paint = colored(terminal, "STATUS", COLORS);
-  const summary = renderSummary(answer, namespaces);
+  const cellsOf = (controller: ShownController): readonly string[] =>
+    rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(answer.at)) : []));
+  const rows = controllers.map((one) => ({ key: one.name, name: one.name, cells: cellsOf(one) }));
+  const paint = paintStatus(terminal);
+  const summary = renderSummary(answer, namespaces, isWide);
   const page = (): string => {
     // An outage makes all controllers unknown for the same reason, so the summary only counts them.
-    const shown = rows.filter((_, index) => !outage || controllers[index]?.status !== "unknown");
-    const table = renderTable(
-      header,
-      shown.map(({ cells }) => cells),
-      paint,
-    );
-    const details = controllers.filter(({ finding, loops }) => finding !== null || loops.length > 0).map(renderDetails);
-    return [...(shown.length > 0 ? [table] : []), ...details, summary].join("\n");
+    const known = controllers.filter(({ status }) => !outage || status !== "unknown");
+    const shown = isWide ? known : shortened(known);
+    const cells = shown.map(cellsOf);
+    const omitted = known.filter((controller) => !shown.includes(controller));
+    const statuses = [...new Set(omitted.map(statusOf))].join(" or ");
+    const more = `and ${omitted.length} more that ${omitted.length === 1 ? "is" : "are"} ${statuses}: use -o wide\n`;
+    return [
+      ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
+      ...renderDetails(controllers),
+      ...(isWide ? coverageOf(answer).lists.map(renderTypes) : []),
+      summary,
+    ].join("\n");
   };
   const unwatchedColumns = ["WAITING", "OLDEST", "USUALLY", "OBJECTS", "LAST ANSWER"];
   return { header, rows, paint, unwatchedColumns, gone: "gone", summary, page };
 }
 
-function wideCellsOf({ objects, lastAnswerAt, program, resources }: ControllerView, now: number): readonly string[] {
-  const seconds = lastAnswerAt === null ? undefined : Math.max(0, Math.floor((now - Date.parse(lastAnswerAt)) / 1_000));
-  return [String(objects.total), seconds === undefined ? "unknown" : duration(seconds), program, resources.join(",")];
+export function paintStatus(terminal: Pick<Terminal, "color">): Paint {
+  return colored(terminal, "STATUS", COLORS);
 }
 
-function rowOf(controller: ControllerView): readonly string[] {
+function shortened(controllers: readonly ShownController[]): readonly ShownController[] {
+  return ["idle", "ok"].reduce(
+    (rest, calm) => (rest.length > SHORT_TABLE ? rest.filter(({ status }) => status !== calm) : rest),
+    controllers,
+  );
+}
+
+function wideCellsOf({ objects, lastAnswerAt, program, resources }: ShownController, now: number): readonly string[] {
+  const seconds = lastAnswerAt === null ? undefined : Math.max(0, Math.floor((now - Date.parse(lastAnswerAt)) / 1_000));
+  return [
+    String(objects.total),
+    seconds === undefined ? "unknown" : duration(seconds),
+    program,
+    resources.join(",") || "none",
+  ];
+}
+
+function rowOf(controller: ShownController): readonly string[] {
   const { name, status, waiting, waitingObjects, response, why } = controller;
   const ages = waitingObjects.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   const oldest = ages.length > 0 ? duration(Math.max(...ages)) : "unknown";
@@ -74,15 +97,53 @@ function rowOf(controller: ControllerView): readonly string[] {
   ];
 }
 
-function statusOf({ status, finding }: ControllerView): string {
+export function statusOf({ status, finding }: ShownController): string {
   return finding?.silencedUntil === undefined ? status : "silenced";
 }
 
-function renderDetails({ name, program, waiting, waitingObjects, loops, finding }: ControllerView): string {
-  const waits = waitingObjects
-    .slice(0, SHOWN)
-    .map((object) => [nameOf(object), object.reason, ageOf(object), sourceOf(object)]);
-  const rewrites = loops.slice(0, SHOWN).map((loop) => {
+/** Controllers of one program share their details if these are the same, as when it has stopped. */
+function renderDetails(controllers: readonly ShownController[]): readonly string[] {
+  const bodies = controllers.flatMap((controller) => {
+    const { name, program, finding, loops } = controller;
+    if (finding === null && loops.length === 0) return [];
+    const steps = (finding?.next ?? []).flatMap(({ text, command }) => [
+      `Next: ${oneLine(text)}`,
+      ...(command === undefined ? [] : [`  ${oneLine(command)}`]),
+    ]);
+    const lines = [...objectLines(controller, SHOWN), ...remarksOf(controller), ...steps];
+    return lines.length > 0 ? { name, program, body: lines.map((line) => `  ${line}\n`).join("") } : [];
+  });
+  return [...Map.groupBy(bodies, ({ program }) => program)].flatMap(([program, own]) =>
+    Array.from(
+      Map.groupBy(own, ({ body }) => body),
+      ([body, same]) => {
+        const names = same.map(({ name }) => name).join(", ");
+        return `${oneLine(program === names ? names : `${names} (${program})`)}:\n${body}`;
+      },
+    ),
+  );
+}
+
+export function remarksOf({ finding }: ShownController): readonly string[] {
+  const { causedBy, silencedUntil } = finding ?? {};
+  return [
+    ...(causedBy ? [oneLine(`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`)] : []),
+    ...(silencedUntil === undefined ? [] : [oneLine(`Silenced until ${silencedUntil}.`)]),
+  ];
+}
+
+/** The tables of the objects that wait, and of those that are rewritten. */
+export function objectLines({ waiting, waitingObjects, loops }: ShownController, limit: number): readonly string[] {
+  const shown = waitingObjects.slice(0, limit);
+  const waits = shown.map((object) => [
+    nameOf(object),
+    object.reason,
+    ageOf(object),
+    sourceOf(object),
+    object.detail ?? "",
+  ]);
+  const detail = shown.some((object) => object.detail) ? "DETAIL" : "";
+  const rewrites = loops.slice(0, limit).map((loop) => {
     const { reason, ageSeconds, writesPerSecond, managers } = loop;
     return [
       nameOf(loop),
@@ -92,19 +153,10 @@ function renderDetails({ name, program, waiting, waitingObjects, loops, finding 
       managers.join(", ") || "unknown",
     ];
   });
-  const { causedBy, silencedUntil, next = [] } = finding ?? {};
-  const lines = [
-    ...listOf(["WAITING", "REASON", "AGE", "AGE FROM"], waits, waiting),
+  return [
+    ...listOf(["WAITING", "REASON", "AGE", "AGE FROM", detail], waits, waiting),
     ...listOf(["REWRITTEN", "REASON", "AGE", "WRITES/S", "MANAGERS"], rewrites, loops.length),
-    ...(causedBy ? [oneLine(`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`)] : []),
-    ...(silencedUntil === undefined ? [] : [oneLine(`Silenced until ${silencedUntil}.`)]),
-    ...next.flatMap(({ text, command }) => [
-      `Next: ${oneLine(text)}`,
-      ...(command === undefined ? [] : [`  ${oneLine(command)}`]),
-    ]),
   ];
-  const title = oneLine(program === name ? name : `${name} (${program})`);
-  return `${title}:\n${lines.map((line) => `  ${line}\n`).join("")}`;
 }
 
 function listOf(header: readonly string[], rows: readonly (readonly string[])[], total: number): readonly string[] {
@@ -127,22 +179,50 @@ function sourceOf({ ageSeconds, sinceSource }: WaitingObject): string {
   return ageSeconds === null ? "" : sinceSource;
 }
 
-function duration(seconds: number): string {
+export function duration(seconds: number): string {
   if (seconds >= 1) return formatDuration(seconds * 1_000);
   return seconds > 0 && seconds < 0.1 ? "<0.1s" : `${Number(seconds.toFixed(1))}s`;
 }
 
-function renderSummary(answer: ControllersAnswer, selected: readonly string[]): string {
-  const { controllers, unread, selector } = answer;
-  const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
-  if (selector !== undefined && controllers.length === 0 && !mayHideProblems(answer))
-    return `${noMatch("objects of a known controller", selector, namespaces)}.${notRead(unread)}\n`;
-  const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
-  const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
-  return `${verdictOf(answer)}${inNamespaces(namespaces)}${tally}.${notRead(unread)}\n`;
+/** A sidecar of an earlier release has checked the types of its rows, and no others. */
+function coverageOf({ controllers, checked, unchecked = [], unread }: ShownAnswer): TypeCoverage {
+  if (checked) return typeCoverage({ checked, unchecked });
+  const types = new Set(controllers.flatMap(({ resources }) => resources));
+  for (const { what } of unread) types.delete(what);
+  const { summary, lists } = typeCoverage({ checked: [...types].toSorted(), unchecked });
+  return { summary: `${summary}: upgrade the sidecar to check those without a profile`, lists };
 }
 
-function verdictOf(answer: ControllersAnswer): string {
+function renderTypes({ title, meaning, entries }: TypeCoverage["lists"][number]): string {
+  const rows = entries.flatMap(([name, text]) => wrapped(text).map((line, index) => [index === 0 ? name : "", line]));
+  const lines = renderRows(rows, { widths: widthsOf(rows) }).replaceAll(/^(?=.)/gm, "  ");
+  return `${oneLine(meaning ? `${title} (${meaning})` : title)}:\n${lines}`;
+}
+
+/** Breaks a text after commas. */
+function wrapped(text: string): readonly string[] {
+  const lines: string[] = [];
+  for (const part of text.split(/(?<=,) /)) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + part.length < NAMES_WIDTH) lines[lines.length - 1] = `${last} ${part}`;
+    else lines.push(part);
+  }
+  return lines;
+}
+
+function renderSummary(answer: ShownAnswer, selected: readonly string[], isWide: boolean): string {
+  const { controllers, unread, selector } = answer;
+  const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
+  const hint = !isWide && answer.unchecked?.length ? " (see -o wide)" : "";
+  const covered = ` ${oneLine(coverageOf(answer).summary)}${hint}.${notRead(unread)}\n`;
+  if (selector !== undefined && controllers.length === 0 && !mayHideProblems(answer))
+    return `${noMatch("objects of a known controller", selector, namespaces)}.${covered}`;
+  const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
+  const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
+  return `${verdictOf(answer)}${inNamespaces(namespaces)}${tally}.${covered}`;
+}
+
+function verdictOf(answer: ShownAnswer): string {
   const { controllers } = answer;
   const { length: problems } = controllers.filter(hasProblem);
   if (problems > 0)

@@ -108,6 +108,6 @@ export interface ControllerFinding extends FindingCore {
 }
 
 /** The controller has a finding that should raise an alert, by itself or through its cause. */
-export function hasProblem({ status, finding }: ControllerView): boolean {
+export function hasProblem({ status, finding }: Pick<ControllerView, "status" | "finding">): boolean {
   return (status === "critical" || status === "warning") && finding?.silencedUntil === undefined;
 }

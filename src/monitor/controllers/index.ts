@@ -7,5 +7,6 @@ export { controllerMetrics } from "./metrics.ts";
 export { type ControllersState, controllersState, MAX_CONTROLLER_OBJECTS } from "./page-state.ts";
 export { publishControllers } from "./publish.ts";
 export { Shares } from "./shares.ts";
+export { splitType, type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 export { PRECISION_MS } from "./waits/starts.ts";
 export { LOOP_WINDOW_MS } from "./waits/write-loops.ts";

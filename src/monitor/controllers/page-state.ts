@@ -1,4 +1,5 @@
 import { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
+import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 
 /** The length of each list of objects on the page. */
 export const MAX_CONTROLLER_OBJECTS = 10;
@@ -10,12 +11,13 @@ export interface ControllersState {
     readonly listed: readonly PageController[];
     /** What is incomplete, unless a controller's own `why` says it. */
     readonly notes: readonly string[];
+    readonly coverage: TypeCoverage;
   };
 }
 
 export interface PageController extends Pick<
   ControllerView,
-  "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding"
+  "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding" | "evidence"
 > {
   readonly hasProblem: boolean;
   readonly usuallySeconds: number | null;
@@ -28,18 +30,19 @@ export interface PageController extends Pick<
 
 export function controllersState(answer: ControllersAnswer): ControllersState {
   const { controllers, notes, unread, outage } = answer;
+  const coverage = typeCoverage(answer);
   if (outage) {
     const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
-    return { controllers: { listed, notes } };
+    return { controllers: { listed, notes, coverage } };
   }
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
-  return { controllers: { listed: controllers.map(pageController), notes: [...others, ...notes] } };
+  return { controllers: { listed: controllers.map(pageController), notes: [...others, ...notes], coverage } };
 }
 
 /** Ages and rates would change the state all the time. */
 function pageController(view: ControllerView): PageController {
-  const { name, program, status, why, resources, waiting, finding } = view;
+  const { name, program, status, why, resources, waiting, finding, evidence } = view;
   return {
     name,
     program,
@@ -48,6 +51,7 @@ function pageController(view: ControllerView): PageController {
     resources,
     waiting,
     finding,
+    evidence,
     hasProblem: hasProblem(view),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {

@@ -36,6 +36,7 @@ import {
   type Target,
   WHO_EXPORTS_VERSIONS,
 } from "../targets/index.ts";
+import { examineCoverage } from "./coverage.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
 
@@ -51,6 +52,7 @@ export interface Diagnosis {
     | "access"
     | "resource"
     | "profiles"
+    | "coverage"
     | "lag"
     | "api"
     | "scrape"
@@ -60,6 +62,8 @@ export interface Diagnosis {
   readonly message: string;
   /** Present if the check failed. */
   readonly remedy?: string;
+  /** Helm values, as YAML, with which the sidecar checks more. */
+  readonly values?: string;
 }
 
 export interface DoctorOptions extends Pick<
@@ -201,6 +205,8 @@ async function* examineProfiles(
   const purpose = "to check their controller";
   // At the same time, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
+  const covered = { served: served.types, examined: [...requiredTypes, ...types], namespaces, signal };
+  yield { check: "coverage", ok: true, ...(await examineCoverage(client, covered)) };
 }
 
 /** The Date header has whole seconds, so small differences mean nothing. */

@@ -16,13 +16,22 @@ const VERSION = {
   platform: "embedded",
 };
 
-const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
+export const VERBS: readonly string[] = [
+  "create",
+  "delete",
+  "deletecollection",
+  "get",
+  "list",
+  "patch",
+  "update",
+  "watch",
+];
 const HEALTH_PATHS = new Set(["/healthz", "/livez", "/readyz"]);
 
 /** API groups that serve only reviews. */
 const REVIEWS: Readonly<Record<string, readonly string[]>> = {
   "authentication.k8s.io": ["TokenReview"],
-  "authorization.k8s.io": ["SelfSubjectAccessReview", "SubjectAccessReview"],
+  "authorization.k8s.io": ["SelfSubjectAccessReview", "SelfSubjectRulesReview", "SubjectAccessReview"],
 };
 
 /**

@@ -2,11 +2,13 @@ import { methodNotAllowed } from "../errors.ts";
 import { reviewShapes } from "../wire/shapes.ts";
 import { readBody } from "./body.ts";
 import type { Backend } from "./backend.ts";
+import { VERBS } from "./discovery.ts";
 import type { ApiPath, ServerRequest } from "./request.ts";
 
 interface ReviewSpec {
   token?: string;
   user?: string;
+  namespace?: string;
   resourceAttributes?: { verb?: string; group?: string; resource?: string; subresource?: string } & {
     namespace?: string;
     name?: string;
@@ -17,23 +19,37 @@ interface ReviewSpec {
 const KINDS: Readonly<Record<string, string>> = {
   "authentication.k8s.io/tokenreviews": "TokenReview",
   "authorization.k8s.io/selfsubjectaccessreviews": "SelfSubjectAccessReview",
+  "authorization.k8s.io/selfsubjectrulesreviews": "SelfSubjectRulesReview",
   "authorization.k8s.io/subjectaccessreviews": "SubjectAccessReview",
 };
 
-/** Answers a TokenReview, SubjectAccessReview or SelfSubjectAccessReview. Returns undefined for other paths. */
+/** Answers a review of a token, of an access or of the rules of the user. Returns undefined for other paths. */
 export function review(backend: Backend, request: ServerRequest, path: ApiPath, user: string): object | undefined {
   const { group, resource } = path;
   const kind = path.version === "v1" ? KINDS[`${group}/${resource}`] : undefined;
   if (!kind) return undefined;
   if (request.method !== "POST" || path.name !== undefined) throw methodNotAllowed();
   // By default, RBAC allows every user to review their own access.
-  if (kind !== "SelfSubjectAccessReview") backend.access.check({ verb: "create", group, resource, user });
+  if (!kind.startsWith("Self")) backend.access.check({ verb: "create", group, resource, user });
   const body = readBody(request, reviewShapes[kind], (problem) => `invalid ${kind}: ${problem}`) as
     | { spec?: ReviewSpec }
     | undefined;
   const spec = body?.spec ?? {};
-  const status = kind === "TokenReview" ? authenticated(backend, spec) : allowed(backend, spec, spec.user ?? user);
-  return { kind, apiVersion: `${path.group}/v1`, metadata: {}, spec, status };
+  return { kind, apiVersion: `${path.group}/v1`, metadata: {}, spec, status: statusOf(backend, kind, spec, user) };
+}
+
+function statusOf(backend: Backend, kind: string, spec: ReviewSpec, user: string): object {
+  if (kind === "TokenReview") return authenticated(backend, spec);
+  return kind === "SelfSubjectRulesReview" ? rulesOf(backend, spec, user) : allowed(backend, spec, spec.user ?? user);
+}
+
+/** Access is a list of denials, so the rules name each served type. */
+function rulesOf({ access, resources }: Backend, { namespace }: ReviewSpec, user: string): object {
+  const resourceRules = [...resources.all()].flatMap(({ group, plural: resource }) => {
+    const verbs = VERBS.filter((verb) => access.allows({ verb, group, resource, namespace, user }));
+    return verbs.length > 0 ? { verbs, apiGroups: [group], resources: [resource] } : [];
+  });
+  return { resourceRules, nonResourceRules: [], incomplete: false };
 }
 
 function authenticated({ users }: Backend, { token = "" }: ReviewSpec): object {

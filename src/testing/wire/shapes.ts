@@ -152,6 +152,7 @@ const accessReviewShape = reviewShape({
 export const reviewShapes: Readonly<Record<string, Shape<unknown>>> = {
   TokenReview: reviewShape({ token: string(1), audiences: strings(2) }),
   SelfSubjectAccessReview: accessReviewShape,
+  SelfSubjectRulesReview: reviewShape({ namespace: string(1) }),
   SubjectAccessReview: accessReviewShape,
 };
 

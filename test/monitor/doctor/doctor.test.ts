@@ -1,3 +1,5 @@
+import { Readable } from "node:stream";
+import { parse } from "yaml";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Clock, systemClock, type Transport } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
@@ -102,6 +104,11 @@ describe("stalewatch doctor", () => {
         ok: true,
         message: `can list and watch ${resource}.apps in all namespaces to check their controller`,
       })),
+      {
+        check: "coverage",
+        ok: true,
+        message: expect.stringMatching(/^can list and watch \d+ other types? with a status$/) as string,
+      },
       { check: "access", ok: true, message: "can list events in all namespaces to explain stuck Jobs" },
       { check: "access", ok: true, message: "can list nodes in the cluster to explain stuck Jobs" },
       { check: "access", ok: true, message: "can list namespaces in the cluster to explain stuck Jobs" },
@@ -368,5 +375,82 @@ describe("stalewatch doctor", () => {
   it("reports where metrics are exported to", async () => {
     const variables = { OTEL_EXPORTER_OTLP_METRICS_ENDPOINT: "http://user:secret@collector:4318/x" };
     expect(await diagnosis("metrics", { variables })).toMatchObject({ message: "enabled, to http://collector:4318" });
+  });
+});
+
+/** Replaces the answer to a review of the rules. */
+function withRules(status: object): Partial<DoctorOptions> {
+  const inner = cluster.transport();
+  const transport: Transport = {
+    async exchange(request) {
+      const response = await inner.exchange(request);
+      if (!request.path.includes("rulesreviews")) return response;
+      for await (const _ of response.body);
+      return { ...response, body: Readable.from([Buffer.from(JSON.stringify({ metadata: {}, status }))]) };
+    },
+    close: () => inner.close(),
+  };
+  return { cluster: { server: "https://kube.example:6443", transport } };
+}
+
+describe("the types without a profile", () => {
+  const group = "example.com";
+  const register = (resource: string, more: Partial<ResourceDefinition> = {}): void =>
+    cluster.register({ group, version: "v1", kind: resource, resource, subresources: ["status"], ...more });
+
+  it.each([
+    [[], ["banks", "gadgets", "globals", "widgets"]],
+    [["shop"], ["gadgets", "widgets"]],
+    [
+      ["shop", "bank"],
+      ["banks", "gadgets", "widgets"],
+    ],
+  ])("prints the values that add them in namespaces %j, and does not fail", async (namespaces, names) => {
+    for (const resource of ["widgets", "gadgets", "banks", "allowed"]) register(resource);
+    register("globals", { namespaced: false });
+    register("settings", { subresources: [] });
+    for (const resource of ["widgets", "globals", "settings"]) cluster.forbid({ resource });
+    cluster.forbid({ resource: "gadgets", verb: "watch" });
+    cluster.forbid({ resource: "banks", ...(namespaces.length > 0 && { namespace: "bank" }) });
+    const found = await diagnoses({ namespaces });
+    expect(found.filter(({ ok }) => !ok)).toEqual([]);
+    expect(parse(found.find(({ check }) => check === "coverage")?.values ?? "")).toEqual({
+      rbac: { extraRules: [{ apiGroups: [group], resources: names, verbs: ["list", "watch"] }] },
+    });
+  });
+
+  it("needs no more reviews for 300 types than for one", async () => {
+    const reviews = async (): Promise<number> => {
+      const inner = cluster.transport();
+      let count = 0;
+      const transport: Transport = {
+        exchange(request) {
+          if (request.method === "POST") count += 1;
+          return inner.exchange(request);
+        },
+        close: () => inner.close(),
+      };
+      await diagnoses({ cluster: { server: "https://kube.example:6443", transport } });
+      return count;
+    };
+    register("first");
+    const before = await reviews();
+    for (let at = 0; at < 300; at += 1) register(`t${at}s`);
+    cluster.forbid({ group });
+    expect(await reviews()).toBe(before);
+  });
+
+  const all = { verbs: ["*"], apiGroups: ["*"], resources: ["*"] };
+  it.each([
+    [{ resourceRules: [all] }, /^can list and watch /],
+    [{ resourceRules: [{ ...all, resourceNames: ["a"] }] }, /^cannot list or watch /],
+    [{ resourceRules: [], incomplete: false }, /^cannot list or watch /],
+    [{ resourceRules: [], incomplete: true }, /^skipped .* cannot list your permissions/],
+  ])("reads the rules %j", async (status, message) => {
+    register("widgets");
+    expect(await diagnosis("coverage", withRules(status))).toMatchObject({
+      ok: true,
+      message: expect.stringMatching(message) as string,
+    });
   });
 });

@@ -192,6 +192,25 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
+  it.each([
+    ["source-controller", " source-controller"],
+    ["example.com/operator", " example.com/operator"],
+    ["Java Client", ""],
+    ["a;b", ""],
+    ["a\nb", ""],
+    ["--watch", ""],
+  ])("names the program %j in the next step only if it is one word, also if nothing waits", (program, argument) => {
+    const labels = { controller: "a", program, check: "no-answer" };
+    const series = [
+      sidecar,
+      seriesNamed("stalewatch_controller_finding_since_timestamp_seconds", { ...labels, severity: "warning" }, 180),
+      seriesNamed("stalewatch_controller_waiting_objects", { controller: "a" }, 0, 0),
+    ];
+    expect(renderedAlerts(ruleFile(), series, { StalewatchControllerNotAnswering: 6 })).toMatchObject([
+      { description: `This has lasted for 3m 0s or more. Next: stalewatch controllers${argument}` },
+    ]);
+  });
+
   it("merges findings of two severities if the user overrides the severity", () => {
     const series = [sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })];
     const file = ruleFile({ severities: [["StalewatchJobStuck", "info"]] });

@@ -193,7 +193,7 @@ describe("the controllers on the status page", () => {
       expect(headlineOf(list)).toBe("Controllers");
       expect(list).toMatch(/Deployment default\/cart: its change has waited for .*>5\smin<.* \(seen by Stalewatch\)/);
       expect(list).toContain('data-copy="kubectl -n default describe deployments.apps cart"');
-      expect(list).not.toContain("<details");
+      expect(list).not.toContain('<details class="also" id="controller-deployment"');
     }
   });
 
@@ -204,6 +204,16 @@ describe("the controllers on the status page", () => {
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("ok ok");
     expect(page).toMatch(/All clear.*1 of 6 controllers are known to answer\./s);
+  });
+
+  it("says which types the all-clear covers, and finds one by its name", async () => {
+    await using sidecar = await startSidecar(cluster);
+    expect(await pageOf(sidecar)).toMatch(
+      /All clear.*known to answer\. \d+ types checked[,.].*<summary>\d+ types checked/s,
+    );
+    const filtered = await pageOf(sidecar, "/?q=statefulsets.apps");
+    expect(filtered).toMatch(/<li><b>apps<\/b>: [^<]*statefulsets/);
+    expect(filtered).not.toContain("<b>batch</b>");
   });
 
   it("lists a silenced controller, but does not answer with it", async () => {

@@ -23,12 +23,13 @@ type ControllersPage = Page<PageState & ControllersState>;
 type WaitingObject = PageController["waitingObjects"][number];
 
 const ID = "controllers";
+const SHOWN_TYPES = 3;
 
 export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
-  answers: ({ controllers }) => controllers.listed.filter(({ hasProblem }) => hasProblem).map(answerFor),
+  answers: ({ controllers }) => answersFor(controllers.listed.filter(({ hasProblem }) => hasProblem)),
   notes({ controllers: { listed, notes }, caches, outage }) {
     const names = listed.filter(({ status }) => status === "unknown").map(({ name }) => name);
     const isServerBehind = caches.some(({ isServer, state }) => isServer && state !== "fresh");
@@ -44,20 +45,44 @@ function toneOf({ status, hasProblem }: PageController): Tone {
   return hasProblem || status === "unknown" ? "warning" : "calm";
 }
 
+/** What is wrong with a whole process, by the reason of its finding. */
+const STOPPED: Readonly<Record<string, string>> = { NoLeader: "has no leader", NotRunning: "is not running" };
+
+function isStopped({ finding }: PageController): boolean {
+  return STOPPED[finding?.reason ?? ""] !== undefined;
+}
+
+/** A program that has stopped is one problem, however many controllers it runs. */
+function answersFor(problems: readonly PageController[]): readonly Answer[] {
+  const firstOf = ({ program }: PageController): PageController | undefined =>
+    problems.find((other) => other.program === program && isStopped(other));
+  return problems.filter((one) => !isStopped(one) || firstOf(one) === one).map(answerFor);
+}
+
 function answerFor(controller: PageController): Answer {
-  const { name, why, finding, resources } = controller;
-  const isLoop = finding?.check === "write-loop";
+  const { name, why, finding, resources, waiting } = controller;
+  const link = waiting > 0 || controller.loops.length > 0 ? "Objects and next steps" : "Evidence and next steps";
   return {
     tone: toneOf(controller),
-    headline: isLoop
-      ? `Objects of controller ${name} are rewritten in a loop`
-      : `Controller ${name} leaves objects waiting`,
+    headline: headlineOf(controller),
     why,
     next: finding?.next[0],
     since: finding?.since ?? null,
     more: () =>
-      html`<a href="?show=${ID}">Objects and next steps</a><span class="soft">${resources.join(", ")}, check ${finding?.check}</span>`,
+      html`<a href="?show=${ID}">${link}</a><span class="soft">${typesOf(resources) || name}, check ${finding?.check}</span>`,
   };
+}
+
+function headlineOf({ name, program, finding }: PageController): string {
+  if (finding?.check === "write-loop") return `Objects of controller ${name} are rewritten in a loop`;
+  const stopped = STOPPED[finding?.reason ?? ""];
+  return stopped ? `${program} ${stopped}` : `Controller ${name} leaves objects waiting`;
+}
+
+/** A program may have a hundred types. */
+function typesOf(resources: readonly string[]): string {
+  const more = resources.length - SHOWN_TYPES;
+  return more > 1 ? `${resources.slice(0, SHOWN_TYPES).join(", ")} and ${more} more` : resources.join(", ");
 }
 
 function renderControllers(page: ControllersPage): Content {
@@ -68,21 +93,36 @@ function renderControllers(page: ControllersPage): Content {
   const idle = page.view.show || page.view.q ? [] : all.filter(({ status }) => status === "idle");
   const others = all.filter((controller) => !idle.includes(controller));
   const summary = `${pluralize(idle.length, "idle controller")}, with nothing to answer`;
+  const coverage = renderCoverage(page);
   return section(
     page,
     { id: ID, title: "Controllers", note: "Whether they answer changes, worst first", empty: "None is known yet." },
-    all.length > 0 && [
+    (all.length > 0 || coverage) && [
       others.length > 0 && table(page, others),
       idle.length > 0 && folded("idle-controllers", summary, table(page, idle)),
+      coverage,
     ],
   );
+}
+
+/** A filter shows the matching types, so that the user learns why one has no row. */
+function renderCoverage(page: ControllersPage): Content {
+  const { summary, lists } = page.state.controllers.coverage;
+  const shown = lists.flatMap(({ title, meaning, entries }) => {
+    const items = entries
+      .filter(([name, text]) => matches(page, name, text, ...text.split(", ").map((one) => `${one}.${name}`)))
+      .map(([name, text]) => html`<li><b>${name}</b>: ${text}</li>`);
+    if (items.length === 0) return [];
+    return html`<div class="next"><p>${title}${meaning && html` <span class="soft">(${meaning})</span>`}</p><ul class="after">${items}</ul></div>`;
+  });
+  return shown.length > 0 && (page.view.q ? shown : folded("checked-types", summary, shown));
 }
 
 function table(page: ControllersPage, controllers: readonly PageController[]): Html {
   const rows = controllers.map((controller) => {
     const { name, status, why, resources, waiting, waitingObjects, usuallySeconds: usual, finding } = controller;
     const [oldest] = waitingObjects;
-    return html`<tr><td><b>${name}</b> ${badge(toneOf(controller), finding?.silencedUntil ? "silenced" : status)}<span class="under">${resources.join(", ")}</span></td>
+    return html`<tr><td><b>${name}</b> ${badge(toneOf(controller), finding?.silencedUntil ? "silenced" : status)}<span class="under">${typesOf(resources)}</span></td>
       <td class="num" data-label="Waiting">${status === "unknown" && waiting === 0 ? UNKNOWN : waiting}</td>
       <td class="num ${!oldest && "nil"}" data-label="Oldest">${oldest && age(oldest.since, page.now)}</td>
       <td class="num" data-label="Usual response">${usual === null ? UNKNOWN : spacedDuration(usual)}</td></tr>
@@ -103,11 +143,11 @@ const REASONS: Readonly<Record<WaitingObject["reason"], string>> = {
 
 /** The link of an alert leads to the list of controllers, so problems are not folded there. */
 function details({ now, view }: ControllersPage, controller: PageController): Content {
-  const { name, waiting, waitingObjects, loops, finding, hasProblem } = controller;
+  const { name, waiting, waitingObjects, loops, finding, evidence, hasProblem } = controller;
   const items = [
     ...waitingObjects.map(
       (object) =>
-        html`<li>${nameOf(object)}: ${REASONS[object.reason]} for ${age(object.since, now)} (${sourceOf(object)})</li>`,
+        html`<li>${nameOf(object)}: ${REASONS[object.reason]} for ${age(object.since, now)} (${sourceOf(object)})${object.detail && `: ${object.detail}`}</li>`,
     ),
     ...loops.map(
       (loop) =>
@@ -117,10 +157,12 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   if (items.length === 0 && !finding) return false;
   const unlisted = waiting - waitingObjects.length;
   const content = html`${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
-    <ul class="after">${items}</ul>${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}`;
+    ${items.length > 0 && html`<ul class="after">${items}</ul>`}${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}
+    ${evidence.length > 0 && html`<div class="next"><p>Evidence</p><ul class="after">${evidence.map((line) => html`<li>${line}</li>`)}</ul></div>`}`;
   if (view.show === ID && hasProblem) return content;
   const id = `controller-${encodeURIComponent(name.toWellFormed())}`;
-  return folded(id, finding ? "Objects and next steps" : "Objects", content);
+  const what = items.length > 0 ? "Objects" : "Evidence";
+  return folded(id, finding ? `${what} and next steps` : what, content);
 }
 
 function nameOf({ kind, namespace, name }: Pick<WaitingObject, "kind" | "namespace" | "name">): string {

@@ -6,6 +6,10 @@ const SINCE = "program:stalewatch_no_answer_since:min";
 const OTHERS = "program:stalewatch_other_alerts:group";
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
+/** A name that a shell would not take as one plain word is left out, and the command then lists all controllers. */
+const SHOW_PROGRAM =
+  'stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}';
+
 /** Users may drop the metric with the messages. */
 function messagesOf(check: string): string {
   const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
@@ -43,10 +47,10 @@ export const answerRules: RuleGroup = {
 )`,
       // A warning that becomes critical within this time sends nothing.
       for: "1m",
-      when: "changes, new objects, deletions or scheduled runs wait for their controller",
+      when: "a controller has no leader or no ready pod, or objects wait for it",
       summary: "{{ $labels.program }} does not answer",
-      description: `${messagesOf("no-answer")}The oldest object has waited for {{ $value | humanizeDuration }} or more.`,
-      next: "stalewatch controllers",
+      description: `${messagesOf("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
+      next: SHOW_PROGRAM,
       dashboard: "controllers",
       page: "show=controllers",
     },
@@ -58,7 +62,7 @@ export const answerRules: RuleGroup = {
       when: "an object is rewritten several times per second",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
       description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.`,
-      next: "stalewatch controllers",
+      next: SHOW_PROGRAM,
       dashboard: "controllers",
       page: "show=controllers",
     },

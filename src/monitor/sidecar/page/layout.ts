@@ -46,7 +46,11 @@ function ownProblem(state: State): string | undefined {
   return unread && `It has not read all ${unread.what}: ${unread.message}`;
 }
 
-function allClear({ jobs: { objects }, caches, controllers: { listed } }: State): ReturnType<Layout["allClear"]> {
+function allClear({
+  jobs: { objects },
+  caches,
+  controllers: { listed, coverage },
+}: State): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
   const healthy = caches.filter(isHealthyCache).length;
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
@@ -55,7 +59,7 @@ function allClear({ jobs: { objects }, caches, controllers: { listed } }: State)
   const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `Stalewatch has checked ${checked}. ${healthy} of ${caches.length} caches follow the API server. ${answering}.`,
+    why: `Stalewatch has checked ${checked}. ${healthy} of ${caches.length} caches follow the API server. ${answering}. ${coverage.summary}.`,
   };
 }
 

@@ -118,7 +118,7 @@ export const answerCases: readonly RuleCase[] = [
     labels: { severity: "critical", program },
     summary: "kube-controller-manager does not answer",
     description:
-      "deployment: No answer since 00:03:00 UTC. The oldest object has waited for 3m 0s or more. Next: stalewatch controllers",
+      "deployment: No answer since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the finding is an effect": { finding: { labels: { caused_by: "stale-lock" } } },
@@ -217,7 +217,7 @@ export const answerCases: readonly RuleCase[] = [
     labels: { ...WARNING, program: "widget" },
     summary: "An object of widget is rewritten in a loop",
     description:
-      "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers",
+      "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers widget",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the loop ends after two minutes": { finding: { until: 7 } },

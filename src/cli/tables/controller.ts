@@ -1,0 +1,90 @@
+import { oneLine } from "../../runtime/base/index.ts";
+import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
+import type { ShownAnswer, ShownController } from "../named-controller.ts";
+import { formatAge, renderRows, widthsOf } from "../output.ts";
+import type { Terminal } from "../terminal.ts";
+import { notRead } from "../unread.ts";
+import { controllersListing, duration, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
+
+/** Of each list of objects. */
+const SHOWN = 20;
+
+/** Describes the controllers that a name has selected, like `kubectl describe`, and the selected types that have none. */
+export function controllerListing(
+  answer: ShownAnswer,
+  name: string,
+  view: ListingView,
+  terminal: Pick<Terminal, "color">,
+): Listing {
+  const { controllers, checked = [], unchecked = [], unread } = answer;
+  const where = inNamespaces(view.namespaces);
+  const withRow = new Set(controllers.flatMap(({ resources }) => resources));
+  const gaps = [
+    ...checked.filter((type) => !withRow.has(type)).map((type) => `No ${type} found${where} that need a controller.`),
+    ...unchecked.map(({ type, message }) => `Not checked: ${type}: ${message}.`),
+    ...(unread.length > 0 ? [notRead(unread).trimStart()] : []),
+  ].map(oneLine);
+  const states = controllers.map((one) => oneLine(`Controller ${one.name}: ${statusOf(one)}.`));
+  const summary = `${[...states, ...gaps].join(" ") || `${oneLine(name)} not found${where}.`}\n`;
+  const page = (): string => {
+    const described = controllers.map((one) => describe(one, Date.parse(answer.at), terminal));
+    return [...described, ...(gaps.length > 0 ? [`${gaps.join("\n")}\n`] : [])].join("\n") || summary;
+  };
+  const version = JSON.stringify([gaps, controllers.map(({ evidence, waiting }) => [evidence, waiting])]);
+  return { ...controllersListing(answer, view, terminal), summary, version, page };
+}
+
+function describe(controller: ShownController, now: number, terminal: Pick<Terminal, "color">): string {
+  const {
+    name,
+    program,
+    why,
+    resources,
+    objects,
+    waiting,
+    lastAnswerAt,
+    response,
+    finding,
+    evidence = [],
+  } = controller;
+  const ago = (time: string): string =>
+    `${time} (${formatAge(Math.floor((now - Date.parse(time)) / 1_000) * 1_000)} ago)`;
+  const counts = `${objects.total} total, ${waiting} waiting, ${objects.failing} failing, ${objects.paused} paused`;
+  const isCounted = resources.length > 0 && (controller.status !== "unknown" || objects.total > 0);
+  const fields = Object.entries({
+    "Name:": name,
+    "Program:": program,
+    "Status:": statusOf(controller),
+    "Why:": why,
+    "Check:": finding && `${finding.check} (${finding.reason})`,
+    "Cause:": finding?.cause,
+    "Since:": finding?.since && ago(finding.since),
+    "Types:": resources.join(", "),
+    "Objects:": isCounted && counts,
+    "Last answer:": lastAnswerAt && ago(lastAnswerAt),
+    "Usually:": response && `answers in ${duration(response.usuallySeconds)}`,
+  }).flatMap(([label, value]) => (value ? [[label, value]] : []));
+  const header = ["", "STATUS"];
+  const widths = widthsOf(fields);
+  const steps = (finding?.next ?? []).flatMap(({ text, command }, index) => [
+    oneLine(`${index + 1}. ${text}`),
+    ...(command === undefined ? [] : [`   ${oneLine(command)}`]),
+  ]);
+  const blocks = [
+    fields
+      .map((row) =>
+        renderRows([row], { widths, ...(row[0] === "Status:" && { header, paint: paintStatus(terminal) }) }),
+      )
+      .join(""),
+    section("Evidence", [...evidence.map(oneLine), ...remarksOf(controller)]),
+    objectLines(controller, SHOWN)
+      .map((line) => `${line}\n`)
+      .join(""),
+    section("Next", steps),
+  ];
+  return blocks.filter(Boolean).join("\n");
+}
+
+function section(title: string, lines: readonly string[]): string {
+  return lines.length > 0 ? `${title}:\n${lines.map((line) => `  ${line}\n`).join("")}` : "";
+}

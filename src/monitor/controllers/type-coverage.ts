@@ -1,0 +1,72 @@
+import { compareText, pluralize } from "../../runtime/base/index.ts";
+import type { Unchecked } from "../sources/index.ts";
+import type { ControllersAnswer } from "./answer.ts";
+
+/** Which types an answer covers, in the words that the command and the page share. */
+export interface TypeCoverage {
+  /** Such as `41 types checked, 3 forbidden, 12 without a convention`. */
+  readonly summary: string;
+  /** The checked types, then the others by their reason. None is empty. */
+  readonly lists: readonly TypeList[];
+}
+
+interface TypeList {
+  /** Such as `3 types forbidden`. */
+  readonly title: string;
+  /** What that means, and what to do. May be empty. */
+  readonly meaning: string;
+  /** An API group and its resources, or a type and its own message. */
+  readonly entries: readonly (readonly [name: string, text: string])[];
+}
+
+interface Wording {
+  readonly words: string;
+  /** Without it, the message of each type is shown. */
+  readonly meaning?: string;
+}
+
+const REASONS: Readonly<Record<Unchecked["reason"], Wording>> = {
+  forbidden: { words: "forbidden", meaning: "stalewatch doctor prints the rules to add" },
+  unreadable: { words: "unreadable" },
+  "too-many-objects": { words: "with too many objects" },
+  limit: { words: "over the limit", meaning: "a type with a profile comes first" },
+  "no-convention": {
+    words: "without a convention",
+    meaning: "the status does not show whether a change was seen, unless a profile says how",
+  },
+  "no-times": { words: "without times", meaning: "the objects do not show since when they wait" },
+  "no-status": { words: "without a status", meaning: "a controller has no place to answer" },
+  skipped: { words: "skipped" },
+};
+
+export function typeCoverage({ checked, unchecked }: Pick<ControllersAnswer, "checked" | "unchecked">): TypeCoverage {
+  const byReason = Map.groupBy(unchecked, ({ reason }): string => reason);
+  const wordings = new Map(Object.entries(REASONS));
+  // A later release of the sidecar may have more reasons.
+  const others = [...new Set([...wordings.keys(), ...byReason.keys()])].flatMap((reason) => {
+    const types = byReason.get(reason);
+    return types ? { types, ...(wordings.get(reason) ?? { words: reason }) } : [];
+  });
+  const title = `${pluralize(checked.length, "type")} checked`;
+  const lists = others.map(({ types, words, meaning = "" }): TypeList => ({
+    title: `${pluralize(types.length, "type")} ${words}`,
+    meaning,
+    entries: meaning ? byGroup(types.map(({ type }) => type)) : types.map(({ type, message }) => [type, message]),
+  }));
+  return {
+    summary: [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", "),
+    lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
+  };
+}
+
+/** Splits `deployments.apps`. The core group is "". */
+export function splitType(type: string): { readonly resource: string; readonly group: string } {
+  const [resource = "", ...group] = type.split(".");
+  return { resource, group: group.join(".") };
+}
+
+function byGroup(types: readonly string[]): TypeList["entries"] {
+  return [...Map.groupBy(types.map(splitType), ({ group }) => group)]
+    .toSorted(([a], [b]) => compareText(a, b))
+    .map(([group, members]) => [group || "core", members.map(({ resource }) => resource).join(", ")]);
+}

@@ -1,0 +1,103 @@
+import { compareText, isRecord, messageOf, pluralize, recordsIn } from "../../runtime/base/index.ts";
+import {
+  defineResource,
+  deniedVerbs,
+  type DiscoveredResource,
+  isSecret,
+  isWatchable,
+  type KubeClient,
+  type KubeObject,
+  type Resource,
+} from "../../runtime/kube/index.ts";
+import { hasOwnChecks, pluralOf, whyNotByConventions } from "../sources/index.ts";
+
+interface RulesReview extends KubeObject {
+  readonly spec: { readonly namespace: string };
+  readonly status?: unknown;
+}
+
+const rulesReviews: Resource<RulesReview> = defineResource<RulesReview>({
+  group: "authorization.k8s.io",
+  version: "v1",
+  kind: "SelfSubjectRulesReview",
+  resource: "selfsubjectrulesreviews",
+  namespaced: false,
+});
+
+/** A review needs a namespace. None can have this name, so the answer has only the rules that hold in all of them. */
+const NO_NAMESPACE = "all.namespaces";
+const VERBS = ["list", "watch"];
+
+interface CoverageOptions {
+  readonly served: readonly DiscoveredResource[];
+  /** Types whose permissions other checks report. */
+  readonly examined: readonly Pick<Resource, "group" | "resource">[];
+  readonly namespaces: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Finds the types that conventions could check, but that may not be read. Sends one review per namespace, however many types there are.
+ * Returns the Helm values that add them.
+ */
+export async function examineCoverage(
+  client: KubeClient,
+  { served, examined, namespaces, signal }: CoverageOptions,
+): Promise<{ readonly message: string; readonly values?: string }> {
+  const others = new Set(examined.map(pluralOf));
+  const wanted = served
+    .filter((type) => isWatchable(type) && !isSecret(type) && !hasOwnChecks(type) && !whyNotByConventions(type))
+    .filter((type) => !others.has(pluralOf(type)) && (type.namespaced || namespaces.length === 0));
+  const types = [...new Map(wanted.map((type) => [pluralOf(type), type])).values()];
+  if (types.length === 0) return { message: "no other type has a status" };
+  try {
+    const scopes = namespaces.length > 0 ? namespaces : [undefined];
+    const denied = new Set((await Promise.all(scopes.map((one) => deniedIn(client, types, one, signal)))).flat());
+    const all = `${pluralize(types.length, "other type")} with a status`;
+    if (denied.size === 0) return { message: `can list and watch ${all}` };
+    const message = `cannot list or watch ${denied.size} of ${all}. To check their controllers too, add to your Helm values:`;
+    return { message, values: helmValues([...denied]) };
+  } catch (error) {
+    return { message: `skipped the types without a profile: ${messageOf(error)}` };
+  }
+}
+
+async function deniedIn(
+  client: KubeClient,
+  types: readonly DiscoveredResource[],
+  namespace: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly DiscoveredResource[]> {
+  const spec = { namespace: namespace ?? NO_NAMESPACE };
+  const { status } = await client.create(rulesReviews, { metadata: {}, spec }, { signal });
+  if (!isRecord(status)) throw new Error("the review of the rules has no status");
+  const rules = recordsIn(status["resourceRules"]);
+  const denied = types.filter((type) => !VERBS.every((verb) => rules.some((rule) => allows(rule, verb, type))));
+  const [first] = denied;
+  if (!first || status["incomplete"] !== true) return denied;
+  // The webhook of a cloud provider does not list what it allows. It usually knows users, and not service accounts.
+  const { length } = await deniedVerbs(client, { ...first, verbs: VERBS, namespace }, signal);
+  if (length > 0) return denied;
+  throw new Error("the API server cannot list your permissions: run doctor in the pod of the sidecar");
+}
+
+function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: DiscoveredResource): boolean {
+  const has = (field: string, value: string): boolean => {
+    const values = rule[field];
+    return Array.isArray(values) && (values.includes(value) || values.includes("*"));
+  };
+  const { resourceNames: names } = rule;
+  const isForAll = !Array.isArray(names) || names.length === 0;
+  return isForAll && has("verbs", verb) && has("apiGroups", type.group) && has("resources", type.resource);
+}
+
+/** One rule per API group. Names are quoted, because YAML reads some words as numbers or Booleans. */
+function helmValues(types: readonly DiscoveredResource[]): string {
+  const rules = [...Map.groupBy(types, ({ group }) => group)]
+    .toSorted(([a], [b]) => compareText(a, b))
+    .map(([group, members]) => {
+      const names = members.map(({ resource }) => JSON.stringify(resource)).toSorted();
+      return `    - {apiGroups: [${JSON.stringify(group)}], resources: [${names.join(", ")}], verbs: [list, watch]}\n`;
+    });
+  return `rbac:\n  extraRules:\n${rules.join("")}`;
+}
