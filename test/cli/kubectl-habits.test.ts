@@ -215,7 +215,7 @@ describe("kubectl's habits", () => {
     ["controllers -o name", /^deployment\n([a-z-]+\n)+$/],
     ["controllers -l team=a --no-headers", /^deployment +(critical|warning) +1 .*\n$/],
     ["controllers -l team=b --no-headers", /^deployment +(ok|idle) +0\b.*\n$/],
-    ["controllers -l team=c", /^No objects of a known controller match the selector team=c\. \d+ types checked/],
+    ["controllers -l team=c", /^No objects of a known controller match the selector team=c\. 1 type checked/],
   ])("stalewatch %s", async (line, out) => {
     expect(await run(`${line} ${inFile()}`)).toMatchObject({ code: 0, out: expect.stringMatching(out) as string });
   });
