@@ -24,6 +24,11 @@ groups:
                 stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"}
                 and on (cluster)
                 max_over_time(stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]) == 1
+              )
+              unless (
+                stalewatch_stuck_since_timestamp_seconds{check=~"kueue-suspended|kueue-quota-leak"}
+                and on (cluster)
+                last_over_time(stalewatch_controller_finding_since_timestamp_seconds{program="kueue", check="no-answer", severity!="info"}[10m])
               ),
               "namespace", "$1", "namespace", "(.*)"
             )
@@ -74,11 +79,11 @@ groups:
       - alert: StalewatchJobsBlocked
         expr: |-
           max without (program) (
-          label_replace(label_replace(label_replace(count by (cluster, cause, severity, namespace) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", cause!="scheduler default-scheduler", severity="warning"}))
+          label_replace(label_replace(label_replace(label_replace(count by (cluster, cause, severity, namespace) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", cause!~"scheduler default-scheduler|manager Kueue", severity="warning"}))
           or
-          count by (cluster, cause, severity) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause="scheduler default-scheduler"})), "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller")
+          count by (cluster, cause, severity) (group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause=~"scheduler default-scheduler|manager Kueue"})), "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"), "program", "kueue", "cause", "manager Kueue")
           unless on (cluster, program, severity)
-          ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or label_replace(min by (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}), "severity", "warning", "", "")) unless on (cluster, program) label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"))
+          ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or label_replace(min by (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}), "severity", "warning", "", "")) unless on (cluster, program) label_replace(label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"), "program", "kueue", "cause", "manager Kueue"))
           )
         for: 2m
         keep_firing_for: 10m
@@ -86,7 +91,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q, namespace=%q}` $labels.cluster $labels.cause $labels.namespace | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ else }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q}` $labels.cluster $labels.cause | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ end }}'
-          description: 'Affected ({{ $value }}): {{ if $labels.namespace }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, severity="warning", namespace=%q})` $labels.cluster $labels.cause $labels.namespace | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ else }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause="scheduler default-scheduler"})` $labels.cluster $labels.cause $labels.cluster $labels.cause | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
+          description: 'Affected ({{ $value }}): {{ if $labels.namespace }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, severity="warning", namespace=%q})` $labels.cluster $labels.cause $labels.namespace | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ else }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause=~"scheduler default-scheduler|manager Kueue"})` $labels.cluster $labels.cause $labels.cluster $labels.cause | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
       - alert: StalewatchLeaderMissing
         expr: time() - min by (cluster, namespace, owner_name, severity) (owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"})
         for: 2m
@@ -225,7 +230,7 @@ groups:
       - record: program:stalewatch_alerts:group
         expr: |-
           group by (cluster, program, severity) (
-            label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller")
+            label_replace(label_replace(label_replace(label_replace(ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"}, "program", "$1", "cause", "scheduler (.+)"), "program", "kube-scheduler", "cause", "scheduler default-scheduler"), "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"), "program", "kueue", "cause", "manager Kueue")
             or
             label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)")
             or

@@ -44,7 +44,7 @@ The thresholds are our proposals unless a source says otherwise. Change them wit
 ## Root causes
 
 A finding that follows from another one is listed with "caused by" (\`causedBy\` in JSON, \`caused_by\` in metrics). Only its cause raises an alert.
-A cause may be pending or silenced. A finding of severity \`info\`, or of a check that is set to \`never\`, is not a cause.
+A cause may be pending or silenced. A finding of severity \`info\`, or of a check that is set to \`never\`, is not a cause, except a Kueue that is scaled to zero.
 
 | Cause | What follows from it |
 |---|---|
@@ -53,11 +53,13 @@ A cause may be pending or silenced. A finding of severity \`info\`, or of a chec
 | a run whose volume cannot be attached or mounted | \`SandboxNotReady\` of other runs of its CronJob, whose events have expired |
 | kube-controller-manager has no leader | skipped runs, and findings about the Job, CronJob or TTL controller |
 | kube-scheduler has no leader | pods that it does not schedule |
+| Kueue has no leader | queued Jobs, \`WorkloadMissing\`, \`WorkloadIgnored\`, \`kueue-suspended\` and \`kueue-quota-leak\` |
 | a Lease has no leader | the rows of its [controllers](controllers.md) |
 | a controller of kube-controller-manager is critical, or a scheduler does not answer | findings about the Job, CronJob or TTL controller, or pods that it does not schedule |
+| the controller \`kueue\` does not answer, or is scaled to zero | the same as if Kueue has no leader |
 | the [API server is late](lag.md#the-api-servers-own-cache) | findings about those controllers, schedulers and leases that are at most twice as old as its lag |
 
-Only a sidecar knows that the API server is late. The last two causes do not change the metrics of a finding, and Alertmanager inhibits their alerts.
+Only a sidecar knows that the API server is late. The last three causes do not change the metrics of a finding, and Alertmanager inhibits their alerts.
 
 ## Order
 

@@ -8,6 +8,7 @@ import {
 } from "../controllers/index.ts";
 import { CronJobs, type CronJobsAnswer } from "../cronjobs/index.ts";
 import {
+  explainByKueue,
   explainByServer,
   type Finding,
   type FindingCore,
@@ -95,7 +96,8 @@ export class Features implements Answers {
     const server = this.#server();
     const own = this.useJobs().findings(query);
     const seen = server ? own.map((finding) => explainByServer(finding, server)) : own;
-    const explained = seen.some(mayFollowFromControlPlane) ? this.#explainByControlPlane(seen, query) : seen;
+    const linked = seen.some(mayFollowFromControlPlane) ? this.#explainByControlPlane(seen, query) : seen;
+    const explained = linked.map(explainByKueue);
     return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
   }
 

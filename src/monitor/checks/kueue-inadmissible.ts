@@ -1,48 +1,40 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import {
-  conditionOf,
-  isUnadmitted,
-  type KueueWait,
-  kueueWaitOf,
-  needsOwnWorkload,
-  type Workload,
-  workloadFrom,
-} from "../objects/index.ts";
+import { conditionOf, isUnadmitted, kueueWaitOf, type Workload, workloadFrom } from "../objects/index.ts";
 import {
   describeObject,
   mergePatch,
   nameOf,
+  nextAfter,
   type NextStep,
   quoted,
   type RawFinding,
-  readEvents,
   shell,
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
-
-/** Kueue may need minutes if thousands of Jobs arrive at once. */
-const WORKLOAD_MISSING_MS = 30 * 60_000;
+import { kueueSilence, kueueSilentFrom } from "./kueue-silence.ts";
 
 export const kueueInadmissible: Check<Job> = {
   id: "kueue-inadmissible",
   title: "Kueue cannot admit the Job",
   description: "The Job waits in Kueue, but its turn never comes.",
   detects:
-    "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. The Workload may belong to the Job, its owner or its gated pod.",
-  healthyCase: "Other Workloads use the quota of at least one flavor that fits. The Job is then listed as queued.",
+    "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. Or the Workload has no status, and `status.pendingWorkloads` of its LocalQueue and ClusterQueue counts no other one. The Workload may belong to the Job, its owner or its gated pod.",
+  healthyCase:
+    "Other Workloads use the quota of at least one flavor that fits. Or the Workload has no status because it is behind the head of a `StrictFIFO` queue. The Job is then listed as queued.",
   explanation:
-    "Kueue keeps such a Workload pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job.",
+    "Kueue keeps such a Workload pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue does not run, receives no events, or ignores the Job.",
   remedy: [
     "Create the missing queue, or correct the label `kueue.x-k8s.io/queue-name`. The `Active` condition of an inactive queue says why it is inactive.",
     "If no flavor fits, change the Job's requests, node selector or tolerations, or add the quota to the ClusterQueue.",
     "If the Workload is deactivated, fix the cause in its `Evicted` condition and set `spec.active` to true, or delete the Job.",
     "If there is no Workload, check that Kueue runs and manages Jobs in this namespace.",
+    "If the Workload has no status, check that Kueue runs, and whether `waitForPodsReady` blocks all admissions.",
   ],
   thresholds: warningAfter(5 * 60_000),
-  severity: "warning after 5m, or after 30m for `WorkloadMissing`",
+  severity: "warning after 5m, or after 2m for `WorkloadMissing` and `WorkloadIgnored`",
   sources: [
     "https://kueue.sigs.k8s.io/docs/tasks/troubleshooting/troubleshooting_queues/",
     "https://kueue.sigs.k8s.io/docs/concepts/workload/",
@@ -55,14 +47,15 @@ export const kueueInadmissible: Check<Job> = {
     Misconfigured: "its queue does not accept it",
     Deactivated: "its Workload is deactivated",
     WorkloadMissing: "Kueue has not created a Workload for it",
+    WorkloadIgnored: "Kueue has not tried to admit it",
   },
   kubectlReasons: ["Inadmissible"],
-  startsAt: workloadFrom,
+  startsAt: (job, cluster, now) => nextAfter(now, [kueueSilentFrom(job, cluster, now), workloadFrom(job, cluster)]),
   evaluate(job, cluster, now) {
+    const silence = kueueSilence(job, cluster, now);
+    if (silence) return silence;
     const wait = kueueWaitOf(job, cluster, now);
-    if (!wait) return undefined;
-    if (wait.workload === null && wait.held === "job" && needsOwnWorkload(job)) return missingWorkload(job, wait);
-    if (!wait.workload || !isUnadmitted(wait)) return undefined;
+    if (!wait?.workload || !isUnadmitted(wait)) return undefined;
     const { workload, sinceMs, sinceSource } = wait;
     const obstacle = workload.spec.active === false ? deactivation(workload) : quotaObstacle(workload);
     if (!obstacle) return undefined;
@@ -79,22 +72,6 @@ export const kueueInadmissible: Check<Job> = {
 
 function conditionText({ type, status, reason = "" }: DeepReadonly<Condition>): string {
   return quoted(`${type}=${status} ${reason}`.trimEnd());
-}
-
-function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }: KueueWait): RawFinding {
-  return {
-    reason: "WorkloadMissing",
-    sinceMs,
-    sinceSource,
-    message: `The Job names LocalQueue ${quoted(queue)}, but Kueue has not created a Workload for it`,
-    evidence: [`${nameOf("Job", job)}: spec.suspend true, queue ${quoted(queue)}, no Workload`],
-    next: [
-      { text: "Check that Kueue runs.", command: "kubectl -n kueue-system get deployments" },
-      readEvents("Job", job),
-    ],
-    cause: "manager Kueue",
-    thresholds: warningAfter(WORKLOAD_MISSING_MS),
-  };
 }
 
 interface Obstacle extends Pick<RawFinding, "reason" | "message" | "cause"> {

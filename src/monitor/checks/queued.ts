@@ -8,6 +8,7 @@ import {
   conditionSince,
   hasAdmissionGate,
   isUnadmitted,
+  lacksStatus,
   type KueueWait,
   kueueWaitOf,
   ownerEvents,
@@ -48,7 +49,7 @@ export const queued: Check<Job> = {
     return {
       reason: "Queued",
       ...since,
-      message: `The Job waits ${held === "owner" ? "with its owner " : ""}in ${where} for ${workload ? missingAdmission(workload) : "quota"}`,
+      message: `The Job waits ${held === "owner" ? "with its owner " : ""}in ${where} for ${workload ? missingAdmission(workload) : "admission"}`,
       evidence: [
         workload ? workloadLine(workload) : `${nameOf("Job", job)}: ${state}, queue ${oneLine(queue ?? "not set")}`,
       ],
@@ -72,8 +73,9 @@ function isQueued(job: DeepReadonly<Job>, wait: KueueWait, cluster: ClusterView)
   return cluster.podsOf(job.metadata.uid).every((pod) => isFinishedPod(pod) || hasAdmissionGate(pod));
 }
 
-function missingAdmission({ status }: DeepReadonly<Workload>): string {
-  const reserved = status.conditions?.find(({ type }) => type === "QuotaReserved");
+function missingAdmission(workload: DeepReadonly<Workload>): string {
+  if (lacksStatus(workload)) return "its turn: Kueue has not tried to admit it yet";
+  const reserved = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   if (reserved?.status === "True") return "its admission checks";
   return reserved?.message ? `quota: ${quoted(reserved.message)}` : "quota";
 }

@@ -4,6 +4,7 @@ export * from "./finding.ts";
 export { causeLabel, messageLabel } from "./labels.ts";
 export {
   blamesController,
+  explainByKueue,
   explainByServer,
   leaderCause,
   mayFollowFromControlPlane,

@@ -1,8 +1,16 @@
-import { compareText } from "../../runtime/base/index.ts";
+import { compareText, oneLine } from "../../runtime/base/index.ts";
 import type { ObjectRef } from "../../runtime/kube/index.ts";
 import { WATCH_CACHE } from "../../runtime/status/index.ts";
 import { byAge, type Finding, type FindingCore } from "./finding.ts";
-import { controllerCause, DEFAULT_SCHEDULER, schedulerCause } from "./text.ts";
+import {
+  controllerCause,
+  DEFAULT_SCHEDULER,
+  KUEUE,
+  KUEUE_CAUSE,
+  kueueSteps,
+  LEFT_BY_KUEUE,
+  schedulerCause,
+} from "./text.ts";
 
 /** Reasons of a CronJob that a stuck run explains. */
 const FOLLOWS_FROM_RUN: ReadonlySet<string> = new Set(["JobAlreadyActive", "JobsNotStarting"]);
@@ -18,18 +26,22 @@ const OF_FINISHED_JOBS: ReadonlySet<string> = new Set([
 const MANAGER = "kube-controller-manager";
 const LEADER_OF_MANAGER = leaderCause({ namespace: "kube-system", name: MANAGER });
 const LEADER_OF_SCHEDULER = leaderCause({ namespace: "kube-system", name: "kube-scheduler" });
+/** Kueue's lease has this name in any namespace. */
+const LEASE_OF_KUEUE = "c1f6bfd2.kueue.x-k8s.io";
+const LEADER_OF_KUEUE = `leader of ${KUEUE}`;
+const SILENCE_OF_KUEUE = `any silence of ${KUEUE}`;
 const CONTROLLERS: ReadonlySet<string | undefined> = new Set(Object.values(controllerCause));
 
 /** The finding of an object, a controller or a cache. Only that of an object has a `state`. */
-type AnyFinding = FindingCore & Partial<Pick<Finding, "state">>;
+type AnyFinding = FindingCore & Partial<Pick<Finding, "state">> & { readonly cause?: string | null };
 
 /**
- * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller or the
- * scheduler does nothing because it has no leader or answers nothing at all, and a run whose events have expired waits for the same volume
- * as another run.
+ * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller, the
+ * scheduler or Kueue does nothing because it has no leader or answers nothing at all, and a run whose events have expired waits for the same
+ * volume as another run.
  *
  * A cause may still be pending, so that its effects raise no alert before it does. A finding of severity `info` is never a cause, because
- * nothing would raise an alert.
+ * nothing would raise an alert. Kueue is the exception: its Jobs do not wait for quota while it is scaled to zero.
  */
 export class RootCauses<F extends AnyFinding = AnyFinding> {
   /** The oldest finding for each problem that others can follow from. */
@@ -74,8 +86,10 @@ export function leaderCause({ namespace = "", name }: ObjectRef): string {
 
 function problemsShownBy(finding: AnyFinding): readonly string[] {
   const { check, reason, severity, state, object, owner } = finding;
+  if (showsSilentKueue(finding)) return [SILENCE_OF_KUEUE];
   if (severity === "info" || state === "queued") return [];
-  if (reason === "LeaseNotRenewed") return [leaderCause(object)];
+  if (reason === "LeaseNotRenewed")
+    return [leaderCause(object), ...(object.name === LEASE_OF_KUEUE ? [LEADER_OF_KUEUE] : [])];
   if (object.kind === "Controller") return silencesShownBy(finding);
   if (object.kind !== "Job" || owner.kind !== "CronJob") return [];
   const cronJob = `${object.namespace}/${owner.name}`;
@@ -86,6 +100,10 @@ function problemsShownBy(finding: AnyFinding): readonly string[] {
   return [`run of ${cronJob}`, `failure of ${cronJob}`, ...(lacksVolume ? [`volume of ${cronJob}`] : [])];
 }
 
+function showsSilentKueue({ check, severity, cause, object }: AnyFinding): boolean {
+  return check === "no-answer" && object.name === KUEUE && (severity !== "info" || cause === "scaled-to-zero");
+}
+
 /** One controller speaks for its whole program only if the evidence is enough for a page. */
 function silencesShownBy({ check, severity, object, owner, causedBy, silencedUntil }: AnyFinding): readonly string[] {
   if (check !== "no-answer" || causedBy || silencedUntil !== undefined) return [];
@@ -93,7 +111,9 @@ function silencesShownBy({ check, severity, object, owner, causedBy, silencedUnt
 }
 
 /** The most specific first. */
-function problemsThatExplain({ check, reason, cause, object, owner }: Finding): readonly string[] {
+function problemsThatExplain(finding: Finding): readonly string[] {
+  const { check, reason, cause, object, owner } = finding;
+  if (waitsForKueue(finding)) return [LEADER_OF_KUEUE, SILENCE_OF_KUEUE];
   if (CONTROLLERS.has(cause)) return [LEADER_OF_MANAGER, `silence of ${MANAGER}`];
   if (reason === "RunSkipped") return [LEADER_OF_MANAGER];
   if (check === "no-success") return [`failure of ${object.namespace}/${object.name}`];
@@ -101,6 +121,21 @@ function problemsThatExplain({ check, reason, cause, object, owner }: Finding): 
   if (blamesScheduler(cause)) return [cause];
   if (reason === "SandboxNotReady" && owner.kind === "CronJob") return [`volume of ${object.namespace}/${owner.name}`];
   return FOLLOWS_FROM_RUN.has(reason) ? [`run of ${object.namespace}/${object.name}`] : [];
+}
+
+function waitsForKueue({ check, reason, cause }: Finding): boolean {
+  return cause === KUEUE_CAUSE || reason === "Queued" || LEFT_BY_KUEUE.includes(check);
+}
+
+/** A queued Job with a root cause waits for Kueue: what Kueue last wrote about its quota may no longer be true. */
+export function explainByKueue(finding: Finding): Finding {
+  if (finding.reason !== "Queued" || !finding.causedBy) return finding;
+  return {
+    ...finding,
+    headline: `Job ${oneLine(finding.object.name)} is queued: it waits for Kueue`,
+    message: "Kueue does not answer, so it cannot admit the Job even if there is quota",
+    next: kueueSteps,
+  };
 }
 
 function blamesScheduler(cause: string | undefined): cause is string {
@@ -112,9 +147,12 @@ export function blamesController({ cause, object }: Finding): boolean {
   return CONTROLLERS.has(cause) || object.kind === "Lease";
 }
 
-/** Whether the control plane may explain the finding, and nothing does so far. */
-export function mayFollowFromControlPlane({ cause, reason, causedBy }: Finding): boolean {
-  return !causedBy && (CONTROLLERS.has(cause) || blamesScheduler(cause) || reason === "RunSkipped");
+/** Whether the control plane or Kueue may explain the finding, and nothing does so far. */
+export function mayFollowFromControlPlane(finding: Finding): boolean {
+  const { cause, reason, causedBy } = finding;
+  return (
+    !causedBy && (CONTROLLERS.has(cause) || blamesScheduler(cause) || reason === "RunSkipped" || waitsForKueue(finding))
+  );
 }
 
 /**
@@ -137,7 +175,7 @@ export function serverFinding(atMostMs: number, now: number): FindingCore | unde
 
 /** Names the API server in place of a controller that seems to do nothing, if its lag explains that. */
 export function explainByServer(finding: Finding, server: FindingCore | undefined): Finding {
-  const isSilence = blamesController(finding) || blamesScheduler(finding.cause);
+  const isSilence = blamesController(finding) || blamesScheduler(finding.cause) || finding.cause === KUEUE_CAUSE;
   if (!server || !isSilence || Date.parse(finding.since ?? "") < Date.parse(server.since ?? "")) return finding;
   const { kind, name } = finding.object;
   const { message, next } = server;

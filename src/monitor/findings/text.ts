@@ -100,3 +100,23 @@ export const controllerSteps: readonly NextStep[] = [
     command: "kubectl -n kube-system logs -l component=kube-controller-manager --tail=100",
   },
 ];
+
+/** The name of Kueue's controller, and of its program. */
+export const KUEUE = "kueue";
+
+/** The cause of findings that show that Kueue does not answer. */
+export const KUEUE_CAUSE = "manager Kueue";
+
+/** Checks of work that Kueue has left undone, whether it has stopped or has missed one object. */
+export const LEFT_BY_KUEUE: readonly string[] = ["kueue-suspended", "kueue-quota-leak"];
+
+export const READ_KUEUE_LOG: NextStep = {
+  text: "Read the log of Kueue.",
+  command: "kubectl -n kueue-system logs deployment/kueue-controller-manager --tail=100",
+};
+
+/** Next steps if Kueue does not answer. */
+export const kueueSteps: readonly NextStep[] = [
+  { text: "Check that Kueue runs.", command: "kubectl -n kueue-system get deployments,pods,leases" },
+  READ_KUEUE_LOG,
+];

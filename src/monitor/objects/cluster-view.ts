@@ -52,6 +52,13 @@ interface AdmissionCheckState {
   lastTransitionTime?: Time;
 }
 
+/** A LocalQueue or ClusterQueue of Kueue. */
+interface Queue extends KubeObject {
+  /** Only a LocalQueue names a ClusterQueue. */
+  spec: { clusterQueue?: string };
+  status: { pendingWorkloads?: number };
+}
+
 const conditionShape: Shape<Condition> = shape<Condition>({
   type: fields.string(),
   status: fields.string(),
@@ -65,6 +72,8 @@ export const lookupResources: {
   readonly namespaces: Resource;
   readonly nodes: Resource<Node>;
   readonly workloads: Resource<Workload>;
+  readonly localQueues: Resource<Queue>;
+  readonly clusterQueues: Resource<Queue>;
 } = {
   namespaces: defineResource({
     group: "",
@@ -86,7 +95,24 @@ export const lookupResources: {
     }),
   }),
   workloads: { ...workloadsOf("v1beta2"), fallback: workloadsOf("v1beta1") },
+  localQueues: { ...queuesOf("LocalQueue", "v1beta2"), fallback: queuesOf("LocalQueue", "v1beta1") },
+  clusterQueues: { ...queuesOf("ClusterQueue", "v1beta2"), fallback: queuesOf("ClusterQueue", "v1beta1") },
 };
+
+function queuesOf(kind: "LocalQueue" | "ClusterQueue", version: string): Resource<Queue> {
+  return defineResource({
+    group: "kueue.x-k8s.io",
+    version,
+    kind,
+    resource: `${kind.toLowerCase()}s`,
+    namespaced: kind === "LocalQueue",
+    shape: shape<Queue>({
+      metadata: fields.metadata(),
+      spec: fields.required(shape<Queue["spec"]>({ clusterQueue: fields.string() })),
+      status: fields.required(shape<Queue["status"]>({ pendingWorkloads: fields.int() })),
+    }),
+  });
+}
 
 function workloadsOf(version: string): Resource<Workload> {
   return defineResource({

@@ -48,9 +48,14 @@ export interface KueueWait extends Since {
   readonly workload: DeepReadonly<Workload> | null | undefined;
 }
 
-/** Returns undefined if the Job is not suspended and has no pod behind Kueue's gate. */
-export function kueueWaitOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): KueueWait | undefined {
-  const start = waitStart(job, cluster);
+/** Returns undefined if the Job is not suspended and has no pod behind Kueue's gate. Its Workload is unknown before `lookupAfterMs`. */
+export function kueueWaitOf(
+  job: DeepReadonly<Job>,
+  cluster: ClusterView,
+  now: number,
+  lookupAfterMs: number = LOOKUP_AFTER_MS,
+): KueueWait | undefined {
+  const start = waitStart(job, cluster, lookupAfterMs);
   if (!start) return undefined;
   const { since, pod, lookupMs } = start;
   const object = pod ?? job;
@@ -66,7 +71,7 @@ export function kueueWaitOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
 
 /** Returns when to look up the Workload. */
 export function workloadFrom(job: DeepReadonly<Job>, cluster: ClusterView): number | undefined {
-  return waitStart(job, cluster)?.lookupMs;
+  return waitStart(job, cluster, LOOKUP_AFTER_MS)?.lookupMs;
 }
 
 /** Kueue creates a Workload for this Job itself, not for an owner. */
@@ -84,6 +89,11 @@ export function isUnadmitted({ workload }: KueueWait): boolean {
   return !workload || !conditionOf(workload, "Admitted", "Finished");
 }
 
+/** Kueue has written nothing to the status of the Workload, although it is active. */
+export function lacksStatus({ spec, status }: DeepReadonly<Workload>): boolean {
+  return spec.active !== false && !status.conditions?.length && !status.admissionChecks?.length;
+}
+
 interface WaitStart {
   readonly since: Since;
   /** The oldest gated pod. */
@@ -91,18 +101,18 @@ interface WaitStart {
   readonly lookupMs: number;
 }
 
-function waitStart(job: DeepReadonly<Job>, cluster: ClusterView): WaitStart | undefined {
+function waitStart(job: DeepReadonly<Job>, cluster: ClusterView, lookupAfterMs: number): WaitStart | undefined {
   if (isSuspended(job)) {
     const since = suspendedSince(job);
     const mayBeQueued = queueOf(job) !== undefined || job.spec.managedBy === MULTIKUEUE || mayWaitWithOwner(job);
-    return since && { since, lookupMs: since.sinceMs + (mayBeQueued ? LOOKUP_AFTER_MS : LOOKUP_UNLABELED_AFTER_MS) };
+    return since && { since, lookupMs: since.sinceMs + (mayBeQueued ? lookupAfterMs : LOOKUP_UNLABELED_AFTER_MS) };
   }
   const starts = cluster
     .podsOf(job.metadata.uid)
     .filter(hasAdmissionGate)
     .flatMap((pod) => {
       const since = podCreated(pod) ?? startedSince(job);
-      return since ? { since, pod, lookupMs: since.sinceMs + LOOKUP_AFTER_MS } : [];
+      return since ? { since, pod, lookupMs: since.sinceMs + lookupAfterMs } : [];
     });
   return starts.sort((a, b) => bySince(a.since, b.since) || byName(a.pod, b.pod))[0];
 }

@@ -21,11 +21,14 @@ export interface Scene {
   readonly events?: readonly Event[];
   readonly nodes?: readonly Node[];
   readonly workloads?: readonly Workload[];
+  /** The counts of the LocalQueue `nightly` and its ClusterQueue. Null if the queue does not exist. */
+  readonly pendingWorkloads?: Readonly<Record<"local" | "shared", number | null>>;
   /** The evaluated object. Defaults to the Job. */
   readonly subject?: "pod" | "workload";
 }
 
-export function clusterOf({ job, jobs = [], pods = [], events, nodes, workloads }: Scene): TestCluster {
+export function clusterOf(scene: Scene): TestCluster {
+  const { job, jobs = [], pods = [], events, nodes, workloads } = scene;
   const cluster = new TestCluster();
   cluster.declare(resources.jobs);
   for (const one of [...(job ? [job] : []), ...jobs]) cluster.set(resources.jobs, one);
@@ -36,7 +39,24 @@ export function clusterOf({ job, jobs = [], pods = [], events, nodes, workloads 
   for (const node of nodes ?? []) cluster.set(lookupResources.nodes, node);
   if (workloads) cluster.declare(lookupResources.workloads);
   for (const workload of workloads ?? []) cluster.set(lookupResources.workloads, workload);
+  addQueues(cluster, scene);
   return cluster;
+}
+
+function addQueues(cluster: TestCluster, { pendingWorkloads }: Scene): void {
+  if (!pendingWorkloads) return;
+  const { local, shared } = pendingWorkloads;
+  const { localQueues, clusterQueues } = lookupResources;
+  const { namespace: _, ...metadata } = meta("batch");
+  cluster.declare(localQueues);
+  cluster.declare(clusterQueues);
+  if (local !== null)
+    cluster.set(localQueues, {
+      metadata: meta("nightly"),
+      spec: { clusterQueue: "batch" },
+      status: { pendingWorkloads: local },
+    });
+  if (shared !== null) cluster.set(clusterQueues, { metadata, spec: {}, status: { pendingWorkloads: shared } });
 }
 
 /** Evaluates at each of these seconds after `CREATED`, and returns the last result. */

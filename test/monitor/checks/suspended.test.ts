@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Workload } from "../../../src/monitor/objects/index.ts";
 import type { Pod } from "../../../src/runtime/kube/index.ts";
 import { job, meta } from "../builders.ts";
-import { condition, findingAt, podOf, time, evaluationAt, workloadOf } from "./scene.ts";
+import { condition, findingAt, podOf, type Scene, time, evaluationAt, workloadOf } from "./scene.ts";
 
 const DAY = 86_400;
 const suspended = { spec: { suspend: true }, status: { conditions: [condition("Suspended", 0)] } };
@@ -38,7 +38,7 @@ describe("kueue-suspended", () => {
   it("looks up the Workload five minutes after the suspension", () => {
     const scene = { job: inQueue, workloads: [workloadOf({ conditions: [condition("Admitted", 1)] })] };
     expect(findingAt(scene, 299)?.check).toBe("queued");
-    expect(evaluationAt(scene, 10).dueAt).toBe(Date.parse(time(300)));
+    expect(evaluationAt(scene, 120).dueAt).toBe(Date.parse(time(300)));
     expect(findingAt(scene, 301)).toMatchObject({ check: "kueue-suspended", state: "stuck", since: time(1) });
   });
 
@@ -130,13 +130,59 @@ describe("kueue-inadmissible", () => {
     expect(withActive(true)?.state).toBe("queued");
   });
 
-  it("reports a Job without a Workload after 30 minutes, unless Workloads are not known", () => {
-    expect(findingAt({ job: inQueue, workloads: [] }, 1_799)?.state).toBe("pending");
-    expect(findingAt({ job: inQueue, workloads: [] }, 1_800)).toMatchObject({
-      reason: "WorkloadMissing",
-      state: "stuck",
-    });
+  it("reports a Job without a Workload after two minutes, unless Workloads are not known", () => {
+    const scene = { job: inQueue, workloads: [] };
+    expect(evaluationAt(scene, 119)).toMatchObject({ finding: { state: "queued" }, dueAt: Date.parse(time(120)) });
+    expect(findingAt(scene, 120)).toMatchObject({ reason: "WorkloadMissing", state: "stuck", cause: "manager Kueue" });
     expect(findingAt({ job: inQueue }, 1_800)?.state).toBe("queued");
+  });
+});
+
+describe("a Workload without a status", () => {
+  const untouched = workloadOf({}, { creationTimestamp: time(60) });
+  const scene = (local: number | null, shared: number | null, workload = untouched): Scene => ({
+    job: inQueue,
+    workloads: [workload],
+    pendingWorkloads: { local, shared },
+  });
+
+  it("is stuck two minutes after its creation, and queued until then", () => {
+    expect(evaluationAt(scene(0, 0), 179)).toMatchObject({
+      finding: { state: "queued" },
+      dueAt: Date.parse(time(180)),
+    });
+    expect(findingAt(scene(0, 0), 180)).toMatchObject({
+      reason: "WorkloadIgnored",
+      state: "stuck",
+      severity: "warning",
+      since: time(60),
+      cause: "manager Kueue",
+    });
+  });
+
+  it.each([
+    ["Kueue has not counted it", 0, 0, "stuck"],
+    ["Kueue has counted only this one", 1, 1, "stuck"],
+    ["its LocalQueue is missing", null, 0, "stuck"],
+    ["its ClusterQueue is missing", 0, null, "stuck"],
+    ["another one waits in its LocalQueue", 2, 2, "queued"],
+    ["another one waits in its ClusterQueue", 1, 2, "queued"],
+    ["only another one is counted", 0, 1, "queued"],
+  ])("if %s", (_, local, shared, state) => {
+    expect(findingAt(scene(local, shared), DAY)?.state).toBe(state);
+  });
+
+  it("does not wait for quota, even if its queues are not known", () => {
+    expect(findingAt({ job: inQueue, workloads: [untouched] }, DAY)).toMatchObject({
+      state: "queued",
+      message: "The Job waits in LocalQueue nightly for its turn: Kueue has not tried to admit it yet",
+    });
+  });
+
+  it("does not blame Kueue once it has a status, or is deactivated", () => {
+    expect(findingAt(scene(1, 1, pending(inUse("a"))), DAY)?.state).toBe("queued");
+    const inactive = { ...untouched, spec: { ...untouched.spec, active: false } };
+    expect(findingAt(scene(0, 0, inactive), DAY)?.reason).toBe("Deactivated");
   });
 });
 

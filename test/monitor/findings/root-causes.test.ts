@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { noopMeter } from "../../../src/runtime/base/index.ts";
-import type { Finding } from "../../../src/monitor/findings/index.ts";
+import { type Finding, RootCauses } from "../../../src/monitor/findings/index.ts";
 import { Findings } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { at, evaluateJob, job, waitingPod } from "../builders.ts";
@@ -34,5 +34,35 @@ describe("a run without a sandbox", () => {
   it("follows from the volume of another run of the same CronJob", () => {
     expect(causesOf(volume, { owner })).toEqual([undefined, "object-0"]);
     expect(causesOf(volume, { owner: { ...owner, name: "report" } })).toEqual([undefined, undefined]);
+  });
+});
+
+describe("what waits for Kueue", () => {
+  const lease = { ...base.object, kind: "Lease", namespace: "batch-system", name: "c1f6bfd2.kueue.x-k8s.io" };
+  const leader = { check: "stale-lock", reason: "LeaseNotRenewed", object: lease };
+  const object = { ...base.object, kind: "Controller", namespace: "", name: "kueue" };
+  const silent = { check: "no-answer", reason: "NoLeader", severity: "warning", object } as const;
+  const queued = { check: "queued", reason: "Queued", state: "queued", severity: "info" } as const;
+  const causeOf = (root: Partial<Finding>, effect: Partial<Finding>): string | undefined =>
+    new RootCauses([{ ...base, ...root }]).link({ ...base, ...effect }).causedBy?.name;
+
+  it.each<Partial<Finding>>([
+    queued,
+    { check: "kueue-inadmissible", reason: "WorkloadMissing", cause: "manager Kueue" },
+    { check: "kueue-suspended" },
+    { check: "kueue-quota-leak" },
+  ])("$check follows from its lease or its controller, but from no other", (effect) => {
+    expect([causeOf(leader, effect), causeOf(silent, effect)]).toEqual([lease.name, "kueue"]);
+    expect(causeOf({ ...leader, object: { ...lease, name: "other" } }, effect)).toBeUndefined();
+    expect(causeOf({ ...silent, object: { ...object, name: "other" } }, effect)).toBeUndefined();
+  });
+
+  it("follows from a remark only if Kueue is scaled to zero", () => {
+    expect(causeOf({ ...silent, severity: "info", cause: "scaled-to-zero" }, queued)).toBe("kueue");
+    expect(causeOf({ ...silent, severity: "info" }, queued)).toBeUndefined();
+  });
+
+  it("does not include a Job whose queue is missing", () => {
+    expect(causeOf(silent, { check: "kueue-inadmissible", reason: "QueueNotFound" })).toBeUndefined();
   });
 });

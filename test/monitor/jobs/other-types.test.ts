@@ -168,6 +168,29 @@ describe("the evaluator", () => {
     await cluster.settle();
     expect([live.states(), live.logged.filter((line) => line.includes("Cannot"))]).toEqual([[], []]);
   });
+
+  it.each(["v1beta1", "v1beta2"])("looks up the queues of a Workload without a status in %s", async (version) => {
+    const served = { ...workloads, version };
+    const localQueues = { ...served, kind: "LocalQueue", resource: "localqueues" };
+    const clusterQueues = { ...served, kind: "ClusterQueue", resource: "clusterqueues", namespaced: false };
+    for (const type of [served, localQueues, clusterQueues]) cluster.register(type);
+    const queue = { metadata: { name: "q" }, status: { pendingWorkloads: 1 } };
+    cluster.objects.create(localQueues, { ...queue, spec: { clusterQueue: "q" } });
+    cluster.objects.create(clusterQueues, { ...queue, status: { pendingWorkloads: 2 } });
+    const { uid } = addJob(cluster, "a", {
+      metadata: { labels: { "kueue.x-k8s.io/queue-name": "q" } },
+      spec: { suspend: true },
+    });
+    cluster.objects.create(served, {
+      metadata: { name: "w", labels: { "kueue.x-k8s.io/job-uid": uid } },
+      spec: { queueName: "q" },
+    });
+    await cluster.settle({ advance: 180_000 });
+    expect(live.states()).toEqual(["a queued queued info"]);
+    cluster.objects.patch(clusterQueues, "q", { status: { pendingWorkloads: 1 } });
+    await cluster.settle({ advance: 65_000 });
+    expect(live.states()).toEqual(["a kueue-inadmissible stuck warning"]);
+  });
 });
 
 describe("an owner", () => {

@@ -1,4 +1,4 @@
-import { DEFAULT_SCHEDULER, schedulerCause } from "../../findings/index.ts";
+import { DEFAULT_SCHEDULER, KUEUE, KUEUE_CAUSE, LEFT_BY_KUEUE, schedulerCause } from "../../findings/index.ts";
 import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";
 
@@ -35,9 +35,9 @@ function ownersWith(matchers: string): string {
 }
 
 const AFFECTED = "cluster=%q, cause=%q";
-const SCHEDULER = schedulerCause(DEFAULT_SCHEDULER);
+const SCHEDULERS = `${schedulerCause(DEFAULT_SCHEDULER)}|${KUEUE_CAUSE}`;
 /** Causes that raise one alert for the whole cluster. */
-const CLUSTER_WIDE = ['cause!="", severity="critical"', `cause="${SCHEDULER}"`];
+const CLUSTER_WIDE = ['cause!="", severity="critical"', `cause=~"${SCHEDULERS}"`];
 const EFFECTS =
   'stalewatch_stuck_since_timestamp_seconds{cluster=%q, object_namespace=%q, owner_name=%q, caused_by!=""}';
 const WITHOUT_LEADER =
@@ -59,7 +59,7 @@ export const jobRules: RuleGroup = {
 )
 and on (cluster)
 last_over_time(stalewatch_check_threshold_seconds[3m])`,
-    // Root causes only. An effect may outlast its cause for a while, and a stale cache of kube-controller-manager has its own alert.
+    // Root causes only. An effect may outlast its cause for a while, and a stale cache of kube-controller-manager or a silent Kueue has its own alert.
     "owner:stalewatch_finding_since:min": `min by (${OWNER}, resource, reason, severity, cause) (
   label_replace(
     (stalewatch_stuck_since_timestamp_seconds{severity!="info"} or stalewatch_failed_since_timestamp_seconds{severity!="info"})
@@ -69,6 +69,11 @@ last_over_time(stalewatch_check_threshold_seconds[3m])`,
       stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"}
       and on (cluster)
       max_over_time(stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]) == 1
+    )
+    unless (
+      stalewatch_stuck_since_timestamp_seconds{check=~"${LEFT_BY_KUEUE.join("|")}"}
+      and on (cluster)
+      last_over_time(stalewatch_controller_finding_since_timestamp_seconds{program="${KUEUE}", check="no-answer", severity!="info"}[10m])
     ),
     "namespace", "$1", "object_namespace", "(.*)"
   )
@@ -111,11 +116,11 @@ owner:stalewatch_old_finding:group`,
     },
     {
       name: "StalewatchJobsBlocked",
-      // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler, is sent once for the cluster.
+      // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler or Kueue, is sent once for the cluster.
       expr: unlessNotAnswering(
         "StalewatchJobsBlocked",
         undefined,
-        `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!="${SCHEDULER}", severity="warning"`)})
+        `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!~"${SCHEDULERS}", severity="warning"`)})
 or
 count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")})`,
       ),

@@ -1,4 +1,11 @@
-import { controllerCause, DEFAULT_SCHEDULER, schedulerCause, type Severity } from "../../findings/index.ts";
+import {
+  controllerCause,
+  DEFAULT_SCHEDULER,
+  KUEUE,
+  KUEUE_CAUSE,
+  schedulerCause,
+  type Severity,
+} from "../../findings/index.ts";
 import { API_SERVER_STALE } from "./api-server.ts";
 import type { AlertRule } from "./definition.ts";
 
@@ -17,6 +24,7 @@ function link(label: string, pattern: string, program: string = "$1"): Link {
 const ofManager = link("cause", Object.values(controllerCause).join("|"), "kube-controller-manager");
 const ofScheduler = link("cause", schedulerCause("(.+)"));
 const ofDefaultScheduler = link("cause", schedulerCause(DEFAULT_SCHEDULER), "kube-scheduler");
+const ofKueue = link("cause", KUEUE_CAUSE, KUEUE);
 
 // Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
 const ofJob = link("job", "(?:.+/)?(.+?)(?:-metrics)?");
@@ -25,7 +33,7 @@ type Linked = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled"}`;
 
 /** How the labels of an alert name a program. */
 const LINKS: Readonly<Record<Linked, Link>> = {
-  StalewatchJobsBlocked: (expr) => ofManager(ofDefaultScheduler(ofScheduler(expr))),
+  StalewatchJobsBlocked: (expr) => ofKueue(ofManager(ofDefaultScheduler(ofScheduler(expr)))),
   StalewatchCacheLagging: link("target", "(.+)"),
   StalewatchCacheStalled: link("target", "(.+)"),
 };

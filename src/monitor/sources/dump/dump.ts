@@ -10,6 +10,7 @@ import {
   type UndecodableObject,
 } from "../../../runtime/kube/index.ts";
 import {
+  lookupResources,
   type OwnerObject,
   type OwnerOptions,
   type OwnerRules,
@@ -139,7 +140,8 @@ export class Dump {
     { at, ownerRules = [], discoverOwners = false, digests, remedy = CREATE_DUMP }: DumpSettings = {},
   ) {
     this.remedy = remedy;
-    const types = recordedTypes({ ownerRules, discoverOwners });
+    const { localQueues, clusterQueues } = lookupResources;
+    const types = [...recordedTypes({ ownerRules, discoverOwners }), localQueues, clusterQueues];
     this.#types = new TypeIndex(types);
     this.#now = at ?? now;
     this.#digests = digests;

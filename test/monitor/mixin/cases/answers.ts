@@ -45,6 +45,7 @@ const EVIDENCE: Readonly<Record<string, readonly [string, number, string, string
     blocked("scheduler default-scheduler", "warning"),
   ],
   "a second scheduler": ["StalewatchJobsBlocked", 7, "warning", "volcano", blocked("scheduler volcano", "warning")],
+  "Jobs that Kueue ignores": ["StalewatchJobsBlocked", 7, "warning", "kueue", blocked("manager Kueue", "warning")],
   "a lagging cache": ["StalewatchCacheLagging", 15, "warning", program, staleCache("lagging")],
   "a stalled cache": ["StalewatchCacheStalled", 6, "critical", program, staleCache("stalled")],
   "the queue of a job": ["StalewatchControllerStopped", 24, "critical", "shop", stopped("ops/shop-metrics", "a")],

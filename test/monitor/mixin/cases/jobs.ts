@@ -1,6 +1,7 @@
 import { type Labels, type Series, START } from "../evaluate.ts";
 import { type Changes, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";
+import { noAnswer, NOT_ANSWERING } from "./rivals.ts";
 
 const OWNER = { namespace: "shop", owner_kind: "CronJob", owner_name: "report", severity: "warning" };
 const JOB = { ...OWNER, resource: "jobs", name: "report-1", check: "image-pull" };
@@ -20,6 +21,12 @@ export function withMessage(finding: Series, message: string): Readonly<Record<s
 /** The Job controller ignores the Job. The cache recovers before it raises its own alert. */
 function ignoredWith(cache: Labels, value = 1): Readonly<Record<string, Series>> {
   return { finding: { ...stuck(IGNORED), until: 12 }, cache: { ...cacheState(cache), value, until: 7 } };
+}
+
+/** The Job has a finding of this check while the program does not answer. */
+function leftBy(program: string, check: string, labels: Labels = {}): Changes {
+  const silent = noAnswer(program, "warning", START);
+  return { finding: { labels: { check } }, silent: { ...silent, labels: { ...silent.labels, ...labels } } };
 }
 
 /** The start of a sidecar, in seconds. Without it, a case has a sidecar that does not export its start. */
@@ -62,6 +69,10 @@ export const jobCases: readonly RuleCase[] = [
         finding: stuck(UNSCHEDULED),
         other: stuck({ ...UNSCHEDULED, namespace: "data" }),
       },
+      "Kueue affects two namespaces": {
+        finding: stuck({ cause: "manager Kueue" }),
+        other: stuck({ cause: "manager Kueue", namespace: "data" }),
+      },
       "a stale cache cannot explain the cause": { cache: cacheState({}) },
       "the cache is fresh": ignoredWith({ state: "fresh" }),
       "the cache is not lagging": ignoredWith({}, 0),
@@ -75,6 +86,20 @@ export const jobCases: readonly RuleCase[] = [
         "StalewatchJobStuck",
       ],
       "the cause is a missing leader": [{ finding: { labels: LEASE } }, "StalewatchLeaderMissing"],
+      "a silent Kueue has not released quota": [leftBy("kueue", "kueue-quota-leak"), NOT_ANSWERING],
+      "a silent Kueue has not resumed a Job": [leftBy("kueue", "kueue-suspended"), NOT_ANSWERING],
+      "a silent Kueue cannot explain the finding": [
+        leftBy("kueue", "quota-exceeded"),
+        NOT_ANSWERING,
+        "StalewatchJobsBlocked",
+      ],
+      "another program is silent": [leftBy("operator", "kueue-quota-leak"), NOT_ANSWERING, "StalewatchJobsBlocked"],
+      "Kueue has only a remark": [leftBy("kueue", "kueue-quota-leak", { severity: "info" }), "StalewatchJobsBlocked"],
+      "Kueue is in a write loop": [
+        leftBy("kueue", "kueue-quota-leak", { check: "write-loop" }),
+        "StalewatchJobsBlocked",
+        "StalewatchWriteLoop",
+      ],
       "a warning affects two namespaces": [
         { other: stuck({ namespace: "data", cause: "quota shop/compute" }) },
         "StalewatchJobsBlocked",
