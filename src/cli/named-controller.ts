@@ -62,7 +62,9 @@ export function requireController(answer: ShownAnswer, name: string, namespaces:
   const inOtherGroup = typesOf(answer).filter((type) => isNameOf(type, splitType(name).resource));
   const gap = answer.outage ?? answer.unread.find(({ required }) => required);
   const problem = `no controller, program or type ${oneLine(name)} found${inNamespaces(namespaces)}`;
-  const similar = didYouMean(name, inOtherGroup) ?? didYouMean(name, [...new Set(names)]);
+  const similar = [inOtherGroup, names, typesOf(answer)]
+    .map((some) => didYouMean(name, [...new Set(some)]))
+    .find(Boolean);
   const remedy = similar ?? gap?.message ?? "stalewatch controllers -o wide lists all";
   const doubt = gap ? ", but it may be in what was not read" : "";
   throw new StalewatchError("CONTROLLER_NOT_FOUND", problem + doubt, oneLine(remedy));

@@ -413,6 +413,26 @@ web (web-operator):
     expect(out).toContain("\n\nweb, db (web-operator):\n  Next: Restart web.\n    kubectl delete pod web\n\n2 of 2");
   });
 
+  it.each([
+    ["NoLeader", ["web-operator"]],
+    ["RunOverdue", ["web", "db"]],
+  ] as const)("describes a program whose controllers have the reason %s as %j", async (reason, names) => {
+    const web = { ...silent("web", { reason }), waiting: 0, waitingObjects: [], loops: [] };
+    const { sidecar } = await serve(answerOf(web, { ...web, name: "db" }, { ...calm, program: web.program }));
+    const { out } = await controllers([sidecar, "web-operator"]);
+    expect(out).toMatch(/^CONTROLLER .*\nweb .*\ndb .*\ndeployment +ok /);
+    expect(out.match(/(?<=^Name: +)\S+/gm)).toEqual(names);
+  });
+
+  it("prints a message once for the types that share it", async () => {
+    const unchecked = ["as.example.com", "bs.example.com", "nodes"].map(
+      (type) => ({ type, reason: "skipped", message: type === "nodes" ? "kubelets" : "cluster-scoped" }) as const,
+    );
+    expect((await controllers([(await serve({ ...mixed, unchecked })).sidecar, "--output=wide"])).out).toContain(
+      "2 types skipped (cluster-scoped):\n  example.com   as, bs\n\n1 type skipped:\n  nodes   kubelets\n",
+    );
+  });
+
   it("describes one controller", async () => {
     expect((await controllers([(await serve(mixed)).sidecar, "web"])).out).toBe(`\
 Name:          web
@@ -455,7 +475,8 @@ Next:
   });
 
   it.each([
-    ["backups", "Not checked: backups.example.org: its status has no generation.\n"],
+    ["backups", "Not fully checked: backups.example.org: its status has no generation.\n"],
+    ["restores", "Not checked: restores.example.org: may not list it.\n"],
     ["ingresses", "No ingresses.example.org found that need a controller.\n"],
   ])("says why %s have no controller", async (name, out) => {
     expect(await controllers([(await serve(mixed)).sidecar, name])).toEqual({ code: 0, out, err: "" });
@@ -464,6 +485,7 @@ Next:
   it.each([
     ["web-operater", 1, "no controller, program or type web-operater found: did you mean web-operator?"],
     ["widgets.example.org", 1, "did you mean widgets.example.com?"],
+    ["example.com", 1, "did you mean policies.example.com or widgets.example.com?"],
     ["xyz", 1, "stalewatch controllers -o wide lists all"],
     ["dump.yaml", 2, "use -f dump.yaml"],
     ["", 2, "the name is empty"],

@@ -1,7 +1,8 @@
 import { oneLine } from "../../runtime/base/index.ts";
+import { joinStopped } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
-import { formatAge, renderRows, widthsOf } from "../output.ts";
+import { formatAge, renderRows, renderTable, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
 import { controllersListing, duration, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
@@ -21,20 +22,43 @@ export function controllerListing(
   const withRow = new Set(controllers.flatMap(({ resources }) => resources));
   const gaps = [
     ...checked.filter((type) => !withRow.has(type)).map((type) => `No ${type} found${where} that need a controller.`),
-    ...unchecked.map(({ type, message }) => `Not checked: ${type}: ${message}.`),
+    ...unchecked.map(
+      ({ type, reason, message }) => `Not ${reason === "no-convention" ? "fully " : ""}checked: ${type}: ${message}.`,
+    ),
     ...(unread.length > 0 ? [notRead(unread).trimStart()] : []),
   ].map(oneLine);
   const states = controllers.map((one) => oneLine(`Controller ${one.name}: ${statusOf(one)}.`));
   const summary = `${[...states, ...gaps].join(" ") || `${oneLine(name)} not found${where}.`}\n`;
+  const listing = controllersListing(answer, view, terminal);
   const page = (): string => {
-    const described = controllers.map((one) => describe(one, Date.parse(answer.at), terminal));
-    return [...described, ...(gaps.length > 0 ? [`${gaps.join("\n")}\n`] : [])].join("\n") || summary;
+    // Of a program with several controllers, the table says enough about those that are fine.
+    const isOne = controllers.length <= 1;
+    const table = isOne
+      ? []
+      : [
+          renderTable(
+            listing.header,
+            listing.rows.map(({ cells }) => cells),
+            listing.paint,
+          ),
+        ];
+    const notable = controllers.filter(({ status }) => isOne || (status !== "ok" && status !== "idle"));
+    const described = joinStopped(notable).map((one) =>
+      describe(one, controllers.includes(one), Date.parse(answer.at), terminal),
+    );
+    return [...table, ...described, ...(gaps.length > 0 ? [`${gaps.join("\n")}\n`] : [])].join("\n") || summary;
   };
   const version = JSON.stringify([gaps, controllers.map(({ evidence, waiting }) => [evidence, waiting])]);
-  return { ...controllersListing(answer, view, terminal), summary, version, page };
+  return { ...listing, summary, version, page };
 }
 
-function describe(controller: ShownController, now: number, terminal: Pick<Terminal, "color">): string {
+/** The counts and times of joined controllers are only those of the first. */
+function describe(
+  controller: ShownController,
+  isSingle: boolean,
+  now: number,
+  terminal: Pick<Terminal, "color">,
+): string {
   const {
     name,
     program,
@@ -60,9 +84,11 @@ function describe(controller: ShownController, now: number, terminal: Pick<Termi
     "Cause:": finding?.cause,
     "Since:": finding?.since && ago(finding.since),
     "Types:": resources.join(", "),
-    "Objects:": isCounted && counts,
-    "Last answer:": lastAnswerAt && ago(lastAnswerAt),
-    "Usually:": response && `answers in ${duration(response.usuallySeconds)}`,
+    ...(isSingle && {
+      "Objects:": isCounted && counts,
+      "Last answer:": lastAnswerAt && ago(lastAnswerAt),
+      "Usually:": response && `answers in ${duration(response.usuallySeconds)}`,
+    }),
   }).flatMap(([label, value]) => (value ? [[label, value]] : []));
   const header = ["", "STATUS"];
   const widths = widthsOf(fields);

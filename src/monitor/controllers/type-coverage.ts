@@ -21,7 +21,7 @@ interface TypeList {
 
 interface Wording {
   readonly words: string;
-  /** Without it, the message of each type is shown. */
+  /** Without it, the messages of the types are shown. */
   readonly meaning?: string;
 }
 
@@ -32,7 +32,7 @@ const REASONS: Readonly<Record<Unchecked["reason"], Wording>> = {
   limit: { words: "over the limit", meaning: "a type with a profile comes first" },
   "no-convention": {
     words: "without a convention",
-    meaning: "the status does not show whether a change was seen, unless a profile says how",
+    meaning: "a missed change goes unnoticed until you add a profile",
   },
   "no-times": { words: "without times", meaning: "the objects do not show since when they wait" },
   "no-status": { words: "without a status", meaning: "a controller has no place to answer" },
@@ -48,15 +48,24 @@ export function typeCoverage({ checked, unchecked }: Pick<ControllersAnswer, "ch
     return types ? { types, ...(wordings.get(reason) ?? { words: reason }) } : [];
   });
   const title = `${pluralize(checked.length, "type")} checked`;
-  const lists = others.map(({ types, words, meaning = "" }): TypeList => ({
-    title: `${pluralize(types.length, "type")} ${words}`,
-    meaning,
-    entries: meaning ? byGroup(types.map(({ type }) => type)) : types.map(({ type, message }) => [type, message]),
-  }));
+  const lists = others.flatMap(({ types, ...wording }) => listsOf(types, wording));
   return {
     summary: [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", "),
     lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
   };
+}
+
+/** Types that share a message get a list of their own. */
+function listsOf(types: readonly Unchecked[], { words, meaning }: Wording): readonly TypeList[] {
+  const titleOf = ({ length }: readonly Unchecked[]): string => `${pluralize(length, "type")} ${words}`;
+  const lists: TypeList[] = [];
+  const single: Unchecked[] = [];
+  for (const [text, same] of Map.groupBy(types, ({ message }) => meaning ?? message)) {
+    if (meaning === undefined && same.length === 1) single.push(...same);
+    else lists.push({ title: titleOf(same), meaning: text, entries: byGroup(same.map(({ type }) => type)) });
+  }
+  const entries = single.map(({ type, message }) => [type, message] as const);
+  return single.length > 0 ? [...lists, { title: titleOf(single), meaning: "", entries }] : lists;
 }
 
 /** Splits `deployments.apps`. The core group is "". */

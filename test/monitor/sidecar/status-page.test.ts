@@ -216,6 +216,23 @@ describe("the controllers on the status page", () => {
     expect(filtered).not.toContain("<b>batch</b>");
   });
 
+  it("shows a program without a leader in one row, with its evidence", async () => {
+    const spec = {
+      holderIdentity: "a",
+      leaseDurationSeconds: 15,
+      renewTime: new Date(cluster.clock.now()).toISOString(),
+    };
+    cluster.objects.create(resources.leases, {
+      metadata: { name: "kube-controller-manager", namespace: "kube-system" },
+      spec,
+    });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    const list = await pageOf(sidecar, "/?show=controllers");
+    expect(list.match(/(?<=<b>)[^<]*(?=<\/b> <span class="status critical")/g)).toEqual(["kube-controller-manager"]);
+    expect(list).toContain("<li>Lease kube-system/kube-controller-manager was last renewed");
+  });
+
   it("lists a silenced controller, but does not answer with it", async () => {
     await using sidecar = await startSidecar(cluster);
     await changeDeployments({ annotations: { "stalewatch.dev/silence": "no-answer=2999-12-31" } });

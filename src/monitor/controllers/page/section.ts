@@ -18,12 +18,15 @@ import {
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
+import { joinStopped, stoppedText } from "./stopped.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
 type WaitingObject = PageController["waitingObjects"][number];
 
 const ID = "controllers";
 const SHOWN_TYPES = 3;
+/** More controllers that are ok would push the other sections off the screen. */
+const SHOWN_OK = 8;
 
 export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
@@ -45,18 +48,12 @@ function toneOf({ status, hasProblem }: PageController): Tone {
   return hasProblem || status === "unknown" ? "warning" : "calm";
 }
 
-/** What is wrong with a whole process, by the reason of its finding. */
-const STOPPED: Readonly<Record<string, string>> = { NoLeader: "has no leader", NotRunning: "is not running" };
-
-function isStopped({ finding }: PageController): boolean {
-  return STOPPED[finding?.reason ?? ""] !== undefined;
-}
-
 /** A program that has stopped is one problem, however many controllers it runs. */
 function answersFor(problems: readonly PageController[]): readonly Answer[] {
-  const firstOf = ({ program }: PageController): PageController | undefined =>
-    problems.find((other) => other.program === program && isStopped(other));
-  return problems.filter((one) => !isStopped(one) || firstOf(one) === one).map(answerFor);
+  const stopped = problems.filter((one) => stoppedText(one) !== undefined);
+  const isRepeated = (one: PageController): boolean =>
+    stopped.includes(one) && stopped.find(({ program }) => program === one.program) !== one;
+  return problems.filter((one) => !isRepeated(one)).map(answerFor);
 }
 
 function answerFor(controller: PageController): Answer {
@@ -75,7 +72,7 @@ function answerFor(controller: PageController): Answer {
 
 function headlineOf({ name, program, finding }: PageController): string {
   if (finding?.check === "write-loop") return `Objects of controller ${name} are rewritten in a loop`;
-  const stopped = STOPPED[finding?.reason ?? ""];
+  const stopped = stoppedText({ finding });
   return stopped ? `${program} ${stopped}` : `Controller ${name} leaves objects waiting`;
 }
 
@@ -90,8 +87,11 @@ function renderControllers(page: ControllersPage): Content {
     const objects = [...lists.waitingObjects, ...lists.loops].map(nameOf);
     return matches(page, name, program, status, why, ...resources, ...objects);
   });
-  const idle = page.view.show || page.view.q ? [] : all.filter(({ status }) => status === "idle");
-  const others = all.filter((controller) => !idle.includes(controller));
+  const foldable = page.view.show || page.view.q ? [] : all;
+  const idle = foldable.filter(({ status }) => status === "idle");
+  const answering = foldable.filter(({ status }) => status === "ok");
+  const ok = answering.length > SHOWN_OK ? answering : [];
+  const others = joinStopped(all.filter((controller) => !idle.includes(controller) && !ok.includes(controller)));
   const summary = `${pluralize(idle.length, "idle controller")}, with nothing to answer`;
   const coverage = renderCoverage(page);
   return section(
@@ -99,6 +99,7 @@ function renderControllers(page: ControllersPage): Content {
     { id: ID, title: "Controllers", note: "Whether they answer changes, worst first", empty: "None is known yet." },
     (all.length > 0 || coverage) && [
       others.length > 0 && table(page, others),
+      ok.length > 0 && folded("ok-controllers", `${ok.length} controllers that answer`, table(page, ok)),
       idle.length > 0 && folded("idle-controllers", summary, table(page, idle)),
       coverage,
     ],

@@ -1,0 +1,28 @@
+import type { PageController } from "../page-state.ts";
+
+type Row = Pick<PageController, "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding"> & {
+  readonly loops: readonly unknown[];
+  readonly evidence?: readonly string[];
+};
+
+/** Returns what is wrong with the whole process of a controller, such as `has no leader`. */
+export function stoppedText({ finding }: Pick<Row, "finding">): string | undefined {
+  if (finding?.reason === "NoLeader") return "has no leader";
+  return finding?.reason === "NotRunning" ? "is not running" : undefined;
+}
+
+/** Joins the controllers of which there is nothing to say but that their program has stopped. */
+export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
+  const groups = new Map<unknown, [R, ...R[]]>();
+  for (const row of rows) {
+    const isBare = stoppedText(row) !== undefined && row.waiting + row.loops.length === 0;
+    const key = isBare ? JSON.stringify([row.program, row.status, row.why, row.finding?.silencedUntil]) : row;
+    groups.set(key, [...(groups.get(key) ?? []), row] as [R, ...R[]]);
+  }
+  return Array.from(groups.values(), (same) => {
+    if (same.length === 1) return same[0];
+    const resources = same.flatMap((row) => row.resources);
+    const evidence = [...new Set(same.flatMap((row) => row.evidence ?? []))];
+    return { ...same[0], name: same[0].program, resources, evidence };
+  });
+}
