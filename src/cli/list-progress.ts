@@ -1,4 +1,4 @@
-import { type Clock, formatDuration, systemClock, type Timer } from "../runtime/base/index.ts";
+import { type Clock, formatDuration, pluralize, systemClock, type Timer } from "../runtime/base/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
 import type { ListedOptions } from "../monitor/sources/index.ts";
 
@@ -11,6 +11,8 @@ export class ListProgress implements Disposable {
   readonly #startedAt: number;
   /** Objects by resource. */
   readonly #counts: Map<string, number> = new Map();
+  /** About the types without a profile. */
+  #types: string | undefined;
   #timer: Timer;
   #isShown = false;
   #hasEnded = false;
@@ -25,6 +27,11 @@ export class ListProgress implements Disposable {
   readonly onPage: NonNullable<ListedOptions["onPage"]> = ({ resource }, { items, last }) => {
     if (items.length > 0) this.#counts.set(resource, (this.#counts.get(resource) ?? 0) + items.length);
     if (this.#isShown || !last) this.#show();
+  };
+
+  readonly onTypes: NonNullable<ListedOptions["onTypes"]> = ({ done, all, objects }) => {
+    this.#types = `${done} of ${pluralize(all, "type")} with ${pluralize(objects, "object")}`;
+    if (this.#isShown) this.#show();
   };
 
   /** Removes the line for good. Call it before any other output. */
@@ -49,7 +56,8 @@ export class ListProgress implements Disposable {
     if (this.#hasEnded) return;
     const seconds = Math.floor((this.#clock.monotonic() - this.#startedAt) / 1_000);
     const time = seconds > 0 ? ` for ${formatDuration(seconds * 1_000)}` : "";
-    const counts = Array.from(this.#counts, ([resource, count]) => `${count} ${resource}`).join(", ");
+    const listed = Array.from(this.#counts, ([resource, count]) => `${count} ${resource}`);
+    const counts = [this.#types ?? [], listed].flat().join(", ");
     const line = `Reading the cluster${time}${counts && `: ${counts}`}`;
     this.#isShown = true;
     // A line that wraps cannot be replaced.

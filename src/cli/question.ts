@@ -130,6 +130,7 @@ async function fromCluster<A extends AnswerBase>(
         signal,
         userAgent: `stalewatch/${version}`,
         onPage: progress.onPage,
+        onTypes: progress.onTypes,
         onWait(why) {
           progress.end();
           note(terminal, why);

@@ -160,7 +160,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
   };
   if (options.targets.length === 0)
     note(terminal, "without --target or --prometheus, this measures only the caches of Stalewatch itself");
-  const monitor = new ClusterMonitor(options, env);
+  const monitor = new ClusterMonitor(options, env, "lag");
   const { source, caches: sources } = monitor;
   return await monitor.runDuring(async () => {
     await wait(sources, settings.forMs, terminal, stop);

@@ -31,14 +31,18 @@ export class ClusterMonitor {
   readonly #tasks: readonly Task[];
 
   /** With `only`, it watches what a command needs for that feature. Throws `BAD_FEATURE_GATE`. */
-  constructor(given: MonitorOptions, env: Env, only?: Feature) {
+  constructor(given: MonitorOptions, env: Env, only?: Feature | "lag") {
     const options = (this.options = { ...defaults, ...given });
-    const needs = { isOnlyControlPlane: only === "jobs", triesAllLeases: only === "jobs" || only === "controllers" };
+    const needs = {
+      isOnlyControlPlane: only === "jobs",
+      triesAllLeases: only === "jobs" || only === "controllers",
+      skipsFoundTypes: only !== undefined && only !== "controllers",
+    };
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
     const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
     const features = (this.features = new Features(source, () => evaluation, options, env));
     this.caches = new CacheReport(source, evaluation, features, env);
-    const cronJobs = only === undefined || only === "cronJobs" ? [features.useCronJobs()] : [];
+    const cronJobs = only === undefined || only === "lag" || only === "cronJobs" ? [features.useCronJobs()] : [];
     if (only !== "cronJobs") features.useControllers();
     const publish: Task["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));

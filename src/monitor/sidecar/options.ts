@@ -6,7 +6,10 @@ import type { WatchedOptions } from "../sources/index.ts";
 /** What to watch in a cluster, and how. */
 export interface MonitorOptions
   extends
-    Omit<WatchedOptions, keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases">,
+    Omit<
+      WatchedOptions,
+      keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases" | "skipsFoundTypes"
+    >,
     LiveOptions,
     FeatureOptions {
   readonly lagBudgetMs?: number;

@@ -6,6 +6,7 @@ import {
   groupVersionOf,
   isSecret,
   isWatchable,
+  NEVER_READS_SECRETS,
   type Resource,
   resourceName,
   type ServedTypes,
@@ -13,6 +14,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import { matcherOf } from "../objects/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile, profileFor, type ServedType } from "../profiles/index.ts";
+import { hasOwnChecks, type Unchecked, whyNotByConventions } from "./unchecked.ts";
 import { pluralOf, type Unread } from "./unread.ts";
 
 /** Each type costs the API server a watch. */
@@ -33,6 +35,10 @@ export interface FoundTypes {
   readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
   /** The user's profiles without a type, the types beyond the limit, and what discovery could not read. */
   readonly unread: readonly Unread[];
+  /** The other types to which the conventions apply. They get the origin `found` if they can be read. */
+  readonly candidates: readonly ServedType[];
+  /** All remaining types that have objects to list, except Jobs and CronJobs. */
+  readonly unchecked: readonly Unchecked[];
 }
 
 /** Returns one version of each served type that has a profile or is wanted. */
@@ -41,7 +47,12 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
   const { types: served, failure } = discovered;
   if (failure !== undefined) {
     const message = describeDiscoveryError(failure);
-    return { types: [], unread: [{ what: "profiles", namespace: null, required: true, message }] };
+    return {
+      types: [],
+      unread: [{ what: "profiles", namespace: null, required: true, message }],
+      candidates: [],
+      unchecked: [],
+    };
   }
   const profiles = isOnlyControlPlane ? controlPlaneProfiles : allProfiles(own);
   const otherNames = new Set(isOnlyControlPlane ? [] : others.map(resourceName));
@@ -69,7 +80,35 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
     ...undiscovered(hiding, true),
     ...undiscovered(harmless, false),
   ];
-  return { types, unread };
+  const taken = new Set(found.map(({ type }) => pluralOf(type)));
+  const rest = isOnlyControlPlane ? [] : served.filter((type) => !taken.has(pluralOf(type)));
+  return { types, unread, ...withoutProfile(rest, namespaces) };
+}
+
+function withoutProfile(
+  served: readonly DiscoveredResource[],
+  namespaces: readonly string[],
+): Pick<FoundTypes, "candidates" | "unchecked"> {
+  const candidates: ServedType[] = [];
+  const unchecked: Unchecked[] = [];
+  // Types that cannot be listed are requests, such as TokenReview.
+  const listable = served.filter((type) => type.verbs.includes("list") && !hasOwnChecks(type));
+  for (const versions of Map.groupBy(listable, pluralOf).values()) {
+    const type = versions.find(({ hasStatus }) => hasStatus) ?? (versions[0] as DiscoveredResource);
+    const why = whyNotByConventions(type) ?? whySkipped(type, namespaces);
+    if (why) unchecked.push(why);
+    else candidates.push(type);
+  }
+  return { candidates, unchecked };
+}
+
+function whySkipped(type: DiscoveredResource, namespaces: readonly string[]): Unchecked | undefined {
+  const skipped = (message: string): Unchecked => ({ type: pluralOf(type), reason: "skipped", message });
+  if (isSecret(type)) return skipped(NEVER_READS_SECRETS);
+  if (!isWatchable(type)) return skipped("it cannot be watched, so no controller follows it");
+  return namespaces.length > 0 && !type.namespaced
+    ? skipped("it is cluster-scoped, and only some namespaces are read")
+    : undefined;
 }
 
 /** The types of a known version stay, and their caches report a failure themselves. */

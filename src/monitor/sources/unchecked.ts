@@ -1,3 +1,4 @@
+import { compareText } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import { pluralOf } from "./unread.ts";
 
@@ -26,6 +27,11 @@ export interface Unchecked {
   readonly reason: (typeof UNCHECKED_REASONS)[number];
   /** One sentence without a full stop, with what to do if something can be done. */
   readonly message: string;
+}
+
+/** Joins lists in an order that does not depend on the source. */
+export function sortedByType(...lists: readonly (readonly Unchecked[])[]): readonly Unchecked[] {
+  return lists.flat().toSorted((a, b) => compareText(a.type, b.type));
 }
 
 /** Their objects are many or large, and Jobs' checks or no controller at all look after them. */

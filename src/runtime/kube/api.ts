@@ -42,6 +42,8 @@ export interface ListPage<T> {
   readonly resourceVersion: string;
   /** True on the last page. */
   readonly last: boolean;
+  /** About how many objects follow this page. The API server omits it on the last page, and for a list with a selector. */
+  readonly remainingItemCount?: number;
 }
 
 export interface WatchOptions extends Scope {

@@ -3,6 +3,8 @@ import {
   type ExchangeRequest,
   getOrCreate,
   isRecord,
+  noopLog,
+  noopMeter,
   resolveEnv,
   TokenBucket,
   type Transport,
@@ -12,6 +14,7 @@ import type {
   DeleteCollectionOptions,
   DeleteOptions,
   Draft,
+  ListerWatcher,
   ListOptions,
   ListPage,
   Live,
@@ -90,6 +93,7 @@ export function minorOf(gitVersion: string): number {
 /** A client for one API server. It does not close the transport. */
 export class KubeClient implements LiveReader, Writer {
   readonly #executor: RequestExecutor;
+  readonly #quietExecutor: () => RequestExecutor;
   readonly #codec: Codec = new Codec();
   readonly #env: Env;
   readonly #pool: ExchangeRequest["pool"];
@@ -105,7 +109,9 @@ export class KubeClient implements LiveReader, Writer {
     this.#fieldManager = fieldManager;
     this.#watchIntervalMs = options.watchIntervalMs ?? 10;
     const throttle = qps > 0 ? new TokenBucket(1_000 / qps, Math.max(burst, 1)) : undefined;
-    this.#executor = new RequestExecutor({ transport, env: this.#env, throttle, userAgent, codec: this.#codec });
+    const shared = { transport, throttle, userAgent, codec: this.#codec };
+    this.#executor = new RequestExecutor({ ...shared, env: this.#env });
+    this.#quietExecutor = () => new RequestExecutor({ ...shared, env: { ...this.#env, log: noopLog } });
     this.#discovery = new DiscoveryReader({ transport, env: this.#env, userAgent });
   }
 
@@ -121,6 +127,18 @@ export class KubeClient implements LiveReader, Writer {
     return readServed(resource, (served) =>
       watchEvents(this.#executor, this.#decoderFor(served), { ...options, readIntervalMs }),
     );
+  }
+
+  /** @internal For hundreds of types: shares the rate limit and the metrics of requests, but logs nothing and has no metrics per type. */
+  quiet(): ListerWatcher {
+    const executor = this.#quietExecutor();
+    const decoderFor = <T extends KubeObject>(resource: Resource<T>): ObjectDecoder<T> =>
+      new ObjectDecoder(resource, this.#codec, { meter: noopMeter, log: noopLog });
+    return {
+      list: (resource, options = {}) => listPages(executor, decoderFor(resource), options),
+      watch: (resource, options) =>
+        watchEvents(executor, decoderFor(resource), { ...options, readIntervalMs: this.#watchIntervalMs }),
+    };
   }
 
   /** @internal Shows `observer` each object of the lists and watches of this declaration, with the managedFields that it does not keep. */

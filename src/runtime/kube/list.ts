@@ -1,4 +1,4 @@
-import { type ExchangeResponse, withAliases } from "../base/index.ts";
+import { type ExchangeResponse, omitUndefined, withAliases } from "../base/index.ts";
 import type { ListOptions, ListPage } from "./api.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
 import type { KubeObject } from "./objects.ts";
@@ -55,7 +55,8 @@ export async function* listPages<T extends KubeObject>(
     token = page.metadata.continue;
     const { items, undecodable, metadata } = page;
     const result = { items, undecodable, resourceVersion: metadata.resourceVersion ?? "", last: !token };
-    yield withAliases(result, { opaque: undecodable });
+    const { remainingItemCount } = metadata;
+    yield withAliases({ ...result, ...omitUndefined({ remainingItemCount }) }, { opaque: undecodable });
   } while (token);
 }
 

@@ -20,6 +20,7 @@ import { cachedScope, eachNamespace } from "../scopes.ts";
 import type { Leases, SourceInfo } from "../source.ts";
 import { UnreadParts } from "../unread.ts";
 import { type DigestChoice, WatchedDigests } from "../watched/watched-digests.ts";
+import { ListedFound, type TypesProgress } from "./listed-found.ts";
 
 export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly cluster: Pick<Cluster, "server" | "transport">;
@@ -32,6 +33,8 @@ export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly env?: Partial<Env>;
   /** Called for each page of a list. */
   readonly onPage?: (resource: Resource, page: Pick<ListPage<KubeObject>, "items" | "last">) => void;
+  /** Called instead for the types without a profile. */
+  readonly onTypes?: (progress: TypesProgress) => void;
 }
 
 const SYNC_POLL_MS = 10;
@@ -47,6 +50,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly env: Env;
   readonly #options: ListedOptions;
   readonly #discovery: Discovery;
+  readonly #found: ListedFound;
   readonly #notes: string[] = [];
   #leases: Leases | undefined;
 
@@ -60,7 +64,8 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     this.ownerRules = [...ownerRules];
     this.client = new KubeClient({ transport: cluster.transport, env, userAgent });
     this.#discovery = new Discovery({ transport: cluster.transport, env, userAgent });
-    this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, env });
+    const found = (this.#found = new ListedFound({ ...options, client: this.client, clock: env.clock }));
+    this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, found, env });
   }
 
   now(): number {
@@ -175,6 +180,11 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       await this.digests.update(this.#discovery.latest ?? (await this.#discovery.read(signal)), signal);
       while (!this.digests.isSettled && !signal.aborted) await pause(this.env.clock, SYNC_POLL_MS, signal);
     });
+  }
+
+  /** Lists the types without a profile that `watchDigests` has discovered. Rejects only after an abort. */
+  async readFoundTypes(): Promise<void> {
+    await this.#found.read();
   }
 
   /** Reads the leases and the objects that wait. Call it last, because an old copy of a lease looks expired. */

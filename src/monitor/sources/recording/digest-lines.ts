@@ -1,11 +1,12 @@
 import { isRecord, type Json, messageOf } from "../../../runtime/base/index.ts";
-import { type Digest, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { allProfiles, type Digest, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { type Unchecked, UNCHECKED_REASONS } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
 /**
  * A line about the profiled types (docs/files.md). Earlier releases skip these lines, because they do not know their types.
  *
- * In the file, each of the `types` of PROFILES has its `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
+ * In the file, each of the `types` of PROFILES has its `origin` and `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
  * `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its UID, and
  * makes its controller `unknown`. The `problem` of DIGEST_WATCH lasts until the next line about its resource.
  */
@@ -16,6 +17,7 @@ export type DigestLine =
       /** Empty means all. */
       readonly namespaces: readonly string[];
       readonly unread: readonly Unread[];
+      readonly unchecked: readonly Unchecked[];
     }
   | (DigestScope &
       (
@@ -65,7 +67,27 @@ function parseProfiles(json: Json): DigestLine {
     return { namespace: null, ...part } as unknown as Unread;
   });
   const namespaces = listIn(json, "namespaces").map(String);
-  return { type: "PROFILES", types: listIn(json, "types").map(typeIn), namespaces, unread };
+  const unchecked = json["unchecked"] === undefined ? [] : listIn(json, "unchecked").map(uncheckedIn);
+  return { type: "PROFILES", types: listIn(json, "types").map(typeIn), namespaces, unread, unchecked };
+}
+
+/** A later release may know more reasons. */
+function uncheckedIn(json: unknown): Unchecked {
+  check(json, "an unchecked type", { type: "string", reason: "string", message: "string" });
+  const reason = UNCHECKED_REASONS.find((known) => known === json["reason"]) ?? "skipped";
+  return { type: String(json["type"]), reason, message: String(json["message"]) };
+}
+
+const ORIGINS: readonly ProfiledType["origin"][] = ["built-in", "user", "named", "found"];
+
+/** Earlier releases did not write it. */
+function originOf(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
+  const written = ORIGINS.find((known) => known === origin);
+  if (written || !profile) return written ?? "named";
+  const isBuiltIn = allProfiles().some(
+    ({ group, resource }) => group === profile.group && resource === profile.resource,
+  );
+  return isBuiltIn ? "built-in" : "user";
 }
 
 function typeIn(json: unknown): ProfiledType {
@@ -77,7 +99,8 @@ function typeIn(json: unknown): ProfiledType {
     check(profile, "a profile", { lease: "string?", workload: "string?", queue: "string?" });
   }
   try {
-    return profiledType(json as unknown as ProfiledType, profile as Profile | undefined);
+    const own = profile as Profile | undefined;
+    return profiledType(json as unknown as ProfiledType, own, originOf(json["origin"], own));
   } catch (cause) {
     throw new Error(`the profile of ${String(json["resource"])} is invalid: ${messageOf(cause)}`, { cause });
   }

@@ -1,12 +1,23 @@
 import { omitUndefined, type Supervisor } from "../../../runtime/base/index.ts";
-import { type Discovery, isUndecodable, type Resource, resourceName, type Scope } from "../../../runtime/kube/index.ts";
+import {
+  type Discovery,
+  isUndecodable,
+  type KubeClient,
+  type ListerWatcher,
+  type Resource,
+  resourceName,
+  type Scope,
+} from "../../../runtime/kube/index.ts";
 import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { type Admission, Admissions } from "../found/admissions.ts";
 import { findProfiledTypes, type FoundTypes } from "../profiled-types.ts";
 import { scopesOf } from "../scopes.ts";
+import { sortedByType } from "../unchecked.ts";
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
-export interface DigestOptions extends Pick<TypeOptions, "client" | "env"> {
+export interface DigestOptions extends Pick<TypeOptions, "env"> {
+  readonly client: ListerWatcher & Pick<KubeClient, "quiet">;
   readonly discovery: Discovery;
   /** Empty means all. */
   readonly namespaces: readonly string[];
@@ -23,47 +34,77 @@ interface Shared {
   readonly owners: readonly Resource[];
 }
 
-/** Records the digests of the profiled types, also of those that are installed later. Rejects only with errors of the file. */
+/** Records the digests of the types that a sidecar would watch, also of those that are installed later. Rejects only with errors of the file. */
 export async function recordDigests(options: DigestOptions, shared: Shared, signal: AbortSignal): Promise<void> {
-  const { discovery, namespaces, profiles = [], onNote } = options;
+  const { discovery, namespaces, profiles = [], onNote = () => {} } = options;
+  const admissions = new Admissions(options);
   const recorders = new Map<string, AbortController>();
+  const started = new WeakSet<Admission>();
+  let latest: FoundTypes | undefined;
   let written: string | undefined;
   let noted: ReadonlySet<string> = new Set();
-  for await (const served of discovery.follow(signal)) {
-    const found = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
-    const types = new Map(found.types.map(({ type, profile }) => [resourceName(type), profiledType(type, profile)]));
+  shared.parts.start(async (stop) => {
+    for await (const served of discovery.follow(stop)) {
+      latest = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
+      admissions.setCandidates(latest.candidates);
+    }
+  });
+  await admissions.run(signal, async () => {
+    if (!latest) return;
+    const { unread } = latest;
+    const types = new Map(latest.types.map((one) => [resourceName(one.type), one]));
     for (const [name, recorder] of recorders) {
       if (types.has(name)) continue;
       recorder.abort();
       recorders.delete(name);
     }
-    const fields = { types: found.types.map(typeFields), namespaces, unread: found.unread };
-    if (JSON.stringify(fields) === written) continue;
-    written = JSON.stringify(fields);
+    const admitted = admissions.admitted();
+    const all = [
+      ...latest.types.map(({ type, profile }) => typeFields(profiledType(type, profile), profile)),
+      ...admitted.map(({ type }) => typeFields(type)),
+    ];
+    const fields = {
+      types: all,
+      namespaces,
+      unread,
+      unchecked: sortedByType(latest.unchecked, admissions.unchecked()),
+    };
+    const text = JSON.stringify(fields);
+    if (text === written && admitted.every((admission) => started.has(admission))) return;
+    written = text;
     await shared.file.write("PROFILES", fields);
-    for (const { message } of found.unread) if (!noted.has(message)) onNote?.(message);
-    noted = new Set(found.unread.map(({ message }) => message));
-    for (const [name, type] of types) if (!recorders.has(name)) recorders.set(name, start(type, options, shared));
-  }
+    for (const { message } of unread) if (!noted.has(message)) onNote(message);
+    noted = new Set(unread.map(({ message }) => message));
+    for (const [name, { type, profile }] of types) {
+      if (recorders.has(name)) continue;
+      const recorder = new AbortController();
+      recorders.set(name, recorder);
+      start({ ...options, type: profiledType(type, profile), onProblem: onNote, signal: recorder.signal }, shared);
+    }
+    for (const admission of admitted.filter((other) => !started.has(other))) {
+      started.add(admission);
+      start({ ...options, ...admission, onProblem: () => {} }, shared);
+    }
+  });
 }
 
-function typeFields({
-  type: { group, version, kind, resource, namespaced },
-  profile,
-}: FoundTypes["types"][number]): object {
-  return { group, version, kind, resource, namespaced, profile };
+/** `profile` is as it was given, without the conventions. */
+function typeFields({ group, version, kind, resource, namespaced, origin }: ProfiledType, profile?: Profile): object {
+  return { group, version, kind, resource, namespaced, origin, profile };
 }
 
-function start(type: ProfiledType, options: DigestOptions, { file, parts }: Shared): AbortController {
-  const { client, namespaces, onNote = () => {}, env } = options;
-  const recorder = new AbortController();
+interface Recorder extends Pick<DigestOptions, "namespaces">, Pick<TypeOptions, "client" | "onProblem" | "env"> {
+  readonly type: ProfiledType;
+  readonly signal: AbortSignal;
+}
+
+function start({ type, client, namespaces, onProblem, signal, env }: Recorder, { file, parts }: Shared): void {
   // The thresholds of a replay may select by labels.
   const resource = digestResource(type, "all");
   for (const scope of scopesOf(type, namespaces)) {
-    const own = { client, resource, scope, lines: digestLines(file, type, scope), onProblem: onNote, env };
-    parts.start((stop) => recordType(own, AbortSignal.any([stop, recorder.signal])));
+    const own = { client, resource, scope, lines: digestLines(file, type, scope), onProblem, env };
+    parts.start((stop) => recordType(own, AbortSignal.any([stop, signal])));
   }
-  return recorder;
 }
 
 function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Scope): TypeLines {

@@ -37,7 +37,7 @@ import { type DigestOptions, recordDigests } from "./record-digests.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
 export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<TypeOptions, "onProblem"> {
-  readonly client: ListerWatcher & Pick<KubeClient, "review">;
+  readonly client: ListerWatcher & Pick<KubeClient, "review" | "quiet">;
   readonly targets: readonly (Target | TargetGroup)[];
   readonly targetIntervalMs: number;
   readonly path: string;

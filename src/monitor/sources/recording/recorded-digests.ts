@@ -1,12 +1,13 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { NOT_LISTED_YET, type Refusal, unreadable } from "../found/refusals.ts";
 import { noLongerServed } from "../profiled-types.ts";
 import { eachNamespace } from "../scopes.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import { sortedByType, type Unchecked } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
-import type { Unchecked } from "../unchecked.ts";
 
 /** What one list and its watch have delivered. */
 interface Watched {
@@ -16,12 +17,15 @@ interface Watched {
   readonly undecodable: Set<string>;
   /** Since when, and why, its changes are missing. */
   failure: { readonly at: number; readonly problem: string } | undefined;
+  isListed: boolean;
 }
 
 interface RecordedType {
   readonly type: ProfiledType;
   /** By namespace. */
   readonly scopes: Map<string | undefined, Watched>;
+  /** The observer has the type. It has a found one only while all its objects are known. */
+  isDelivered: boolean;
 }
 
 /** Passes the digests of a recording to an observer, as the caches of a sidecar do, and knows which are missing. */
@@ -32,7 +36,9 @@ export class RecordedDigests implements DigestSource {
   #observer: DigestObserver | undefined;
   /** By `resourceName`. */
   readonly #types: Map<string, RecordedType> = new Map();
-  readonly #removed: Set<string> = new Set();
+  /** By `resourceName`. The value is false if the API server may still serve the type. */
+  readonly #removed: Map<string, boolean> = new Map();
+  #unchecked: readonly Unchecked[] = [];
   #unserved: readonly Unread[] = [
     {
       what: "profiles",
@@ -57,17 +63,18 @@ export class RecordedDigests implements DigestSource {
   /** Throws an error that says in a few words why the line cannot be used. */
   apply(line: DigestLine, at: number): void {
     if (line.type === "PROFILES") return this.#setTypes(line, at);
-    const { type, scopes } = this.#types.get(line.resource) ?? {};
-    if (!type || !scopes) {
+    const recorded = this.#types.get(line.resource);
+    if (!recorded) {
       // The last events of a type may follow its removal.
       if (this.#removed.has(line.resource)) return undefined;
       throw new Error("no earlier line has the profile of its resource");
     }
-    const watched = getOrCreate(scopes, line.namespace, () => unlisted(at));
+    const watched = getOrCreate(recorded.scopes, line.namespace, () => unlisted(at));
     const problem = line.type === "DIGEST_WATCH" ? line.problem : undefined;
     watched.failure = problem === undefined ? undefined : { at: watched.failure?.at ?? at, problem };
-    if (line.type === "DIGESTS") this.#replace(type, watched, line, at);
-    if (line.type === "DIGEST") this.#change(type, watched, line, at);
+    if (line.type === "DIGESTS") this.#replace(recorded, watched, line, at);
+    if (line.type === "DIGEST") this.#change(recorded, watched, line, at);
+    this.#deliver(recorded, at);
     return undefined;
   }
 
@@ -86,68 +93,112 @@ export class RecordedDigests implements DigestSource {
   }
 
   unchecked(): readonly Unchecked[] {
-    return [];
+    const refused = [...this.#types.values()].flatMap((recorded) => {
+      const refusal = refusalOf(recorded);
+      return refusal ? { type: pluralOf(recorded.type), ...refusal } : [];
+    });
+    return sortedByType(this.#unchecked, refused);
   }
 
   notes(): readonly string[] {
-    return Array.from(this.#removed, noLongerServed);
+    return [...this.#removed].flatMap(([name, isGone]) => (isGone ? noLongerServed(name) : []));
   }
 
-  #setTypes({ types, namespaces, unread }: DigestLine & { type: "PROFILES" }, at: number): void {
-    [this.namespaces, this.#unserved] = [namespaces, unread];
-    const names = new Set(types.map(resourceName));
-    for (const [name, { type }] of this.#types) {
-      if (names.has(name)) continue;
+  #setTypes({ types, namespaces, unread, unchecked }: DigestLine & { type: "PROFILES" }, at: number): void {
+    [this.namespaces, this.#unserved, this.#unchecked] = [namespaces, unread, unchecked];
+    const origins = new Map(types.map((type) => [resourceName(type), type.origin]));
+    for (const [name, { type, isDelivered }] of this.#types) {
+      if (origins.get(name) === type.origin) continue;
       this.#types.delete(name);
-      this.#removed.add(name);
-      this.#observer?.removeType(type);
+      this.#removed.set(name, type.origin !== "found");
+      if (isDelivered) this.#observer?.removeType(type);
     }
     for (const type of types.filter((other) => !this.#types.has(resourceName(other)))) {
-      const scopes = eachNamespace(namespaces, type);
-      this.#types.set(resourceName(type), { type, scopes: new Map(scopes.map((name) => [name, unlisted(at)])) });
+      const scopes = new Map(eachNamespace(namespaces, type).map((name) => [name, unlisted(at)]));
+      const recorded = { type, scopes, isDelivered: false };
+      this.#types.set(resourceName(type), recorded);
       this.#removed.delete(resourceName(type));
-      this.#observer?.addType(type);
+      this.#deliver(recorded, at);
     }
   }
 
-  #replace(type: ProfiledType, watched: Watched, line: DigestLine & { type: "DIGESTS" }, at: number): void {
+  #deliver(recorded: RecordedType, at: number): void {
+    const { type, scopes, isDelivered: was } = recorded;
+    recorded.isDelivered = refusalOf(recorded) === undefined;
+    if (was && !recorded.isDelivered) this.#observer?.removeType(type);
+    if (was || !recorded.isDelivered) return;
+    this.#observer?.addType(type);
+    for (const { objects } of scopes.values())
+      for (const object of objects.values()) this.#observer?.set(type, object, { at, isLive: false });
+  }
+
+  #replace(
+    { type, isDelivered }: RecordedType,
+    watched: Watched,
+    line: DigestLine & { type: "DIGESTS" },
+    at: number,
+  ): void {
     const { objects, undecodable } = watched;
+    const observer = isDelivered ? this.#observer : undefined;
     const sighting = { at, isLive: false };
+    watched.isListed = true;
     const uids = new Set(line.items.map(({ metadata }) => metadata.uid));
     for (const [uid, object] of objects) {
       if (uids.has(uid)) continue;
       objects.delete(uid);
-      this.#observer?.remove(type, object, sighting);
+      observer?.remove(type, object, sighting);
     }
     for (const object of line.items) {
       objects.set(object.metadata.uid, object);
-      this.#observer?.set(type, object, sighting);
+      observer?.set(type, object, sighting);
     }
     undecodable.clear();
     if (line.undecodable > 0) undecodable.add("");
   }
 
-  #change(type: ProfiledType, watched: Watched, line: DigestLine & { type: "DIGEST" }, at: number): void {
+  #change(
+    { type, isDelivered }: RecordedType,
+    watched: Watched,
+    line: DigestLine & { type: "DIGEST" },
+    at: number,
+  ): void {
     const { uid, digest, isDeleted } = line;
     const { objects, undecodable } = watched;
+    const observer = isDelivered ? this.#observer : undefined;
     if (digest || isDeleted) undecodable.delete(uid);
     else undecodable.add(uid);
     if (digest && !isDeleted) {
       objects.set(uid, digest);
-      this.#observer?.set(type, digest, { at, isLive: true });
+      observer?.set(type, digest, { at, isLive: true });
       return;
     }
     const last = digest ?? objects.get(uid);
     objects.delete(uid);
-    if (last) this.#observer?.remove(type, last, { at, isLive: digest !== undefined });
+    if (last) observer?.remove(type, last, { at, isLive: digest !== undefined });
   }
 }
 
 function unlisted(at: number): Watched {
-  return { objects: new Map(), undecodable: new Set(), failure: { at, problem: "it was not listed yet" } };
+  return {
+    objects: new Map(),
+    undecodable: new Set(),
+    failure: { at, problem: "it was not listed yet" },
+    isListed: false,
+  };
+}
+
+/** A watch that fails leaves the type checked until then: the recorder gives it up if that lasts. */
+function refusalOf({ type, scopes }: RecordedType): Refusal | undefined {
+  if (type.origin !== "found") return undefined;
+  for (const { isListed, undecodable } of scopes.values()) {
+    if (!isListed) return NOT_LISTED_YET;
+    if (undecodable.size > 0) return unreadable("some of its objects could not be decoded");
+  }
+  return undefined;
 }
 
 function unreadOf({ type, scopes }: RecordedType): readonly Unread[] {
+  if (type.origin === "found") return [];
   return [...scopes].flatMap(([namespace = null, { failure, undecodable }]) => {
     const problem = failure?.problem ?? (undecodable.size > 0 ? "some objects could not be decoded" : undefined);
     const message = `the recording of ${resourceName(type)} is incomplete: ${problem}`;

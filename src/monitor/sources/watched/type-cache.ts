@@ -16,6 +16,7 @@ import { type Digest, digestResource, type KeptLabels, type ProfiledType, schedu
 import { cacheName, scopesOf } from "../scopes.ts";
 import type { Coverage, DigestObserver } from "../source.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
+import { Confirmations, firstOf } from "./confirmations.ts";
 import type { JobPods } from "./job-pods.ts";
 
 export interface TypeCacheOptions {
@@ -36,15 +37,10 @@ interface ScopeCaches {
   readonly borrowed: { readonly cache: Informer<Pod>; readonly handler: HandlerRegistration } | undefined;
 }
 
-/** An open finding is confirmed again after this time. */
-const CONFIRM_AGAIN_MS = 60_000;
 /** The label `name` of the metrics of these caches. */
 const CACHE_NAME = "stalewatch-profiles";
 
-/**
- * Watches one profiled type with one watch per scope. An answer that this watch misses would look like silence, so a wait counts only until
- * a consistent read has confirmed it.
- */
+/** Watches one profiled type with one watch per scope. */
 export class TypeCache {
   readonly type: ProfiledType;
   readonly #options: TypeCacheOptions;
@@ -55,14 +51,19 @@ export class TypeCache {
   readonly #denied: Map<string | undefined, string> = new Map();
   readonly #stop: AbortController = new AbortController();
   readonly #tasks: Supervisor = new Supervisor(this.#stop.signal);
-  #confirmedAt: number = Number.NEGATIVE_INFINITY;
-  /** Why the last confirmations have failed, and how many. */
-  #doubt: { readonly problem: string; readonly times: number } | undefined;
+  readonly #confirmations: Confirmations;
 
   constructor(type: ProfiledType, options: TypeCacheOptions) {
     this.type = type;
     this.#options = options;
     this.#resource = digestResource(type, options.keptLabels);
+    this.#confirmations = new Confirmations({
+      ...options,
+      type,
+      resource: this.#resource,
+      relist: (object) => this.#holderOf(object)?.relist("verification"),
+      clock: options.env.clock,
+    });
     options.observer.addType(type);
   }
 
@@ -129,7 +130,7 @@ export class TypeCache {
   }
 
   coverage(namespaces: readonly string[]): Coverage {
-    return { knownUntil: this.#confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
+    return { knownUntil: this.#confirmations.confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
   }
 
   unread(): readonly Unread[] {
@@ -141,8 +142,8 @@ export class TypeCache {
       if (problem !== undefined) problems.set(namespace, `${cache} ${problem}`);
     }
     if (problems.size + this.#caches.size === 0) problems.set(undefined, `${cache} has not started yet`);
-    if (problems.size === 0 && this.#doubt && this.#doubt.times > 1)
-      problems.set(undefined, `${cache} is not up to date: ${this.#doubt.problem}`);
+    const doubt = this.#confirmations.problemAfter(2);
+    if (problems.size === 0 && doubt !== undefined) problems.set(undefined, `${cache} is not up to date: ${doubt}`);
     return Array.from(problems, ([namespace = null, message]) => ({
       what: pluralOf(this.type),
       namespace,
@@ -152,33 +153,8 @@ export class TypeCache {
   }
 
   /** Reads an object from the API server if a finding depends on it. Never rejects. */
-  async confirm(signal: AbortSignal): Promise<void> {
-    const { observer, env } = this.#options;
-    const now = env.clock.now();
-    const suspects = observer
-      .suspects(this.type, now, this.#confirmedAt)
-      .filter(({ isNew }) => isNew || now - this.#confirmedAt >= CONFIRM_AGAIN_MS);
-    for (const { object } of suspects) {
-      const problem = await this.#contradiction(object, signal).catch(messageOf);
-      if (problem === undefined) continue;
-      this.#doubt = { problem, times: (this.#doubt?.times ?? 0) + 1 };
-      // The first difference may be an answer that is on its way.
-      if (this.#doubt.times % 6 === 2) this.#holderOf(object)?.relist("verification");
-      return;
-    }
-    this.#doubt = undefined;
-    if (suspects.length > 0) this.#confirmedAt = now;
-  }
-
-  async #contradiction(cached: Digest, signal: AbortSignal): Promise<string | undefined> {
-    const { name, namespace } = cached.metadata;
-    const fieldSelector = [`metadata.name=${name}`, this.type.profile.fieldSelector].filter(Boolean).join(",");
-    const options = { fieldSelector, ...(namespace && { namespace }), signal };
-    const live = await firstOf(this.#options.client, this.#resource, options);
-    const fields = ["state", "handled", "isReconciled", "hasFinalizer"] as const;
-    const isSame =
-      live && fields.every((field) => live[field] === cached[field]) && live.run?.dueAt === cached.run?.dueAt;
-    return isSame ? undefined : `it has missed a change of ${name}`;
+  confirm(signal: AbortSignal): Promise<void> {
+    return this.#confirmations.confirm(signal);
   }
 
   /** The cache that has this object now. */
@@ -233,14 +209,4 @@ function problemOf(cache: Cache, hasSynced: boolean): string | undefined {
 function testOf(scope: Scope): ListOptions {
   if (!scope.fieldSelector) return scope;
   return { ...scope, fieldSelector: `${NO_OBJECTS},${scope.fieldSelector}`, resourceVersion: "0" };
-}
-
-/** Reads at most one object. */
-async function firstOf(
-  client: KubeClient,
-  resource: Resource<Digest>,
-  options: ListOptions,
-): Promise<Digest | undefined> {
-  for await (const { items } of client.list(resource, { ...options, limit: 1 })) return items[0] as Digest | undefined;
-  return undefined;
 }

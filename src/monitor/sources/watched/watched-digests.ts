@@ -3,11 +3,12 @@ import { type Discovery, parseLabelSelector, resourceName, type ServedTypes } fr
 import type { ThresholdRules } from "../../findings/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import type { FoundDigests } from "../found/found-digests.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import { sortedByType, type Unchecked } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { TypeCache, type TypeCacheOptions } from "./type-cache.ts";
-import type { Unchecked } from "../unchecked.ts";
 
 /** Which objects to read for controllers. */
 export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">> {
@@ -22,6 +23,8 @@ interface WatchedDigestsOptions
     Pick<TypeCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
     Pick<DigestSource, "headOf"> {
   readonly discovery: Discovery;
+  /** Reads the types without a profile. The caller runs it. */
+  readonly found: FoundDigests | undefined;
   /** Called repeatedly, because there may be more. */
   readonly others?: () => WantedTypes["others"];
 }
@@ -36,6 +39,7 @@ export class WatchedDigests implements DigestSource {
   #unserved: readonly Unread[] = [
     { what: "profiles", namespace: null, required: true, message: "the resource types have not been discovered yet" },
   ];
+  #unchecked: readonly Unchecked[] = [];
   /** Types whose definition was deleted while they were watched. */
   readonly #removed: Set<string> = new Set();
   #observer: DigestObserver | undefined;
@@ -78,7 +82,8 @@ export class WatchedDigests implements DigestSource {
     const observer = this.#observer;
     if (!observer) return;
     const { profiles = [], others, thresholds = [], selector = "" } = this.#options;
-    const { types, unread } = findProfiledTypes(served, { ...this.#options, profiles, others: others?.() ?? [] });
+    const wanted = { ...this.#options, profiles, others: others?.() ?? [] };
+    const { types, unread, candidates, unchecked } = findProfiledTypes(served, wanted);
     const names = new Set(types.map(({ type }) => resourceName(type)));
     for (const [name, cache] of this.#caches) {
       if (names.has(name)) continue;
@@ -96,7 +101,9 @@ export class WatchedDigests implements DigestSource {
       const options = { ...this.#options, observer, keptLabels };
       this.#caches.set(resourceName(type), new TypeCache(profiledType(type, profile), options));
     }
-    this.#unserved = unread;
+    [this.#unserved, this.#unchecked] = [unread, unchecked];
+    for (const type of candidates) this.#removed.delete(pluralOf(type));
+    this.#options.found?.update(candidates, { observer, keptLabels });
     for (const cache of this.#caches.values()) await cache.open(signal);
   }
 
@@ -120,6 +127,8 @@ export class WatchedDigests implements DigestSource {
   }
 
   coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
+    const { found } = this.#options;
+    if (found && type.origin === "found") return found.coverageOf(type);
     return this.#caches.get(resourceName(type))?.coverage(namespaces) ?? { knownUntil: this.#options.env.clock.now() };
   }
 
@@ -128,7 +137,7 @@ export class WatchedDigests implements DigestSource {
   }
 
   unchecked(): readonly Unchecked[] {
-    return [];
+    return sortedByType(this.#unchecked, this.#options.found?.unchecked() ?? []);
   }
 
   notes(): readonly string[] {

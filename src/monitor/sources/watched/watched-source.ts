@@ -29,6 +29,7 @@ import { asCacheOf, CheckedCaches, isExpected } from "./checked-caches.ts";
 import { JobPods } from "./job-pods.ts";
 import { serverLagOf } from "./server-lag.ts";
 import { type DigestChoice, WatchedDigests } from "./watched-digests.ts";
+import { WatchedFound } from "./watched-found.ts";
 import { type WatchedResource, WatchedResources } from "./watched-resources.ts";
 
 /** What to watch in a cluster, and how. */
@@ -39,6 +40,8 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly namespaces?: readonly string[];
   /** With `namespaces`, also tries to watch the leases of all others. A Role cannot grant that. */
   readonly triesAllLeases?: boolean;
+  /** Reads only the types that have a profile or are named. */
+  readonly skipsFoundTypes?: boolean;
   /** Types to cache in addition to those that the checks need. Only their metadata is cached. */
   readonly watchResources?: readonly WatchedResource[];
   /** Interval between probes of the API server. 0 disables probes; lag then has no upper bound. Defaults to probes on demand. */
@@ -77,6 +80,7 @@ export class WatchedSource implements Source {
   readonly #options: WatchedOptions;
   readonly #env: Env;
   readonly #localCaches: LocalCaches;
+  readonly #found: WatchedFound | undefined;
   readonly #allLeases: Informer | undefined;
   readonly #allLeasesSeenUntil: () => number;
   readonly #headsOfCaches: WeakMap<Informer, HeadWatch> = new WeakMap();
@@ -96,11 +100,13 @@ export class WatchedSource implements Source {
     this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
     this.caches = new CheckedCaches(env.clock);
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
+    if (!options.skipsFoundTypes) this.#found = new WatchedFound({ client, namespaces, env });
     this.digests = new WatchedDigests({
       ...options,
       client,
       discovery,
       namespaces,
+      found: this.#found,
       jobPods: new JobPods(client, () => this.caches.started()),
       others: () => this.#withoutProfile(),
       headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
@@ -116,14 +122,16 @@ export class WatchedSource implements Source {
   /** What must run, each until the signal aborts. */
   tasks(): readonly Task[] {
     const { discovery, targets, watchedResources, digests, heads } = this;
-    return [discovery, targets, watchedResources, digests, heads, this.#localCaches, this.#allLeases ?? []].flat();
+    const optional = [this.#allLeases ?? [], this.#found ?? []].flat();
+    return [discovery, targets, watchedResources, digests, heads, this.#localCaches, ...optional];
   }
 
   /** Whether the followers have each first list that can be read. If so, it confirms the waits now, instead of seconds later. */
   async settle(signal: AbortSignal): Promise<boolean> {
     const hasLeases = !this.#allLeases || this.#allLeases.hasSynced() || listProblem(this.#allLeases) !== undefined;
-    const isSettled = hasLeases && this.caches.haveDelivered && this.digests.hasStarted && this.digests.isSettled;
-    if (isSettled) await this.digests.confirm(signal);
+    const hasDigests = this.digests.hasStarted && this.digests.isSettled && (this.#found?.isSettled ?? true);
+    const isSettled = hasLeases && this.caches.haveDelivered && hasDigests;
+    if (isSettled) await Promise.all([this.digests.confirm(signal), this.#found?.confirm()]);
     return isSettled;
   }
 

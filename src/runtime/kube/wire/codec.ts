@@ -3,7 +3,7 @@ import type { UndecodableObject } from "../api.ts";
 import type { Status, StatusDetails } from "../errors.ts";
 import type { DeepReadonly, KubeObject } from "../objects.ts";
 import { metadataShape, type Resource } from "../resource.ts";
-import { int, message, messages, type Shape, shape, string, time } from "../shape.ts";
+import { int, message, messages, optionalInt, type Shape, shape, string, time } from "../shape.ts";
 import { asUndecodable } from "../undecodable.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
 import { JsonReader, project } from "./json-reader.ts";
@@ -23,10 +23,15 @@ export interface RawEvent {
 export interface ListMeta {
   resourceVersion?: string;
   continue?: string;
+  remainingItemCount?: number;
 }
 
 /** Field numbers: k8s.io/apimachinery meta/v1 generated.proto. */
-const listMetaShape: Shape<ListMeta> = shape<ListMeta>({ resourceVersion: string(2), continue: string(3) });
+const listMetaShape: Shape<ListMeta> = shape<ListMeta>({
+  resourceVersion: string(2),
+  continue: string(3),
+  remainingItemCount: optionalInt(4),
+});
 const statusShape: Shape<Status> = shape<Status>({
   message: string(3),
   reason: string(4),

@@ -1,0 +1,247 @@
+import { type Env, pause, type Timer } from "../../../runtime/base/index.ts";
+import {
+  type KubeClient,
+  type KubeObject,
+  type ListerWatcher,
+  type ListPage,
+  metadataOf,
+  resourceName,
+} from "../../../runtime/kube/index.ts";
+import { profiledType, type ProfiledType, type ServedType } from "../../profiles/index.ts";
+import { eachNamespace } from "../scopes.ts";
+import type { Unchecked } from "../unchecked.ts";
+import { pluralOf } from "../unread.ts";
+import { GuardedClient } from "./guarded-client.ts";
+import {
+  failedRequest,
+  MAX_WATCHED_TYPES,
+  noResponse,
+  NOT_LISTED_YET,
+  type Refusal,
+  refusalOfPage,
+  TOO_MANY_TYPES,
+} from "./refusals.ts";
+import { severalAtOnce } from "./several.ts";
+
+/** The mean time until a refused type is asked about again. */
+const ASK_AGAIN_MS = 3_600_000;
+/** The same for a type that has just become unreadable. It doubles with each failure. */
+const FIRST_RETRY_MS = 60_000;
+const ASK_TIMEOUT_MS = 10_000;
+const INTERVAL_MS = 5_000;
+/** While requests are in progress, so that a slow one holds up no other type for longer. */
+const BUSY_INTERVAL_MS = 1_000;
+
+export interface AdmissionsOptions {
+  readonly client: Pick<KubeClient, "quiet">;
+  /** Empty means all. */
+  readonly namespaces: readonly string[];
+  readonly env: Pick<Env, "clock" | "random">;
+}
+
+/** The permission to watch a found type. */
+export interface Admission {
+  readonly type: ProfiledType;
+  /** For all its requests. */
+  readonly client: GuardedClient;
+  /** Aborts when the permission ends. */
+  readonly signal: AbortSignal;
+  refuse(refusal: Refusal): void;
+}
+
+/** Times are monotonic. */
+interface Candidate {
+  readonly type: ServedType;
+  /** Why it has no admission. */
+  refusal: Refusal;
+  askAt: number;
+  /** Set if its last list allows a watch. */
+  objects: number | undefined;
+  retryMs: number;
+  watch: { readonly admission: Admission; readonly stop: AbortController; readonly since: number } | undefined;
+}
+
+/** Decides which found types a sidecar or a recorder watches. It asks about each with a list of one object, and later only seldom. */
+export class Admissions {
+  readonly #options: AdmissionsOptions;
+  /** By `resourceName`. */
+  readonly #candidates: Map<string, Candidate> = new Map();
+  readonly #asking: Set<Candidate> = new Set();
+  #quiet: ListerWatcher | undefined;
+  #wake: AbortController = new AbortController();
+  #lastSent: Promise<void> | undefined;
+  #isSettled = true;
+
+  constructor(options: AdmissionsOptions) {
+    this.#options = options;
+  }
+
+  /** Ends the admissions of all other types at once. */
+  setCandidates(types: readonly ServedType[]): void {
+    const names = new Set(types.map(resourceName));
+    for (const [name, { watch }] of this.#candidates) {
+      if (names.has(name)) continue;
+      this.#candidates.delete(name);
+      watch?.stop.abort();
+    }
+    for (const type of types.filter((other) => !this.#candidates.has(resourceName(other)))) {
+      const unknown = { refusal: NOT_LISTED_YET, objects: undefined, watch: undefined };
+      this.#candidates.set(resourceName(type), { type, askAt: -Infinity, retryMs: FIRST_RETRY_MS, ...unknown });
+      this.#isSettled = false;
+    }
+    this.#wake.abort();
+  }
+
+  /** Calls `apply` after changes, and every few seconds. Resolves after the abort, and rejects only like `apply`. */
+  async run(signal: AbortSignal, apply: () => Promise<void> | void): Promise<void> {
+    const { clock } = this.#options.env;
+    let round: Promise<void> | undefined;
+    while (!signal.aborted) {
+      this.#wake = new AbortController();
+      round ??= this.#askDue(signal)?.then(() => {
+        round = undefined;
+        this.#wake.abort();
+      });
+      this.#admit();
+      this.#isSettled ||= this.#all().every(({ refusal, watch }) => watch !== undefined || refusal !== NOT_LISTED_YET);
+      await apply();
+      await pause(clock, round ? BUSY_INTERVAL_MS : INTERVAL_MS, AbortSignal.any([signal, this.#wake.signal]));
+    }
+    for (const { watch } of this.#all()) watch?.stop.abort();
+    await round;
+  }
+
+  /** Each candidate was admitted or refused. */
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  admitted(): readonly Admission[] {
+    return this.#all().flatMap(({ watch }) => watch?.admission ?? []);
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return this.#all().flatMap(({ type, refusal, watch }) => (watch ? [] : { type: pluralOf(type), ...refusal }));
+  }
+
+  #all(): readonly Candidate[] {
+    return [...this.#candidates.values()];
+  }
+
+  #client(): ListerWatcher {
+    return (this.#quiet ??= this.#options.client.quiet());
+  }
+
+  #askDue(signal: AbortSignal): Promise<void> | undefined {
+    const { clock } = this.#options.env;
+    const due = this.#all().filter(({ watch, askAt }) => !watch && askAt <= clock.monotonic());
+    if (due.length === 0) return undefined;
+    for (const candidate of due) {
+      candidate.objects = undefined;
+      this.#asking.add(candidate);
+    }
+    return severalAtOnce(due, clock, async (candidate) => {
+      const result = await this.#count(candidate.type, signal);
+      this.#asking.delete(candidate);
+      if (typeof result !== "number") return this.#refuse(candidate, result);
+      candidate.objects = result;
+      candidate.askAt = this.#after(ASK_AGAIN_MS);
+      return undefined;
+    });
+  }
+
+  async #count(type: ServedType, signal: AbortSignal): Promise<number | Refusal> {
+    let count = 0;
+    for (const namespace of eachNamespace(this.#options.namespaces, type)) {
+      try {
+        const page = await this.#firstPage(type, namespace, signal);
+        const refusal = page && refusalOfPage(type, page, count);
+        if (refusal) return refusal;
+        count += (page?.items.length ?? 0) + (page?.remainingItemCount ?? 0);
+      } catch (error) {
+        return failedRequest(error, "list", namespace);
+      }
+    }
+    return count;
+  }
+
+  /** Only one of these requests waits for the rate limit at a time, so that hundreds of them do not delay any other. */
+  async #firstPage(
+    type: ServedType,
+    namespace: string | undefined,
+    stop: AbortSignal,
+  ): Promise<ListPage<KubeObject> | undefined> {
+    const [before, sent, late] = [this.#lastSent, Promise.withResolvers<void>(), new AbortController()];
+    this.#lastSent = sent.promise;
+    await before;
+    let timer: Timer | undefined;
+    const beforeSend = (): void => {
+      sent.resolve();
+      timer ??= this.#options.env.clock.setTimer(() => late.abort(noResponse(ASK_TIMEOUT_MS)), ASK_TIMEOUT_MS);
+    };
+    const options = {
+      ...(namespace && { namespace }),
+      limit: 1,
+      beforeSend,
+      signal: AbortSignal.any([stop, late.signal]),
+    };
+    try {
+      for await (const page of this.#client().list(metadataOf(type), options)) return page;
+      return undefined;
+    } finally {
+      sent.resolve();
+      timer?.cancel();
+    }
+  }
+
+  /** Types with objects come first, and take the place of empty ones. */
+  #admit(): void {
+    const waiting = this.#all().filter(({ watch, objects }) => !watch && objects !== undefined);
+    if (waiting.length === 0) return;
+    const watched = this.#all().filter(({ watch }) => watch);
+    const empty = watched.filter(({ watch, objects }) => (watch?.admission.client.objects ?? objects) === 0);
+    let room = MAX_WATCHED_TYPES - watched.length;
+    for (const candidate of waiting.toSorted((a, b) => Number(a.objects === 0) - Number(b.objects === 0))) {
+      const displaced = room === 0 && candidate.objects !== 0 ? empty.pop() : undefined;
+      if (displaced) {
+        this.#refuse(displaced, TOO_MANY_TYPES);
+        displaced.objects = 0;
+        room += 1;
+      }
+      if (room > (candidate.objects === 0 ? this.#asking.size : 0)) {
+        this.#start(candidate);
+        room -= 1;
+      } else if (room === 0) candidate.refusal = TOO_MANY_TYPES;
+    }
+  }
+
+  #start(candidate: Candidate): void {
+    const { clock } = this.#options.env;
+    const stop = new AbortController();
+    const refuse = (refusal: Refusal): void => {
+      if (stop.signal.aborted) return;
+      this.#refuse(candidate, refusal);
+      this.#wake.abort();
+    };
+    const type = profiledType(candidate.type, undefined, "found");
+    const client = new GuardedClient({ client: this.#client(), type, clock, onRefusal: refuse });
+    candidate.watch = { admission: { type, client, signal: stop.signal, refuse }, stop, since: clock.monotonic() };
+  }
+
+  #refuse(candidate: Candidate, refusal: Refusal): void {
+    const { watch } = candidate;
+    if (watch && this.#options.env.clock.monotonic() - watch.since > ASK_AGAIN_MS) candidate.retryMs = FIRST_RETRY_MS;
+    const isUnreadable = refusal.reason === "unreadable";
+    candidate.askAt = this.#after(isUnreadable ? candidate.retryMs : ASK_AGAIN_MS);
+    if (isUnreadable) candidate.retryMs = Math.min(2 * candidate.retryMs, ASK_AGAIN_MS);
+    candidate.refusal = refusal;
+    candidate.objects = candidate.watch = undefined;
+    watch?.stop.abort();
+  }
+
+  /** Spreads the requests of types that were refused together. */
+  #after(meanMs: number): number {
+    const { clock, random } = this.#options.env;
+    return clock.monotonic() + meanMs * (0.5 + random());
+  }
+}

@@ -1,0 +1,117 @@
+import type { Clock } from "../../../runtime/base/index.ts";
+import {
+  isExpired,
+  isForbidden,
+  isNotFound,
+  type KubeObject,
+  type ListerWatcher,
+  type ListOptions,
+  type ListPage,
+  type Resource,
+  type WatchEvent,
+  type WatchOptions,
+} from "../../../runtime/kube/index.ts";
+import type { ServedType } from "../../profiles/index.ts";
+import {
+  failedRequest,
+  MAX_OBJECTS,
+  type Refusal,
+  refusalOfPage,
+  TOO_MANY_OBJECTS,
+  undecodableIn,
+} from "./refusals.ts";
+
+/** A restart of the API server takes less, and should not cost a list of each type. */
+const MAX_FAILING_MS = 60_000;
+
+interface GuardOptions {
+  readonly client: ListerWatcher;
+  readonly type: ServedType;
+  readonly clock: Clock;
+  /** Must abort the requests. */
+  readonly onRefusal: (refusal: Refusal) => void;
+}
+
+/** The client of the lists and watches of one found type. It ends them before they deliver too many objects, or one that is undecodable. */
+export class GuardedClient implements ListerWatcher {
+  readonly #options: GuardOptions;
+  /** By namespace. */
+  readonly #counts: Map<string | undefined, number> = new Map();
+  /** By namespace, on the monotonic clock. */
+  readonly #failingSince: Map<string | undefined, number> = new Map();
+
+  constructor(options: GuardOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined before the first response. */
+  get objects(): number | undefined {
+    return this.#counts.size === 0 ? undefined : this.#counts.values().reduce((sum, count) => sum + count, 0);
+  }
+
+  async *list<T extends KubeObject>(resource: Resource<T>, options: ListOptions = {}): AsyncIterable<ListPage<T>> {
+    const { client, type } = this.#options;
+    const { namespace, limit, signal } = options;
+    // A cache sets a limit only to read a version or one object.
+    const isWhole = limit === undefined;
+    const isFirst = isWhole && !this.#counts.has(namespace);
+    let listed = 0;
+    try {
+      for await (const page of client.list(resource, options)) {
+        if (isWhole) {
+          this.#received(namespace, listed);
+          this.#refuse(refusalOfPage(type, page, this.objects ?? 0), signal);
+          this.#received(namespace, (listed += page.items.length));
+        }
+        yield page;
+      }
+    } catch (error) {
+      this.#failed(error, "list", options, isFirst);
+      throw error;
+    }
+  }
+
+  async *watch<T extends KubeObject>(
+    resource: Resource<T>,
+    options: WatchOptions,
+  ): AsyncIterable<readonly WatchEvent<T>[]> {
+    const { client, type } = this.#options;
+    const { namespace, sendInitialEvents, signal } = options;
+    let count = sendInitialEvents ? 0 : (this.#counts.get(namespace) ?? 0);
+    try {
+      for await (const events of client.watch(resource, options)) {
+        for (const event of events) {
+          if (event.type === "UNDECODABLE") this.#refuse(undecodableIn(type, event), signal);
+          count += Number(event.type === "ADDED") - Number(event.type === "DELETED");
+        }
+        if (events.length > 0) this.#received(namespace, count);
+        if ((this.objects ?? 0) > MAX_OBJECTS) this.#refuse(TOO_MANY_OBJECTS, signal);
+        yield events;
+      }
+    } catch (error) {
+      this.#failed(error, "watch", options, false);
+      throw error;
+    }
+  }
+
+  #received(namespace: string | undefined, count: number): void {
+    this.#counts.set(namespace, count);
+    this.#failingSince.delete(namespace);
+  }
+
+  #refuse(refusal: Refusal | undefined, signal: AbortSignal | undefined): void {
+    if (!refusal) return;
+    this.#options.onRefusal(refusal);
+    signal?.throwIfAborted();
+  }
+
+  #failed(error: unknown, verb: "list" | "watch", options: ListOptions | WatchOptions, isFinal: boolean): void {
+    const { clock, onRefusal } = this.#options;
+    const { namespace, signal } = options;
+    if (signal?.aborted || isExpired(error)) return;
+    const since = this.#failingSince.get(namespace) ?? clock.monotonic();
+    this.#failingSince.set(namespace, since);
+    if (isFinal || isForbidden(error) || isNotFound(error) || clock.monotonic() - since >= MAX_FAILING_MS)
+      onRefusal(failedRequest(error, verb, namespace));
+  }
+}

@@ -1,0 +1,59 @@
+import { formatDuration, oneLine } from "../../../runtime/base/index.ts";
+import {
+  isForbidden,
+  type KubeObject,
+  type ListPage,
+  type UndecodableObject,
+  whyFailed,
+} from "../../../runtime/kube/index.ts";
+import type { ServedType } from "../../profiles/index.ts";
+import type { Unchecked } from "../unchecked.ts";
+import { describeUndecodable } from "../unread.ts";
+
+/** Why a found type is not read. */
+export type Refusal = Omit<Unchecked, "type">;
+
+/** Of one found type, in all namespaces together. */
+export const MAX_OBJECTS = 50_000;
+/** Each costs the API server a watch per namespace. */
+export const MAX_WATCHED_TYPES = 200;
+
+const ADD_PROFILE = "name it in --controllers to check it anyway";
+
+export const TOO_MANY_OBJECTS: Refusal = {
+  reason: "too-many-objects",
+  message: `it has more than ${MAX_OBJECTS} objects: ${ADD_PROFILE}`,
+};
+
+export const TOO_MANY_TYPES: Refusal = {
+  reason: "limit",
+  message: `only ${MAX_WATCHED_TYPES} types without a profile are watched: ${ADD_PROFILE}`,
+};
+
+export const NOT_LISTED_YET: Refusal = unreadable("it has not been listed yet");
+
+export function unreadable(message: string): Refusal {
+  return { reason: "unreadable", message: oneLine(message) };
+}
+
+export function failedRequest(error: unknown, verb: "list" | "watch", namespace: string | undefined): Refusal {
+  const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
+  if (!isForbidden(error)) return unreadable(`its ${verb} fails${where}: ${whyFailed(error)}`);
+  const message = `it may not be ${verb}ed${where}: grant list and watch to check it`;
+  return { reason: "forbidden", message: oneLine(message) };
+}
+
+export function noResponse(ms: number): Error {
+  return new Error(`no response within ${formatDuration(ms)}`);
+}
+
+export function undecodableIn(type: ServedType, object: UndecodableObject): Refusal {
+  return unreadable(describeUndecodable(type, object));
+}
+
+/** `before` counts the objects of earlier pages and of other namespaces. */
+export function refusalOfPage(type: ServedType, page: ListPage<KubeObject>, before: number): Refusal | undefined {
+  const { items, undecodable: [first] = [], remainingItemCount = 0 } = page;
+  if (before + items.length + remainingItemCount > MAX_OBJECTS) return TOO_MANY_OBJECTS;
+  return first && undecodableIn(type, first);
+}

@@ -1,0 +1,157 @@
+import type { Clock, Timer } from "../../../runtime/base/index.ts";
+import type { KubeClient, KubeObject, ListerWatcher, ListPage, Resource, Scope } from "../../../runtime/kube/index.ts";
+import {
+  type Digest,
+  digestResource,
+  type KeptLabels,
+  profiledType,
+  type ProfiledType,
+  type ServedType,
+} from "../../profiles/index.ts";
+import type { Delivery, FoundDigests } from "../found/found-digests.ts";
+import {
+  failedRequest,
+  noResponse,
+  NOT_LISTED_YET,
+  type Refusal,
+  refusalOfPage,
+  unreadable,
+} from "../found/refusals.ts";
+import { severalAtOnce } from "../found/several.ts";
+import { scopesOf } from "../scopes.ts";
+import type { Coverage } from "../source.ts";
+import type { Unchecked } from "../unchecked.ts";
+import { pluralOf } from "../unread.ts";
+
+/** The part of the timeout that one page may take. The whole answer waits for a type whose conversion webhook hangs. */
+const PAGE_SHARE = 1 / 3;
+
+/** How far the lists of the types without a profile have come. */
+export interface TypesProgress {
+  readonly done: number;
+  readonly all: number;
+  readonly objects: number;
+}
+
+interface ListedFoundOptions {
+  readonly client: Pick<KubeClient, "quiet">;
+  /** Empty means all. */
+  readonly namespaces: readonly string[];
+  /** If the API server does not answer any list for this long, the remaining types are not tried. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly onTypes?: ((progress: TypesProgress) => void) | undefined;
+  readonly clock: Clock;
+}
+
+interface Listed {
+  /** When the list was sent. */
+  readonly at: number;
+  readonly objects: readonly Digest[];
+}
+
+/** Lists each found type once, without a watch. */
+export class ListedFound implements FoundDigests {
+  readonly #options: ListedFoundOptions;
+  readonly #client: ListerWatcher;
+  #types: readonly ProfiledType[] = [];
+  #delivery: Delivery | undefined;
+  readonly #results: Map<ProfiledType, Listed | Refusal> = new Map();
+  #objects = 0;
+  /** On the monotonic clock. */
+  #answeredAt = 0;
+
+  constructor(options: ListedFoundOptions) {
+    this.#options = options;
+    this.#client = options.client.quiet();
+  }
+
+  update(candidates: readonly ServedType[], delivery: Delivery): void {
+    this.#types = candidates.map((type) => profiledType(type, undefined, "found"));
+    this.#delivery = delivery;
+  }
+
+  /** Rejects only after an abort. */
+  async read(): Promise<void> {
+    if (!this.#delivery) return;
+    const { observer, keptLabels } = this.#delivery;
+    const { clock, signal } = this.#options;
+    this.#answeredAt = clock.monotonic();
+    await severalAtOnce(this.#types, clock, async (type) => {
+      this.#results.set(type, await this.#list(type, keptLabels));
+      this.#report();
+    });
+    signal?.throwIfAborted();
+    // In the order of discovery, so that the answer does not depend on which list was faster.
+    for (const type of this.#types) {
+      const result = this.#results.get(type);
+      if (!result || "reason" in result) continue;
+      observer.addType(type);
+      for (const object of result.objects) observer.set(type, object, { at: result.at, isLive: false });
+    }
+  }
+
+  coverageOf(type: ProfiledType): Coverage {
+    const result = this.#results.get(type);
+    return { knownUntil: result && "at" in result ? result.at : Number.NEGATIVE_INFINITY };
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return this.#types.flatMap((type) => {
+      const result = this.#results.get(type) ?? NOT_LISTED_YET;
+      return "reason" in result ? { type: pluralOf(type), ...result } : [];
+    });
+  }
+
+  async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<Listed | Refusal> {
+    const { namespaces, timeoutMs, clock } = this.#options;
+    if (clock.monotonic() - this.#answeredAt >= timeoutMs)
+      return unreadable("the API server has stopped answering lists: try again, or increase --request-timeout");
+    const resource = digestResource(type, keptLabels);
+    const at = clock.now();
+    const objects: Digest[] = [];
+    for (const scope of scopesOf(type, namespaces)) {
+      try {
+        for await (const page of this.#pages(resource, scope)) {
+          const refusal = refusalOfPage(type, page, objects.length);
+          if (refusal) return refusal;
+          // An aggregated API may ignore the limit, so a page can be too long for the arguments of one call.
+          for (const object of page.items) objects.push(object as Digest);
+          this.#objects += page.items.length;
+          if (!page.last) this.#report();
+        }
+      } catch (error) {
+        return failedRequest(error, "list", scope.namespace);
+      }
+    }
+    return { at, objects };
+  }
+
+  /** Limits the time of each page, and not that of the list. */
+  async *#pages(resource: Resource<Digest>, scope: Scope): AsyncGenerator<ListPage<KubeObject>, void, void> {
+    const { timeoutMs, signal, clock } = this.#options;
+    const ms = Math.ceil(timeoutMs * PAGE_SHARE);
+    const late = new AbortController();
+    const limit = (): Timer => clock.setTimer(() => late.abort(noResponse(ms)), ms);
+    let timer = limit();
+    try {
+      const limited = signal ? AbortSignal.any([signal, late.signal]) : late.signal;
+      for await (const page of this.#client.list(resource, { ...scope, signal: limited })) {
+        timer.cancel();
+        this.#answeredAt = clock.monotonic();
+        yield page;
+        timer = limit();
+      }
+    } catch (error) {
+      if (late.signal.aborted) throw late.signal.reason;
+      this.#answeredAt = clock.monotonic();
+      throw error;
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  #report(): void {
+    this.#options.onTypes?.({ done: this.#results.size, all: this.#types.length, objects: this.#objects });
+  }
+}
