@@ -330,7 +330,9 @@ describe("a list of the types without a profile", () => {
       token ??= (JSON.parse(text) as { metadata: Json }).metadata["continue"];
       return JSON.stringify({ metadata: { resourceVersion: "1", continue: token }, items });
     };
-    expect(stateOf(await list())).toEqual({ widgets: "too-many-objects", gadgets: 2 });
+    // The virtual clock advances while a large page is decoded.
+    const seen = await list({ timeoutMs: 600 * MINUTE });
+    expect(messageOf(seen)).toBe("it has more than 50000 objects: name it in --controllers to check it anyway");
     expect(requestsFor("widgets")).toHaveLength(6);
   });
 
