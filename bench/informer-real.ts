@@ -4,13 +4,12 @@ import { missingLine, missingTools, requireTool, type Tool } from "../test/real/
 import { type Benchmark, compare, type Comparison } from "./benchmark.ts";
 import { Child } from "./child.ts";
 import type { Listed, Watched } from "./clients/report.ts";
+import { inParallel } from "./load/in-parallel.ts";
 import { typicalJob } from "./load/objects.ts";
 
 /** `BENCH_REAL_JOBS=50000` takes several minutes longer. */
 const JOBS = Number(process.env["BENCH_REAL_JOBS"] ?? 10_000);
 const EVENTS = 10_000;
-/** Number of concurrent requests. */
-const WRITERS = 16;
 const GRACE_MS = 2_000;
 /** On a busy machine, the last events may arrive too late. CPU per event counts those that arrived. */
 const PEER_SHARE = 0.99;
@@ -71,14 +70,6 @@ function figures(ours: Result, peer: Result): Comparison[] {
 }
 
 /** Calls `run` for 0 to `count` - 1, with limited concurrency. */
-async function inParallel(count: number, run: (index: number) => Promise<void>): Promise<void> {
-  let next = 0;
-  const writer = async (): Promise<void> => {
-    while (next < count) await run(next++);
-  };
-  await Promise.all(Array.from({ length: WRITERS }, writer));
-}
-
 /** Several Jobs share an owner. */
 function uid(index: number): string {
   return `00000000-0000-4000-8000-${String(index % 500).padStart(12, "0")}`;

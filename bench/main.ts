@@ -16,6 +16,7 @@ import { reconcileTelemetry } from "./reconcile-telemetry.ts";
 import { sidecarLoad } from "./sidecar-load.ts";
 import { start } from "./start.ts";
 import { targets } from "./targets.ts";
+import { types } from "./types.ts";
 
 const benchmarks: readonly Benchmark[] = [
   reconcileTelemetry,
@@ -27,6 +28,7 @@ const benchmarks: readonly Benchmark[] = [
   sidecarLoad,
   apiBytes,
   profiles,
+  types,
   clusterLimits,
   dump,
   start,

@@ -1,12 +1,12 @@
-import { spawnSync } from "node:child_process";
-import { mkdtempDisposableSync, readFileSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { usageOf } from "../test/real/harness/process-usage.ts";
 import { missingLine, missingTools, requireTool, type Tool } from "../test/real/harness/suites.ts";
-import { type Benchmark, compare, type Comparison, limit, median, NO_GOAL } from "./benchmark.ts";
+import { type Benchmark, compare, type Comparison, limit, NO_GOAL } from "./benchmark.ts";
 import { Child } from "./child.ts";
+import { medianOf, medians, node, runInTurn } from "./commands.ts";
 import { buildCommand } from "./load/built-sidecar.ts";
 import { BusyCluster } from "./load/busy-cluster.ts";
 import { measurePeer, PEER } from "./load/kube-state-metrics.ts";
@@ -18,19 +18,6 @@ const MOST_RESIDENT_MIB = 100;
 const WARM_UP_MS = 10_000;
 const WINDOW_MS = 20_000;
 const KUBECTL_GET: readonly string[] = ["get", "jobs,pods,cronjobs,events,leases", "-A", "-o", "json"];
-/** In `/proc/PID/stat`, after the name of the command: the user and system time of children that have ended, in ticks. */
-const CHILD_TIMES: readonly number[] = [13, 14];
-const TICK_MS = 10;
-
-type CommandLine = readonly [string, ...string[]];
-
-interface Run {
-  readonly ms: number;
-  readonly cpuMs: number;
-  /** Maximum resident memory. Only Node reports it. */
-  readonly mib: number;
-}
-
 interface SteadyUsage {
   readonly cpuMsPerSecond: number;
   readonly mib: number;
@@ -56,7 +43,7 @@ function figuresOfCommands(command: string, { kubeconfig }: BusyCluster, folder:
     ...(isInstalled("kubectl")
       ? [[requireTool("kubectl"), ...KUBECTL_GET, access, `--cache-dir=${folder}`] as const]
       : []),
-  ]);
+  ], RUNS);
   return [
     compare({ name: "stalewatch version", unit: "ms", peer: "empty Node", goal: 2, ...medians("ms", version, empty) }),
     limit("stalewatch version: resident memory", "MiB", medianOf("mib", version), MOST_RESIDENT_MIB),
@@ -66,47 +53,10 @@ function figuresOfCommands(command: string, { kubeconfig }: BusyCluster, folder:
   ];
 }
 
-function medians(field: keyof Run, ours: readonly Run[], peer: readonly Run[]): Pick<Comparison, "ours" | "peerValue"> {
-  return { ours: medianOf(field, ours), peerValue: medianOf(field, peer) };
-}
-
-function medianOf(field: keyof Run, runs: readonly Run[]): number {
-  return median(runs.map((run) => run[field]));
-}
-
 function isInstalled(peer: Tool): boolean {
   const missing = missingTools([peer]);
   if (missing.length > 0) console.error(`start lacks a peer: ${missingLine(missing)}`);
   return missing.length === 0;
-}
-
-function node(...args: readonly string[]): CommandLine {
-  return [process.execPath, "--require", join(import.meta.dirname, "clients/peak-memory.cjs"), ...args];
-}
-
-/** Returns the runs of each command. The commands take turns, so that other work on the machine slows them down alike. */
-function runInTurn(commands: readonly CommandLine[]): Run[][] {
-  for (const line of commands) runCommand(line); // fills Node's compile cache and kubectl's discovery cache
-  const rounds = Array.from({ length: RUNS }, () => commands.map(runCommand));
-  return commands.map((_, at) => rounds.flatMap((round) => round[at] ?? []));
-}
-
-function runCommand([program, ...args]: CommandLine): Run {
-  const cpuBefore = cpuMsOfChildren();
-  const began = performance.now();
-  const { status, output } = spawnSync(program, args, {
-    encoding: "utf8",
-    stdio: ["ignore", "ignore", "inherit", "pipe"],
-  });
-  const ms = performance.now() - began;
-  if (status !== 0) throw new Error(`${program} ${args.join(" ")} exited with code ${status}`);
-  return { ms, cpuMs: cpuMsOfChildren() - cpuBefore, mib: Number(output[3]) / 1_024 };
-}
-
-function cpuMsOfChildren(): number {
-  const stat = readFileSync("/proc/self/stat", "utf8");
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  return CHILD_TIMES.reduce((sum, at) => sum + Number(fields[at]) * TICK_MS, 0);
 }
 
 /** The sidecar and its peer watch the same events. There is no goal, because at this size most of the cost is that of Node itself. */
