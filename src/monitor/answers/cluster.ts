@@ -53,7 +53,6 @@ export async function askCluster<A>(
   } else {
     const { shares } = features.useControllers();
     await source.watchDigests();
-    // A found type has no watch that could show a loop, so its writes arrive after the decision to wait for one.
     await Promise.all([watchLoops(shares, clock, options), source.readFoundTypes()]);
     evaluation = await evaluate(source, options).catch((error: unknown) => {
       options.signal?.throwIfAborted();

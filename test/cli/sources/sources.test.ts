@@ -72,7 +72,7 @@ async function disagreementsIn(seed: number, hasLeader: boolean): Promise<readon
   if (hasLeader) runJob(cluster);
   await cluster.settle({ advance: 20_000 });
   const recording = await endRecording();
-  expect(readFileSync(recording, "utf8")).not.toContain("kube-node-lease");
+  expect(readFileSync(recording, "utf8")).not.toContain('"namespace":"kube-node-lease"');
 
   // Commands read the system's date.
   vi.useFakeTimers({ toFake: ["Date"], now: cluster.clock.now() });

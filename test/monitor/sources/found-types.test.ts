@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Digest, ProfiledType } from "../../../src/monitor/profiles/index.ts";
 import { ClusterMonitor } from "../../../src/monitor/sidecar/index.ts";
@@ -22,7 +23,7 @@ let stack: AsyncDisposableStack;
 /** Paths of all requests. */
 let requests: string[];
 /** Changes the text of responses about widgets. */
-let rewrite: ((text: string, path: string) => string) | undefined;
+let rewrite: ((text: string) => string) | undefined;
 beforeEach(async () => {
   [stack, requests, rewrite] = [new AsyncDisposableStack(), [], undefined];
   cluster = stack.use(await EmbeddedCluster.start());
@@ -57,8 +58,8 @@ function transport(): Transport {
       const accept = headers["accept"]?.split(", ").find((form) => form.startsWith("application/json")) ?? "";
       const response = await inner.exchange({ ...request, headers: { ...headers, accept } });
       async function* body(): AsyncIterable<Uint8Array> {
-        for await (const part of response.body)
-          yield rewrite ? Buffer.from(rewrite(Buffer.from(part).toString(), path)) : part;
+        for await (const part of path.includes("watch=true") ? response.body : [await buffer(response.body)])
+          yield rewrite ? Buffer.from(rewrite(Buffer.from(part).toString())) : part;
       }
       return { ...response, body: body() };
     },
@@ -452,6 +453,7 @@ describe("watches of the types without a profile", () => {
 
   it.each([
     { change: "an answer", patch: { status: { observedGeneration: 1 } }, isConfirmed: false },
+    { change: "the start of work", patch: { status: { conditions: [{ type: "Reconciling", status: "True" }] } }, isConfirmed: false },
     { change: "a label", patch: { metadata: { labels: { a: "b" } } }, isConfirmed: true },
   ])("confirm a wait after they have missed $change: $isConfirmed", async ({ patch, isConfirmed }) => {
     const seen = await (await watched())();
@@ -485,6 +487,28 @@ describe("watches of the types without a profile", () => {
     runUntilEnd((signal) => new ClusterMonitor(options, env, only).run({ signal }));
     await cluster.settle({ advance: 10_000 });
     expect([cluster.openWatches(widgets), Math.min(requestsFor("widgets").length, 1)]).toEqual([watches, watches]);
+  });
+});
+
+describe("a recorded digest", () => {
+  const digest = { metadata: { name: "a", uid: "1" }, state: "active", isReconciled: true, hasFinalizer: false };
+  const undecodableWith = (fields: object): unknown => {
+    const line = parseDigestLine({ type: "DIGESTS", resource: "widgets", object: { items: [{ ...digest, ...fields }] } });
+    return line?.type === "DIGESTS" && line.undecodable;
+  };
+
+  it.each([
+    ["work", { name: "Ready=Unknown", at: 1 }, { name: "Ready=Unknown", at: "now" }],
+    ["work", { name: "Ready=Unknown", timeoutMs: 1 }, { name: "Ready=Unknown", timeoutMs: "1m" }],
+    ["request", {}, null],
+    ["run", { name: "run", dueAt: 1, field: "a" }, { name: "run", dueAt: 1, field: 1 }],
+    ["statusWrite", { managers: "a" }, { managers: ["a"] }],
+    ["finalizer", "a", 1],
+    ["obstacle", "a", 1],
+    ["refersTo", "a", 1],
+    ["downSince", 1, 1e300],
+  ])("is undecodable if its %s is invalid", (field, valid, invalid) => {
+    expect([undecodableWith({ [field]: valid }), undecodableWith({ [field]: invalid })]).toEqual([0, 1]);
   });
 });
 

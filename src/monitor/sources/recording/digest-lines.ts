@@ -123,11 +123,17 @@ function digestIn(json: unknown): Digest {
     controller: "string?",
     createdAt: "time?",
     deletedAt: "time?",
+    finalizer: "string?",
+    obstacle: "string?",
+    refersTo: "string?",
+    downSince: "time?",
   });
-  const { metadata, run, specWrite, otherWrite } = json;
+  const { metadata, run, work, request, specWrite, otherWrite, statusWrite } = json;
   check(metadata, "the metadata", { name: "string", uid: "string", namespace: "string?" });
-  if (run !== undefined) check(run, "a run", { name: "string", dueAt: "time", lastAt: "time?" });
-  for (const write of [specWrite, otherWrite]) {
+  if (run !== undefined) check(run, "a run", { name: "string", dueAt: "time", lastAt: "time?", field: "string?" });
+  if (work !== undefined) check(work, "the work", { name: "string", at: "time?", timeoutMs: "time?" });
+  if (request !== undefined) check(request, "a request", { at: "time?" });
+  for (const write of [specWrite, otherWrite, statusWrite]) {
     if (write !== undefined) check(write, "a write", { managers: "string", at: "time?" });
   }
   return json as unknown as Digest;
