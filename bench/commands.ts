@@ -16,7 +16,11 @@ interface Run {
   readonly mib: number;
 }
 
-export function medians(field: keyof Run, ours: readonly Run[], peer: readonly Run[]): Pick<Comparison, "ours" | "peerValue"> {
+export function medians(
+  field: keyof Run,
+  ours: readonly Run[],
+  peer: readonly Run[],
+): Pick<Comparison, "ours" | "peerValue"> {
   return { ours: medianOf(field, ours), peerValue: medianOf(field, peer) };
 }
 
@@ -52,4 +56,3 @@ function cpuMsOfChildren(): number {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return CHILD_TIMES.reduce((sum, at) => sum + Number(fields[at]) * TICK_MS, 0);
 }
-

@@ -36,14 +36,17 @@ export const start: Benchmark = {
 
 function figuresOfCommands(command: string, { kubeconfig }: BusyCluster, folder: string): readonly Comparison[] {
   const access = `--kubeconfig=${kubeconfig}`;
-  const [empty = [], version = [], jobs = [], kubectl = []] = runInTurn([
-    node("--input-type=module", "--eval=0"),
-    node(command, "version"),
-    node(command, "jobs", access),
-    ...(isInstalled("kubectl")
-      ? [[requireTool("kubectl"), ...KUBECTL_GET, access, `--cache-dir=${folder}`] as const]
-      : []),
-  ], RUNS);
+  const [empty = [], version = [], jobs = [], kubectl = []] = runInTurn(
+    [
+      node("--input-type=module", "--eval=0"),
+      node(command, "version"),
+      node(command, "jobs", access),
+      ...(isInstalled("kubectl")
+        ? [[requireTool("kubectl"), ...KUBECTL_GET, access, `--cache-dir=${folder}`] as const]
+        : []),
+    ],
+    RUNS,
+  );
   return [
     compare({ name: "stalewatch version", unit: "ms", peer: "empty Node", goal: 2, ...medians("ms", version, empty) }),
     limit("stalewatch version: resident memory", "MiB", medianOf("mib", version), MOST_RESIDENT_MIB),

@@ -43,7 +43,9 @@ export const types: Benchmark = {
     const controllers = [command, "controllers", "-A", access];
     const get = [requireTool("kubectl"), "get", names.join(), "-A", access, `--cache-dir=${folder.path}`] as const;
     const [ours = [], kubectl = []] = runInTurn([node(...controllers), get], RUNS);
-    requireAll(execFileSync(process.execPath, [...controllers, "-o", "json"], { encoding: "utf8", maxBuffer: 2 ** 28 }));
+    requireAll(
+      execFileSync(process.execPath, [...controllers, "-o", "json"], { encoding: "utf8", maxBuffer: 2 ** 28 }),
+    );
     const what = `controllers with ${TYPES} types and ${OBJECTS} objects`;
     return [
       compare({ name: what, unit: "ms", peer: "kubectl", goal: 3, ...medians("ms", ours, kubectl) }),
@@ -105,11 +107,19 @@ function objectOf({ group, kind }: Type, name: string): object {
   const labels = { "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by": "Helm", team: "payments" };
   const spec = { size: 3, region: "eu-west-1", source: { url: `https://example.test/${name}.git`, branch: "main" } };
   const ready = { type: "Ready", status: "True", reason: "Succeeded", message: "the object is up to date" };
-  const status = { observedGeneration: 1, conditions: [{ ...ready, observedGeneration: 1, lastTransitionTime: CREATED_AT }] };
+  const status = {
+    observedGeneration: 1,
+    conditions: [{ ...ready, observedGeneration: 1, lastTransitionTime: CREATED_AT }],
+  };
   const write = { operation: "Update", apiVersion, time: CREATED_AT, fieldsType: "FieldsV1" };
   const managedFields = [
     { ...write, manager: "helm", fieldsV1: { "f:spec": { "f:size": {}, "f:region": {}, "f:source": {} } } },
-    { ...write, manager: group, subresource: "status", fieldsV1: { "f:status": { "f:conditions": {}, "f:observedGeneration": {} } } },
+    {
+      ...write,
+      manager: group,
+      subresource: "status",
+      fieldsV1: { "f:status": { "f:conditions": {}, "f:observedGeneration": {} } },
+    },
   ];
   const identity = { name, namespace: "default", uid: randomUUID(), generation: 1, creationTimestamp: CREATED_AT };
   return { apiVersion, kind, metadata: { ...identity, labels, managedFields }, spec, status };

@@ -8,4 +8,3 @@ export async function inParallel(count: number, run: (index: number) => Promise<
   };
   await Promise.all(Array.from({ length: WRITERS }, writer));
 }
-

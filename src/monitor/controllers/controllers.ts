@@ -14,7 +14,7 @@ import {
 } from "../sources/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
 import { controllerViews } from "./controller-view.ts";
-import { coverageOf } from "./coverage.ts";
+import { coverageOf, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
@@ -67,7 +67,8 @@ export class Controllers {
   }
 
   #views(context: QueryContext): readonly ControllerView[] {
-    return controllerViews(rowsOf(this.shares.shown(), context), context, this.shares.times);
+    const shown = this.shares.shown().filter((share) => !whyUnselected(share, context));
+    return controllerViews(rowsOf(shown, context), context, this.shares.times);
   }
 
   /** Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
@@ -112,6 +113,7 @@ export class Controllers {
       now,
       limit,
       isOnce: source.isOnce,
+      namespaces,
       isSelected: ({ metadata }) => isInNamespaces(namespaces, metadata.namespace) && hasLabels(metadata.labels),
       // A controller cannot answer a change before the API server has sent it, so that time does not count as waiting.
       coverageOf(type) {

@@ -1,6 +1,6 @@
 import { compareText, oneLine } from "../../runtime/base/index.ts";
 import { isBuiltIn } from "../objects/index.ts";
-import { pluralOf, type Unchecked, type Unread } from "../sources/index.ts";
+import { pluralOf, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, Share } from "./share.ts";
 import type { Wait } from "./waits/deadlines.ts";
@@ -21,7 +21,10 @@ export function coverageOf(
   context: QueryContext,
 ): Pick<ControllersAnswer, "checked" | "unchecked"> {
   const own = shares.filter(({ controller, waits }) => controller === waits.type.controller);
-  const unchecked = [...others, ...own.flatMap((share) => whyUnchecked(share, context) ?? [])];
+  const unchecked = [
+    ...others,
+    ...own.flatMap((share) => whyUnselected(share, context) ?? whyUnchecked(share, context) ?? []),
+  ];
   const missing = new Set([
     ...unchecked.map(({ type }) => type),
     ...unread.filter(({ required }) => required).map(({ what }) => what),
@@ -31,6 +34,11 @@ export function coverageOf(
     checked: [...types].filter((type) => !missing.has(type)),
     unchecked: unchecked.toSorted((a, b) => compareText(a.type, b.type)),
   };
+}
+
+/** A source that has all namespaces answers like one that has read only those of the query. */
+export function whyUnselected({ waits: { type } }: Share, { namespaces }: QueryContext): Unchecked | undefined {
+  return type.origin === "found" ? whyNotInNamespaces(type, namespaces) : undefined;
 }
 
 function whyUnchecked(share: Share, context: QueryContext): Unchecked | undefined {

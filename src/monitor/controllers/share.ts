@@ -30,6 +30,8 @@ export interface QueryContext {
   readonly now: number;
   readonly limit: number;
   readonly isOnce: boolean;
+  /** Empty means all. */
+  readonly namespaces: readonly string[];
   readonly isSelected: (object: Digest) => boolean;
   readonly coverageOf: (type: ProfiledType) => Coverage;
   /** The findings of the selected objects that blame a controller, including pending ones. */

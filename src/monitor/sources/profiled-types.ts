@@ -14,7 +14,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import { matcherOf } from "../objects/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile, profileFor, type ServedType } from "../profiles/index.ts";
-import { hasOwnChecks, type Unchecked, whyNotByConventions } from "./unchecked.ts";
+import { hasOwnChecks, type Unchecked, whyNotByConventions, whyNotInNamespaces } from "./unchecked.ts";
 import { pluralOf, type Unread } from "./unread.ts";
 
 /** Each type costs the API server a watch. */
@@ -106,9 +106,7 @@ function whySkipped(type: DiscoveredResource, namespaces: readonly string[]): Un
   const skipped = (message: string): Unchecked => ({ type: pluralOf(type), reason: "skipped", message });
   if (isSecret(type)) return skipped(NEVER_READS_SECRETS);
   if (!isWatchable(type)) return skipped("it cannot be watched, so no controller follows it");
-  return namespaces.length > 0 && !type.namespaced
-    ? skipped("it is cluster-scoped, and only some namespaces are read")
-    : undefined;
+  return whyNotInNamespaces(type, namespaces);
 }
 
 /** The types of a known version stay, and their caches report a failure themselves. */

@@ -55,3 +55,16 @@ export function whyNotByConventions(
   if (message !== undefined) return { type: name, reason: "skipped", message };
   return type.hasStatus ? undefined : { type: name, reason: "no-status", message: "it has no status" };
 }
+
+/** An empty list of namespaces means all. */
+export function whyNotInNamespaces(
+  type: Pick<Resource, "group" | "resource" | "namespaced">,
+  namespaces: readonly string[],
+): Unchecked | undefined {
+  if (type.namespaced || namespaces.length === 0) return undefined;
+  return {
+    type: pluralOf(type),
+    reason: "skipped",
+    message: "it is cluster-scoped, and only some namespaces are selected",
+  };
+}

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
+import { isDeepStrictEqual } from "node:util";
 import { beforeEach, expect, test, vi } from "vitest";
 import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
@@ -28,6 +29,9 @@ const isDump = ({ source }: Disagreement): boolean => source === "dump";
 const hasHistory = ({ source }: Disagreement): boolean => source === "sidecar" || source === "recording";
 const hasNamespace = ({ command }: Disagreement): boolean => command.includes(" -n ");
 
+const isPartOf = (all: unknown, part: unknown): boolean =>
+  (part as unknown[]).every((item) => (all as unknown[]).some((other) => isDeepStrictEqual(item, other)));
+
 const CANNOT_KNOW: Exceptions = {
   namespaces: (one) => one.source === "watch" && hasNamespace(one),
   observedSince: hasHistory,
@@ -36,6 +40,8 @@ const CANNOT_KNOW: Exceptions = {
   "objects.leases": isDump,
   "objects.events": isFile,
   "controllers[]": (one) => isDump(one) && (one.expected as ControllerView | undefined)?.objects?.total === 0,
+  checked: (one) => isDump(one) && isPartOf(one.expected, one.actual),
+  unchecked: (one) => isDump(one) && isPartOf(one.expected, one.actual),
   "controllers[].response": hasHistory,
   "controllers[].lastAnswerAt": hasNamespace,
 };

@@ -31,7 +31,7 @@ const { jobs, cronJobs, pods, events, leases, deployments } = resources;
 
 /** Returns the path of a file with the output of `kubectl get -A -o json --show-managed-fields`. */
 export function dump(cluster: EmbeddedCluster): string {
-  const items = [jobs, cronJobs, pods, events, leases, deployments].flatMap((type: Resource) =>
+  const items = [jobs, cronJobs, pods, events, leases, deployments, resources.namespaces].flatMap((type: Resource) =>
     cluster.objects.list(type).map((object) => ({ ...object, apiVersion: apiVersionOf(type), kind: type.kind })),
   );
   const path = join(folderOf({}), "dump.json");

@@ -188,6 +188,8 @@ describe("a type that changes", () => {
     create(resources.jobs);
     await pass(20);
     expect(await jobsCache(sidecar, "apiserver")).toBeDefined();
+    // Its lag is still within the budget, which the next probe ends.
+    await pass(20);
     expect(await pageOf(sidecar)).not.toContain("Nothing is stuck");
   });
 });

@@ -245,7 +245,7 @@ describe.each([
     create("widgets", "system", "kube-system");
     const seen = await once(["default", "kube-public"]);
     expect(stateOf(seen)).toEqual({ widgets: 3, gadgets: 2, planets: "skipped" });
-    expect(messageOf(seen, "planets.example.com")).toBe("it is cluster-scoped, and only some namespaces are read");
+    expect(messageOf(seen, "planets.example.com")).toBe("it is cluster-scoped, and only some namespaces are selected");
   });
 
   it("are not delivered in part if one namespace is forbidden", async () => {
@@ -453,7 +453,11 @@ describe("watches of the types without a profile", () => {
 
   it.each([
     { change: "an answer", patch: { status: { observedGeneration: 1 } }, isConfirmed: false },
-    { change: "the start of work", patch: { status: { conditions: [{ type: "Reconciling", status: "True" }] } }, isConfirmed: false },
+    {
+      change: "the start of work",
+      patch: { status: { conditions: [{ type: "Reconciling", status: "True" }] } },
+      isConfirmed: false,
+    },
     { change: "a label", patch: { metadata: { labels: { a: "b" } } }, isConfirmed: true },
   ])("confirm a wait after they have missed $change: $isConfirmed", async ({ patch, isConfirmed }) => {
     const seen = await (await watched())();
@@ -493,7 +497,11 @@ describe("watches of the types without a profile", () => {
 describe("a recorded digest", () => {
   const digest = { metadata: { name: "a", uid: "1" }, state: "active", isReconciled: true, hasFinalizer: false };
   const undecodableWith = (fields: object): unknown => {
-    const line = parseDigestLine({ type: "DIGESTS", resource: "widgets", object: { items: [{ ...digest, ...fields }] } });
+    const line = parseDigestLine({
+      type: "DIGESTS",
+      resource: "widgets",
+      object: { items: [{ ...digest, ...fields }] },
+    });
     return line?.type === "DIGESTS" && line.undecodable;
   };
 

@@ -64,19 +64,19 @@ export class Confirmations {
   }
 }
 
-/** These change with writes that answer nothing, and a new change makes no wait younger. Any other field may end a wait. */
-const NO_ANSWERS: ReadonlySet<string> = new Set<keyof Digest>([
-  "metadata",
-  "wanted",
-  "specWrite",
-  "otherWrite",
-  "progress",
-  "replicas",
-]);
+/** A status that is written all the time is always a little newer than its cache. */
+const BUSY_STATUS_MS = 2_000;
 
-function waitsAlike(a: Digest, b: Digest): boolean {
-  const fields = Object.keys({ ...a, ...b }).filter((field) => !NO_ANSWERS.has(field)) as (keyof Digest)[];
-  return a.metadata.uid === b.metadata.uid && fields.every((field) => isDeepStrictEqual(a[field], b[field]));
+function waitsAlike(live: Digest, cached: Digest): boolean {
+  const missedMs = (live.statusWrite?.at ?? 0) - (cached.statusWrite?.at ?? 0);
+  return missedMs <= BUSY_STATUS_MS && isDeepStrictEqual(answersIn(live), answersIn(cached));
+}
+
+/** Leaves out only what cannot end a wait, such as a new change. So a field that is added later counts. */
+function answersIn(digest: Digest): object {
+  const { metadata, otherWrite } = digest;
+  const others = { wanted: 0, specWrite: 0, statusWrite: 0, progress: 0, replicas: 0, downSince: 0 };
+  return { ...digest, ...others, metadata: metadata.uid, otherWrite: otherWrite !== undefined };
 }
 
 /** Reads at most one object. */
