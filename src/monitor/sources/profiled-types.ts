@@ -94,7 +94,8 @@ function withoutProfile(
   // Types that cannot be listed are requests, such as TokenReview.
   const listable = served.filter((type) => type.verbs.includes("list") && !hasOwnChecks(type));
   for (const versions of Map.groupBy(listable, pluralOf).values()) {
-    const type = versions.find(({ hasStatus }) => hasStatus) ?? (versions[0] as DiscoveredResource);
+    const type = versions.find(({ hasStatus }) => hasStatus) ?? versions[0];
+    if (!type) continue;
     const why = whyNotByConventions(type) ?? whySkipped(type, namespaces);
     if (why) unchecked.push(why);
     else candidates.push(type);

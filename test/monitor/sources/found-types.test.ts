@@ -212,6 +212,11 @@ const recorded: Open = async (namespaces = []) => {
   };
 };
 
+function added(index: number): string {
+  const metadata = { name: `w${index}`, namespace: "default", uid: `${index}`, resourceVersion: "9" };
+  return `${JSON.stringify({ type: "ADDED", object: { metadata } })}\n`;
+}
+
 /** No digest can be made of an object without a name. */
 const withoutName = (name: string) => (text: string) => text.replaceAll(`"name":"${name}"`, '"name":""');
 const claiming = (remaining: number) => (text: string) =>
@@ -414,8 +419,6 @@ describe.each([
 
   it("give up one that grows beyond 50,000 objects", async () => {
     const look = await open();
-    const added = (index: number): string =>
-      `${JSON.stringify({ type: "ADDED", object: { metadata: { name: `w${index}`, namespace: "default", uid: `${index}`, resourceVersion: "9" } } })}\n`;
     rewrite = (text) =>
       text.includes('"new"') ? Array.from({ length: 49_999 }, (_, index) => added(index)).join("") : text;
     create("widgets", "new");
