@@ -64,7 +64,7 @@ export async function fieldCasesDoc(): Promise<string> {
 
 const INTRODUCTION = `# Field cases
 
-These tests are constructed after public reports of stuck Jobs, stale caches, expensive resyncs, lost leaders and wrong alerts. None of their data comes from
+These tests are constructed after public reports of stuck Jobs, stale caches, expensive resyncs, lost leaders and wrong alerts. Unless noted, none of their data comes from
 a cluster, and the expected answers are model-labelled. \`npm run generate\` writes this page from \`test/field\`.
 
 A constructed case is a series of watch events. A test compares the check, object, owner, severity and start of its findings, also after a restart in the middle.
@@ -80,4 +80,5 @@ stalewatch replay test/field/recordings/owner-ignores-failure.ndjson --owners ow
 \`\`\`
 
 \`test/field/reports\` has constructed dumps for more reports, each with the check, reason, object and severity of its findings.
+\`test/field/controllers\` has 37 constructed dumps of controllers with their healthy twins, and dumps of the real Flux, cert-manager and Kueue.
 `;

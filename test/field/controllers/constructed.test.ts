@@ -1,0 +1,279 @@
+// Each folder of constructed/ has a dump after a public report or after the source of a controller, and a healthy twin. The right answers
+// are model-labelled.
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
+import { controllersInFiles } from "../../monitor/answers.ts";
+import {
+  ALARM,
+  alarmsIn,
+  CHANGE,
+  CREATION,
+  DELETION,
+  describeView,
+  expectFaults,
+  type Fault,
+  IN_PROGRESS,
+  named,
+  PAGE,
+  PROCESS,
+  REQUEST,
+  RUN,
+  WARNING,
+} from "./right-answer.ts";
+
+const folder = join(import.meta.dirname, "constructed");
+const at = Date.parse("2026-09-15T12:00:00Z");
+
+const ARGO_CD = /argocd/;
+const NO_LEADER = ["no-leader"] as const;
+const DEAD = ["no-leader", "not-running"] as const;
+
+/** What is reported without configuration. */
+const FAULTS: Readonly<Record<string, Fault>> = {
+  "argocd-dead-comparison-error": {
+    controller: ARGO_CD,
+    status: ALARM,
+    reason: RUN,
+    waiting: named("Application", "cart", "search"),
+  },
+  "argocd-deadlock": {
+    controller: ARGO_CD,
+    status: PAGE,
+    reason: RUN,
+    waiting: named("Application", "billing", "cart", "mail", "search"),
+  },
+  "argocd-sync-not-started": {
+    controller: ARGO_CD,
+    status: ALARM,
+    reason: REQUEST,
+    waiting: named("Application", "cart", "search"),
+  },
+  "capi-machinedeployment-finalizer": {
+    controller: /cluster-api/,
+    status: ALARM,
+    reason: DELETION,
+    waiting: named("MachineDeployment", "workers-a", "workers-b"),
+  },
+  "certs-stuck-issuing": {
+    controller: /cert-manager/,
+    status: WARNING,
+    reason: IN_PROGRESS,
+    waiting: named("Certificate", "billing", "cart", "search"),
+  },
+  "cnpg-scheduled-backup": {
+    controller: /cnpg|scheduledbackup/,
+    status: WARNING,
+    reason: RUN,
+    waiting: named("ScheduledBackup", "orders"),
+  },
+  "controller-manager-killed": {
+    controller: /^deployment$/,
+    status: PAGE,
+    reason: PROCESS,
+    cause: NO_LEADER,
+    waiting: [],
+  },
+  "crossplane-1x-stopped": {
+    controller: /^crossplane$/,
+    status: ALARM,
+    reason: CREATION,
+    waiting: named("Provider", "provider-helm", "provider-sql"),
+  },
+  "crossplane-managed-backlog": {
+    controller: /provider|bucket|s3/,
+    status: ALARM,
+    reason: CREATION,
+    waiting: named("Bucket", "exports", "reports", "uploads"),
+  },
+  "deployment-scaled-no-time": {
+    controller: /^deployment$/,
+    status: ALARM,
+    reason: [...PROCESS, ...CHANGE],
+    cause: NO_LEADER,
+    waiting: named("Deployment", "cart", "search"),
+  },
+  "flux-git-hangs": {
+    controller: /^source-controller$/,
+    status: ALARM,
+    reason: REQUEST,
+    waiting: named("GitRepository", "fleet", "tenants"),
+  },
+  "flux-helmchart-stopped": {
+    controller: /^source-controller$/,
+    status: ALARM,
+    reason: CHANGE,
+    waiting: named("HelmChart", "apps-cart", "apps-search"),
+  },
+  "flux-shard-no-leader": {
+    controller: /^kustomize-controller$/,
+    status: WARNING,
+    reason: CHANGE,
+    waiting: named("Kustomization", "apps"),
+  },
+  "garbage-collector-stopped": {
+    controller: /garbage/,
+    status: ALARM,
+    reason: DELETION,
+    waiting: named("Deployment", "mon-a", "mon-b"),
+  },
+  "helm-controller-not-running": {
+    controller: /^helm-controller$/,
+    status: ALARM,
+    reason: PROCESS,
+    cause: DEAD,
+    waiting: [],
+  },
+  "karpenter-deletion": {
+    controller: /karpenter/,
+    status: WARNING,
+    reason: DELETION,
+    waiting: named("NodeClaim", "general-d3e4f", "general-g5h6j"),
+  },
+  "keda-crash-loop": { controller: /keda/, status: ALARM, reason: PROCESS, cause: DEAD, waiting: [] },
+  "kopf-freezes": {
+    controller: /kopf|database/,
+    status: ALARM,
+    reason: [...CHANGE, ...CREATION],
+    waiting: named("Database", "carts", "users"),
+  },
+  "kustomization-no-history": {
+    controller: /^kustomize-controller$/,
+    status: WARNING,
+    reason: RUN,
+    waiting: named("Kustomization", "apps"),
+  },
+  "kustomize-workers-hang": {
+    controller: /^kustomize-controller$/,
+    status: ALARM,
+    reason: IN_PROGRESS,
+    waiting: named("Kustomization", "apps", "infra"),
+  },
+  "namespace-terminating": {
+    controller: /namespace/,
+    status: WARNING,
+    reason: DELETION,
+    waiting: named("Namespace", "preview-17", "preview-18"),
+  },
+  "own-operator-after-failover": {
+    controller: /widget/,
+    status: ALARM,
+    reason: CHANGE,
+    waiting: named("Widget", "second", "third"),
+  },
+  "replicaset-controller-stopped": {
+    controller: /replicaset/,
+    status: ALARM,
+    reason: CHANGE,
+    waiting: named("ReplicaSet", "cart-6f8d9", "search-6f8d9"),
+  },
+  "rollouts-stalled": {
+    controller: /rollout/,
+    status: ALARM,
+    reason: [...CHANGE, ...CREATION],
+    waiting: named("Rollout", "ranking", "search"),
+  },
+  "strimzi-new-kafka": {
+    controller: /strimzi|kafka/,
+    status: ["warning", "info"],
+    reason: CREATION,
+    waiting: named("Kafka", "events"),
+  },
+  "velero-restore-new": {
+    controller: /velero|restore/,
+    status: ALARM,
+    reason: CREATION,
+    waiting: named("Restore", "drill-2", "drill-3"),
+  },
+};
+
+/** What is reported with the `profiles.yaml` of the folder. */
+const WITH_PROFILE: Readonly<Record<string, Fault | undefined>> = {
+  "crossplane-managed-backlog": FAULTS["crossplane-managed-backlog"],
+  "own-operator-after-failover": FAULTS["own-operator-after-failover"],
+  "own-timestamp-wedged": { controller: /cache/, status: WARNING, reason: RUN, waiting: named("CacheNode", "eu-1") },
+  "rollouts-stalled": FAULTS["rollouts-stalled"],
+  "velero-restore-new": FAULTS["velero-restore-new"],
+};
+
+/** The controller works, although its objects look neglected. */
+const NO_ALARM = ["argocd-hourly-poll", "argocd-skip-spelling", "eso-sync-window", "helm-change-during-upgrade"];
+const NO_PAGE = ["deployment-replicaset-refused", "eso-other-class", "kopf-timers-only", "scheduler-claim-missing"];
+
+/** Faults that no convention shows, and the type of their objects. */
+const UNTOLD: Readonly<Record<string, string>> = {
+  "endpointslices-stale": "endpointslices.discovery.k8s.io",
+  "own-timestamp-wedged": "cachenodes.infra.example.com",
+  "workflows-forgotten": "workflows.argoproj.io",
+};
+
+async function answerOf(name: string, file: "dump" | "healthy", hasProfile = false): Promise<ControllersAnswer> {
+  const path = join(folder, name, "profiles.yaml");
+  const profiles = hasProfile
+    ? controllersFlag.parse([path], { flag: "--controllers", warn: expect.unreachable, note: expect.unreachable })
+    : [];
+  const answer = await controllersInFiles({ paths: [join(folder, name, `${file}.yaml.gz`)], at, profiles, limit: 100 });
+  // An answer that lacks required data has no right to be quiet.
+  if (alarmsIn(answer).length === 0) expect(answer.unread.filter(({ required }) => required)).toEqual([]);
+  return answer;
+}
+
+function pagesIn(answer: ControllersAnswer): readonly string[] {
+  return answer.controllers.filter(({ status }) => status === "critical").map(describeView);
+}
+
+describe("constructed dumps of controllers", () => {
+  const names = readdirSync(folder);
+
+  it("each have a right answer", () => {
+    expect([...Object.keys(FAULTS), ...NO_ALARM, ...NO_PAGE, ...Object.keys(UNTOLD)].toSorted()).toEqual(
+      names.toSorted(),
+    );
+  });
+
+  it.each(Object.entries(FAULTS))("%s is reported", async (name, fault) => {
+    expectFaults(await answerOf(name, "dump"), [fault]);
+  });
+
+  it.each(Object.entries(WITH_PROFILE))("%s is reported with its profile", async (name, fault) => {
+    expectFaults(await answerOf(name, "dump", true), [fault as Fault]);
+  });
+
+  it.each(NO_ALARM)("%s raises no alarm", async (name) => {
+    expectFaults(await answerOf(name, "dump"), []);
+  });
+
+  it.each(NO_PAGE)("%s is not critical", async (name) => {
+    expect(pagesIn(await answerOf(name, "dump"))).toEqual([]);
+  });
+
+  it("kopf-timers-only is not critical with its profile", async () => {
+    expect(pagesIn(await answerOf("kopf-timers-only", "dump", true))).toEqual([]);
+  });
+
+  it.each(Object.entries(UNTOLD))("%s is named as unchecked, or is not called ok", async (name, type) => {
+    const { controllers, unchecked } = await answerOf(name, "dump");
+    const rows = controllers.filter(({ resources }) => resources.includes(type));
+    const isNamed = unchecked.some((one) => one.type === type);
+    expect(isNamed || rows.length > 0).toBe(true);
+    expect(rows.filter(({ status }) => status === "ok").map(describeView)).toEqual([]);
+    expect(
+      alarmsIn({ controllers })
+        .filter((view) => !rows.includes(view))
+        .map(describeView),
+    ).toEqual([]);
+  });
+
+  it.each(names)("%s is quiet when healthy", async (name) => {
+    expectFaults(await answerOf(name, "healthy"), []);
+  });
+
+  it.each([...Object.keys(WITH_PROFILE), "kopf-timers-only"])(
+    "%s is quiet when healthy, with its profile",
+    async (name) => {
+      expectFaults(await answerOf(name, "healthy", true), []);
+    },
+  );
+});

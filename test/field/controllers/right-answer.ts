@@ -1,0 +1,71 @@
+import { expect } from "vitest";
+import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+
+type Status = ControllerView["status"];
+type Finding = NonNullable<ControllerView["finding"]>;
+
+/** Statuses that are right. */
+export const PAGE: readonly Status[] = ["critical"];
+export const ALARM: readonly Status[] = ["critical", "warning"];
+export const WARNING: readonly Status[] = ["warning"];
+
+/** Reasons that are right. */
+export const CHANGE: readonly string[] = ["ChangeNotAcknowledged"];
+export const CREATION: readonly string[] = ["NeverReconciled"];
+export const DELETION: readonly string[] = ["DeletionWaiting"];
+export const RUN: readonly string[] = ["RunOverdue"];
+export const REQUEST: readonly string[] = ["RequestNotHandled"];
+export const IN_PROGRESS: readonly string[] = ["WorkOverdue"];
+export const PROCESS: readonly string[] = ["NoLeader", "NotRunning"];
+
+/** The right answer about a controller that has a fault. */
+export interface Fault {
+  /** Matches its name. A controller without a profile has no fixed one. */
+  readonly controller: RegExp;
+  readonly status: readonly Status[];
+  readonly reason: readonly string[];
+  /** Without it, the finding must name no cause. */
+  readonly cause?: readonly Finding["cause"][];
+  /** `Kind/name` of all objects that wait. */
+  readonly waiting?: readonly string[];
+  /** Instead of `waiting`, if others may wait too. */
+  readonly amongWaiting?: readonly string[];
+}
+
+export function named(kind: string, ...names: readonly string[]): readonly string[] {
+  return names.map((name) => `${kind}/${name}`);
+}
+
+export function alarmsIn({ controllers }: Pick<ControllersAnswer, "controllers">): readonly ControllerView[] {
+  return controllers.filter(({ status }) => ALARM.includes(status));
+}
+
+export function describeView({ name, status, why }: ControllerView): string {
+  return `${name} ${status}: ${why}`;
+}
+
+/** Each fault is found, and no other program has an alarm. */
+export function expectFaults(answer: Pick<ControllersAnswer, "controllers">, faults: readonly Fault[]): void {
+  const programs = new Set(faults.map((fault) => expectFault(answer, fault)));
+  const others = alarmsIn(answer).filter(({ program }) => !programs.has(program));
+  expect(others.map(describeView)).toEqual([]);
+}
+
+/** Returns the program of the controller. */
+function expectFault({ controllers }: Pick<ControllersAnswer, "controllers">, fault: Fault): string | undefined {
+  const { controller, status, reason, cause = [null], waiting, amongWaiting = [] } = fault;
+  const view = controllers.find(({ name }) => controller.test(name));
+  const found = view && {
+    status: view.status,
+    reason: view.finding?.reason,
+    cause: view.finding?.cause,
+    waiting: view.waitingObjects.map(({ kind, name }) => `${kind}/${name}`).toSorted(),
+  };
+  expect(found, `${controller} in ${controllers.map(describeView).join("; ")}`).toEqual({
+    status: expect.toBeOneOf([...status]),
+    reason: expect.toBeOneOf([...reason]),
+    cause: expect.toBeOneOf([...cause]),
+    waiting: waiting?.toSorted() ?? expect.arrayContaining([...amongWaiting]),
+  });
+  return view?.program;
+}
