@@ -60,7 +60,7 @@ function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }
     reason: "WorkloadMissing",
     sinceMs,
     sinceSource,
-    message: `Kueue does not answer: it has not created a Workload for the Job, which names LocalQueue ${quoted(queue)}`,
+    message: "Kueue does not answer: it has not created a Workload for the Job",
     evidence: [`${nameOf("Job", job)}: spec.suspend true, queue ${quoted(queue)}, no Workload`],
     next: [...kueueSteps, readEvents("Job", job)],
     ...SILENCE,
