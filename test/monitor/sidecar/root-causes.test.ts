@@ -176,3 +176,35 @@ describe("a Job that has not started", () => {
     expect((await scraped(sidecar)).messages).toEqual(messages);
   });
 });
+
+function activeAt(observedGeneration: number): object {
+  return { conditions: [{ type: "Active", status: "True", observedGeneration, lastTransitionTime: time() }] };
+}
+
+describe("a queued Job", () => {
+  const version = { group: "kueue.x-k8s.io", version: "v1beta2" };
+  const localQueues = { ...version, kind: "LocalQueue", resource: "localqueues" };
+
+  it.each([
+    ["follows from a Kueue that does not answer a change of its queue", 1, "queued by no-answer of kueue"],
+    ["has no cause while Kueue answers", 2, "queued"],
+  ])("%s", async (_, observedGeneration, finding) => {
+    const workloads = { ...version, kind: "Workload", resource: "workloads" };
+    for (const type of [workloads, localQueues]) cluster.register(type);
+    cluster.objects.create(localQueues, { metadata: { name: "q" }, spec: { clusterQueue: "q" }, status: activeAt(1) });
+    const { uid } = addJob(cluster, "a", {
+      metadata: { labels: { "kueue.x-k8s.io/queue-name": "q" } },
+      spec: { suspend: true },
+    });
+    cluster.objects.create(workloads, {
+      metadata: { name: "w", labels: { "kueue.x-k8s.io/job-uid": uid } },
+      status: { conditions: [{ type: "QuotaReserved", status: "False", reason: "Pending" }] },
+    });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: MINUTE });
+    cluster.objects.patch(localQueues, "q", { spec: { stopPolicy: "None" } });
+    cluster.objects.patch(localQueues, "q", { status: activeAt(observedGeneration) });
+    await cluster.settle({ advance: 5 * MINUTE });
+    expect(await listed(sidecar)).toEqual([finding]);
+  });
+});
