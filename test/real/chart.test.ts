@@ -73,14 +73,16 @@ describeReal("the templates of the chart", ["helm"], () => {
     expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["shop"]));
   });
 
-  test("grant every built-in profile in mode namespace, except the cluster-scoped packages of Crossplane", async () => {
+  test("grant every built-in profile in mode namespace, except those of cluster-scoped types", async () => {
     const role = objectsOf(await template("-f", valuesOf("namespace"))).find(({ kind }) => kind === "Role");
     const rules = role?.["rules"] as { apiGroups: string[]; resources: string[] }[];
     const missing = builtInProfiles.filter(
       ({ group, resource }) =>
         !rules.some((rule) => rule.apiGroups.includes(group) && rule.resources.includes(resource)),
     );
-    expect(missing).toEqual(builtInProfiles.filter(({ group }) => group === "pkg.crossplane.io"));
+    expect(missing).toEqual(
+      builtInProfiles.filter(({ group, resource }) => group === "pkg.crossplane.io" || resource === "clusterqueues"),
+    );
   });
 
   test.each([

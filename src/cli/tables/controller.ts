@@ -31,7 +31,7 @@ export function controllerListing(
   const summary = `${[...states, ...gaps].join(" ") || `${oneLine(name)} not found${where}.`}\n`;
   const listing = controllersListing(answer, view, terminal);
   const page = (): string => {
-    // Of a program with several controllers, the table says enough about those that are fine.
+    // The table says enough about the controllers that are fine.
     const isOne = controllers.length <= 1;
     const table = isOne
       ? []

@@ -2,14 +2,10 @@ import { compareText, isRecord, messageOf, pluralize, recordsIn } from "../../ru
 import {
   defineResource,
   deniedVerbs,
-  type DiscoveredResource,
-  isSecret,
-  isWatchable,
   type KubeClient,
   type KubeObject,
   type Resource,
 } from "../../runtime/kube/index.ts";
-import { hasOwnChecks, pluralOf, whyNotByConventions } from "../sources/index.ts";
 
 interface RulesReview extends KubeObject {
   readonly spec: { readonly namespace: string };
@@ -28,27 +24,17 @@ const rulesReviews: Resource<RulesReview> = defineResource<RulesReview>({
 const NO_NAMESPACE = "all.namespaces";
 const VERBS = ["list", "watch"];
 
-interface CoverageOptions {
-  readonly served: readonly DiscoveredResource[];
-  /** Types whose permissions other checks report. */
-  readonly examined: readonly Pick<Resource, "group" | "resource">[];
-  readonly namespaces: readonly string[];
-  readonly signal: AbortSignal;
-}
+type NamedType = Pick<Resource, "group" | "resource">;
 
 /**
- * Finds the types that conventions could check, but that may not be read. Sends one review per namespace, however many types there are.
+ * Finds those of the types without a profile that may not be read. Sends one review per namespace, however many types there are.
  * Returns the Helm values that add them.
  */
 export async function examineCoverage(
   client: KubeClient,
-  { served, examined, namespaces, signal }: CoverageOptions,
+  types: readonly NamedType[],
+  { namespaces, signal }: { readonly namespaces: readonly string[]; readonly signal: AbortSignal },
 ): Promise<{ readonly message: string; readonly values?: string }> {
-  const others = new Set(examined.map(pluralOf));
-  const wanted = served
-    .filter((type) => isWatchable(type) && !isSecret(type) && !hasOwnChecks(type) && !whyNotByConventions(type))
-    .filter((type) => !others.has(pluralOf(type)) && (type.namespaced || namespaces.length === 0));
-  const types = [...new Map(wanted.map((type) => [pluralOf(type), type])).values()];
   if (types.length === 0) return { message: "no other type has a status" };
   try {
     const scopes = namespaces.length > 0 ? namespaces : [undefined];
@@ -64,10 +50,10 @@ export async function examineCoverage(
 
 async function deniedIn(
   client: KubeClient,
-  types: readonly DiscoveredResource[],
+  types: readonly NamedType[],
   namespace: string | undefined,
   signal: AbortSignal,
-): Promise<readonly DiscoveredResource[]> {
+): Promise<readonly NamedType[]> {
   const spec = { namespace: namespace ?? NO_NAMESPACE };
   const { status } = await client.create(rulesReviews, { metadata: {}, spec }, { signal });
   if (!isRecord(status)) throw new Error("the review of the rules has no status");
@@ -81,7 +67,7 @@ async function deniedIn(
   throw new Error("the API server cannot list your permissions: run doctor in the pod of the sidecar");
 }
 
-function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: DiscoveredResource): boolean {
+function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: NamedType): boolean {
   const has = (field: string, value: string): boolean => {
     const values = rule[field];
     return Array.isArray(values) && (values.includes(value) || values.includes("*"));
@@ -92,7 +78,7 @@ function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: Dis
 }
 
 /** One rule per API group. Names are quoted, because YAML reads some words as numbers or Booleans. */
-function helmValues(types: readonly DiscoveredResource[]): string {
+function helmValues(types: readonly NamedType[]): string {
   const rules = [...Map.groupBy(types, ({ group }) => group)]
     .toSorted(([a], [b]) => compareText(a, b))
     .map(([group, members]) => {

@@ -205,8 +205,7 @@ async function* examineProfiles(
   const purpose = "to check their controller";
   // At the same time, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
-  const covered = { served: served.types, examined: [...requiredTypes, ...types], namespaces, signal };
-  yield { check: "coverage", ok: true, ...(await examineCoverage(client, covered)) };
+  yield { check: "coverage", ok: true, ...(await examineCoverage(client, found.candidates, { namespaces, signal })) };
 }
 
 /** The Date header has whole seconds, so small differences mean nothing. */
