@@ -29,7 +29,7 @@ const REASONS: Readonly<Record<Unchecked["reason"], Wording>> = {
   forbidden: { words: "forbidden", meaning: "stalewatch doctor prints the rules to add" },
   unreadable: { words: "unreadable" },
   "too-many-objects": { words: "with too many objects" },
-  limit: { words: "over the limit", meaning: "a type with a profile comes first" },
+  limit: { words: "over the limit" },
   "no-convention": {
     words: "without a convention",
     meaning: "a missed change goes unnoticed until you add a profile",

@@ -203,7 +203,7 @@ describe("the controllers on the status page", () => {
     await changeDeployments({ isAnswered: true });
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("ok ok");
-    expect(page).toMatch(/All clear.*1 of 6 controllers are known to answer\./s);
+    expect(page).toMatch(/All clear.*2 of 7 controllers are known to answer\./s);
   });
 
   it("says which types the all-clear covers, and finds one by its name", async () => {
@@ -245,7 +245,7 @@ describe("the controllers on the status page", () => {
     await using sidecar = await startSidecar(cluster, { profiles: [{ group: "example.com", resource: "runs" }] });
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("warning unknown");
-    expect(page).toContain("0 of 6 controllers are known to answer, and 1 cannot be checked.");
+    expect(page).toContain("1 of 7 controllers are known to answer, and 1 cannot be checked.");
     expect(page).toContain("Stalewatch cannot check 1 controller: deployment.");
     expect(page.match(/cannot list deployments/gi)).toHaveLength(1);
     expect(page).toContain("does not serve runs.v1.example.com");
