@@ -92,18 +92,21 @@ function describeWaits(
     return `The deletion of ${which} has waited since ${since} for the ${detail}`;
   if (pattern === "ignored") return `It has never touched ${which}, but has answered newer objects`;
   if (pattern === "slow") return `It answers, but ${which} still wait${due.length > 1 ? "" : "s"} since ${since}`;
-  const missing = {
-    ChangeNotAcknowledged: `answer to the change${detail ? ` of the ${detail}` : " of"}`,
-    NeverReconciled: "answer to the creation of",
-    DeletionWaiting: "answer to the deletion of",
-    RequestNotHandled: "answer to the request for",
-    RunOverdue: `${object.run?.name ?? "run"} of`,
-  }[reason];
-  if (pattern !== "silent" || due.length === 1 || origin === "found")
-    return `No ${missing} ${which} since ${since}${others}`;
-  if (reason !== "RunOverdue") return `No answer since ${since}`;
+  if (pattern !== "silent" || due.length === 1 || origin === "found") return `No ${missingOf(oldest)} ${which} since ${since}${others}`;
+  return describeSilence(due, oldest, now);
+}
+
+function missingOf({ reason, detail, object }: Wait): string {
+  if (reason === "RunOverdue") return `${object.run?.name} of`;
+  if (reason === "RequestNotHandled") return "answer to the request for";
+  const what = { NeverReconciled: "creation", DeletionWaiting: "deletion" }[reason as string] ?? "change";
+  return `answer to the ${what} of${detail ? ` the ${detail}` : ""}`;
+}
+
+function describeSilence(due: readonly Wait[], { reason, object, sinceMs }: Wait, now: number): string {
+  if (reason !== "RunOverdue") return `No answer since ${timeText(sinceMs, now)}`;
   const lastMs = due.reduce((last, wait) => Math.max(last, wait.object.run?.lastAt ?? 0), 0);
-  return `No ${object.run?.name ?? "run"} since ${lastMs > 0 ? timeText(lastMs, now) : since}`;
+  return `No ${object.run?.name} since ${timeText(lastMs || sinceMs, now)}`;
 }
 
 export function loopProblem(

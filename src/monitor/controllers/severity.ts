@@ -27,36 +27,45 @@ export function isTested({ controller, waits: { type } }: Share): boolean {
   return type.profile.tested === true && controller === type.controller;
 }
 
+const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
+
 /** A page needs a dead process with work to do, or silence about several objects of a type whose answers are known. */
 export function judge(given: Case, context: QueryContext): Judgement {
-  const { share, row, assessment, dependency } = given;
-  const { process } = row;
-  const { pattern, due } = assessment;
+  const { share, row, assessment } = given;
   const { type } = share.waits;
   const names = { ...type, program: row.program, queue: type.profile.queue ?? type.kind.toLowerCase() };
-  const diagnosis = diagnose(process, causeInside(names, context.targets));
-  const limited = (limit: Severity, rest: Partial<Judgement> = {}): Judgement => {
-    return { ...diagnosis, severity: atMost(limit, assessment.severity), isOwnFault: true, ...rest };
-  };
-  const aboutObjects = { cause: null, remark: "", isOwnFault: false };
-  if (process.state === "scaled-to-zero" || process.state === "uninstalled") return limited("info");
-  if (process.stoppedAt !== undefined) {
-    const hasWork = type.origin !== "user" && due.some(({ isHeld, isRemark }) => !isHeld && !isRemark);
-    if (hasWork && severityOfStop(process, context) !== undefined) return limited("critical", { severity: "critical" });
-  } else if (dependency) {
+  const diagnosis = diagnose(row.process, causeInside(names, context.targets));
+  const { limit, ...rest } = byProcess(given, context) ?? byObjects(given, diagnosis, context);
+  return { ...diagnosis, severity: atMost(limit, assessment.severity), isOwnFault: true, ...rest };
+}
+
+type Limited = Partial<Judgement> & { readonly limit: Severity };
+
+/** Undefined unless a process decides: its own, or one that it depends on. */
+function byProcess({ share, row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
+  if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
+  if (dependency && process.stoppedAt === undefined) {
     const remark = `: it depends on ${dependency.name}, which has stopped`;
-    return limited("warning", { ...aboutObjects, remark, next: diagnose(dependency.process, undefined).next });
+    return { ...ABOUT_OBJECTS, limit: "warning", remark, next: diagnose(dependency.process, undefined).next };
   }
+  const hasWork = assessment.due.some(({ isHeld, isRemark }) => !isHeld && !isRemark);
+  const pages = hasWork && share.waits.type.origin !== "user" && severityOfStop(process, context) !== undefined;
+  return pages ? { limit: "critical", severity: "critical" } : undefined;
+}
+
+function byObjects(given: Case, { remark }: Diagnosis, context: QueryContext): Limited {
+  const { share, row, assessment } = given;
+  const { pattern, due } = assessment;
+  const isFound = share.waits.type.origin === "found";
+  const isAboutObjects = pattern !== "silent" && pattern !== "slow";
+  const presence = presenceOf(share, row.process, context.recentFrom);
   // A deletion that hangs is a problem even if its controller is gone.
   const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
-  const isAboutObjects = pattern !== "silent" && pattern !== "slow";
-  if (isAboutObjects && (isDeletion || (type.origin !== "found" && pattern !== "held")))
-    return limited("warning", aboutObjects);
-  const presence = presenceOf(share, process, context.recentFrom);
-  if (presence === "none" && !(isDeletion && type.origin === "found")) return limited("info", notInstalled(share));
-  if (isAboutObjects) return limited("warning", aboutObjects);
-  if (presence === "certain") return limited(mayPage(given, context.recentFrom) ? "critical" : "warning");
-  return limited("warning", { remark: diagnosis.remark || ", and no lease or Deployment shows whether it should run" });
+  const matters = isFound ? isDeletion : isAboutObjects && (isDeletion || pattern !== "held");
+  if (presence === "none" && !matters) return { ...notInstalled(share), limit: "info" };
+  if (isAboutObjects) return { ...ABOUT_OBJECTS, limit: "warning" };
+  if (presence === "certain") return { limit: mayPage(given, context) ? "critical" : "warning" };
+  return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should run" };
 }
 
 /** Whether the controller is installed. */
@@ -69,9 +78,9 @@ function presenceOf({ waits }: Share, { state }: Process, recentFrom: number): "
 }
 
 /** Whether silence alone is enough. */
-function mayPage({ share, row: { process } }: Case, recentFrom: number): boolean {
+function mayPage({ share, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
   const { type, habits, lastAnswerAt, lastRunAt } = share.waits;
-  if (habits.answersLast && habits.usualMs === undefined && process.stoppedAt === undefined) return false;
+  if (process.state !== "no-leader" && process.stoppedAt === undefined && habits.mayBeWork(now - (assessment.due[0]?.sinceMs ?? now))) return false;
   if (type.origin === "built-in") return share.controller === type.controller;
   return isTested(share) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
 }

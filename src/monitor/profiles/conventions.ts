@@ -141,7 +141,7 @@ export function downSinceIn(json: Json, statusWrittenAt: number | undefined): nu
 /** `s3.aws.upbound.io` has the domain `upbound.io`. Projects of Kubernetes share theirs, so it has one label more. */
 export function domainOf(group: string): string {
   const labels = group.split(".");
-  return labels.slice(/k8s$/.test(labels.at(-2) ?? "") ? -3 : -2).join(".");
+  return labels.slice(labels.at(-2)?.endsWith("k8s") ? -3 : -2).join(".");
 }
 
 /** Texts of an object end up in messages, and take memory. */

@@ -22,6 +22,8 @@ export interface Process {
   readonly isNamed: boolean;
 }
 
+type State = Omit<Process, "isNamed">;
+
 /** Where to look for a process. */
 export interface Wanted extends Pick<Profile, "lease" | "workload"> {
   /** Used if the names match nothing. */
@@ -129,8 +131,7 @@ export class Processes {
   }
 
   /** With several instances or shards, the process works if one of them does. */
-  #stateOf(leases: readonly DeepReadonly<Lease>[], all: readonly Workload[], wanted: Wanted): Omit<Process, "isNamed"> {
-    const { now, causes } = this.#evidence;
+  #stateOf(leases: readonly DeepReadonly<Lease>[], all: readonly Workload[], wanted: Wanted): State {
     const [lease] = leases.toSorted((a, b) => renewedAt(b) - renewedAt(a));
     const existing = all.filter(({ isDeleted }) => !isDeleted);
     const wanting = existing.filter(({ object }) => object.replicas !== 0);
@@ -139,18 +140,17 @@ export class Processes {
       wanting.find((other) => isSame(other, holder)) ??
       wanting.find(({ object }) => object.downSince === undefined) ??
       wanting[0];
-    if (lease?.spec.holderIdentity && now <= expiryOf(lease) + LEASE_SLACK_MS)
-      return { state: "leading", lease, workload };
+    if (lease && isHeld(lease, this.#evidence.now)) return { state: "leading", lease, workload };
     if (!workload && all.length > 0)
       return { state: existing.length > 0 ? "scaled-to-zero" : "uninstalled", lease, workload: existing[0] };
-    const leaseFinding = lease && causes.ofLease(lease.metadata);
-    if (lease && leaseFinding) return { state: "no-leader", lease, workload, leaseFinding, stoppedAt: expiryOf(lease) };
-    if (lease && !this.#isLeftOver(lease, workload, wanted))
-      return { state: "no-leader", lease, workload, stoppedAt: workload && Math.min(now, expiryOf(lease)) };
-    const downSince = workload?.object.downSince;
-    if (downSince !== undefined && wanted.lastSeenAt < downSince)
-      return { state: "not-running", workload, stoppedAt: downSince };
-    return { state: workload ? "running" : "unknown", workload };
+    return (lease && this.#withoutLeader(lease, workload, wanted)) ?? stateOfWorkload(workload, wanted);
+  }
+
+  #withoutLeader(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): State | undefined {
+    const leaseFinding = this.#evidence.causes.ofLease(lease.metadata);
+    if (!leaseFinding && this.#isLeftOver(lease, workload, wanted)) return undefined;
+    const stoppedAt = (leaseFinding ?? workload) && Math.min(this.#evidence.now, expiryOf(lease));
+    return { state: "no-leader", lease, workload, leaseFinding, stoppedAt };
   }
 
   /** Its program was removed, has turned its election off, or uses another Lease now. */
@@ -169,6 +169,17 @@ export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads,
   return (
     workloads.hasFoundDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now)
   );
+}
+
+function stateOfWorkload(workload: Workload | undefined, { lastSeenAt }: Wanted): State {
+  const stoppedAt = workload?.object.downSince;
+  // A pod that is not ready may work all the same.
+  if (stoppedAt !== undefined && lastSeenAt <= stoppedAt) return { state: "not-running", workload, stoppedAt };
+  return { state: workload ? "running" : "unknown", workload };
+}
+
+function isHeld(lease: DeepReadonly<Lease>, now: number): boolean {
+  return Boolean(lease.spec.holderIdentity) && now <= expiryOf(lease) + LEASE_SLACK_MS;
 }
 
 function isSame(a: Workload, b: Workload | undefined): boolean {

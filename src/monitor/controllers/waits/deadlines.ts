@@ -154,15 +154,18 @@ function overdue(
 
 function forRun({ object, skewMs, activeSinceMs }: ObjectHistory, context: Context): Wait | undefined {
   const { run, work, deletedAt, hasFinalizer, state } = object;
-  const { schedule, retryAt = "" } = context.type.profile;
   // Work in progress is the run, and has its own deadline.
   if (!run || (work && state === "active") || (deletedAt !== undefined && !hasFinalizer)) return undefined;
-  const ofSchedule = schedule?.due ?? `${[schedule?.last].flat()[0]} + ${schedule?.every}`;
-  const source = run.field ?? (run.name === schedule?.name ? ofSchedule : retryAt);
+  const source = run.field ?? fieldOf(run, context.type.profile);
   const start = { sinceMs: Math.max(run.dueAt + skewMs, activeSinceMs) + PRECISION_MS, earliestMs: run.dueAt, source };
   const graceMs = context.graceMs + JITTER * (run.dueAt - (run.lastAt ?? run.dueAt));
   const wait = overdue(object, "RunOverdue", start, graceMs, context);
   return wait && run.field !== undefined ? { ...wait, isHeld: wait.isHeld || isOwn(context) } : wait;
+}
+
+function fieldOf({ name }: Run, { schedule, retryAt = "" }: Profile): string {
+  if (name !== schedule?.name) return retryAt;
+  return schedule.due ?? `${[schedule.last].flat()[0]} + ${schedule.every}`;
 }
 
 function forRequest(history: ObjectHistory, context: Context): Wait | undefined {

@@ -31,15 +31,13 @@ export class Habits {
 
   /** `isListed`: this is all that is known about its past. */
   observe(object: Digest, isListed: boolean): void {
-    const { wanted, handled, run, specWrite, otherWrite, statusWrite } = object;
+    const { wanted, handled, run, statusWrite } = object;
     this.acknowledges ||= handled !== undefined;
     this.acknowledgesChanges ||= wanted === handled && wanted !== undefined && wanted !== 1;
     this.hasRuns ||= run !== undefined;
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
-    const answer = typeof handled === "string" ? otherWrite : statusWrite;
-    if (isListed && object.isReconciled && needOf(object) === undefined)
-      this.addAnswer((answer?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN));
+    if (isListed && object.isReconciled && needOf(object) === undefined) this.addAnswer(timeOfAnswer(object));
   }
 
   addAnswer(tookMs: number): void {
@@ -52,9 +50,14 @@ export class Habits {
     return this.#samples.toSorted((a, b) => a - b)[this.#samples.length >> 1];
   }
 
-  /** It writes nothing until it has finished, so silence may be work of any length. */
-  get answersLast(): boolean {
+  /** It writes nothing until it has finished. */
+  get #answersLast(): boolean {
     return this.#type.profile.handledSpec !== undefined;
+  }
+
+  /** Whether a silence of this length may still be work, because nothing shows how long that takes. */
+  mayBeWork(silentMs: number): boolean {
+    return this.#answersLast && this.usualMs === undefined && silentMs < GRACE_MS.max;
   }
 
   /** How long an answer may take before the threshold starts. A profile names what its controller writes at once. */
@@ -63,6 +66,12 @@ export class Habits {
     const learnedMs = Math.min(GRACE_MS.max, MARGIN * (usualMs ?? 0));
     if (this.#type.origin === "found")
       return usualMs === undefined ? GRACE_MS.unknown : Math.max(GRACE_MS.min, learnedMs);
-    return this.answersLast && (usualMs ?? 0) > PROMPT_MS ? learnedMs : 0;
+    return this.#answersLast && (usualMs ?? 0) > PROMPT_MS ? learnedMs : 0;
   }
+}
+
+/** NaN without managedFields. A handled spec is in the metadata. */
+function timeOfAnswer({ handled, specWrite, otherWrite, statusWrite }: Digest): number {
+  const answer = typeof handled === "string" ? otherWrite : statusWrite;
+  return (answer?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN);
 }

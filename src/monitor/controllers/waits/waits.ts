@@ -133,24 +133,24 @@ export class Waits {
 
   #compare(entry: Entry, old: Digest, need: Need | undefined, sighting: Sighting): void {
     const { object, changes } = entry;
-    const hasAnswered =
-      object.handled !== old.handled ||
-      (object.isReconciled && !old.isReconciled) ||
-      (object.state === "failing" && old.state === "active") ||
-      (old.hasFinalizer && !object.hasFinalizer);
+    const hasAnswered = isAnswer(object, old);
     if (hasAnswered) {
       const answered = need
         ? changes.findLastIndex(({ wanted }) => covers(object.handled, wanted)) + 1
         : changes.length;
       this.#answer(entry, answered, sighting);
     }
-    if (old.request && !object.request) this.#noteAnswer(old.request.at ?? entry.changedAt, sighting.at);
-    if (object.work?.name !== old.work?.name || Boolean(object.request) !== Boolean(old.request))
-      entry.changedAt = sighting.at;
+    this.#compareActivity(entry, old, sighting.at);
     // A change that has no answer yet must not make an overdue run younger.
     if ((changes.length > 0 && hasAnswered) || object.state !== old.state) entry.activeSinceMs = sighting.at;
     if (sighting.isLive && object.run?.dueAt !== old.run?.dueAt)
       this.#ran(entry, old, changes.length === 0, sighting.at);
+  }
+
+  #compareActivity(entry: Entry, old: Digest, at: number): void {
+    const { work, request } = entry.object;
+    if (old.request && !request) this.#noteAnswer(old.request.at ?? entry.changedAt, at);
+    if (work?.name !== old.work?.name || Boolean(request) !== Boolean(old.request)) entry.changedAt = at;
   }
 
   #answer(entry: Entry, count: number, { at, isLive }: Sighting): void {
@@ -206,6 +206,15 @@ export class Waits {
     entry.changes = [...entry.changes, change];
     if (sighting.isLive) this.#listener.onChange(change, object);
   }
+}
+
+function isAnswer(object: Digest, old: Digest): boolean {
+  return (
+    object.handled !== old.handled ||
+    (object.isReconciled && !old.isReconciled) ||
+    (object.state === "failing" && old.state === "active") ||
+    (old.hasFinalizer && !object.hasFinalizer)
+  );
 }
 
 /** A run that a watch delivers has just happened, whatever time its controller has written. */
