@@ -1,8 +1,7 @@
 import { compareText, omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
 import { shortened } from "../findings/index.ts";
-import { isBuiltIn } from "../objects/index.ts";
-import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, type Profile } from "../profiles/index.ts";
+import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, isOfKubernetes, type Profile } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import { wordsOf } from "./process/names.ts";
 import type { Process, Processes } from "./process/processes.ts";
@@ -55,7 +54,7 @@ function processOf(shares: readonly [Share, ...Share[]], processes: Processes): 
   const { group, kind } = waits.type;
   const { program, ...names } = namesOf(shares[0]);
   // The kubelet writes the status of a pod, and a controller of Kubernetes has no other Lease than that of its program.
-  const hasClues = controller === waits.type.controller && !(isBuiltIn(group) && program !== undefined);
+  const hasClues = controller === waits.type.controller && !(isOfKubernetes(group) && program !== undefined);
   return processes.of({
     ...omitUndefined({ lease: names.lease, workload: names.workload }),
     ...(hasClues && { clues: { group, kind, manager: waits.habits.manager } }),
@@ -75,5 +74,5 @@ function nameOfProgram({ waits: { type, habits } }: Share, { workload, lease }: 
   const { manager = "" } = habits;
   if (workload) return workload.object.metadata.name;
   if (wordsOf(manager).length > 0 || lease?.metadata.name === manager) return shortened(oneLine(manager), 63);
-  return isBuiltIn(type.group) ? type.controller : type.group;
+  return isOfKubernetes(type.group) ? type.controller : type.group;
 }

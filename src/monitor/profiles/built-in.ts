@@ -1,5 +1,4 @@
-import { isBuiltIn } from "../objects/index.ts";
-import { domainOf } from "./conventions.ts";
+import { domainOf, isOfKubernetes } from "./conventions.ts";
 import type { Profile } from "./profile.ts";
 
 type Conventions = Omit<Profile, "group" | "resource">;
@@ -259,7 +258,7 @@ const hints: readonly Profile[] = [
 /** The profile of a type that has none. Its controller's finalizers usually have the domain of its group. */
 export function profileByConventions({ group, resource }: Pick<Profile, "group" | "resource">): Profile {
   const hint = hints.find((other) => other.group === group && other.resource === resource);
-  const finalizers = isBuiltIn(group) ? [] : [`*${domainOf(group)}*`];
+  const finalizers = isOfKubernetes(group) ? [] : [`*${domainOf(group)}*`];
   const progress = [...ROLLOUT, "status[*rogress*]", "status[*ytes*]", "status[*ercent*]", "status.used"];
-  return { group, resource, finalizers, deletionTakes: "1h", progress, ...hint };
+  return { group, resource, finalizers, deletionTakes: "30m", progress, ...hint };
 }

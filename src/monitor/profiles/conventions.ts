@@ -85,7 +85,7 @@ function isUnhealthy({ type, status }: Condition): boolean {
 /** Names the work that the controller says it is doing, such as `Reconciling=True`. `at` is when that began, if the object says so. */
 export function workIn(json: Json): { readonly name: string; readonly at: number | undefined } | undefined {
   const condition = conditionsIn(json).find(({ type, status, reason, at }) => {
-    if (status === "True") return AT_WORK.test(type) && !DONE.test(reason);
+    if (status === "True") return AT_WORK.test(type) && !DONE.test(reason) && !ERROR.test(reason);
     return type === "Ready" && at !== 0 && (status === "Unknown" || AT_WORK.test(reason));
   });
   if (condition) return { name: `${condition.type}=${condition.status}`, at: condition.at };
@@ -136,6 +136,14 @@ export function downSinceIn(json: Json, statusWrittenAt: number | undefined): nu
   if (readyReplicas || observedGeneration === undefined) return undefined;
   const unavailable = conditionsIn(json).find(({ type, status }) => type === "Available" && status === "False");
   return unavailable?.at ?? statusWrittenAt;
+}
+
+const OWN_GROUPS =
+  /^(?:[^.]*|(?:admissionregistration|api(?:extensions|registration)|.+\.apiserver|certificates|coordination|discovery|events|networking|node|rbac\.authorization|resource|scheduling|storage|storagemigration)\.k8s\.io)$/;
+
+/** Whether kube-apiserver itself has the group. Many custom resources are below k8s.io too, such as those of the Gateway API. */
+export function isOfKubernetes(group: string): boolean {
+  return OWN_GROUPS.test(group);
 }
 
 /** `s3.aws.upbound.io` has the domain `upbound.io`. Projects of Kubernetes share theirs, so it has one label more. */

@@ -1,37 +1,9 @@
 import { createHash } from "node:crypto";
 import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import type { ObjectMeta } from "../../runtime/kube/index.ts";
-import {
-  annotationNames,
-  invalidInterval,
-  isBuiltIn,
-  matcherOf,
-  millisecondsOf,
-  nextRun,
-  parseInterval,
-  parsePath,
-  parseTest,
-  type Path,
-  shallow,
-  type Test,
-  textOf,
-  timeIn,
-  timesAt,
-} from "../objects/index.ts";
+import { annotationNames, invalidInterval, matcherOf, millisecondsOf, nextRun, parseInterval, parsePath, parseTest, type Path, shallow, type Test, textOf, timeIn, timesAt } from "../objects/index.ts";
 import { KOPF_SPEC } from "./built-in.ts";
-import {
-  downSinceIn,
-  hasWrittenStatus,
-  isFailing,
-  isPaused,
-  MAX_NAME_LENGTH,
-  nextTimeIn,
-  observedGenerationIn,
-  obstacleIn,
-  referredKindIn,
-  unhandledRequestIn,
-  workIn,
-} from "./conventions.ts";
+import { downSinceIn, hasWrittenStatus, isFailing, isOfKubernetes, isPaused, MAX_NAME_LENGTH, nextTimeIn, observedGenerationIn, obstacleIn, referredKindIn, unhandledRequestIn, workIn } from "./conventions.ts";
 import { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
 import { latestRequestAt, type LatestWrites, latestWrites } from "./writes.ts";
@@ -134,7 +106,7 @@ function assumedReader({ group }: Profile): (json: Json, writes: LatestWrites) =
     }
     const handled = observedGenerationIn(json);
     // Most Services, for example, never get a status.
-    const isReconciled = statusWrite !== undefined || isBuiltIn(group) || hasWrittenStatus(json);
+    const isReconciled = statusWrite !== undefined || isOfKubernetes(group) || hasWrittenStatus(json);
     return { wanted: handled === undefined && isReconciled ? undefined : generationOf(json), handled, isReconciled };
   };
 }
@@ -189,7 +161,7 @@ type Activity = Pick<Digest, "work" | "request" | "refersTo">;
 
 /** Kubernetes' own types use the same words for states that last, such as a claim that is Pending. */
 function activityReader(profile: Profile): (json: Json, writes: LatestWrites) => Activity {
-  if (isBuiltIn(profile.group)) return () => ({});
+  if (isOfKubernetes(profile.group)) return () => ({});
   const [isWorking, isRequested] = [anyOf(profile.working), anyOf(profile.requested)];
   const timeouts = (profile.timeout ?? ["spec.timeout"]).map((text) => parseInterval(text));
   return (json, { statusWrite }) => {

@@ -1,6 +1,6 @@
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
-import { isBuiltIn, matcherOf } from "../../objects/index.ts";
-import { domainOf } from "../../profiles/index.ts";
+import { matcherOf } from "../../objects/index.ts";
+import { domainOf, isOfKubernetes } from "../../profiles/index.ts";
 
 // How the names of Leases, workloads, field managers and API groups show that they belong to one program.
 
@@ -45,7 +45,7 @@ const MIN_LIKENESS = 0.34;
  */
 export function likenessTo({ group, kind, manager = "" }: Clues): (name: string, leads: boolean) => number {
   const ofManager = wordsOf(manager);
-  const ofType = isBuiltIn(group) ? [] : [wordsOf(group), wordsOf(domainOf(group)), [kind.toLowerCase()]];
+  const ofType = isOfKubernetes(group) ? [] : [wordsOf(group), wordsOf(domainOf(group)), [kind.toLowerCase()]];
   const all = [ofManager, ...ofType].flat();
   return (name, leads) => {
     if (name === manager && manager !== "manager") return 3;
@@ -63,7 +63,7 @@ export function likenessTo({ group, kind, manager = "" }: Clues): (name: string,
 
 /** How many labels the name of a Lease such as `86f835c3.example.com` shares with a group. 0 unless they have the same domain. */
 export function commonDomain(lease: string, group: string): number {
-  if (isBuiltIn(group) || !`.${lease}`.endsWith(`.${domainOf(group)}`)) return 0;
+  if (isOfKubernetes(group) || !`.${lease}`.endsWith(`.${domainOf(group)}`)) return 0;
   const [a, b] = [lease.split(".").reverse(), group.split(".").reverse()];
   const differs = a.findIndex((label, index) => label !== b[index]);
   return differs < 0 ? a.length : differs;

@@ -1,5 +1,5 @@
 import { JITTER } from "../../objects/index.ts";
-import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import type { Digest, Profile, ProfiledType, Run } from "../../profiles/index.ts";
 import type { Habits } from "./habits.ts";
 import { covers, FIRST_SEEN, isSeen, type Need, needOf, PRECISION_MS, type Start } from "./starts.ts";
 

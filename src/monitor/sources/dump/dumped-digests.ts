@@ -1,16 +1,8 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
 import { nameOf } from "../../findings/index.ts";
-import { isBuiltIn, type OwnerType } from "../../objects/index.ts";
-import {
-  type Digest,
-  digestResource,
-  type Profile,
-  type ProfiledType,
-  profiledType,
-  profileFor,
-  usualPluralOf,
-} from "../../profiles/index.ts";
+import type { OwnerType } from "../../objects/index.ts";
+import { type Digest, digestResource, isOfKubernetes, type Profile, profiledType, type ProfiledType, profileFor, usualPluralOf } from "../../profiles/index.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import type { Origin } from "./dump.ts";
@@ -117,7 +109,7 @@ export class DumpedDigests {
     const resource = profile && profile.resource !== "*" ? profile.resource : usualPluralOf(kind);
     if (!profile) {
       // Kubernetes' own types with a status always have one.
-      const why = whyNotByConventions({ group, resource, hasStatus: !isBuiltIn(group) || "status" in json });
+      const why = whyNotByConventions({ group, resource, hasStatus: !isOfKubernetes(group) || "status" in json });
       const isOthers = !this.#findsOthers || hasOwnChecks({ group, resource });
       if (why || isOthers) return void this.#skipped.set(key, isOthers ? undefined : why);
     }
