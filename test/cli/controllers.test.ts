@@ -182,7 +182,8 @@ describe("stalewatch controllers of a cluster", () => {
     const { out } = await live(["--controllers=FOLDER/profiles", "-o", "json"], { profiles });
     const answer = JSON.parse(out) as ControllersAnswer;
     const row = answer.controllers.find(({ name }) => name === "widget");
-    expect(row).toMatchObject({ objects: { total }, status: "critical" });
+    // Ten minutes of silence may be slow handlers.
+    expect(row).toMatchObject({ objects: { total }, status: "warning", waiting: total });
     const named = answer.unread.filter(({ message }) => /cannot decode a: .* deeper than 100 levels/.test(message));
     expect(named).toHaveLength(3 - total);
   });

@@ -1,5 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import { joinStopped } from "../../monitor/controllers/index.ts";
+import { joinStopped } from "../../monitor/controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
 import { formatAge, renderRows, renderTable, widthsOf } from "../output.ts";

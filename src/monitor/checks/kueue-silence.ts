@@ -1,14 +1,5 @@
 import type { DeepReadonly, Job } from "../../runtime/kube/index.ts";
 import {
-  type ClusterView,
-  lacksStatus,
-  type KueueWait,
-  kueueWaitOf,
-  lookupResources,
-  needsOwnWorkload,
-  type Workload,
-} from "../objects/index.ts";
-import {
   describeObject,
   KUEUE_CAUSE,
   kueueSteps,
@@ -21,6 +12,15 @@ import {
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
+import {
+  type ClusterView,
+  lacksStatus,
+  type KueueWait,
+  kueueWaitOf,
+  lookupResources,
+  needsOwnWorkload,
+  type Workload,
+} from "../objects/index.ts";
 import { noAnswer } from "./controller-checks.ts";
 
 // The reasons of `kueue-inadmissible` that show a Kueue that does not answer.

@@ -1,10 +1,10 @@
 import { compareText, oneLine } from "../../runtime/base/index.ts";
-import { pluralOf, type Unchecked, type Unread } from "../sources/index.ts";
+import { isOfKubernetes } from "../profiles/index.ts";
+import { pluralOf, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, Share } from "./share.ts";
 import type { Wait } from "./waits/deadlines.ts";
 import { FIRST_SEEN } from "./waits/starts.ts";
-import { isOfKubernetes } from "../profiles/index.ts";
 
 /** Whether a stopped controller would show in a type without a profile at its next change. */
 export function followsConvention({ waits: { type, habits, size } }: Share): boolean {
@@ -44,7 +44,8 @@ export function whyUnselected({ waits: { type } }: Share, { namespaces }: QueryC
 function whyUnchecked(share: Share, context: QueryContext): Unchecked | undefined {
   const { type, hasReconciled } = share.waits;
   if (!followsConvention(share)) {
-    const rest = hasReconciled && !isOfKubernetes(type.group) ? "new objects, work in progress and deletions" : "deletions";
+    const rest =
+      hasReconciled && !isOfKubernetes(type.group) ? "new objects, work in progress and deletions" : "deletions";
     const message = `its status does not show whether a change was seen, so only ${rest} are checked: add a profile`;
     return { type: pluralOf(type), reason: "no-convention", message };
   }

@@ -4,7 +4,6 @@ export { type ControllersAnswer, type ControllerView, hasProblem } from "./answe
 export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";
-export { joinStopped } from "./page/stopped.ts";
 export { type ControllersState, controllersState, MAX_CONTROLLER_OBJECTS } from "./page-state.ts";
 export { publishControllers } from "./publish.ts";
 export { Shares } from "./shares.ts";

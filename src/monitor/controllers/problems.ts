@@ -92,7 +92,8 @@ function describeWaits(
     return `The deletion of ${which} has waited since ${since} for the ${detail}`;
   if (pattern === "ignored") return `It has never touched ${which}, but has answered newer objects`;
   if (pattern === "slow") return `It answers, but ${which} still wait${due.length > 1 ? "" : "s"} since ${since}`;
-  if (pattern !== "silent" || due.length === 1 || origin === "found") return `No ${missingOf(oldest)} ${which} since ${since}${others}`;
+  if (pattern !== "silent" || due.length === 1 || origin === "found")
+    return `No ${missingOf(oldest)} ${which} since ${since}${others}`;
   return describeSilence(due, oldest, now);
 }
 

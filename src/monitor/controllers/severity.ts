@@ -42,7 +42,10 @@ export function judge(given: Case, context: QueryContext): Judgement {
 type Limited = Partial<Judgement> & { readonly limit: Severity };
 
 /** Undefined unless a process decides: its own, or one that it depends on. */
-function byProcess({ share, row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
+function byProcess(
+  { share, row: { process }, assessment, dependency }: Case,
+  context: QueryContext,
+): Limited | undefined {
   if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
   if (dependency && process.stoppedAt === undefined) {
     const remark = `: it depends on ${dependency.name}, which has stopped`;
@@ -57,11 +60,15 @@ function byObjects(given: Case, { remark }: Diagnosis, context: QueryContext): L
   const { share, row, assessment } = given;
   const { pattern, due } = assessment;
   const isFound = share.waits.type.origin === "found";
-  const isAboutObjects = pattern !== "silent" && pattern !== "slow";
+  // Without a profile, one object may be one that its controller cannot handle.
+  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (isFound && due.length === 1);
   const presence = presenceOf(share, row.process, context.recentFrom);
   // A deletion that hangs is a problem even if its controller is gone.
   const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
-  const matters = isFound ? isDeletion : isAboutObjects && (isDeletion || pattern !== "held");
+  // Nobody changes the leftovers of an uninstalled controller.
+  const matters = isFound
+    ? isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom)
+    : isAboutObjects && (isDeletion || pattern !== "held");
   if (presence === "none" && !matters) return { ...notInstalled(share), limit: "info" };
   if (isAboutObjects) return { ...ABOUT_OBJECTS, limit: "warning" };
   if (presence === "certain") return { limit: mayPage(given, context) ? "critical" : "warning" };
@@ -80,7 +87,12 @@ function presenceOf({ waits }: Share, { state }: Process, recentFrom: number): "
 /** Whether silence alone is enough. */
 function mayPage({ share, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
   const { type, habits, lastAnswerAt, lastRunAt } = share.waits;
-  if (process.state !== "no-leader" && process.stoppedAt === undefined && habits.mayBeWork(now - (assessment.due[0]?.sinceMs ?? now))) return false;
+  if (
+    process.state !== "no-leader" &&
+    process.stoppedAt === undefined &&
+    habits.mayBeWork(now - (assessment.due[0]?.sinceMs ?? now))
+  )
+    return false;
   if (type.origin === "built-in") return share.controller === type.controller;
   return isTested(share) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
 }

@@ -37,12 +37,18 @@ export class Jobs {
     const source = this.#source;
     const unread = this.#unread();
     const knowsPods = source.count(resources.pods, []) !== undefined;
+    const parts = unread.list();
+    const hasReadAll = parts.length === 0 && knowsPods && query.doubtful === undefined;
     const isUnread = (job: DeepReadonly<Job>): boolean =>
       query.doubtful?.has(job.metadata.uid) === true ||
       unread.hides(job, () => source.podsOf(job.metadata.uid, job.metadata.namespace).length) ||
       (!knowsPods && lacksPods(job, 0));
-    const selected = select(source, { findings, isUnread, keptJobs: () => this.#evaluation.keptJobs() }, query);
-    return answerFrom(source, query, { ...selected, notes: this.#notes(), unread: unread.list() });
+    const selected = select(
+      source,
+      { findings, isUnread: hasReadAll ? () => false : isUnread, keptJobs: () => this.#evaluation.keptJobs() },
+      query,
+    );
+    return answerFrom(source, query, { ...selected, notes: this.#notes(), unread: parts });
   }
 
   /** Unlike `answer`, it visits no healthy Job. */

@@ -36,7 +36,9 @@ export function select(source: Source, evaluated: Evaluated, query: JobsQuery): 
   const { namespaces = [], selector, name } = query;
   if (selector || name !== undefined) return selectObjects(source, evaluated, query);
   const findings = evaluated.findings.filter(({ object }) => isInNamespaces(namespaces, object.namespace));
-  const jobs = source.list(resources.jobs).filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
+  const all = source.list(resources.jobs);
+  const jobs =
+    namespaces.length === 0 ? all : all.filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
   const objects = countObjects(source, namespaces);
   return { objects, ...countJobs(jobs, findings, evaluated.isUnread), findings, groups: groupsOf(findings) };
 }

@@ -119,7 +119,13 @@ const flux: readonly Profile[] = [
     GitRepository: "gitrepositories",
     OCIRepository: "ocirepositories",
     HelmRepository: "helmrepositories",
-  }).map(([kind, resource]) => ({ controller: "source-controller", group: FLUX_SOURCES, kind, resource })),
+  }).map(([kind, resource]) => ({
+    controller: "source-controller",
+    group: FLUX_SOURCES,
+    kind,
+    resource,
+    timeout: ["spec.timeout"],
+  })),
 ].map((type) => ({ ...type, ...ofFlux(type.controller) }));
 
 const certManager: Profile = {

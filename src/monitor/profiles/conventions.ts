@@ -1,6 +1,7 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
 import { shortened } from "../findings/index.ts";
 import { textOf, timeIn } from "../objects/index.ts";
+import type { Digest } from "./digest.ts";
 
 // What the objects of most operators have in common. Each function takes the JSON of one object.
 
@@ -48,7 +49,7 @@ export function isPaused(json: Json): boolean {
   const [spec, { annotations, labels }] = [mapIn(json, "spec"), mapIn(json, "metadata")];
   const marks = [annotations, labels].flatMap((map) => (isRecord(map) ? Object.entries(map) : []));
   return (
-    Object.keys(spec).some((key) => spec[key] === true && PAUSE_KEY.test(key)) ||
+    [spec, ...Object.values(spec).filter(isRecord)].some(hasPauseSwitch) ||
     /^(?:Unmanaged|Removed)$/.test(textOf(spec["managementState"]) ?? "") ||
     marks.some(([key, value]) =>
       /^(?:false|disabled)$/i.test(String(value))
@@ -57,6 +58,10 @@ export function isPaused(json: Json): boolean {
     ) ||
     conditionsIn(json).some(({ type, status }) => status === "True" && /^(?!Un|Not).*(?:Paused|Suspended)$/.test(type))
   );
+}
+
+function hasPauseSwitch(map: Json): boolean {
+  return Object.keys(map).some((key) => map[key] === true && PAUSE_KEY.test(key));
 }
 
 const HEALTH = /^(?:Ready|Synced|Available|Reconciled|Healthy|Accepted|Succeeded)$/;
@@ -83,14 +88,18 @@ function isUnhealthy({ type, status }: Condition): boolean {
 }
 
 /** Names the work that the controller says it is doing, such as `Reconciling=True`. `at` is when that began, if the object says so. */
-export function workIn(json: Json): { readonly name: string; readonly at: number | undefined } | undefined {
-  const condition = conditionsIn(json).find(({ type, status, reason, at }) => {
-    if (status === "True") return AT_WORK.test(type) && !DONE.test(reason) && !ERROR.test(reason);
-    return type === "Ready" && at !== 0 && (status === "Unknown" || AT_WORK.test(reason));
+export function workIn(json: Json): Omit<NonNullable<Digest["work"]>, "timeoutMs"> | undefined {
+  const conditions = conditionsIn(json);
+  // Some controllers only append conditions.
+  const readyAt = conditions.findLast(({ type, status }) => status === "True" && /^ready$/i.test(type))?.at ?? 0;
+  const condition = conditions.find(({ type, status, reason, at }) => {
+    if (status !== "True") return type === "Ready" && at !== 0 && (status === "Unknown" || AT_WORK.test(reason));
+    return AT_WORK.test(type) && !DONE.test(reason) && !ERROR.test(reason) && !(at !== undefined && at < readyAt);
   });
   if (condition) return { name: `${condition.type}=${condition.status}`, at: condition.at };
   const phase = phaseIn(json);
-  return AT_WORK.test(phase) && hasWrittenStatus(json) ? { name: `phase ${phase}`, at: undefined } : undefined;
+  const isAtWork = AT_WORK.test(phase) && hasWrittenStatus(json);
+  return isAtWork ? { name: `phase ${phase}`, at: undefined, isPhase: true } : undefined;
 }
 
 /** The condition that best explains why an object does not get on, such as `Ready=False (NotFound)`. */

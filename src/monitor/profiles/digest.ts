@@ -45,9 +45,11 @@ export interface Run {
 }
 
 /** What the controller says that it is doing. */
-export interface Work {
+interface Work {
   /** Such as `Reconciling=True`. */
   readonly name: string;
+  /** The name is that of a phase, and not of a condition. */
+  readonly isPhase?: boolean | undefined;
   /** When the status last changed. Undefined if the object does not show that. */
   readonly at: number | undefined;
   /** After which the controller gives up, if the object or its profile says so. */

@@ -1,9 +1,37 @@
 import { createHash } from "node:crypto";
 import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import type { ObjectMeta } from "../../runtime/kube/index.ts";
-import { annotationNames, invalidInterval, matcherOf, millisecondsOf, nextRun, parseInterval, parsePath, parseTest, type Path, shallow, type Test, textOf, timeIn, timesAt } from "../objects/index.ts";
+import {
+  annotationNames,
+  invalidInterval,
+  matcherOf,
+  millisecondsOf,
+  nextRun,
+  parseInterval,
+  parsePath,
+  parseTest,
+  type Path,
+  shallow,
+  type Test,
+  textOf,
+  timeIn,
+  timesAt,
+} from "../objects/index.ts";
 import { KOPF_SPEC } from "./built-in.ts";
-import { downSinceIn, hasWrittenStatus, isFailing, isOfKubernetes, isPaused, MAX_NAME_LENGTH, nextTimeIn, observedGenerationIn, obstacleIn, referredKindIn, unhandledRequestIn, workIn } from "./conventions.ts";
+import {
+  downSinceIn,
+  hasWrittenStatus,
+  isFailing,
+  isOfKubernetes,
+  isPaused,
+  MAX_NAME_LENGTH,
+  nextTimeIn,
+  observedGenerationIn,
+  obstacleIn,
+  referredKindIn,
+  unhandledRequestIn,
+  workIn,
+} from "./conventions.ts";
 import { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
 import { latestRequestAt, type LatestWrites, latestWrites } from "./writes.ts";
@@ -165,9 +193,10 @@ function activityReader(profile: Profile): (json: Json, writes: LatestWrites) =>
   const [isWorking, isRequested] = [anyOf(profile.working), anyOf(profile.requested)];
   const timeouts = (profile.timeout ?? ["spec.timeout"]).map((text) => parseInterval(text));
   return (json, { statusWrite }) => {
-    const found = isWorking(json) ? { name: "an operation", at: undefined } : workIn(json);
+    const found = isWorking(json) ? { name: "an operation", at: undefined, isPhase: false } : workIn(json);
     const work = found && {
       name: found.name,
+      isPhase: found.isPhase,
       at: Math.max(found.at ?? 0, statusWrite?.at ?? 0) || undefined,
       timeoutMs: timeouts.map((interval) => millisecondsOf(interval(json)[0] ?? 0)).find((ms) => ms > 0),
     };

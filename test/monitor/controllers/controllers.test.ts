@@ -181,9 +181,15 @@ describe("a controller", () => {
     }
   });
 
-  it("with an untested profile never pages", async () => {
+  it.each([
+    ["built-in", undefined, "critical"],
+    ["own", false, "warning"],
+    ["own", true, "critical"],
+  ])("that is silent, with a %s profile and tested: %s, is %s", async (_, tested, status) => {
     install(kustomizations);
-    await using sidecar = await startSidecar(cluster);
+    const own = { ...kustomizations, controller: "kustomize-controller", acknowledges: ["status.observedGeneration"] };
+    const profiles = tested === undefined ? [] : [{ ...own, tested }];
+    await using sidecar = await startSidecar(cluster, { profiles });
     create(kustomizations, "a");
     await advance(1_000);
     patch(kustomizations, "a", { status: { observedGeneration: 1 } });
@@ -191,8 +197,8 @@ describe("a controller", () => {
     for (const name of ["b", "c"]) create(kustomizations, name);
     await advance(3 * MINUTE);
     expect(await rowOf(sidecar, "kustomize-controller")).toMatchObject({
-      status: "warning",
-      tested: false,
+      status,
+      tested: tested === true,
       waiting: 2,
     });
   });

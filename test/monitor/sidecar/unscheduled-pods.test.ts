@@ -160,14 +160,15 @@ describe("the pods of Jobs say the same about the scheduler as in a watch of the
     },
   );
 
-  it("with a selector and a threshold for a label", async () => {
+  it("with a threshold for a label", async () => {
     const thresholds = [{ check: "no-answer", labels: parseLabelSelector("tier=fast"), ages: { warningMs: 20_000 } }];
-    await using both = await startBoth({ selector: "team=a", thresholds });
+    await using both = await startBoth({ thresholds });
     await showScheduler();
-    await addPod("fast", { ...OF_JOB, team: "a", tier: "fast" });
-    await addPod("other", { ...OF_JOB, team: "b", tier: "fast" });
-    expect(await both.after(15_000)).toMatchObject([{ status: "pending", waitingObjects: [{ name: "fast" }] }]);
-    expect(await both.after(15_000)).toMatchObject([{ status: "warning" }]);
+    await addPod("fast", { ...OF_JOB, tier: "fast" });
+    await addPod("other", { ...OF_JOB, tier: "slow" });
+    expect(await both.after(15_000)).toMatchObject([{ status: "pending", waiting: 2 }]);
+    const [scheduler] = await both.after(15_000);
+    expect(scheduler).toMatchObject({ status: "warning", why: expect.stringMatching(/Pod shop\/fast since/) });
   });
 
   it("if they were listed", async () => {

@@ -1,2 +1,3 @@
 // What the status page needs. Unlike the folder's own index, it also works in a browser.
 export { controllersSection } from "./section.ts";
+export { joinStopped } from "./stopped.ts";

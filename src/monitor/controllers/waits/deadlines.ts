@@ -103,14 +103,17 @@ function forAnswer(history: ObjectHistory, context: Context): Wait | undefined {
   if (!reason || !change) return undefined;
   const { sinceMs, earliestMs, source } = change;
   const wait = answerable(object, reason, { sinceMs, earliestMs, source }, context);
-  if (reason === "DeletionWaiting") return { ...wait, graceMs: type.deletionMs, detail: finalizerOf(object) };
-  const graceMs = Math.max(context.graceMs, workUntil(history, type) - sinceMs);
-  if (reason === "NeverReconciled") {
-    const isRemark = wait.isOvertaken ? type.origin !== "found" : isSeen(object) && !hasReconciled;
-    return { ...wait, graceMs: Math.max(graceMs, context.busyUntil - sinceMs), isRemark };
-  }
   // Many controllers write the status, and acknowledge a generation only now and then.
   const isWritten = type.origin === "found" && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
+  if (reason === "DeletionWaiting") {
+    const deletion = { ...wait, graceMs: type.deletionMs, detail: finalizerOf(object) };
+    return isWritten ? { ...deletion, graceMs: Math.max(type.deletionMs, EXCUSE_MS), isHeld: true } : deletion;
+  }
+  const graceMs = Math.max(context.graceMs, workUntil(history, type) - sinceMs);
+  if (reason === "NeverReconciled") {
+    const isRemark = wait.isOvertaken || (isSeen(object) && !hasReconciled);
+    return { ...wait, graceMs: Math.max(graceMs, context.busyUntil - sinceMs), isRemark };
+  }
   if (isWritten && !habits.acknowledgesChanges) return undefined;
   return { ...wait, graceMs, isHeld: wait.isHeld || isWritten };
 }
@@ -179,17 +182,24 @@ function forRequest(history: ObjectHistory, context: Context): Wait | undefined 
 
 function forWork(history: ObjectHistory, context: Context): Wait | undefined {
   const { object, changedAt } = history;
-  const { work, state } = object;
-  if (!work || state !== "active") return undefined;
+  const work = workOf(object);
+  // Some controllers leave every object in a phase such as Reconciling for good.
+  if (!work || (context.type.isAssumed && work.isPhase && !context.habits.finishesWork)) return undefined;
   const start = dated(work.at, changedAt, "status");
   const wait = overdue(object, "WorkOverdue", start, workUntil(history, context.type) - start.sinceMs, context);
   // Only a controller that is known to give up at its timeout would have said something by now.
   return wait && { ...wait, detail: work.name, isHeld: wait.isHeld || !context.type.profile.timeout };
 }
 
+/** A failing object keeps its old conditions during the next try, so its work counts only if it has a timeout. */
+function workOf({ work, state }: Digest): Digest["work"] {
+  return state === "active" || work?.timeoutMs !== undefined ? work : undefined;
+}
+
 /** Until when the controller may be busy with this object. One object has one worker, so its other changes wait that long. */
-function workUntil({ object: { work, state }, changedAt }: ObjectHistory, { origin }: ProfiledType): number {
-  if (!work || state !== "active") return Number.NEGATIVE_INFINITY;
+function workUntil({ object, changedAt }: ObjectHistory, { origin }: ProfiledType): number {
+  const work = workOf(object);
+  if (!work) return Number.NEGATIVE_INFINITY;
   const ownMs = work.timeoutMs === undefined ? EXCUSE_MS : STEPS * work.timeoutMs;
   const isAssumed = origin === "found" || origin === "named";
   return dated(work.at, changedAt, "").sinceMs + (isAssumed ? Math.max(ownMs, MIN_ASSUMED_WORK_MS) : ownMs);

@@ -17,6 +17,8 @@ export class Habits {
   acknowledges = false;
   /** Some object has had a change acknowledged, and not only its creation. */
   acknowledgesChanges = false;
+  /** Some object has been reconciled, and is not in progress. */
+  finishesWork = false;
   /** Some object names the time of its next run. */
   hasRuns = false;
   /** The field manager of the latest write of a status. */
@@ -34,6 +36,7 @@ export class Habits {
     const { wanted, handled, run, statusWrite } = object;
     this.acknowledges ||= handled !== undefined;
     this.acknowledgesChanges ||= wanted === handled && wanted !== undefined && wanted !== 1;
+    this.finishesWork ||= object.isReconciled && object.work === undefined;
     this.hasRuns ||= run !== undefined;
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];

@@ -2,7 +2,16 @@ import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts
 import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
 import { nameOf } from "../../findings/index.ts";
 import type { OwnerType } from "../../objects/index.ts";
-import { type Digest, digestResource, isOfKubernetes, type Profile, profiledType, type ProfiledType, profileFor, usualPluralOf } from "../../profiles/index.ts";
+import {
+  type Digest,
+  digestResource,
+  isOfKubernetes,
+  type Profile,
+  profiledType,
+  type ProfiledType,
+  profileFor,
+  usualPluralOf,
+} from "../../profiles/index.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import type { Origin } from "./dump.ts";
