@@ -15,6 +15,9 @@ export type Tool =
   | "informer-bench"
   | "external-secrets"
   | "kopf"
+  | "kueue"
+  | "kustomize-controller"
+  | "source-controller"
   | "grafana-data"
   | "jaeger"
   | "kube-state-metrics"
@@ -26,6 +29,8 @@ export type Tool =
   | "nginx"
   | "resync-peer"
   | "promtool"
+  | "git"
+  | "unshare"
   | "openssl";
 
 /** Programs for a cluster with the Job controller. */
