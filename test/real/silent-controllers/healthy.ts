@@ -1,7 +1,8 @@
-import { expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ControllersAnswer, hasProblem } from "../../../src/monitor/controllers/index.ts";
 import { headOf, textOf } from "../alerts/monitoring.ts";
 import { describeReal, pause } from "../harness/index.ts";
+import { describeFalsePages } from "./false-pages.ts";
 import { APPS, workload } from "./programs.ts";
 import { Stage, type StageOptions, toolsOf } from "./stage.ts";
 
@@ -16,10 +17,12 @@ export interface HealthyOptions extends StageOptions {
 export function describeHealthyControllers(options: HealthyOptions): void {
   const { rounds, roundMs, pods } = options;
   describeReal("healthy controllers", toolsOf(options), () => {
+    const stage = new Stage(options.programs);
+    beforeAll(() => stage.start(options), 600_000);
+    afterAll(() => stage[Symbol.asyncDispose]());
+
     const name = `states that look like silence, ${rounds} rollouts of ${pods} pods and restarts send nothing`;
     test(name, { timeout: rounds * roundMs + 600_000 }, async () => {
-      await using stage = new Stage(options.programs);
-      await stage.start(options);
       const { raw } = stage.cluster;
       await raw.post(`${APPS}/deployments`, workload("web", { replicas: pods }));
       const problems = new Set<string>();
@@ -44,5 +47,7 @@ export function describeHealthyControllers(options: HealthyOptions): void {
       }
       expect(await stage.monitoring.prometheus.query('up{job="stalewatch"} == 1')).toHaveLength(1);
     });
+
+    describeFalsePages(stage);
   });
 }

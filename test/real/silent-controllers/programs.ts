@@ -48,6 +48,28 @@ function whenServed({ raw }: RealCluster, path: string): Promise<unknown> {
   return eventually(`${path} is served`, async () => (await raw.exchange("GET", path)).status === 200);
 }
 
+/** Creates a CRD that accepts any fields. Returns the path of its objects in the namespace `default`. */
+export async function defineType(cluster: RealCluster, group: string, kind: string): Promise<string> {
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  await cluster.raw.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+    metadata: { name: `${plural}.${group}` },
+    spec: {
+      group,
+      scope: "Namespaced",
+      names: { plural, kind },
+      versions: [{ name: "v1", served: true, storage: true, subresources: { status: {} }, schema }],
+    },
+  });
+  const path = `/apis/${group}/v1/namespaces/default/${plural}`;
+  await whenServed(cluster, path);
+  return path;
+}
+
+export function runKopf(cluster: RealCluster, server: string, file: string): Promise<AsyncDisposable> {
+  return run(cluster, server, "kopf", ["run", join(import.meta.dirname, file), "--standalone", "-A"]);
+}
+
 export const controllerManager: Program = {
   name: "kube-controller-manager",
   controllers: WORKLOADS,
@@ -104,17 +126,7 @@ export const kopf: Program = {
   resources: ["widgets"],
   tools: ["kopf"],
   async install(cluster) {
-    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-    await cluster.raw.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
-      metadata: { name: "widgets.example.com" },
-      spec: {
-        group: "example.com",
-        scope: "Namespaced",
-        names: { plural: "widgets", kind: "Widget" },
-        versions: [{ name: "v1", served: true, storage: true, subresources: { status: {} }, schema }],
-      },
-    });
-    await whenServed(cluster, WIDGETS);
+    await defineType(cluster, "example.com", "Widget");
     const states = {
       excluded: { excluded: true },
       "excluded-later": {},
@@ -123,8 +135,7 @@ export const kopf: Program = {
     };
     for (const [name, spec] of Object.entries(states)) await cluster.raw.post(WIDGETS, widget(name, spec));
   },
-  start: (cluster, server) =>
-    run(cluster, server, "kopf", ["run", join(import.meta.dirname, "widgets.py"), "--standalone", "-A"]),
+  start: (cluster, server) => runKopf(cluster, server, "widgets.py"),
   async ask({ raw }, name, revision) {
     if (revision === 0) await raw.post(WIDGETS, widget(name));
     else {
