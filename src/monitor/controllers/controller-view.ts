@@ -37,7 +37,7 @@ interface Examined {
   readonly problems: readonly Problem[];
 }
 
-/** Leaves out the rows that say nothing: those of types without a profile that follow no convention and have no finding. */
+/** Leaves out the rows that say nothing: those without a profile, a convention, a process and a finding. */
 export function controllerViews(
   rows: readonly Row[],
   query: QueryContext,
@@ -52,7 +52,7 @@ export function controllerViews(
   return rows.flatMap((row) => {
     const view = controllerView(row, context);
     const isKnown = row.shares.some((share) => share.waits.type.origin !== "found" || followsConvention(share));
-    return isKnown || view.finding !== null || view.status === "pending" ? view : [];
+    return isKnown || row.process.state !== "unknown" || view.finding !== null || view.status === "pending" ? view : [];
   });
 }
 
@@ -143,7 +143,7 @@ function statusWithoutFinding(
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
   if (unproven && unproven.type.origin !== "found")
     return { ...calm, why: `Nothing is known: ${missingAcknowledgement(unproven.type)}` };
-  // The name of a program does not say what was looked at.
+  // The name of a program does not say what was checked.
   const [only, other] = types.map(({ type }) => type);
   const isUnnamed = only?.origin === "found" && only.profile.controller === undefined && !other;
   return isUnnamed ? { ...calm, why: `No answer was seen in the last hour, and no ${only.kind} waits` } : calm;

@@ -64,9 +64,8 @@ export function isUndated({ source, object, isRemark }: Wait, { isOnce, isSelect
 export function conventionOf({ waits: { type, habits, size } }: Share): string {
   const { acknowledges, handledSpec, reconciled } = type.profile;
   const ofProfile = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);
-  const found = [habits.acknowledges ? "an observed generation" : "a first status", habits.hasRuns ? "a next run" : []];
+  const found = [habits.acknowledges ? "an observed generation" : [], habits.hasRuns ? "a next run" : []].flat();
+  const fields = ofProfile?.join(" or ") ?? found.join(" and ");
   const manager = habits.manager === undefined || size === 0 ? "" : `, and ${habits.manager} writes their status`;
-  return oneLine(
-    `${pluralOf(type)} show an answer in ${ofProfile?.join(" or ") ?? found.flat().join(" and ")}${manager}`,
-  );
+  return oneLine(`${pluralOf(type)} show ${fields ? `an answer in ${fields}` : "no answer to a change"}${manager}`);
 }

@@ -65,7 +65,7 @@ function byObjects(given: Case, { remark }: Diagnosis, context: QueryContext): L
   const presence = presenceOf(share, row.process, context.recentFrom);
   // A deletion that hangs is a problem even if its controller is gone.
   const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
-  // Nobody changes the leftovers of an uninstalled controller.
+  // Users do not change the leftovers of an uninstalled controller.
   const matters = isFound
     ? isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom)
     : isAboutObjects && (isDeletion || pattern !== "held");

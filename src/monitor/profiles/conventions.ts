@@ -3,7 +3,7 @@ import { shortened } from "../findings/index.ts";
 import { textOf, timeIn } from "../objects/index.ts";
 import type { Digest } from "./digest.ts";
 
-// What the objects of most operators have in common. Each function takes the JSON of one object.
+// The conventions that the objects of most operators follow. Each function takes the JSON of one object.
 
 const GENERATION = /^(?:last)?(?:observed|reconciled|handled|synced|applied|processed)Generation$/i;
 /** Below `status`, as in `parents[].conditions[].observedGeneration`. */

@@ -208,7 +208,7 @@ function activityReader(profile: Profile): (json: Json, writes: LatestWrites) =>
   };
 }
 
-/** A time that the controller has left in the past when it wrote the status is no promise. */
+/** A time that the controller has left in the past when it wrote the status is not a promise. */
 function promisedRun(json: Json, { statusWrite }: LatestWrites): Run | undefined {
   const [field, dueAt] = nextTimeIn(json) ?? [];
   if (field === undefined || dueAt === undefined || dueAt < (statusWrite?.at ?? 0)) return undefined;

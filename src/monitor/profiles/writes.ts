@@ -36,7 +36,7 @@ function ownsSpec({ fieldsV1 }: Json): boolean {
   return isRecord(fieldsV1) && "f:spec" in fieldsV1;
 }
 
-/** Whoever creates an object of a type without the subresource may send an empty status. */
+/** A client that creates an object of a type without the subresource may send an empty status. */
 function ownsStatus({ subresource, fieldsV1 }: Json): boolean {
   const fields = isRecord(fieldsV1) ? fieldsV1["f:status"] : undefined;
   if (subresource === "status" || fields === undefined) return subresource === "status";

@@ -61,11 +61,19 @@ function nameOfWorkload({ kind, object }: Workload): string {
   return `${kind} ${keyOf(object.metadata)}`;
 }
 
-function workloadSteps({ kind, object: { metadata } }: Workload): readonly NextStep[] {
+function workloadSteps({ kind, object: { metadata, downSince } }: Workload): readonly NextStep[] {
   const { namespace = "", name } = metadata;
   const type = kind.toLowerCase();
+  const log = shell`kubectl -n ${namespace} logs ${type}/${name} --tail=100`;
+  if (downSince !== undefined) {
+    const describe = shell`kubectl -n ${namespace} describe ${type}/${name}`;
+    return [
+      { text: "If a pod crashes, read the log of its last run.", command: `${log} --previous` },
+      { text: "If there is no pod, find out why.", command: describe },
+    ];
+  }
   return [
-    { text: "Read its log.", command: shell`kubectl -n ${namespace} logs ${type}/${name} --tail=100` },
+    { text: "Read its log.", command: log },
     {
       text: "If it runs but does nothing, restart it.",
       command: shell`kubectl -n ${namespace} rollout restart ${type}/${name}`,

@@ -3,7 +3,7 @@ import type { Profile } from "../../profiles/index.ts";
 import type { ScrapedProcess } from "../../sources/index.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 
-// What the metrics of a target show about a controller that does not answer.
+// Finds in the metrics of a target why its controller does not answer.
 
 interface QueueNames extends Pick<Profile, "group" | "resource"> {
   readonly program: string;

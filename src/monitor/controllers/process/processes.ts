@@ -118,7 +118,7 @@ export class Processes {
         const byName = Math.max(
           ...[lease, workload?.object ?? lease].map(({ metadata }) => likeness(metadata.name, true)),
         );
-        // Of a program's workloads, the one that leads runs the controllers.
+        // The workload that leads runs the controllers of a program.
         return { workload, lease, score: Math.max(labels && 1 + labels / 100, byName && byName + 0.01) };
       }),
     ];
@@ -173,7 +173,7 @@ export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads,
 
 function stateOfWorkload(workload: Workload | undefined, { lastSeenAt }: Wanted): State {
   const stoppedAt = workload?.object.downSince;
-  // A pod that is not ready may work all the same.
+  // A pod that is not ready may work anyway.
   if (stoppedAt !== undefined && lastSeenAt <= stoppedAt) return { state: "not-running", workload, stoppedAt };
   return { state: workload ? "running" : "unknown", workload };
 }

@@ -3,7 +3,7 @@ import type { Digest, Profile, ProfiledType, Run } from "../../profiles/index.ts
 import type { Habits } from "./habits.ts";
 import { covers, FIRST_SEEN, isSeen, type Need, needOf, PRECISION_MS, type Start } from "./starts.ts";
 
-// What an object waits for, and until when that is normal. Times are wall time in milliseconds.
+// Decides what an object waits for, and until when that is normal. Times are wall time in milliseconds.
 
 /** An object that waits for its controller. */
 export interface Wait extends Start {
@@ -15,7 +15,7 @@ export interface Wait extends Start {
   readonly graceMs: number;
   /** The controller has handled something newer, so it has forgotten or ignores this one. */
   readonly isOvertaken: boolean;
-  /** Something else may hold it up, or the controller has shown a sign of life. Then it is no evidence against the controller. */
+  /** Something else may block it, or the controller has shown a sign of life. Then it is not evidence against the controller. */
   readonly isHeld: boolean;
   /** It is probably left alone on purpose. */
   readonly isRemark: boolean;
@@ -49,7 +49,7 @@ interface Siblings {
   readonly ranUpTo: number;
 }
 
-/** The deadline of work without a timeout, of a change of a failing object, and of a deletion that something else holds up. */
+/** The deadline of work without a timeout, of a change of a failing object, and of a deletion that something else blocks. */
 const EXCUSE_MS = 3_600_000;
 /** Without a profile, `spec.timeout` may mean something else. */
 const MIN_ASSUMED_WORK_MS = 10 * 60_000;
