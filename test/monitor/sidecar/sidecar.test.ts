@@ -211,7 +211,7 @@ describe("a sidecar", () => {
 
   it("closes all watches and listeners on shutdown", async () => {
     const sidecar = await startSidecar(cluster);
-    expect(cluster.openWatches()).toBe(4 + 4 + 4); // one per cache of the checks, per head watch, and per profiled type
+    expect(cluster.openWatches()).toBe(4 + 4 + 4 + 6); // one per cache of the checks, per head watch, per profiled type, and per found type
     await sidecar.stop();
     expect(cluster.openWatches()).toBe(0);
     for (const listener of ["metrics", "health", "status"] as const) {

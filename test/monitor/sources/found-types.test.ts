@@ -260,14 +260,14 @@ describe.each([
     expect(messageOf(seen)).toBe("it may not be listed in namespace kube-public: grant list and watch to check it");
   });
 
-  it("go on if the conversion webhook of one is down", async () => {
+  it("continue if the conversion webhook of one is down", async () => {
     cluster.faults.failRequests({ match: widgets, status: 500, message: "conversion webhook failed" });
     const seen = await once();
     expect(stateOf(seen)).toEqual({ widgets: "unreadable", gadgets: 2 });
     expect(messageOf(seen)).toBe("its list fails: conversion webhook failed (500 InternalError)");
   });
 
-  it("go on if one does not respond", async () => {
+  it("continue if one does not respond", async () => {
     cluster.faults.slowRequests({ match: widgets, ms: 20_000 });
     const look = await open();
     await cluster.settle({ advance: 20_000 });
@@ -276,7 +276,7 @@ describe.each([
     expect(messageOf(seen)).toBe("its list fails: no response within 10s");
   });
 
-  it("go on if an object of one cannot be decoded", async () => {
+  it("continue if an object of one cannot be decoded", async () => {
     rewrite = withoutName("widget-1");
     const seen = await once();
     expect(stateOf(seen)).toEqual({ widgets: "unreadable", gadgets: 2 });
@@ -328,7 +328,7 @@ describe("a list of the types without a profile", () => {
     expect(cluster.clock.now() - startedAt).toBeLessThan(13_000);
   });
 
-  it("counts the pages of an API that does not tell how many objects remain", async () => {
+  it("counts the pages of an API that does not report how many objects remain", async () => {
     const items = Array.from({ length: 10_000 }, (_, index) => ({ metadata: { name: `w${index}`, uid: `${index}` } }));
     for (let index = 0; index < 500; index += 1) create("widgets", `more-${index}`);
     let token: unknown;

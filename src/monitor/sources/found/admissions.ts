@@ -29,7 +29,7 @@ const ASK_AGAIN_MS = 3_600_000;
 const FIRST_RETRY_MS = 60_000;
 const ASK_TIMEOUT_MS = 10_000;
 const INTERVAL_MS = 5_000;
-/** While requests are in progress, so that a slow one holds up no other type for longer. */
+/** While requests are in progress, so that a slow one does not block other types for longer. */
 const BUSY_INTERVAL_MS = 1_000;
 
 export interface AdmissionsOptions {

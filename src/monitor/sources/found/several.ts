@@ -6,7 +6,7 @@ const SLOW_MS = 1_000;
 /** Including the slow ones. It leaves some of the client's 32 connections to other requests. */
 const MAX_RUNNING = 24;
 
-/** Runs a task for each item, several at a time, so that slow ones do not hold up the others. A task must not reject. */
+/** Runs a task for each item, several at a time, so that slow ones do not block the others. A task must not reject. */
 export async function severalAtOnce<T>(
   items: readonly T[],
   clock: Clock,
