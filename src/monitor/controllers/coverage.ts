@@ -1,5 +1,5 @@
 import { compareText, oneLine } from "../../runtime/base/index.ts";
-import { isOfKubernetes } from "../profiles/index.ts";
+import { type Digest, isOfKubernetes } from "../profiles/index.ts";
 import { pluralOf, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, Share } from "./share.ts";
@@ -49,10 +49,21 @@ function whyUnchecked(share: Share, context: QueryContext): Unchecked | undefine
     const message = `its status does not show whether a change was seen, so only ${rest} are checked: add a profile`;
     return { type: pluralOf(type), reason: "no-convention", message };
   }
-  if (type.origin !== "found" || !share.waits.at(context.now).some((wait) => isUndated(wait, context)))
-    return undefined;
+  if (type.origin !== "found" || !lacksTimes(share, context)) return undefined;
   const message = "objects wait, but their managedFields do not show since when: use a sidecar or --watch";
   return { type: pluralOf(type), reason: "no-times", message };
+}
+
+function lacksTimes({ waits }: Share, context: QueryContext): boolean {
+  const isUndatedWork = (object: Digest): boolean =>
+    object.state === "active" &&
+    object.work !== undefined &&
+    object.work.at === undefined &&
+    context.isSelected(object);
+  return (
+    context.isOnce &&
+    (waits.at(context.now).some((wait) => isUndated(wait, context)) || [...waits.objects()].some(isUndatedWork))
+  );
 }
 
 /** A source that saw the object once does not know since when it waits. */

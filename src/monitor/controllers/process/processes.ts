@@ -84,10 +84,13 @@ export class Processes {
     });
     const holders = own.flatMap(({ workload }) => workload ?? []);
     const allLeases = [...new Set([...found.leases, ...own.map(({ lease }) => lease)])];
-    for (const lease of allLeases) this.#claimed.add(lease);
     // A program can have several elections, and then only the named one is that of this controller.
     const relevant = isByName && leases.length > 0 ? leases : allLeases;
-    return { ...this.#stateOf(relevant, [...holders, ...found.workloads], wanted), isNamed: isByName };
+    const state = this.#stateOf(relevant, [...holders, ...found.workloads], wanted);
+    // A shard with a workload of its own can stop alone.
+    const shards = own.filter(({ workload }) => workload && state.workload && !isSame(workload, state.workload));
+    for (const lease of allLeases) if (!shards.some((shard) => shard.lease === lease)) this.#claimed.add(lease);
+    return { ...state, isNamed: isByName };
   }
 
   /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */

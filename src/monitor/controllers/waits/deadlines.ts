@@ -1,5 +1,5 @@
 import { JITTER } from "../../objects/index.ts";
-import type { Digest, Profile, ProfiledType, Run } from "../../profiles/index.ts";
+import { type Digest, isOfKubernetes, type Profile, type ProfiledType, type Run } from "../../profiles/index.ts";
 import type { Habits } from "./habits.ts";
 import { covers, FIRST_SEEN, isSeen, type Need, needOf, PRECISION_MS, type Start } from "./starts.ts";
 
@@ -105,17 +105,22 @@ function forAnswer(history: ObjectHistory, context: Context): Wait | undefined {
   const wait = answerable(object, reason, { sinceMs, earliestMs, source }, context);
   // Many controllers write the status, and acknowledge a generation only now and then.
   const isWritten = type.origin === "found" && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
-  if (reason === "DeletionWaiting") {
-    const deletion = { ...wait, graceMs: type.deletionMs, detail: finalizerOf(object) };
-    return isWritten ? { ...deletion, graceMs: Math.max(type.deletionMs, EXCUSE_MS), isHeld: true } : deletion;
-  }
+  if (reason === "DeletionWaiting") return forOwnFinalizer(wait, type, isWritten);
   const graceMs = Math.max(context.graceMs, workUntil(history, type) - sinceMs);
   if (reason === "NeverReconciled") {
-    const isRemark = wait.isOvertaken || (isSeen(object) && !hasReconciled);
+    // An operator may leave objects to another instance. The controllers of the control plane have none.
+    const mayIgnore = type.origin !== "built-in" || !isOfKubernetes(type.group);
+    const isRemark = (wait.isOvertaken && mayIgnore) || (isSeen(object) && !hasReconciled);
     return { ...wait, graceMs: Math.max(graceMs, context.busyUntil - sinceMs), isRemark };
   }
   if (isWritten && !habits.acknowledgesChanges) return undefined;
   return { ...wait, graceMs, isHeld: wait.isHeld || isWritten };
+}
+
+function forOwnFinalizer(wait: Wait, { origin, deletionMs }: ProfiledType, isWritten: boolean): Wait {
+  const isRemark = origin === "found" && IN_USE.test(wait.object.finalizer ?? "");
+  const deletion = { ...wait, graceMs: deletionMs, detail: finalizerOf(wait.object), isRemark };
+  return isWritten ? { ...deletion, graceMs: Math.max(deletionMs, EXCUSE_MS), isHeld: true } : deletion;
 }
 
 /** A wait that the controller ends when it receives the event. */
