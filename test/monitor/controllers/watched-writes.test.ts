@@ -1,0 +1,91 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import { defineResource, KubeClient } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { type Rig, startSidecar } from "../sidecar/rig.ts";
+
+const MINUTE = 60_000;
+const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
+const metadata = { namespace: "shop", name: "a" };
+
+let cluster: EmbeddedCluster;
+let client: KubeClient;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
+  cluster.register({ ...widgets, subresources: ["status"] });
+  cluster.objects.create(widgets, { metadata, spec: { size: 0 } });
+  await writeStatus({ observedGeneration: 1 });
+  await advance(MINUTE);
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+const advance = (ms: number): Promise<void> => cluster.settle({ advance: ms });
+const resize = (size: number): void => void cluster.objects.patch(widgets, "shop/a", { spec: { size } });
+
+async function writeStatus(status: object): Promise<void> {
+  await client.patch(
+    widgets,
+    metadata,
+    { type: "merge", body: { status } },
+    { subresource: "status", fieldManager: "sprocketd" },
+  );
+}
+
+async function rowOf(sidecar: Rig): Promise<ControllerView | undefined> {
+  const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+  return controllers.find(({ resources }) => resources.includes("widgets.example.com"));
+}
+
+describe("an object of a type without a profile", () => {
+  it.each([
+    [1_000, ["sprocketd"], "WriteLoop"],
+    [2_000, ["sprocketd"], undefined],
+    [1_000, ["sprocketd-trigger", "sprocketd-readiness"], "WriteLoop"],
+    [1_000, ["sprocketd-trigger", "gearbox-readiness"], "WriterFight"],
+  ])("that is written every %i ms by %j in turn has the finding %s", async (everyMs, managers, reason) => {
+    await using sidecar = await startSidecar(cluster);
+    for (let turn = 0; turn * everyMs < 45_000; turn += 1) {
+      const live = await client.get(widgets, metadata);
+      live.metadata.annotations = { turn: String(turn) };
+      await client.update(widgets, live, { fieldManager: managers[turn % managers.length] as string });
+      await advance(everyMs);
+    }
+    expect(await rowOf(sidecar)).toMatchObject(
+      reason === undefined
+        ? { finding: null, loops: [] }
+        : { status: "warning", finding: { reason }, loops: [{ managers: managers.toSorted() }] },
+    );
+  });
+
+  it.each([
+    ["checkedAt", "WriteLoop"],
+    ["bytesDone", undefined],
+  ])("whose status.%s changes every second has the finding %s", async (key, reason) => {
+    await using sidecar = await startSidecar(cluster);
+    for (let second = 0; second < 45; second += 1) {
+      await writeStatus({ [key]: second });
+      await advance(1_000);
+    }
+    expect(await rowOf(sidecar)).toMatchObject({ finding: reason === undefined ? null : { reason } });
+  });
+
+  it.each([
+    [1, "warning", 12],
+    [2, "ok", 0],
+  ])(
+    "that was changed 12m ago and again just now, with generation %i of 3 acknowledged, is %s and has waited %im",
+    async (observedGeneration, status, minutes) => {
+      await using sidecar = await startSidecar(cluster);
+      resize(1);
+      await advance(1_000);
+      await writeStatus({ observedGeneration });
+      await advance(12 * MINUTE);
+      resize(2);
+      await advance(1_000);
+      const row = await rowOf(sidecar);
+      const ages = row?.waitingObjects.map(({ ageSeconds }) => Math.floor((ageSeconds ?? Number.NaN) / 60));
+      expect([row?.status, ages]).toEqual([status, [minutes]]);
+    },
+  );
+});
