@@ -109,6 +109,7 @@ describe("a deletion", () => {
     ["vendor.io/in-use", "63m", "info DeletionWaiting"],
     ["vendor.io/widget-protection", "63m", "info DeletionWaiting"],
     ["example.com/cleanup", "5h", DELETION],
+    ["example.com/widget-protection", "5h", "info DeletionWaiting"],
   ])("that has waited for %s for %s: %s", async (finalizer, since, verdict) => {
     const answer = await answerOf(among(widget("a", deleted(since, finalizer))));
     expect(verdictIn(answer)).toBe(verdict);
@@ -265,6 +266,7 @@ describe("a type with bad input", () => {
     ["a change with a time", changed("1m"), undefined],
     ["a change without a time", { ...changed("1m"), ...noWrites }, "no-times"],
     ["work with a time", { ...busy, written: "1m" }, undefined],
+    ["work without a time", { ...busy, ...noWrites }, "no-times"],
   ])("such as %s", async (_, shape, reason) => {
     const answer = await answerOf([widget("a", shape), gadget("a", changed("20m")), ...widgetOperator()]);
     expect(answer.unchecked.find(({ type }) => type === WIDGETS)?.reason).toBe(reason);

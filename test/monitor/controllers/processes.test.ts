@@ -159,6 +159,14 @@ describe("an expired Lease", () => {
   });
 
   it.each([
+    [1, NO_LEADER],
+    [0, QUIET],
+  ])("of a shard whose Deployment wants %i pods: %s", async (replicas, verdict) => {
+    const ofShard = [deployment(shard, { replicas }), shardLease("1h")];
+    expect(await verdictOf([kustomization("a"), ...flux("kustomize-controller"), ...ofShard])).toBe(verdict);
+  });
+
+  it.each([
     ["2s", QUIET],
     ["10m", NO_LEADER],
   ])("of a program whose other Lease was renewed %s ago: %s", async (renewed, verdict) => {
