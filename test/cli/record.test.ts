@@ -43,12 +43,12 @@ async function record(file: string, during: (path: string) => Promise<void>, ...
 }
 
 function create(name: string): void {
-  const container = { name: "main", image: "x", env: [{ name: "TOKEN", value: "secret" }] };
+  const container = { name: "main", image: "x", env: [{ name: "TOKEN", value: "hunter2" }] };
   cluster.objects.create(resources.jobs, {
     metadata: {
       name,
       namespace: "shop",
-      annotations: { "kubectl.kubernetes.io/last-applied-configuration": "secret" },
+      annotations: { "kubectl.kubernetes.io/last-applied-configuration": "hunter2" },
     },
     spec: { suspend: false, template: { spec: { containers: [container] } } },
   });
@@ -89,7 +89,7 @@ describe("stalewatch record", () => {
     expect(jobs).toMatchObject({ type: "LISTED", sentAt: expect.any(String) as string });
     expect(jobs?.object).toMatchObject({ apiVersion: "batch/v1", metadata: { resourceVersion: /^\d+$/ } });
     expect(jobs?.object?.items).toMatchObject([{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "before" } }]);
-    expect(readFileSync(path, "utf8")).not.toContain("secret");
+    expect(readFileSync(path, "utf8")).not.toContain("hunter2");
   });
 
   it.each([

@@ -29,12 +29,15 @@ export interface PageController extends Pick<
 }
 
 export function controllersState(answer: ControllersAnswer): ControllersState {
-  const { controllers, notes, unread, outage } = answer;
-  const coverage = typeCoverage(answer);
+  const { controllers, notes, unread, outage, checked, unchecked } = answer;
   if (outage) {
+    // The page has one message about the outage.
+    const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
+    const coverage = typeCoverage({ checked, unchecked: unexplained });
     const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
     return { controllers: { listed, notes, coverage } };
   }
+  const coverage = typeCoverage(answer);
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
   return { controllers: { listed: controllers.map(pageController), notes: [...others, ...notes], coverage } };

@@ -107,6 +107,7 @@ const flux: readonly Profile[] = [
       ],
     },
     timeout: ["spec.timeout", "spec.interval"],
+    tested: true,
   },
   {
     controller: "helm-controller",
@@ -125,6 +126,7 @@ const flux: readonly Profile[] = [
     kind,
     resource,
     timeout: ["spec.timeout"],
+    tested: true,
   })),
 ].map((type) => ({ ...type, ...ofFlux(type.controller) }));
 
@@ -219,6 +221,7 @@ const kueue: readonly Profile[] = ["ClusterQueue", "LocalQueue"].map((kind) => (
   lease: "*.kueue.x-k8s.io",
   workload: "*kueue-controller-manager",
   queue: `${kind.toLowerCase()}_controller`,
+  tested: true,
 }));
 
 /** The Job and CronJob controllers need none: the checks already know what waits for them (job-controllers.ts). */

@@ -82,7 +82,7 @@ describe("the controllers in a dump", () => {
 
   it.each([
     ["an older pod was bound", 40, {}, "critical"],
-    ["a newer pod was bound", 55, {}, "info"],
+    ["a newer pod was bound", 55, {}, "warning"],
     ["a newer pod is static", 55, { annotations: { "kubernetes.io/config.mirror": "x" } }, "critical"],
     [
       "a newer pod named its node",
