@@ -198,7 +198,7 @@ describe("a controller", () => {
     await advance(3 * MINUTE);
     expect(await rowOf(sidecar, "kustomize-controller")).toMatchObject({
       status,
-      tested: tested === true,
+      tested: tested ?? true,
       waiting: 2,
     });
   });

@@ -88,4 +88,21 @@ describe("an object of a type without a profile", () => {
       expect([row?.status, ages]).toEqual([status, [minutes]]);
     },
   );
+
+  it.each([
+    ["12m ago", true, "warning"],
+    ["never", false, undefined],
+  ])(
+    "whose status was written without an acknowledgement, and that was changed again %s",
+    async (_, isChanged, severity) => {
+      await using sidecar = await startSidecar(cluster);
+      resize(1);
+      await advance(1_000);
+      await writeStatus({ size: 1 });
+      await advance(MINUTE);
+      if (isChanged) resize(2);
+      await advance(12 * MINUTE);
+      expect(await rowOf(sidecar)).toMatchObject({ finding: severity === undefined ? null : { severity } });
+    },
+  );
 });

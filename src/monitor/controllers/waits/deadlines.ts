@@ -99,12 +99,16 @@ const RULES_OF_DELETION: readonly Rule[] = [forAnswer, forRun, forFinalizer];
 
 function forAnswer(history: ObjectHistory, context: Context): Wait | undefined {
   const [{ object, changes }, { type, habits, hasReconciled }] = [history, context];
-  const [reason, [change]] = [needOf(object), changes];
+  const reason = needOf(object);
+  const isWrittenAfter = ({ sinceMs }: Start): boolean =>
+    type.origin === "found" && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
+  // Many controllers write the status, and acknowledge a generation only now and then.
+  const isWriteEnough = reason === "ChangeNotAcknowledged" && !habits.acknowledgesChanges;
+  const change = changes.find((one) => !isWriteEnough || !isWrittenAfter(one));
   if (!reason || !change) return undefined;
   const { sinceMs, earliestMs, source } = change;
   const wait = answerable(object, reason, { sinceMs, earliestMs, source }, context);
-  // Many controllers write the status, and acknowledge a generation only now and then.
-  const isWritten = type.origin === "found" && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
+  const isWritten = isWrittenAfter(change);
   if (reason === "DeletionWaiting") return forOwnFinalizer(wait, type, isWritten);
   const graceMs = Math.max(context.graceMs, workUntil(history, type) - sinceMs);
   if (reason === "NeverReconciled") {
@@ -113,7 +117,6 @@ function forAnswer(history: ObjectHistory, context: Context): Wait | undefined {
     const isRemark = (wait.isOvertaken && mayIgnore) || (isSeen(object) && !hasReconciled);
     return { ...wait, graceMs: Math.max(graceMs, context.busyUntil - sinceMs), isRemark };
   }
-  if (isWritten && !habits.acknowledgesChanges) return undefined;
   return { ...wait, graceMs, isHeld: wait.isHeld || isWritten };
 }
 
