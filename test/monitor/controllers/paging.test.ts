@@ -148,3 +148,24 @@ describe("a user's own profile", () => {
     expect(await statusOf([...NAMES.map((name) => widget(name, shape)), ...widgetOperator()], [profile])).toBe(status);
   });
 });
+
+const inPhase = (phase: string): Shape => ({ status: { observedGeneration: 1, phase } });
+
+describe("a phase that sounds like work", () => {
+  const own = {
+    group: "example.com",
+    resource: "widgets",
+    acknowledges: ["status.observedGeneration"],
+    tested: true,
+    workload: "widget*",
+  };
+  const objects = NAMES.map((name) => widget(name, { ...changed("20m"), written: "30m", ...inPhase("Applying") }));
+
+  it.each<[string, Profile, boolean]>([
+    ["does not name it", own, true],
+    ["names it", { ...own, working: ["status.phase=Applying"] }, false],
+  ])("with a user's profile that %s: changes are overdue: %s", async (_, profile, isOverdue) => {
+    const all = [...objects, widget("done", inPhase("Ready")), ...widgetOperator("2s")];
+    expect((await statusOf(all, [profile])) === "critical").toBe(isOverdue);
+  });
+});

@@ -108,7 +108,7 @@ const HEALTHY: Patterns = {
   "Skipped reconciles": among("shop-operator orders configmaps: RATE"),
   "Cache versions behind the head": among(String.raw`kube-controller-manager pods: [12]?\d`),
   "Lateness of requeues per interval": among("shop-operator orders Tick p99: TIME"),
-  "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting: .*\n){6}",
+  "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting: .*\n){7,8}",
   "Lateness per interval": "cronjob | schedule | .*\n",
   Controllers: among(orders(String.raw`[1-7]\d\.\d%`, "20 s")),
 };

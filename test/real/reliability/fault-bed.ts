@@ -8,8 +8,12 @@ import { ObservedSidecar } from "./observed-sidecar.ts";
 const USER = "system:serviceaccount:default:stalewatch";
 const BINDING = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings";
 const watched = ["v1/configmaps", "apps/v1/deployments", "example.test/v1/widgets"];
-/** Jobs, pods, CronJobs and Leases always have a cache, and so does each type with a profile. */
-const CACHES = 4 + watched.length + 4;
+/** The caches of the Job checks, of `watched` and of the profiles. Those of the other types with a status are compared too, once they run. */
+const CACHES = [
+  ..."jobs pods cronjobs leases".split(" "),
+  ...watched.map((type) => type.slice(type.lastIndexOf("/") + 1)),
+  ..."deployments statefulsets daemonsets pods".split(" "),
+];
 
 /** A cluster, a sidecar that monitors it and kube-controller-manager, and everything between them that can fail. */
 export class FaultBed implements AsyncDisposable {

@@ -37,10 +37,12 @@ export class ObservedSidecar implements AsyncDisposable {
     return (await (await fetch(`${this.#observer}/memory`)).json()) as NodeJS.MemoryUsage;
   }
 
-  /** Compares each cache with a fresh list, by names and versions. Returns what differs. */
-  async differences(cluster: ClusterAccess, expectedCaches: number): Promise<string[]> {
+  /** Compares each cache with a fresh list, by names and versions. Returns what differs. Each item of `requiredTypes` needs a cache of its own. */
+  async differences(cluster: ClusterAccess, requiredTypes: readonly string[]): Promise<string[]> {
     const caches = (await (await fetch(this.#observer)).json()) as readonly CacheContents[];
-    const found = caches.length === expectedCaches ? [] : [`${caches.length} caches`];
+    const found = [...Map.groupBy(requiredTypes, (type) => type)].flatMap(([type, { length }]) =>
+      caches.filter(({ list }) => list.includes(`/${type}?`)).length < length ? `a cache of ${type} is missing` : [],
+    );
     for (const { list, versions } of caches) {
       const fresh = await serverVersions(cluster, list);
       const names = new Set([...Object.keys(fresh), ...Object.keys(versions)]);

@@ -76,7 +76,8 @@ export function waitsAmong(
   const isFound = type.origin === "found";
   const usual = { ...siblings, graceMs: habits.graceMs, now, busyUntil: 0 };
   // A controller with one worker starts a new object only after the one that it works on.
-  for (const history of isFound ? histories : []) usual.busyUntil = Math.max(usual.busyUntil, workUntil(history, type));
+  for (const history of isFound ? histories : [])
+    usual.busyUntil = Math.max(usual.busyUntil, workUntil(history, siblings));
   const waits = histories.flatMap((history) => oldestWait(history, usual) ?? []);
   const ignored = waits.filter(({ reason, isOvertaken }) => reason === "NeverReconciled" && isOvertaken);
   const touchesAll = (hasReconciled || !type.isAssumed) && !(isFound && 3 * ignored.length > total);
@@ -110,7 +111,7 @@ function forAnswer(history: ObjectHistory, context: Context): Wait | undefined {
   const wait = answerable(object, reason, { sinceMs, earliestMs, source }, context);
   const isWritten = isWrittenAfter(change);
   if (reason === "DeletionWaiting") return forOwnFinalizer(wait, type, isWritten);
-  const graceMs = Math.max(context.graceMs, workUntil(history, type) - sinceMs);
+  const graceMs = Math.max(context.graceMs, workUntil(history, context) - sinceMs);
   if (reason === "NeverReconciled") {
     // An operator may leave objects to another instance. The controllers of the control plane have none.
     const mayIgnore = type.origin !== "built-in" || !isOfKubernetes(type.group);
@@ -184,29 +185,30 @@ function forRequest(history: ObjectHistory, context: Context): Wait | undefined 
   if (!object.request) return undefined;
   const start = dated(object.request.at, changedAt, "metadata.managedFields");
   const wait = answerable(object, "RequestNotHandled", start, context);
-  const graceMs = Math.max(wait.graceMs, workUntil(history, context.type) - start.sinceMs);
+  const graceMs = Math.max(wait.graceMs, workUntil(history, context) - start.sinceMs);
   return { ...wait, graceMs, isHeld: wait.isHeld || (isOwn(context) && !context.type.profile.requested) };
 }
 
 function forWork(history: ObjectHistory, context: Context): Wait | undefined {
   const { object, changedAt } = history;
-  const work = workOf(object);
-  // Some controllers leave every object in a phase such as Reconciling for good.
-  if (!work || (context.type.isAssumed && work.isPhase && !context.habits.finishesWork)) return undefined;
+  const work = workOf(object, context);
+  if (!work) return undefined;
   const start = dated(work.at, changedAt, "status");
-  const wait = overdue(object, "WorkOverdue", start, workUntil(history, context.type) - start.sinceMs, context);
+  const wait = overdue(object, "WorkOverdue", start, workUntil(history, context) - start.sinceMs, context);
   // Only a controller that is known to give up at its timeout would have said something by now.
   return wait && { ...wait, detail: work.name, isHeld: wait.isHeld || !context.type.profile.timeout };
 }
 
-/** A failing object keeps its old conditions during the next try, so its work counts only if it has a timeout. */
-function workOf({ work, state }: Digest): Digest["work"] {
+function workOf({ work, state }: Digest, { type, habits }: Siblings): Digest["work"] {
+  // Some controllers leave every object in a phase such as Reconciling for good. A user's profile can name its phases in `working`.
+  if (work?.isPhase && (!habits.finishesWork || (type.origin === "user" && !type.isAssumed))) return undefined;
+  // A failing object keeps its old conditions during the next try, so its work counts only if it has a timeout.
   return state === "active" || work?.timeoutMs !== undefined ? work : undefined;
 }
 
 /** Until when the controller may be busy with this object. One object has one worker, so its other changes wait that long. */
-function workUntil({ object, changedAt }: ObjectHistory, { origin }: ProfiledType): number {
-  const work = workOf(object);
+function workUntil({ object, changedAt }: ObjectHistory, siblings: Siblings): number {
+  const [work, { origin }] = [workOf(object, siblings), siblings.type];
   if (!work) return Number.NEGATIVE_INFINITY;
   const ownMs = work.timeoutMs === undefined ? EXCUSE_MS : STEPS * work.timeoutMs;
   const isAssumed = origin === "found" || origin === "named";
