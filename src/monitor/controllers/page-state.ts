@@ -54,7 +54,8 @@ function pageController(view: ControllerView): PageController {
     resources,
     waiting,
     finding,
-    evidence,
+    // The page shows it only next to a finding or to objects.
+    evidence: finding || waiting + view.loops.length > 0 ? evidence : [],
     hasProblem: hasProblem(view),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {

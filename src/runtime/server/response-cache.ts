@@ -2,17 +2,18 @@ import type { Request, Response } from "express";
 import { pipeline } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
-import { gzip } from "node:zlib";
+import { brotliCompress, type BrotliOptions, constants, gzip } from "node:zlib";
 import { sleep } from "../base/index.ts";
 import type { AppEnv, Page } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 import { sendError } from "./express.ts";
 
 interface EncodedPage extends Page {
-  readonly encoding: "gzip" | undefined;
+  readonly encoding: "br" | "gzip" | undefined;
 }
 
 const compress: (data: Buffer, options: { level: number }) => Promise<Buffer> = promisify(gzip);
+const compressBrotli: (data: Buffer, options: BrotliOptions) => Promise<Buffer> = promisify(brotliCompress);
 
 /** Bytes. Smaller responses do not benefit from compression. */
 const MIN_COMPRESSED = 1_024;
@@ -20,6 +21,9 @@ const MIN_COMPRESSED = 1_024;
 const COMPRESSION_LEVEL = 3;
 /** The status page is small, and a phone may load it over a slow network. */
 const PAGE_COMPRESSION_LEVEL = 6;
+const PAGE_BROTLI: BrotliOptions = {
+  params: { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 17 },
+};
 const PAGE_TYPES = /^text\/(html|css|javascript)/;
 /** Maximum number of different pages that wait to be rendered. */
 const MAX_RENDERING = 16;
@@ -56,9 +60,9 @@ export class Pages {
     this.#closed = new ClosedConnections(listener, env);
   }
 
-  /** Sends the page that `render` returns, with gzip if the client accepts it. Requests with the same `key` may share the page. */
+  /** Sends the page that `render` returns, compressed if the client accepts that. Requests with the same `key` may share the page. */
   async send(request: Request, response: Response, key: string, render: () => Page | Promise<Page>): Promise<void> {
-    const encoding = request.acceptsEncodings("gzip", "identity") === "gzip" ? "gzip" : undefined;
+    const encoding = bestEncodingOf(request);
     const id = `${key} ${encoding}`;
     if (!this.#rendering.has(id) && this.#rendering.size >= MAX_RENDERING) {
       response.setHeader("retry-after", "1");
@@ -85,10 +89,7 @@ export class Pages {
     await (pauseMs > 0 ? sleep(this.#clock, pauseMs) : setImmediate()); // Requests that arrive together share the page.
     const start = this.#clock.monotonic();
     try {
-      const { contentType, body } = await render();
-      const encoding = body.length < MIN_COMPRESSED ? undefined : accepted;
-      const level = PAGE_TYPES.test(contentType) ? PAGE_COMPRESSION_LEVEL : COMPRESSION_LEVEL;
-      return { contentType, body: encoding ? await compress(body, { level }) : body, encoding };
+      return await encode(await render(), accepted);
     } finally {
       const end = this.#clock.monotonic();
       this.#pausedUntil = end + Math.min(end - start, MAX_PAUSE_MS);
@@ -119,6 +120,22 @@ export class Pages {
       }
     }
   }
+}
+
+/** Every browser that accepts Brotli accepts gzip too. */
+function bestEncodingOf(request: Request): EncodedPage["encoding"] {
+  if (request.acceptsEncodings("gzip", "identity") !== "gzip") return undefined;
+  return request.acceptsEncodings("br") ? "br" : "gzip";
+}
+
+/** Only the status page uses Brotli. */
+async function encode({ contentType, body }: Page, accepted: EncodedPage["encoding"]): Promise<EncodedPage> {
+  if (!accepted || body.length < MIN_COMPRESSED) return { contentType, body, encoding: undefined };
+  const isPage = PAGE_TYPES.test(contentType);
+  if (isPage && accepted === "br")
+    return { contentType, body: await compressBrotli(body, PAGE_BROTLI), encoding: "br" };
+  const level = isPage ? PAGE_COMPRESSION_LEVEL : COMPRESSION_LEVEL;
+  return { contentType, body: await compress(body, { level }), encoding: "gzip" };
 }
 
 async function* chunksOf(body: Buffer): AsyncGenerator<Buffer> {

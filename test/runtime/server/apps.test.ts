@@ -124,6 +124,7 @@ describe("/metrics", () => {
     const small = await get(url, { "accept-encoding": "gzip" });
     expect(small.headers["content-encoding"]).toBe("gzip");
     expect(gunzipSync(small.body).equals(page)).toBe(true);
+    expect((await get(url, { "accept-encoding": "gzip, br" })).headers["content-encoding"]).toBe("gzip");
     const refused = await get(url, { "accept-encoding": "gzip;q=0, identity" });
     expect(refused.headers).not.toHaveProperty("content-encoding");
   });
