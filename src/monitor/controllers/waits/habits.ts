@@ -1,3 +1,4 @@
+import { noAnswer } from "../../checks/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
 import { needOf } from "./starts.ts";
 
@@ -40,17 +41,22 @@ export class Habits {
     this.hasRuns ||= run !== undefined;
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
-    if (isListed && object.isReconciled && needOf(object) === undefined) this.addAnswer(timeOfAnswer(object));
+    if (isListed && object.isReconciled && needOf(object) === undefined) this.#addSample(timeOfAnswer(object));
   }
 
+  /** An answer that ends a finding is not a habit: one outage would delay the report of the next. */
   addAnswer(tookMs: number): void {
+    if (this.usualMs === undefined || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
+  }
+
+  #addSample(tookMs: number): void {
     if (!(tookMs >= 0 && tookMs <= MAX_ANSWER_MS)) return;
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** The median. Undefined before the first answer. */
+  /** The lower median. Undefined before the first answer. */
   get usualMs(): number | undefined {
-    return this.#samples.toSorted((a, b) => a - b)[this.#samples.length >> 1];
+    return this.#samples.toSorted((a, b) => a - b)[(this.#samples.length - 1) >> 1];
   }
 
   /** It writes nothing until it has finished. */

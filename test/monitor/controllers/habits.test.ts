@@ -1,0 +1,16 @@
+import { expect, it } from "vitest";
+import { Habits } from "../../../src/monitor/controllers/waits/habits.ts";
+import type { ProfiledType } from "../../../src/monitor/profiles/index.ts";
+
+const ofKopf = { origin: "user", profile: { handledSpec: "metadata.annotations[last].spec" } } as ProfiledType;
+
+it.each([
+  ["slow from the start", [300, 300], 900],
+  ["slower than before, but in time", [1, 100, 100], 300],
+  ["late once", [1, 1, 40, 40], 0],
+  ["back from an outage", [1, 600, 600], 0],
+])("a controller that is %s, with answers after %j s, gets %i s more", (_, seconds, more) => {
+  const habits = new Habits(ofKopf);
+  for (const took of seconds) habits.addAnswer(took * 1_000);
+  expect(habits.graceMs).toBe(more * 1_000);
+});
