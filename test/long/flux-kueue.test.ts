@@ -6,11 +6,9 @@ import { type Operator, WAIT } from "./flux-kueue/operator.ts";
 import { Stage, stageTools } from "./flux-kueue/stage.ts";
 
 /** Covers a lease or an interval with its timeout, the threshold, and the delay of a notification. */
-const OBSERVED_MS = 120_000;
+const OBSERVED_MS = 150_000;
 /** How much longer a missing notification may take on a busy machine. */
 const GRACE_MS = 60_000;
-/** The check of Leases reports 30 s after a Lease of 35 s has expired, well before the default threshold. This keeps that order for the short one. */
-const LEASE_FIRST_MS = 35_000;
 const SETUP_MS = 900_000;
 
 const ALL = ["kueue", "kustomize-controller", "source-controller"];
@@ -110,7 +108,6 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
         if (fault.state === "frozen") operator.freeze();
         else await operator.stop();
       }
-      if (fault.changes && fault.state === "stopped") await pause(LEASE_FIRST_MS);
       if (fault.changes) await stage.ask();
       await pause(OBSERVED_MS);
       const isComplete = (): boolean => fault.notifies.every((program) => subjectsOf(profiled).includes(program));

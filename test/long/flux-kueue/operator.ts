@@ -12,8 +12,8 @@ import {
   type Tool,
 } from "../../real/harness/index.ts";
 
-/** Of `no-answer`. Like the default, it is longer than the leases. */
-export const THRESHOLD_SECONDS = 40;
+/** Of `no-answer`. Like the default, it is longer than a Lease of 35 s and the 30 s until that is reported. */
+export const THRESHOLD_SECONDS = 75;
 
 /** The objects that `ask` creates and changes. */
 export const ASKED = ["first", "second"];

@@ -6,9 +6,9 @@ const ofKopf = { origin: "user", profile: { handledSpec: "metadata.annotations[l
 
 it.each([
   ["slow from the start", [300, 300], 900],
-  ["slower than before, but in time", [1, 100, 100], 300],
+  ["slow only sometimes", [1, 100, 100], 0],
   ["late once", [1, 1, 40, 40], 0],
-  ["back from an outage", [1, 600, 600], 0],
+  ["back from a long outage", [1, ...Array.from({ length: 15 }, () => 600)], 0],
 ])("a controller that is %s, with answers after %j s, gets %i s more", (_, seconds, more) => {
   const habits = new Habits(ofKopf);
   for (const took of seconds) habits.addAnswer(took * 1_000);

@@ -41,7 +41,12 @@ export class Habits {
     this.hasRuns ||= run !== undefined;
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
-    if (isListed && object.isReconciled && needOf(object) === undefined) this.#addSample(timeOfAnswer(object));
+    if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(timeOfAnswer(object));
+  }
+
+  /** Timers move the time of the write that has the handled spec, so only a short time proves something. */
+  #addListed(tookMs: number): void {
+    if (!this.#answersLast || tookMs <= PROMPT_MS) this.#addSample(tookMs);
   }
 
   /** An answer that ends a finding is not a habit: one outage would delay the report of the next. */
@@ -54,9 +59,9 @@ export class Habits {
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** The lower median. Undefined before the first answer. */
+  /** The lower median, or the shortest if a profile names a handled spec: then only handlers that are always slow get more time. Undefined before the first answer. */
   get usualMs(): number | undefined {
-    return this.#samples.toSorted((a, b) => a - b)[(this.#samples.length - 1) >> 1];
+    return this.#samples.toSorted((a, b) => a - b)[this.#answersLast ? 0 : (this.#samples.length - 1) >> 1];
   }
 
   /** It writes nothing until it has finished. */
