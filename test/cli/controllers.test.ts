@@ -476,6 +476,15 @@ Next:
   });
 
   it.each([
+    ["ingresses.example.org", 0],
+    ["backups.example.org", 1],
+  ])("with a running program whose only type is %s, exits with %i", async (type, code) => {
+    const row = { ...widget, status: "idle", finding: null, resources: [type] } as const;
+    const { sidecar } = await serve({ ...mixed, controllers: [row] });
+    expect((await controllers([sidecar, row.name, "--exit-code"])).code).toBe(code);
+  });
+
+  it.each([
     ["backups", "Not fully checked: backups.example.org: its status has no generation.\n"],
     ["restores", "Not checked: restores.example.org: may not list it.\n"],
     ["ingresses", "No ingresses.example.org found that need a controller.\n"],

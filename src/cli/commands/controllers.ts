@@ -89,9 +89,9 @@ export const command: Command<ControllersSettings> = {
 
 function exitCodeOf(answer: ShownAnswer, settings: ControllersSettings, name: string | undefined): number {
   if (answer.controllers.some(hasProblem)) return EXIT.found;
-  // A script that names a type must not get an all-clear if nothing of it was checked.
-  const isUnchecked = name !== undefined && !answer.checked?.length;
-  const hasNoMatch = (settings.selector !== undefined || isUnchecked) && answer.controllers.length === 0;
+  // A script that gives a name must not get an all-clear if none of its types was checked, even if the process runs.
+  if (name !== undefined && (answer.checked ?? answer.controllers).length === 0) return EXIT.failure;
+  const hasNoMatch = settings.selector !== undefined && answer.controllers.length === 0;
   return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
 }
 

@@ -1,6 +1,6 @@
-import { compareText, oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import { type Digest, isOfKubernetes } from "../profiles/index.ts";
-import { pluralOf, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
+import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, Share } from "./share.ts";
 import type { Wait } from "./waits/deadlines.ts";
@@ -9,7 +9,7 @@ import { FIRST_SEEN } from "./waits/starts.ts";
 /** Whether a stopped controller would show in a type without a profile at its next change. */
 export function followsConvention({ waits: { type, habits, size } }: Share): boolean {
   const hasProfile = type.origin === "built-in" || type.origin === "user" || !type.isAssumed;
-  // A namespace waits only for its deletion.
+  // A built-in hint that names the controller also says what its objects wait for.
   return hasProfile || size === 0 || habits.acknowledges || habits.hasRuns || type.profile.controller !== undefined;
 }
 
@@ -21,10 +21,10 @@ export function coverageOf(
   context: QueryContext,
 ): Pick<ControllersAnswer, "checked" | "unchecked"> {
   const own = shares.filter(({ controller, waits }) => controller === waits.type.controller);
-  const unchecked = [
-    ...others,
-    ...own.flatMap((share) => whyUnselected(share, context) ?? whyUnchecked(share, context) ?? []),
-  ];
+  const unchecked = sortedByType(
+    others,
+    own.flatMap((share) => whyUnselected(share, context) ?? whyUnchecked(share, context) ?? []),
+  );
   const missing = new Set([
     ...unchecked.map(({ type }) => type),
     ...unread.filter(({ required }) => required).map(({ what }) => what),
@@ -32,7 +32,7 @@ export function coverageOf(
   const types = new Set(shares.map(({ waits }) => pluralOf(waits.type)));
   return {
     checked: [...types].filter((type) => !missing.has(type)),
-    unchecked: unchecked.toSorted((a, b) => compareText(a.type, b.type)),
+    unchecked,
   };
 }
 

@@ -59,7 +59,7 @@ export class Habits {
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** The lower median, or the shortest if a profile names a handled spec: then only handlers that are always slow get more time. Undefined before the first answer. */
+  /** The lower median. For a controller that writes only after its work, the shortest, so that one slow handler excuses no others. Undefined before the first answer. */
   get usualMs(): number | undefined {
     return this.#samples.toSorted((a, b) => a - b)[this.#answersLast ? 0 : (this.#samples.length - 1) >> 1];
   }

@@ -59,7 +59,7 @@ export const answerRules: RuleGroup = {
       severity: "warning",
       expr: `time() - min by (cluster, program) (${FINDING}{check="write-loop", severity!="info"})`,
       for: "2m",
-      when: "an object is rewritten several times per second",
+      when: "an object is rewritten every second or more often",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
       description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.`,
       next: SHOW_PROGRAM,
