@@ -5,7 +5,7 @@ export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2
   success: 0,
   failure: 1,
   usage: 2,
-  /** With `--exit-code`: something is stuck or stale. */
+  /** With `--exit-code`, and for `wait`: something is stuck or stale. */
   found: 10,
 };
 

@@ -26,6 +26,11 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/jobs.ts"),
   },
   {
+    name: "wait",
+    summary: "Wait for Jobs, and say why if one fails or is stuck",
+    load: () => import("./commands/wait.ts"),
+  },
+  {
     name: "cronjobs",
     summary: "List CronJobs with their last and next runs",
     load: () => import("./commands/cronjobs.ts"),
@@ -101,7 +106,8 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     args = withLongFlags(args, command.flags);
     parser.action(async () => {
       const settings = await settingsOf(command, parser, aliases, terminal);
-      exitCode = await command.run(settings, { terminal, commands, argument: parser.args[0], signal });
+      const { args: allArguments } = parser;
+      exitCode = await command.run(settings, { terminal, commands, argument: allArguments[0], allArguments, signal });
     });
   }
   try {

@@ -65,7 +65,7 @@ export function isOnlyOwnNamespace({ namespaces }: OwnNamespace, settings: Sidec
 export async function listOne(
   type: Resource,
   namespace: string | undefined,
-  { cluster, timeoutMs: ms, signal }: ScopeOptions,
+  { cluster, timeoutMs: ms, signal }: Pick<ScopeOptions, "cluster" | "timeoutMs" | "signal">,
 ): Promise<void> {
   const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` });
   await withTimeout({ clock: systemClock, ms, signal, timeoutError: () => timeoutError(cluster) }, async (limited) => {

@@ -7,7 +7,7 @@ export interface Command<S> {
   readonly flags: Flags<S>;
   /** Flags that the file in `--config` may set. Defaults to `flags`. */
   readonly fileFlags?: FlagTable;
-  /** A positional argument: "<FILE>" if it is required, otherwise "[FILE]". */
+  /** A positional argument: "<FILE>" if it is required, otherwise "[FILE]", or "[FILE...]" for several. */
   readonly argument?: readonly [usage: string, help: string];
   readonly examples: readonly string[];
   /** Set if standard error is a log. Remarks about the settings then go there. */
@@ -25,7 +25,9 @@ export interface CommandEntry {
 export interface Context {
   readonly commands: readonly CommandEntry[];
   readonly terminal: Terminal;
+  /** The first of `allArguments`. */
   readonly argument: string | undefined;
+  readonly allArguments: readonly string[];
   /** Stops a command that runs until it is interrupted. Defaults to SIGINT and SIGTERM. */
   readonly signal: AbortSignal | undefined;
 }

@@ -86,7 +86,7 @@ function renderTimeline({ job, findings }: Described, now: number): string {
   return rows.length > 0 ? `Timeline:\n${aligned(rows, "  ")}` : "";
 }
 
-function renderFinding(finding: Finding, terminal: Pick<Terminal, "color">): string {
+export function renderFinding(finding: Finding, terminal: Pick<Terminal, "color">): string {
   const { headline, check, reason, ageSeconds, sinceSource, silencedUntil, evidence, next } = finding;
   const fields = [
     ["Check:", `${check} (${reason})`],

@@ -1,6 +1,7 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/jobs/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
+import type { LogSource } from "../container-logs.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -81,7 +82,7 @@ function renderCounts({ findings, healthy, counts: { failed, unknown }, objects,
   return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
 }
 
-export function renderLog({ object, log }: Finding): string {
+export function renderLog({ object, log }: LogSource): string {
   if (!log?.lines) return "";
   const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
   return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}`)}:\n${lines.join("")}`;

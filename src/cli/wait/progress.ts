@@ -1,0 +1,62 @@
+import { oneLine } from "../../runtime/base/index.ts";
+import { type Outage, resources } from "../../runtime/kube/index.ts";
+import { pluralOf, type Unread } from "../../monitor/sources/index.ts";
+import { formatAge } from "../output.ts";
+import { note, type Terminal, warn } from "../terminal.ts";
+import { type JobState, stepOf } from "./steps.ts";
+
+/** What is known at one moment. */
+export interface Look {
+  readonly jobs: readonly JobState[];
+  readonly unread: readonly Unread[];
+  readonly outage: Outage | undefined;
+}
+
+const ELAPSED_WIDTH = 7;
+/** A watch that reconnects sooner is not worth a line. */
+const GAP_MS = 5_000;
+const JOBS = pluralOf(resources.jobs);
+
+/** Prints each change of step, and each gap in what can be read, once. */
+export class Progress {
+  readonly #terminal: Terminal;
+  readonly #startedAt: number;
+  readonly #steps: Map<string, string> = new Map();
+  /** The elapsed time at which each current gap began. */
+  #gaps: ReadonlyMap<string, number> = new Map();
+  readonly #printedGaps: Set<string> = new Set();
+  #isInOutage = false;
+
+  /** `startedAt` is wall time in milliseconds. */
+  constructor(terminal: Terminal, startedAt: number) {
+    this.#terminal = terminal;
+    this.#startedAt = startedAt;
+  }
+
+  print(look: Look, elapsedMs: number): void {
+    const { jobs, unread, outage } = look;
+    if (outage && !this.#isInOutage) warn(this.#terminal, `still waiting: ${outage.message}`);
+    if (!outage && this.#isInOutage) note(this.#terminal, "the API server is available again");
+    this.#isInOutage = outage !== undefined;
+    this.#gaps = new Map(outage ? [] : unread.map(({ what }) => [what, this.#gaps.get(what) ?? elapsedMs]));
+    this.printGaps(look, elapsedMs - GAP_MS);
+    for (const state of jobs) {
+      const step = stepOf(state, this.#startedAt);
+      if (this.#steps.get(state.name) === step) continue;
+      this.#steps.set(state.name, step);
+      this.#terminal.out(`${formatAge(elapsedMs).padEnd(ELAPSED_WIDTH)} ${oneLine(`job/${state.name}: ${step}`)}\n`);
+    }
+  }
+
+  /** Prints the gaps of the last look that had begun at this elapsed time. */
+  printGaps({ unread }: Look, begunByMs: number): void {
+    for (const { what, message } of unread) {
+      const sinceMs = this.#gaps.get(what);
+      if (sinceMs === undefined || sinceMs > begunByMs || this.#printedGaps.has(what)) continue;
+      // The result needs only the Jobs. All other types explain it.
+      if (what !== JOBS && this.#gaps.has(JOBS)) continue;
+      this.#printedGaps.add(what);
+      (what === JOBS ? warn : note)(this.#terminal, message);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+import { pluralize } from "../../runtime/base/index.ts";
+import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
+import type { Finding } from "../../monitor/findings/index.ts";
+import {
+  conditionOf,
+  finishedSince,
+  isDeleting,
+  isSuspended,
+  type PodStep,
+  waitingPods,
+} from "../../monitor/objects/index.ts";
+import { formatAge } from "../output.ts";
+import type { AwaitedJob } from "./awaited-jobs.ts";
+import { isNotable } from "./problems.ts";
+
+/** An awaited Job at one moment. */
+export interface JobState extends AwaitedJob {
+  readonly pods: readonly DeepReadonly<Pod>[];
+  readonly finding: Finding | undefined;
+  /** Its state or its pods may be out of date or missing. */
+  readonly isUnread: boolean;
+}
+
+/** A result from this long before the start may be that of an earlier Job with the same name. */
+const OLD_RESULT_MS = 60_000;
+
+/** Says where a Job is. The text changes only if the Job does. `startedAt` is wall time in milliseconds. */
+export function stepOf(state: JobState, startedAt: number): string {
+  const { job, outcome, finding } = state;
+  if (outcome === "deleted") return "deleted before it finished";
+  if (outcome === "lost") return "deleted while it could not be watched: its result is unknown";
+  if (!job) return "not created yet";
+  if (outcome) return resultOf(job, outcome, startedAt);
+  const step = `${progressOf(job, state)}${countsOf(job)}`;
+  // A young `no-progress` only repeats the step.
+  const isNews = finding && isNotable(finding) && (finding.check !== "no-progress" || finding.state !== "pending");
+  return isNews ? `${step}: ${finding.message}` : step;
+}
+
+function resultOf(job: DeepReadonly<Job>, outcome: string, startedAt: number): string {
+  const ageMs = startedAt - (finishedSince(job)?.sinceMs ?? startedAt);
+  const { reason, message } = conditionOf(job, "Failed") ?? {};
+  const result = ageMs >= OLD_RESULT_MS ? `${outcome} ${formatAge(ageMs)} ago` : outcome;
+  return [result, reason, message].filter(Boolean).join(": ");
+}
+
+/** Names no pod, so that a Job with many pods prints few lines. */
+const POD_STEPS: Readonly<Record<PodStep["step"], string>> = {
+  ungated: "waiting for a scheduling gate",
+  scheduled: "waiting for a node",
+  reported: "waiting for the kubelet",
+  sandbox: "starting its pod",
+  initialized: "waiting for an init container",
+  started: "starting its containers",
+  finished: "finishing",
+};
+
+function progressOf(job: DeepReadonly<Job>, { pods }: JobState): string {
+  if (isDeleting(job)) return "being deleted";
+  if (conditionOf(job, "FailureTarget")) return "failing";
+  if (conditionOf(job, "SuccessCriteriaMet")) return "finishing";
+  if (isSuspended(job)) return "suspended";
+  const [waiting] = waitingPods(pods);
+  if (waiting) return POD_STEPS[waiting.step];
+  const { active = 0, ready = 0, failed = 0, succeeded = 0 } = job.status;
+  if (ready > 0 || pods.some(({ status }) => status.phase === "Running")) return "running";
+  if (pods.length + failed + succeeded > 0) return "no pod is running";
+  return active > 0 ? "waiting for its pod" : "waiting for a pod to be created";
+}
+
+function countsOf({ spec: { completions = 1 }, status: { succeeded = 0, failed = 0 } }: DeepReadonly<Job>): string {
+  const counts = [
+    ...(completions > 1 ? [`${succeeded} of ${completions} completions`] : []),
+    ...(failed > 0 ? [pluralize(failed, "failed pod")] : []),
+  ];
+  return counts.length > 0 ? ` (${counts.join(", ")})` : "";
+}

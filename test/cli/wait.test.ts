@@ -1,0 +1,448 @@
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import { waitForJobs, type WaitRequest } from "../../src/cli/wait/wait.ts";
+import { resolveEnv, seededRandom, type Transport } from "../../src/runtime/base/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
+import { EmbeddedCluster, simulateJobs } from "../../src/testing/index.ts";
+import { addJob, addPod } from "../monitor/jobs/rig.ts";
+import { folderOf } from "../monitor/sources/files.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+const SECOND = 1_000;
+const MINUTE = 60_000;
+
+let cluster: EmbeddedCluster;
+
+function now(): string {
+  return new Date(cluster.clock.now()).toISOString().replace(/\.\d+Z$/, "Z");
+}
+
+function finish(name: string, type: "Complete" | "Failed"): void {
+  const reason = type === "Failed" ? "BackoffLimitExceeded" : "CompletionsReached";
+  const conditions = [{ type, status: "True", reason, lastTransitionTime: now() }];
+  cluster.objects.patch(resources.jobs, `default/${name}`, { status: { conditions } });
+}
+
+function remove(name: string): void {
+  cluster.objects.delete(resources.jobs, `default/${name}`);
+}
+
+/** A Job whose only container has this state. */
+function jobWith(name: string, state: object, { phase = "Pending", spec = {}, metadata = {} } = {}): void {
+  const { uid } = addJob(cluster, name, { metadata, spec, status: { startTime: now(), active: 1 } });
+  const containerStatuses = [{ name: "main", image: "registry.example/a:1", state }];
+  addPod(cluster, name, uid, { spec: { nodeName: "worker" }, status: { phase, startTime: now(), containerStatuses } });
+}
+
+function runningJob(name: string, more: { spec?: object; metadata?: object } = {}): void {
+  jobWith(name, { running: { startedAt: now() } }, { phase: "Running", ...more });
+}
+
+function failPod(job: string): void {
+  const containerStatuses = [
+    { name: "main", state: { terminated: { exitCode: 3, reason: "Error", finishedAt: now() } } },
+  ];
+  cluster.objects.patch(resources.pods, `default/${job}-x`, { status: { phase: "Failed", containerStatuses } });
+}
+
+function rejectedJob(name: string, message: string): void {
+  const { uid } = addJob(cluster, name, { status: { startTime: now() } });
+  cluster.objects.create(resources.events, {
+    metadata: { name: `${name}.1` },
+    involvedObject: { kind: "Job", namespace: "default", name, uid },
+    type: "Warning",
+    reason: "FailedCreate",
+    message: `Error creating: pods "${name}-x" is forbidden: ${message}`,
+    firstTimestamp: now(),
+    lastTimestamp: now(),
+  });
+}
+
+const pull = (message: string) => () => jobWith("a", { waiting: { reason: "ErrImagePull", message } });
+const quota = (used: number) => () =>
+  rejectedJob("a", `exceeded quota: small, requested: cpu=2, used: cpu=${used}, limited: cpu=${used + 1}`);
+
+async function restart(wait: { after(ms: number): Promise<unknown> }, meanwhile: () => void): Promise<void> {
+  cluster.faults.unreachable(true);
+  expect(await wait.after(MINUTE)).toBe("waiting");
+  meanwhile();
+  addJob(cluster, "other");
+  cluster.compact();
+  cluster.faults.unreachable(false);
+}
+
+/** Forbids each resource outside of the namespace. */
+function inNamespace(): Transport {
+  const transport = cluster.transport();
+  cluster.forbid({ namespace: "forbidden" });
+  const outside = /^\/(?:api\/v1|apis\/[^/]+\/[^/?]+)\/(?!namespaces\/default\/)/;
+  return {
+    exchange: (request) => {
+      const path = outside.test(request.path) ? "/api/v1/namespaces/forbidden/pods" : request.path;
+      return transport.exchange({ ...request, path });
+    },
+    close: () => transport.close(),
+  };
+}
+
+function withLog(status: number): Transport {
+  const transport = cluster.transport();
+  return {
+    async exchange(request) {
+      if (!request.path.includes("/pods/a-x/log?container=main")) return await transport.exchange(request);
+      const response = await transport.exchange({ ...request, path: "/version" });
+      for await (const _ of response.body);
+      return { ...response, status, body: ReadableStream.from([Buffer.from("step 1\nstep 2\n")]) };
+    },
+    close: () => transport.close(),
+  };
+}
+
+async function run(line: string, terminal = memoryTerminal(), signal = new AbortController().signal) {
+  const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+  const code = await main(["wait", "--kubeconfig", kubeconfig, ...line.split(" ").filter(Boolean)], {
+    terminal,
+    signal,
+  });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+describe("waiting for Jobs", () => {
+  const stops: AbortController[] = [];
+  beforeEach(async () => {
+    cluster = await EmbeddedCluster.start();
+  });
+  afterEach(async () => {
+    for (const stop of stops.splice(0)) stop.abort();
+    await cluster.settle({ advance: SECOND });
+    await cluster[Symbol.asyncDispose]();
+  });
+
+  /** Resolves after the first look. */
+  async function start(request: Partial<WaitRequest> = {}, transport: Transport = cluster.transport()) {
+    const [terminal, stop] = [memoryTerminal(), new AbortController()];
+    stops.push(stop);
+    let result: number | string = "waiting";
+    const defaults = {
+      namespace: "default",
+      names: ["a"],
+      requestTimeoutMs: 30 * SECOND,
+      failFast: false,
+      logs: false,
+    };
+    const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1) });
+    const context = { cluster: { server: "embedded", transport }, terminal, signal: stop.signal, env };
+    waitForJobs({ ...defaults, ...request }, context).then(
+      (code) => (result = code),
+      (error: unknown) => (result = String(error)),
+    );
+    await cluster.settle({ advance: SECOND });
+    return {
+      out: () => terminal.stdout(),
+      err: () => terminal.stderr(),
+      steps: () => Array.from(terminal.stdout().matchAll(/^\d\S* +job\/(.*)$/gm), ([, step]) => step),
+      /** The exit code, or "waiting". */
+      async after(ms: number) {
+        await cluster.settle({ advance: ms });
+        return result;
+      },
+    };
+  }
+
+  it("prints each step of a Job that is not created yet, and ends at its success", async () => {
+    const wait = await start();
+    expect(await wait.after(MINUTE)).toBe("waiting");
+    const { uid } = addJob(cluster, "a");
+    await wait.after(SECOND);
+    addPod(cluster, "a", uid, { status: { phase: "Pending" } });
+    await wait.after(SECOND);
+    cluster.objects.patch(resources.pods, "default/a-x", {
+      spec: { nodeName: "worker" },
+      status: { phase: "Running" },
+    });
+    expect(await wait.after(SECOND)).toBe("waiting");
+    finish("a", "Complete");
+    expect(await wait.after(SECOND)).toBe(0);
+    expect(wait.steps()).toEqual([
+      "a: not created yet",
+      "a: waiting for a pod to be created",
+      "a: waiting for a node",
+      "a: running",
+      "a: succeeded",
+    ]);
+    expect(wait.err()).toBe("");
+  });
+
+  it("counts the completions of a parallel Job", async () => {
+    simulateJobs(cluster);
+    const wait = await start();
+    addJob(cluster, "a", { fate: "succeeds 5s", spec: { completions: 4, parallelism: 2 } });
+    expect(await wait.after(MINUTE)).toBe(0);
+    expect(wait.steps()).toContain("a: running (2 of 4 completions)");
+  });
+
+  it("says how old a result is that was there before", async () => {
+    addJob(cluster, "a");
+    finish("a", "Complete");
+    await cluster.settle({ advance: 90 * MINUTE });
+    const wait = await start();
+    expect([await wait.after(0), wait.steps()]).toEqual([0, ["a: succeeded 1h30m ago"]]);
+  });
+
+  it("waits through a retry, and ends at the failure with its finding", async () => {
+    simulateJobs(cluster);
+    addJob(cluster, "a", { fate: "fails 2s", spec: { backoffLimit: 1 } });
+    const wait = await start({ failFast: true });
+    expect(await wait.after(5 * SECOND)).toBe("waiting");
+    expect(await wait.after(MINUTE)).toBe(10);
+    expect(wait.steps()).toContainEqual(expect.stringContaining("a: running (1 failed pod)"));
+    expect(wait.out()).toMatch(/Check: +job-failed[^]*Next:\n +1\. [^]*\nJob default\/a has failed\.\n$/);
+  });
+
+  it("waits for the pod that explains a failure", async () => {
+    runningJob("a");
+    const wait = await start();
+    cluster.faults.delay(resources.pods, 3 * SECOND);
+    failPod("a");
+    finish("a", "Failed");
+    expect(await wait.after(5 * SECOND)).toBe(10);
+    expect(wait.out()).toMatch(/Why: .*code 3/);
+  });
+
+  it.each([
+    ["Complete", 0, /succeeded\n$/],
+    ["Failed", 10, /Why: .*code 3[^]*removed by its TTL/],
+  ] as const)("sees the result %s that a TTL of 0 removes at once", async (type, code, out) => {
+    const wait = await start();
+    runningJob("a", { spec: { ttlSecondsAfterFinished: 0 } });
+    if (type === "Failed") failPod("a");
+    finish("a", type);
+    remove("a");
+    expect(await wait.after(2 * SECOND)).toBe(code);
+    expect(wait.out()).toMatch(out);
+  });
+
+  it("cannot tell the result of a deleted Job, and does not take that of its successor", async () => {
+    runningJob("a");
+    const wait = await start();
+    remove("a");
+    addJob(cluster, "a");
+    finish("a", "Complete");
+    expect(await wait.after(2 * SECOND)).toBe(1);
+    expect(wait.out()).toMatch(/\nJob default\/a was deleted before it finished\.\n$/);
+  });
+
+  it("waits for all names, and for no other Job", async () => {
+    for (const name of ["a", "b", "other"]) runningJob(name);
+    addJob(cluster, "b", {
+      metadata: { namespace: "other" },
+      status: { conditions: [{ type: "Failed", status: "True" }] },
+    });
+    const wait = await start({ names: ["a", "b"] });
+    finish("a", "Complete");
+    finish("other", "Failed");
+    remove("a");
+    expect(await wait.after(MINUTE)).toBe("waiting");
+    finish("b", "Complete");
+    expect(await wait.after(SECOND)).toBe(0);
+  });
+
+  it("ends at the first failure among several Jobs", async () => {
+    for (const name of ["a", "b", "c"]) runningJob(name);
+    const wait = await start({ names: ["a", "b", "c"] });
+    failPod("b");
+    finish("b", "Failed");
+    expect(await wait.after(2 * SECOND)).toBe(10);
+    expect(wait.out()).toMatch(/\nJob default\/b has failed; 2 Jobs have not finished yet\.\n$/);
+  });
+
+  it("waits for a first Job with the labels, and for those that join it", async () => {
+    const metadata = { labels: { release: "7" } };
+    runningJob("other");
+    const wait = await start({ names: [], selector: "release=7" });
+    expect(await wait.after(MINUTE)).toBe("waiting");
+    expect(wait.err()).toBe("note: no Job in namespace default matches release=7 yet\n");
+    runningJob("a", { metadata });
+    await wait.after(SECOND);
+    runningJob("b", { metadata });
+    finish("a", "Complete");
+    expect(await wait.after(MINUTE)).toBe("waiting");
+    finish("b", "Complete");
+    expect(await wait.after(SECOND)).toBe(0);
+    expect(wait.out()).not.toContain("other");
+  });
+
+  describe("at the timeout", () => {
+    it.each([
+      ["image-pull-fails", 10, /Check: +image-pull[^]*Next:[^]*Job default\/a is blocked\.\n$/],
+      ["unschedulable", 10, /Check: +unschedulable/],
+      ["over-quota", 10, /Check: +quota-exceeded/],
+      ["runs-on", 1, /running\n\nTimed out after 1m: Job default\/a has not finished yet\.\n$/],
+    ])("reports a Job that %s, before any threshold", async (fate, code, out) => {
+      simulateJobs(cluster);
+      addJob(cluster, "a", { fate });
+      const wait = await start({ timeoutMs: MINUTE });
+      expect(await wait.after(58 * SECOND)).toBe("waiting");
+      expect(await wait.after(3 * SECOND)).toBe(code);
+      expect(wait.out()).toMatch(out);
+    });
+
+    it.each([
+      [{}, "Job default/a was not found."],
+      [{ names: [], selector: "a=b" }, "found no Job with these labels in namespace default."],
+    ])("cannot tell about a Job that never appears: %j", async (request, summary) => {
+      const wait = await start({ ...request, timeoutMs: 0 });
+      expect(await wait.after(SECOND)).toBe(1);
+      expect(wait.out()).toContain(summary);
+    });
+  });
+
+  describe("with --fail-fast", () => {
+    const config = { reason: "CreateContainerConfigError", message: 'secret "db" not found' };
+
+    it.each([
+      ["a missing image", 0, pull("registry.example/a:1: not found")],
+      ["an image for another platform", 0, pull("no match for platform in manifest")],
+      ["an invalid image name", 0, () => jobWith("a", { waiting: { reason: "InvalidImageName" } })],
+      ["a refused pull", 30, pull("401 Unauthorized")],
+      ["a missing Secret", 30, () => jobWith("a", { waiting: config })],
+      ["a missing ServiceAccount", 30, () => rejectedJob("a", "error looking up service account default/x: not found")],
+      ["Pod Security", 30, () => rejectedJob("a", 'violates PodSecurity "restricted:latest": privileged')],
+      ["a quota that no pod fits", 30, quota(0)],
+      ["a quota that needs limits", 30, () => rejectedJob("a", "failed quota: small: must specify limits.cpu")],
+      ["a full quota", 300, quota(4)],
+      ["a rate limit", 600, pull("toomanyrequests")],
+    ])("ends at %s after %d s", async (_, seconds, create) => {
+      const [fast, patient] = [await start({ failFast: true }), await start()];
+      create();
+      if (seconds > 0) expect(await fast.after((seconds - 2) * SECOND)).toBe("waiting");
+      expect(await fast.after(5 * SECOND)).toBe(10);
+      expect(fast.out()).toMatch(/Next:[^]*\nJob default\/a is blocked\.\n$/);
+      expect(await patient.after(0)).toBe("waiting");
+    });
+  });
+
+  describe("while the API server restarts", () => {
+    it("keeps waiting, and says so once", async () => {
+      runningJob("a");
+      const wait = await start();
+      await restart(wait, () => {});
+      expect(await wait.after(2 * MINUTE)).toBe("waiting");
+      // A cache may recover later than the API server, which has a note of its own.
+      expect(wait.err().match(/^(?:warning: .*|note: the API server .*)/gm)).toEqual([
+        expect.stringMatching(/^warning: still waiting: the API server /),
+        "note: the API server is available again",
+      ]);
+      finish("a", "Complete");
+      expect(await wait.after(SECOND)).toBe(0);
+    });
+
+    it.each([
+      ["succeeds", () => finish("a", "Complete"), 0, "a: succeeded"],
+      ["fails", () => finish("a", "Failed"), 10, "a: failed"],
+      ["is removed", () => remove("a"), 1, "its result is unknown"],
+      ["is replaced", () => [remove("a"), addJob(cluster, "a"), finish("a", "Complete")], 1, "its result is unknown"],
+    ])("reports a Job that %s meanwhile", async (_, change, code, out) => {
+      runningJob("a");
+      const wait = await start();
+      await restart(wait, change);
+      expect(await wait.after(2 * MINUTE)).toBe(code);
+      expect(wait.out()).toContain(out);
+    });
+
+    it("does not call a Job stuck that it cannot see", async () => {
+      jobWith("a", { waiting: { reason: "ErrImagePull" } });
+      const wait = await start({ timeoutMs: MINUTE });
+      cluster.faults.unreachable(true);
+      expect(await wait.after(2 * MINUTE)).toBe(1);
+      expect(wait.out()).toContain("Job default/a could not be read.");
+    });
+  });
+
+  describe("with few permissions", () => {
+    it("needs only its namespace", async () => {
+      simulateJobs(cluster);
+      addJob(cluster, "a", { fate: "over-quota" });
+      const wait = await start({ timeoutMs: MINUTE }, inNamespace());
+      expect(await wait.after(61 * SECOND)).toBe(10);
+      expect([wait.out(), wait.err()]).toEqual([expect.stringContaining("quota-exceeded"), ""]);
+    });
+
+    it.each(["events", "leases", "cronjobs", "pods"])("has the result and a note without %s", async (resource) => {
+      cluster.forbid({ resource });
+      addJob(cluster, "a");
+      const wait = await start({}, inNamespace());
+      finish("a", "Failed");
+      expect(await wait.after(2 * SECOND)).toBe(10);
+      expect(wait.out()).toContain("a: failed: BackoffLimitExceeded");
+      expect(wait.err()).toMatch(new RegExp(`^note: .*${resource}.*\\n$`));
+    });
+  });
+
+  describe("with --logs", () => {
+    it.each([
+      ["has failed", 10],
+      ["still runs at the timeout", 1],
+    ])("prints the last lines of a container that %s", async (_, code) => {
+      runningJob("a");
+      const wait = await start({ logs: true, timeoutMs: MINUTE }, withLog(200));
+      if (code === 10) failPod("a");
+      if (code === 10) finish("a", "Failed");
+      expect(await wait.after(MINUTE)).toBe(code);
+      expect(wait.out().split("Log of default/a-x, container main:\n  step 1\n  step 2\n")).toHaveLength(2);
+    });
+
+    it("keeps its exit code if the log is forbidden", async () => {
+      runningJob("a");
+      const wait = await start({ logs: true }, withLog(403));
+      failPod("a");
+      finish("a", "Failed");
+      expect(await wait.after(2 * SECOND)).toBe(10);
+      expect(wait.err()).toMatch(/^note: .*permission to get pods\/log\n$/);
+    });
+  });
+});
+
+describe("stalewatch wait", () => {
+  beforeEach(async () => {
+    cluster = await EmbeddedCluster.start({ http: true });
+  });
+  afterEach(() => cluster[Symbol.asyncDispose]());
+
+  it.each(["job/a job.batch/b", "a b a", "job a b", "jobs -l release=7"])("selects Jobs with %s", async (line) => {
+    for (const name of ["a", "b"]) addJob(cluster, name, { metadata: { labels: { release: "7" } } });
+    for (const name of ["a", "b"]) finish(name, "Complete");
+    const out = expect.stringMatching(/^\S+ +job\/a: succeeded\n\S+ +job\/b: succeeded\n$/) as string;
+    expect(await run(line)).toEqual({ code: 0, out, err: "" });
+  });
+
+  it.each([
+    ["", "no Job"],
+    ["job", "no Job"],
+    ["job/", "is not the name of a Job"],
+    ["cronjob/a", "is not the name of a Job"],
+    ["job/Migrate", "is not the name of a Job"],
+    ["a -l b=c", "--selector cannot be used with a name"],
+    ["a -n x,y", "wait reads one namespace"],
+    ["a --timeout soon", "invalid --timeout"],
+  ])("rejects %j", async (line, message) => {
+    expect(await run(line)).toEqual({ code: 2, out: "", err: expect.stringContaining(message) as string });
+  });
+
+  it("fails at once if it may not list Jobs", async () => {
+    cluster.forbid({ resource: "jobs", namespace: "shop" });
+    expect(await run("a -n shop")).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/^error: list jobs/) as string,
+    });
+  });
+
+  it("does not exit with 0 if it is interrupted", async () => {
+    const [terminal, stop] = [memoryTerminal(), new AbortController()];
+    const running = run("-l a=b", terminal, stop.signal);
+    await terminal.whenErr(/no Job in namespace/);
+    stop.abort();
+    expect(await running).toMatchObject({ code: 130 });
+  });
+});

@@ -1,0 +1,152 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { beforeAll, describe, test } from "vitest";
+import { parse } from "yaml";
+import { codeBlocks, read } from "../docs/markdown.ts";
+import {
+  type ClusterAccess,
+  clusterTools,
+  describeReal,
+  eventually,
+  Kubelet,
+  packedProduct,
+  type PodStep,
+  sharedCluster,
+} from "./harness/index.ts";
+import { background, createJob } from "./jobs.ts";
+
+const USER = "pipeline";
+const RBAC = "rbac.authorization.k8s.io";
+/** Only a saturated machine needs this long. Each step waits for the one before, so none depends on speed. */
+const PATIENCE = { timeoutMs: 120_000 };
+
+let cluster: ClusterAccess;
+let credentials: ReturnType<ClusterAccess["authority"]["issue"]>;
+
+/** A namespace that accepts pods, and in which the user has the Role of the docs. */
+async function createNamespace(): Promise<string> {
+  const namespace = await cluster.namespace("wait");
+  const role = codeBlocks(read("docs/wait.md")).find(({ text }) => text.includes("kind: Role"))?.text ?? "";
+  const path = `/apis/${RBAC}/v1/namespaces/${namespace}`;
+  const { name } = (await cluster.raw.post(`${path}/roles`, parse(role) as object)).metadata;
+  const roleRef = { apiGroup: RBAC, kind: "Role", name };
+  const subjects = [{ apiGroup: RBAC, kind: "User", name: USER }];
+  await cluster.raw.post(`${path}/rolebindings`, { metadata: { name }, roleRef, subjects });
+  const spec = { user: USER, resourceAttributes: { namespace, verb: "list", group: "batch", resource: "jobs" } };
+  const isReady = async (): Promise<boolean> => {
+    await cluster.raw.get(`/api/v1/namespaces/${namespace}/serviceaccounts/default`);
+    const review = await cluster.raw.post("/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec });
+    return review["status"].allowed === true;
+  };
+  await eventually("the Role and the default ServiceAccount", isReady, PATIENCE);
+  return namespace;
+}
+
+/** Starts the installed command, with the namespace in its context. */
+function startWait(namespace: string, ...flags: readonly string[]) {
+  const env = { KUBECONFIG: cluster.kubeconfig({ credentials, namespace }) };
+  const args = [packedProduct().bin, "wait", "job/migrate", "--request-timeout=2m", ...flags];
+  const child = spawn(process.execPath, args, { env });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (data: Buffer) => (output += data.toString()));
+  const closed = once(child, "close");
+  return {
+    child,
+    printed: (step: string) => eventually(`wait prints "${step}"`, () => output.includes(step), PATIENCE),
+    async result() {
+      await closed;
+      return { exit: child.exitCode ?? child.signalCode, output };
+    },
+    [Symbol.dispose]: () => void child.kill("SIGKILL"),
+  };
+}
+
+function kubelet(namespace: string, ...steps: readonly PodStep[]): Kubelet {
+  return new Kubelet(cluster, { namespace, plan: () => steps });
+}
+
+describeReal("stalewatch wait with a Role in one namespace", clusterTools, () => {
+  beforeAll(() => {
+    cluster = sharedCluster();
+    credentials = cluster.authority.issue(USER);
+  });
+
+  describe("ends", { concurrent: true, timeout: 300_000 }, () => {
+    // First, because the checks read the Events of a Job only after 30 s.
+    test("with 10 at a quota that no pod fits", async ({ expect }) => {
+      const namespace = await createNamespace();
+      const quotas = `/api/v1/namespaces/${namespace}/resourcequotas`;
+      const hard = { pods: "0" };
+      await cluster.raw.post(quotas, { metadata: { name: "small" }, spec: { hard } });
+      await cluster.raw.patch(`${quotas}/small/status`, { status: { hard, used: hard } });
+      const pod = { metadata: { name: "probe" }, spec: { containers: [{ name: "main", image: "example.test/main" }] } };
+      const pods = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
+      const applies = async (): Promise<boolean> =>
+        (await cluster.raw.exchange("POST", pods, pod)).body.toString().includes("exceeded quota");
+      await eventually("the quota applies", applies, PATIENCE);
+      await createJob(cluster, namespace, "migrate");
+      using wait = startWait(namespace, "--fail-fast");
+      expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/quota-exceeded[^]*Next:/) });
+    });
+
+    test("with 0 at the success of a later Job with a TTL of 0", async ({ expect }) => {
+      const namespace = await createNamespace();
+      using wait = startWait(namespace);
+      await wait.printed("not created yet");
+      await using _ = kubelet(namespace, "running", "succeeded");
+      await createJob(cluster, namespace, "migrate", { ttlSecondsAfterFinished: 0 });
+      expect(await wait.result()).toEqual({ exit: 0, output: expect.stringContaining("job/migrate: succeeded") });
+    });
+
+    test("with 10 at a failure", async ({ expect }) => {
+      const namespace = await createNamespace();
+      await createJob(cluster, namespace, "migrate");
+      using wait = startWait(namespace);
+      await wait.printed("waiting for a node");
+      await using _ = kubelet(namespace, "running", "failed");
+      expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/job-failed[^]*Next:/) });
+    });
+
+    test("with 10 at a missing image", async ({ expect }) => {
+      const namespace = await createNamespace();
+      await createJob(cluster, namespace, "migrate");
+      using wait = startWait(namespace, "--fail-fast");
+      await wait.printed("waiting for a node");
+      await using _ = kubelet(namespace, { waiting: "ErrImagePull", message: "example.test/main:latest: not found" });
+      expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/image-pull[^]*Next:/) });
+    });
+
+    test("with 1 if the Job is deleted", async ({ expect }) => {
+      const namespace = await createNamespace();
+      await createJob(cluster, namespace, "migrate");
+      using wait = startWait(namespace);
+      await wait.printed("waiting for a node");
+      await cluster.raw.delete(`/apis/batch/v1/namespaces/${namespace}/jobs/migrate`, background);
+      expect(await wait.result()).toEqual({ exit: 1, output: expect.stringContaining("migrate was deleted") });
+    });
+
+    test("with 10 at the timeout, with a finding below its threshold", async ({ expect }) => {
+      const namespace = await createNamespace();
+      await using _ = kubelet(namespace, { unplaced: "0/3 nodes are available: 3 Insufficient memory." });
+      await createJob(cluster, namespace, "migrate");
+      const isUnplaced = async (): Promise<boolean> =>
+        JSON.stringify(await cluster.raw.get(`/api/v1/namespaces/${namespace}/pods`)).includes("Unschedulable");
+      await eventually("no node fits the pod", isUnplaced, PATIENCE);
+      using wait = startWait(namespace, "--timeout=6s");
+      const output = expect.stringMatching(/unschedulable[^]*Next:[^]*Timed out after 6s/);
+      expect(await wait.result()).toEqual({ exit: 10, output });
+    });
+
+    test("with 1 at the timeout if the Job does not exist", async ({ expect }) => {
+      using wait = startWait(await createNamespace(), "--timeout=1s");
+      expect(await wait.result()).toEqual({ exit: 1, output: expect.stringContaining("Timed out after 1s") });
+    });
+
+    test("by the signal of Ctrl-C", async ({ expect }) => {
+      using wait = startWait(await createNamespace());
+      await wait.printed("not created yet");
+      wait.child.kill("SIGINT");
+      expect(await wait.result()).toEqual({ exit: "SIGINT", output: expect.stringContaining("interrupted") });
+    });
+  });
+});
