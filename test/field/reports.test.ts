@@ -59,6 +59,24 @@ describe("public reports", () => {
     expect(JSON.parse(out)).toMatchObject({ cronJobs: [expected] });
   });
 
+  it("busy-ci-queue is stuck if the line does not move", async () => {
+    const findings = await findingsIn("busy-ci-queue/broken.yaml");
+    expect(findings.map(({ check, severity }) => `${check} ${severity}`)).toEqual(
+      Array(3).fill("unschedulable warning"),
+    );
+  });
+
+  it("always-fails-one-active is as old as the first run after the last success", async () => {
+    const [finding] = await findingsIn("always-fails-one-active/dump.yaml");
+    expect(finding?.since).toBe("2026-09-13T12:05:00Z");
+    expect(finding?.message).toMatch(/^No success in over 100 runs: Container import exited with code 2/);
+  });
+
+  it("longhorn-backup-hangs begins with the log of the Job", async () => {
+    const steps = (await findingsIn("longhorn-backup-hangs/dump.yaml")).map(({ next }) => next[0]?.command);
+    expect(steps).toEqual(Array(2).fill("kubectl -n longhorn-system logs job/daily-backup-29809560 --tail=50"));
+  });
+
   it("replace-kills-each-run is found in its recording too", async () => {
     const terminal = memoryTerminal();
     await main(["replay", join(folder, "replace-kills-each-run/recording.ndjson"), "-o", "json"], { terminal });

@@ -57,6 +57,8 @@ export interface Stage<T extends KubeObject> {
   readonly final: boolean;
   /** Runs after a final stage too, because it needs no explanation to report an object. */
   readonly general?: true;
+  /** Its checks observe no states, so an evaluation that ends before it has seen all that still last. */
+  readonly stateless?: true;
 }
 
 /** Describes a check in Markdown, for docs/checks.md and `stalewatch explain`. */

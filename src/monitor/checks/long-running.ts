@@ -1,10 +1,10 @@
-import { formatDuration, oneLine } from "../../runtime/base/index.ts";
+import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { type ClusterView, runDuration } from "../objects/index.ts";
+import { type ClusterView, historyAround, namePrefixOf } from "../objects/index.ts";
 import { type AgeThresholds, kubectl, nameOf, readLog, type Since, sinceOf, warningAfter } from "../findings/index.ts";
 
-/** The default of successfulJobsHistoryLimit. Fewer runs are not representative. */
+/** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
 const MIN_RUNS = 3;
 
 /** Multiple of the usual duration. */
@@ -13,22 +13,27 @@ const FACTOR = 3;
 /** The duration of short runs varies more. */
 const MIN_WARNING_MS = 15 * 60_000;
 
+/** For few runs, and for Jobs without an owner, whose work may differ. */
+const WIDE_FACTOR = 10;
+const MIN_WIDE_WARNING_MS = 60 * 60_000;
+
 export const longRunning: Check<Job> = {
   id: "long-running",
   title: "Job runs longer than usual",
-  description: "The Job runs more than three times as long as its owner's earlier runs (95th percentile).",
+  description: "The Job runs much longer than the earlier runs of its series.",
   detects:
-    "The Job has a ready pod, no `activeDeadlineSeconds`, and has run for at least 15 minutes and three times the usual duration.",
-  healthyCase: "The owner has fewer than three earlier runs, or this run has more work than usual.",
+    "The Job has a ready pod, no `activeDeadlineSeconds`, and has run for at least 15 minutes and three times as long as earlier successful runs (95th percentile). With only one or two of them, or without an owner, it takes an hour and ten times as long.",
+  healthyCase: "No successful run exists, or this run has more work than usual.",
   explanation:
-    "The pods run without a visible problem, but earlier runs of the same owner finished much sooner. The process hangs, or has much more work than before.",
+    "The pods run without a visible problem, but earlier runs finished much sooner. The process hangs, or has much more work than before.",
   remedy: [
     "Check the pod's log and CPU usage for progress.",
     "If the process hangs, delete the pod. The Job creates another one.",
     "Set an `activeDeadlineSeconds` that fits the usual duration.",
   ],
   thresholds: warningAfter(MIN_WARNING_MS),
-  severity: "warning after three times the usual duration (at least 15m)",
+  severity:
+    "warning after three times the usual duration (at least 15m), or ten times with little history (at least 1h)",
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: { LongerThanUsual: "it runs much longer than earlier runs" },
   startsAt(job, cluster) {
@@ -48,10 +53,10 @@ export const longRunning: Check<Job> = {
       reason: "LongerThanUsual",
       ...since,
       thresholds: history.thresholds,
-      message: `The Job runs for more than ${formatDuration(history.thresholds.warningMs)}, but earlier runs of ${oneLine(`${owner?.kind} ${owner?.name}`)} finished within ${usual}`,
+      message: `The Job still runs, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
-        `${history.runs} earlier runs: 95th percentile ${usual}`,
+        `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
       ],
       next: [
         readLog(job),
@@ -73,28 +78,14 @@ interface History {
   readonly thresholds: AgeThresholds;
 }
 
-/** Returns undefined if the Job's owner has too few successful runs. */
+/** Returns undefined if no run of the Job's series has succeeded. */
 function historyOf(job: DeepReadonly<Job>, cluster: ClusterView): History | undefined {
-  const owner = controllerOf(job);
-  if (!owner) return undefined;
-  const runs = cluster.jobsOf(owner.uid);
-  if (!histories.has(runs)) histories.set(runs, historyIn(runs));
-  return histories.get(runs);
-}
-
-/** Each evaluation of a healthy Job asks twice about the same list. An entry lives only as long as its list. */
-const histories: WeakMap<readonly DeepReadonly<Job>[], History | undefined> = new WeakMap();
-
-function historyIn(runs: readonly DeepReadonly<Job>[]): History | undefined {
-  const durations = runs
-    .map(runDuration)
-    .filter((ms) => ms !== undefined)
-    .sort((a, b) => a - b);
-  const p95Ms = durations[Math.ceil(durations.length * 0.95) - 1];
-  if (p95Ms === undefined || durations.length < MIN_RUNS) return undefined;
-  return {
-    runs: durations.length,
-    p95Ms,
-    thresholds: warningAfter(Math.max(MIN_WARNING_MS, FACTOR * p95Ms)),
-  };
+  const { durations } = historyAround(job, cluster);
+  if (!durations) return undefined;
+  const { runs, p95Ms } = durations;
+  const isRepresentative = runs >= MIN_RUNS && controllerOf(job) !== undefined;
+  const warningMs = isRepresentative
+    ? Math.max(MIN_WARNING_MS, FACTOR * p95Ms)
+    : Math.max(MIN_WIDE_WARNING_MS, WIDE_FACTOR * p95Ms);
+  return { runs, p95Ms, thresholds: warningAfter(warningMs) };
 }

@@ -36,7 +36,7 @@ export const noSuccess: Check<CronJob> = {
   evaluate(cronJob, cluster, now) {
     const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
     if (!runs) return undefined;
-    const { since, successMs, deletedBy } = runs;
+    const { since, count, successMs, deletedBy } = runs;
     const { why, step } = explain(cronJob, deletedBy);
     const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;
     return {
@@ -45,6 +45,7 @@ export const noSuccess: Check<CronJob> = {
       message: `Runs start, but none has succeeded${successMs === undefined ? "" : ` since ${rfc3339(successMs)}`}: ${why}`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(lastScheduleTime)}, lastSuccessfulTime ${quoted(lastSuccessfulTime) || "not set"}`,
+        `runs that were due, and whose Jobs no longer exist: ${count}`,
       ],
       next: [step, readEvents("CronJob", cronJob)],
     };

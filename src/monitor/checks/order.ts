@@ -14,6 +14,7 @@ import type { CheckInfo, Stage } from "./definition.ts";
 import { admissionDenied } from "./admission-denied.ts";
 import { containerConfig } from "./container-config.ts";
 import { crashLoop } from "./crash-loop.ts";
+import { cronJobSuspended } from "./cronjob-suspended.ts";
 import { deadlineIgnored } from "./deadline-ignored.ts";
 import { evictionLoop } from "./eviction-loop.ts";
 import { failureNotRecorded } from "./failure-not-recorded.ts";
@@ -42,7 +43,7 @@ import { podNotTerminatingOrphanPod, podNotTerminating } from "./pod-not-termina
 import { podReplacement } from "./pod-replacement.ts";
 import { queuedOwner, queued } from "./queued.ts";
 import { quotaExceeded } from "./quota-exceeded.ts";
-import { runBlocked } from "./run-blocked.ts";
+import { runBlocked, runBlockedJob } from "./run-blocked.ts";
 import { runOverdue, runOverdueOwner } from "./run-overdue.ts";
 import { serviceAccountMissing } from "./service-account-missing.ts";
 import { sidecarNotExiting } from "./sidecar-not-exiting.ts";
@@ -50,6 +51,7 @@ import { staleActiveJobs } from "./stale-active-jobs.ts";
 import { staleLock, staleLockOwner } from "./stale-lock.ts";
 import { staleStatus } from "./stale-status.ts";
 import { successNotRecorded } from "./success-not-recorded.ts";
+import { successOverdue } from "./success-overdue.ts";
 import { suspended } from "./suspended.ts";
 import { tooManyJobs } from "./too-many-jobs.ts";
 import { tooManyPods } from "./too-many-pods.ts";
@@ -70,6 +72,7 @@ import {
   isManagedElsewhere,
   isRemovedByTtl,
   isRunningNormally,
+  isRunOfCronJob,
   isSuspended,
   isTracked,
   type OwnerObject,
@@ -147,13 +150,21 @@ export const jobOrder: readonly Stage<Job>[] = [
     final: true,
     general: true,
   },
-  // Last, because its finding is `info` and must hide no other.
+  // Last, because their findings are `info` and must hide no other.
   {
     stage: "has a pod failure policy",
     applies: mayIgnoreEvictions,
     checks: [evictionLoop],
     final: true,
     general: true,
+  },
+  {
+    stage: "is a running Job of a CronJob",
+    applies: (job) => isRunOfCronJob(job) && (job.status.ready ?? 0) > 0 && !isFinishedJob(job) && !isDeleting(job),
+    checks: [runBlockedJob],
+    final: true,
+    general: true,
+    stateless: true,
   },
 ];
 
@@ -208,6 +219,7 @@ export const cronJobOrder: readonly Stage<CronJob>[] = [
   { stage: "any", applies: () => true, checks: [tooManyJobs], final: false },
   { stage: "any", applies: () => true, checks: [runBlocked, missedRuns, runOverdue], final: false },
   { stage: "any", applies: () => true, checks: [noSuccess], final: false },
+  { stage: "any", applies: () => true, checks: [successOverdue, cronJobSuspended], final: false, stateless: true },
 ];
 
 export const leaseOrder: readonly Stage<Lease>[] = [

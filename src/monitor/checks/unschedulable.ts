@@ -1,6 +1,6 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { announcedNode, claimProblem, unschedulablePods } from "../objects/index.ts";
+import { announcedNode, claimProblem, movingLine, unschedulablePods } from "../objects/index.ts";
 import { firstLines, nameOf, quoted, readEvents, sinceIn, warningAfter } from "../findings/index.ts";
 
 /** The scheduler adds why preemption does not help, which would displace the reasons before it. */
@@ -16,7 +16,7 @@ export const unschedulable: Check<Job> = {
   description: "No node fits the pod.",
   detects: "A pod is pending, and its condition `PodScheduled` is False with the reason `Unschedulable`.",
   healthyCase:
-    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes.",
+    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or the pod lacks room and waits in a line that moves: earlier Jobs of its series have waited too, and got a node.",
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
@@ -40,7 +40,7 @@ export const unschedulable: Check<Job> = {
     return {
       reason: "Unschedulable",
       ...sinceIn(first),
-      ...announcedNode(cluster.eventsAbout(first.pod) ?? [], now),
+      ...movingLine(job, first, cluster, announcedNode(cluster.eventsAbout(first.pod) ?? [], now)),
       pods: pods.map(({ pod }) => pod),
       message: `No node fits the pod: ${why}`,
       ...(obstacle && { cause: `all nodes: ${obstacle}` }),

@@ -3,8 +3,7 @@ import {
   CONTROLLER_GRACE_MS,
   type CronJobFacts,
   type CronJobRun,
-  finishTimes,
-  latestMs,
+  historyOf,
   missedFrom,
   overdueRun,
   timeOf,
@@ -58,14 +57,13 @@ export function cronJobStatus(
   const message =
     "why" in parsed ? parsed.why : nextMs === undefined ? "no date within five years matches the schedule" : null;
 
-  const succeeded = runs.filter(({ result }) => result === "succeeded");
-  const successMs = latestMs([cronJob.status.lastSuccessfulTime, ...finishTimes(runs, "succeeded")]);
-  const lastSuccessAt = Number.isFinite(successMs) ? rfc3339(successMs) : null;
+  const { durations, lastSuccessMs, failures } = historyOf(runs, cronJob);
+  const lastSuccessAt = Number.isFinite(lastSuccessMs) ? rfc3339(lastSuccessMs) : null;
   const state = (): CronJobStatus["state"] => {
     if (suspend) return "suspended";
     if (message !== null) return "invalid";
     if (isOverdue) return "missed";
-    if (hasLastRunFailed(runs, lastSuccessAt) || unsuccessfulRuns(facts)) return "failed";
+    if (failures.length > 0 || unsuccessfulRuns(facts)) return "failed";
     if (runs.some(({ result }) => result === "running")) return "running";
     return lastSuccessAt === null ? "waiting" : "succeeded";
   };
@@ -80,18 +78,10 @@ export function cronJobStatus(
     lastSuccessAt,
     nextRunAt: suspend || nextMs === undefined ? null : rfc3339(nextMs),
     missedRuns,
-    usualDurationSeconds: median(succeeded.flatMap(({ durationSeconds }) => durationSeconds ?? [])),
+    usualDurationSeconds: durations ? durations.usualMs / 1_000 : null,
     runs,
   };
   return { status: described, changesAt };
-}
-
-/** As in the check `job-failed`, the success of an earlier run does not make up for a failure, even if it finished later. */
-function hasLastRunFailed(runs: readonly CronJobRun[], lastSuccessAt: string | null): boolean {
-  const last = runs.find(({ result }) => result === "failed" || result === "succeeded");
-  if (last?.result !== "failed") return false;
-  const isLater = latestMs([lastSuccessAt]) > latestMs([last.finishedAt]);
-  return !isLater || finishTimes(runs, "succeeded").includes(lastSuccessAt);
 }
 
 interface DueRuns {
@@ -115,8 +105,4 @@ function dueRuns(facts: CronJobFacts, now: number): DueRuns {
   const missedRuns = now < dueMs ? 0 : times.filter((ms) => ms <= now - CONTROLLER_GRACE_MS).length;
   const ahead = [...times.map((ms) => ms + CONTROLLER_GRACE_MS), nextMs ?? now, dueMs, reportedMs];
   return { missedRuns, isOverdue: now >= reportedMs, nextMs, changesAt: Math.min(...ahead.filter((ms) => ms > now)) };
-}
-
-function median(values: readonly number[]): number | null {
-  return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? null;
 }

@@ -1,5 +1,5 @@
 import { compareText } from "../../runtime/base/index.ts";
-import type { DeepReadonly, Pod } from "../../runtime/kube/index.ts";
+import type { DeepReadonly, KubeObject, Pod } from "../../runtime/kube/index.ts";
 import type { Since } from "./since.ts";
 import type { AgeThresholds, Severity } from "./thresholds.ts";
 
@@ -26,6 +26,12 @@ export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | 
   readonly infoFromMs?: number;
   /** Replaces the check's thresholds if they follow from the object, such as from its schedule. */
   readonly thresholds?: AgeThresholds;
+  /** Thresholds that an annotation of the object sets. The user's rules do not change them. */
+  readonly annotatedThresholds?: AgeThresholds;
+  /** Healthy objects are in this state too, so there is no pending finding. */
+  readonly isNormalWhileYoung?: true;
+  /** The object whose annotation silences the finding. Defaults to the evaluated one. */
+  readonly silencedBy?: DeepReadonly<KubeObject>;
   /** Something proves progress until then, so the finding is pending at any age. Wall time in milliseconds. */
   readonly pendingUntilMs?: number;
   /** The pods whose state the finding explains. */
@@ -93,8 +99,12 @@ export interface Finding extends FindingCore {
   };
 }
 
+/** The id of the check whose findings of severity `info` are only a reminder. */
+export const CRONJOB_SUSPENDED = "cronjob-suspended";
+
 /** The object is stuck or has failed, and no annotation silences that. */
-export function needsAttention({ state, silencedUntil }: Finding): boolean {
+export function needsAttention({ check, severity, state, silencedUntil }: Finding): boolean {
+  if (check === CRONJOB_SUSPENDED && severity === "info") return false;
   return (state === "stuck" || state === "failed") && silencedUntil === undefined;
 }
 

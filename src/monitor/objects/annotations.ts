@@ -2,6 +2,8 @@
 export const annotationNames = {
   /** `image-pull=2026-12-31`. Separate several entries with commas. */
   silence: "stalewatch.dev/silence",
+  /** Of a CronJob: the longest time without a success, such as `26h`. */
+  succeedWithin: "stalewatch.dev/succeed-within",
   /** Due time of a CronJob's run. Written by the CronJob controller since Kubernetes 1.28. */
   scheduledAt: "batch.kubernetes.io/cronjob-scheduled-timestamp",
   /** Of `kubectl create job --from`: the Job was never due. */

@@ -169,7 +169,7 @@ export interface ClusterView {
    * an owner and no TTL: see `jobsOf`.
    */
   newestRunOf(series: string): number | undefined;
-  /** Jobs whose controller has this UID. */
+  /** Jobs whose controller has this UID, or that have no owner and form this series. */
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** Returns null if the object does not exist. Secrets are always unknown. */
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;

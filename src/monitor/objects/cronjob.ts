@@ -1,15 +1,18 @@
-import { compareText, getOrCreate } from "../../runtime/base/index.ts";
+import { compareText } from "../../runtime/base/index.ts";
 import {
   type CronJob,
   type DeepReadonly,
   isFinishedJob,
+  isUndecodable,
   type Job,
   type ObjectReference,
 } from "../../runtime/kube/index.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { dependsOnZone, type ParsedSchedule, Schedule } from "./cron-schedule.ts";
 import { type Since, sinceOf } from "../findings/index.ts";
-import { type CronJobRun, runOf, scheduledMs } from "./cronjob-run.ts";
+import { type CronJobRun, scheduledMs } from "./cronjob-run.ts";
+import { isRunOfCronJob } from "./job.ts";
+import { runsOf } from "./run-history.ts";
 import { guessZone, type ZoneGuess } from "./cronjob-zone.ts";
 
 /** The CronJob controller starts a run within a second of its scheduled time. A delay or an old status of up to ten seconds is normal. */
@@ -92,11 +95,21 @@ export function observedFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterVi
   });
 }
 
-/** Each check of a CronJob needs its runs, and a `ClusterView` that does not change returns the same list of Jobs for each. */
-const knownRuns: WeakMap<readonly DeepReadonly<Job>[], readonly CronJobRun[]> = new WeakMap();
+/** The CronJob of this run. Undefined if it has none, or if that is not known. */
+export function cronJobOf(job: DeepReadonly<Job>, cluster: ClusterView): DeepReadonly<CronJob> | undefined {
+  const owner = isRunOfCronJob(job) ? cluster.ownerOf(job) : undefined;
+  return owner && !isUndecodable(owner) ? (owner as DeepReadonly<CronJob>) : undefined;
+}
 
-function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
-  return getOrCreate(knownRuns, jobs, () => jobs.map(runOf));
+/** Like `observedFacts`, for checks of its runs. They have not observed its changes. */
+export function presentFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): CronJobFacts {
+  const runs = (): readonly CronJobRun[] => runsOf(cluster.jobsOf(cronJob.metadata.uid));
+  return cronJobFacts(cronJob, { runs, seenSince: () => now, cronTimeZone: cluster.cronTimeZone });
+}
+
+/** It is suspended and has never had a scheduled run, so it exists for runs that users or programs start. */
+export function isTemplate({ spec, status }: DeepReadonly<CronJob>): boolean {
+  return spec.suspend === true && status.lastScheduleTime === undefined;
 }
 
 /** The default history limits keep as many. */

@@ -14,18 +14,22 @@ export {
 } from "./cluster-view.ts";
 export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./container-exit.ts";
 export { isTimeZone, Schedule } from "./cron-schedule.ts";
-export { type CronJobRun, finishTimes, latestMs, runOf, scheduledMs, timeOf } from "./cronjob-run.ts";
+export { type CronJobRun, latestMs, runOf, scheduledMs, timeOf } from "./cronjob-run.ts";
 export {
   type ActiveRun,
   activeRuns,
   CONTROLLER_GRACE_MS,
   type CronJobFacts,
   cronJobFacts,
+  cronJobOf,
   isBlocked,
   isStaleEntry,
+  isTemplate,
   lastRun,
   observedFacts,
+  presentFacts,
 } from "./cronjob.ts";
+export { failureStreak } from "./failure-streak.ts";
 export { describeFailure, needsEvents } from "./job-failure.ts";
 export * from "./job.ts";
 export * from "./kueue.ts";
@@ -67,7 +71,7 @@ export {
   nodeOf,
 } from "./lingering-pods.ts";
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./manual-selector.ts";
-export { firstDue, longestRun, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./overdue-run.ts";
+export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./overdue-run.ts";
 export { ownerSchedule } from "./owners/fields.ts";
 export {
   isBuiltIn,
@@ -123,8 +127,10 @@ export {
 } from "./pod.ts";
 export * from "./rejected-pods.ts";
 export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, stemOfEvent } from "./run-events.ts";
-export { namePrefixOf, seriesOf } from "./series.ts";
+export { historyAround, historyOf, runsOf } from "./run-history.ts";
+export { hasOnlyRandomName, isOwnerless, namePrefixOf, seriesOf } from "./series.ts";
 export { Snapshot } from "./snapshot.ts";
 export { describeStep } from "./step-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./waiting-containers.ts";
+export { movingLine } from "./waiting-line.ts";

@@ -2,6 +2,7 @@ import {
   type Condition,
   controllerOf,
   type DeepReadonly,
+  isFinishedJob,
   type Job,
   type KubeObject,
   resources,
@@ -88,9 +89,7 @@ export function startedSince(job: DeepReadonly<Job>): Since | undefined {
   return sinceOf(job.status.startTime, "Job status.startTime") ?? createdSince(job);
 }
 
-/** Returns how long a successful Job ran, in milliseconds. Undefined for all others. */
-export function runDuration(job: DeepReadonly<Job>): number | undefined {
-  const { startTime = "", completionTime = "" } = job.status;
-  const ms = Date.parse(completionTime) - Date.parse(startTime);
-  return conditionOf(job, "Complete") && ms >= 0 ? ms : undefined;
+/** The Job has a ready pod, or has finished. */
+export function hasStarted(job: DeepReadonly<Job>): boolean {
+  return (job.status.ready ?? 0) > 0 || isFinishedJob(job);
 }

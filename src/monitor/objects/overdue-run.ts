@@ -1,6 +1,7 @@
 import { latestOf, observedAt, type Since } from "../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isBlocked, isUnchanged, lastRun } from "./cronjob.ts";
 import { finishTimes, latestMs } from "./cronjob-run.ts";
+import { historyOf } from "./run-history.ts";
 
 /** A run that is later than this is overdue. */
 export const OVERDUE_AFTER_MS: number = 2 * 60_000;
@@ -30,7 +31,7 @@ export function missedFrom(facts: CronJobFacts, now: number): Since | undefined 
         "failed",
       )
     : [];
-  const endMs = latestMs([cronJob.status.lastSuccessfulTime, ...finishTimes(runs, "succeeded"), ...failures]);
+  const endMs = Math.max(historyOf(runs, cronJob).lastSuccessMs, latestMs(failures));
   const explained = latestOf(
     from,
     { sinceMs: endMs - deadlineMs, sinceSource: "end of the last run" },
@@ -104,13 +105,6 @@ function blockedGraceMs(facts: CronJobFacts, dueMs: number): number {
   const starts = facts
     .runs()
     .flatMap(({ job, startedAt, createdAt }) => (active.has(job) ? (startedAt ?? createdAt) : []));
-  return Math.max(CONTROLLER_GRACE_MS, latestMs(starts) + (longestRun(facts) ?? Number.NEGATIVE_INFINITY) - dueMs);
-}
-
-/** Returns the longest duration of a successful run, in milliseconds. */
-export function longestRun({ runs }: CronJobFacts): number | undefined {
-  const seconds = runs().flatMap(({ result, durationSeconds }) =>
-    result === "succeeded" ? (durationSeconds ?? []) : [],
-  );
-  return seconds.length > 0 ? Math.max(...seconds) * 1_000 : undefined;
+  const longestMs = historyOf(facts.runs()).durations?.longestMs ?? Number.NEGATIVE_INFINITY;
+  return Math.max(CONTROLLER_GRACE_MS, latestMs(starts) + longestMs - dueMs);
 }

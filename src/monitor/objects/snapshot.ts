@@ -14,6 +14,7 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import type { LabelRef, ObjectReader, Gap } from "./cluster-view.ts";
+import { seriesOf } from "./series.ts";
 import { stemOf, stemOfEvent } from "./run-events.ts";
 
 type Type = Pick<Resource, "group" | "version" | "resource">;
@@ -139,7 +140,8 @@ export class Snapshot implements ObjectReader {
 
   /** Every index that has the object, and the group in which it does. */
   *#indexesOf(resource: Resource, object: DeepReadonly<KubeObject>): Generator<readonly [Index, string]> {
-    const owner = controllerOf(object)?.uid;
+    const isJob = resource.kind === resources.jobs.kind && resource.group === resources.jobs.group;
+    const owner = isJob ? seriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
     if (owner !== undefined) yield [this.#byOwner, ownerGroup(resource, owner)];
     const about = (object as DeepReadonly<Event>).involvedObject?.uid;
     if (about !== undefined && resource.kind === resources.events.kind) yield [this.#eventsAbout, about];

@@ -2,11 +2,14 @@ import type { CronJob, DeepReadonly } from "../../runtime/kube/index.ts";
 import type { Since } from "../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isUnchanged } from "./cronjob.ts";
 import { type CronJobRun, finishTimes, latestMs, scheduledMs } from "./cronjob-run.ts";
+import { historyOf } from "./run-history.ts";
 
 /** Runs that have started, have not succeeded, and whose Jobs no longer exist. */
 export interface UnsuccessfulRuns {
   /** When the first one was due. */
   readonly since: Since;
+  /** How many were due, such as "7" or "over 100". */
+  readonly count: string;
   /** When a run last succeeded, wall time in milliseconds. Undefined if none has. */
   readonly successMs: number | undefined;
   /** The setting that deletes such Jobs. Undefined if something else has. */
@@ -23,7 +26,7 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   const lastMs = latestMs([status.lastScheduleTime]);
   if (!schedule || spec.suspend === true || lastMs <= latestMs([status.lastSuccessfulTime])) return undefined;
   const runs = facts.runs();
-  const successMs = latestMs([status.lastSuccessfulTime, ...finishTimes(runs, "succeeded")]);
+  const successMs = historyOf(runs, cronJob).lastSuccessMs;
   const hasSucceeded = Number.isFinite(successMs);
   const deletedBy = deletingSetting(cronJob);
   const oldest = oldestActive(cronJob, runs, lastMs);
@@ -33,11 +36,14 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   // Without a success or such a setting, nothing shows that earlier runs have existed.
   const seenMs = hasSucceeded || deletedBy ? knownMs : facts.firstSeenMs;
   const fromMs = Math.max(knownMs, seenMs, oldest ? startedSince(facts, oldest) : knownMs);
-  const firstMs = firstOfEnough(facts, fromMs, oldest ? oldest.dueMs - 1 : lastMs);
+  const untilMs = oldest ? oldest.dueMs - 1 : lastMs;
+  const firstMs = firstOfEnough(facts, fromMs, untilMs);
   if (firstMs === undefined) return undefined;
+  const { times, more } = schedule.missed(fromMs, untilMs);
   const source = fromMs > knownMs ? "observed" : "end of the last known run";
   return {
     since: { sinceMs: firstMs, sinceSource: `${source} + spec.schedule` },
+    count: `${more ? "over " : ""}${times.length}`,
     successMs: hasSucceeded ? successMs : undefined,
     deletedBy,
   };

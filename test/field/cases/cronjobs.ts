@@ -131,11 +131,17 @@ export const cronJobCases: readonly FieldCase[] = [
       { at: 59 * MINUTE, findings: [] },
       {
         at: 90 * MINUTE,
-        findings: [{ check: "run-blocked", object: "CronJob/sync", since: HOUR, severity: "warning" }],
+        findings: [
+          { check: "run-blocked", object: "CronJob/sync", since: HOUR, severity: "warning" },
+          { check: "run-blocked", object: "Job/sync-29540760", owner: "CronJob/sync", since: HOUR, severity: "info" },
+        ],
       },
       {
         at: 12 * HOUR + MINUTE,
-        findings: [{ check: "run-blocked", object: "CronJob/sync", since: HOUR, severity: "warning" }],
+        findings: [
+          { check: "run-blocked", object: "CronJob/sync", since: HOUR, severity: "warning" },
+          { check: "run-blocked", object: "Job/sync-29540760", owner: "CronJob/sync", since: HOUR, severity: "info" },
+        ],
       },
     ],
   },

@@ -135,7 +135,16 @@ export const casesRunning: readonly CheckCase[] = [
     reason: "LongerThanUsual",
     since: 0,
     thresholds: { warningMs: 30 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
-    healthy: { because: "there are only two earlier runs", scene: longRun(2) },
+    healthy: { because: "there is no earlier run", scene: longRun(0) },
+  },
+  {
+    id: "long-running",
+    case: "little history",
+    scene: longRun(2),
+    reason: "LongerThanUsual",
+    since: 0,
+    thresholds: { warningMs: 100 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
+    healthy: { because: "there is no earlier run", scene: longRun(0) },
   },
   {
     id: "deadline-ignored",

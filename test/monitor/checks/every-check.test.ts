@@ -10,9 +10,11 @@ import { casesWithoutPods } from "./cases-without-pods.ts";
 import type { CheckCase } from "./check-case.ts";
 import { findingAt, time, evaluationAt } from "./scene.ts";
 
+/** The cases of `run-blocked` need a CronJob, and are in cronjobs/. */
 const infos = new Map(
   [...jobOrder, ...podOrder, ...workloadOrder]
     .flatMap<CheckInfo>((stage) => stage.checks)
+    .filter(({ id }) => id !== "run-blocked")
     .map((info) => [info.id, info]),
 );
 const cases = [...casesWithoutPods, ...casesSuspended, ...casesStarting, ...casesRunning, ...casesEnding];

@@ -94,8 +94,10 @@ describe("a blocked CronJob", () => {
       cluster.objects.patch(resources.jobs, name, { status: { active: 1, ready: 1 } });
     }
     await cluster.settle({ advance: 5_000 });
-    expect(await listed(sidecar)).toEqual(["run-blocked"]);
-    expect(await scraped(sidecar)).toEqual({ stuck: ["run-blocked"], messages: ["run-blocked"] });
+    // The Job is listed too, but only the CronJob raises an alert.
+    const both = ["run-blocked", "run-blocked"];
+    expect(await listed(sidecar)).toEqual(both);
+    expect(await scraped(sidecar)).toEqual({ stuck: both, messages: ["run-blocked"] });
   });
 
   it("raises no alert while its cause is pending", async () => {

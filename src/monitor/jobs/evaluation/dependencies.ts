@@ -2,7 +2,6 @@ import {
   controllerOf,
   type DeepReadonly,
   type Event,
-  isFinishedJob,
   isUndecodable,
   type Job,
   keyOf,
@@ -12,7 +11,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type LabelRef, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
+import { hasStarted, type LabelRef, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
 
 /**
  * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
@@ -54,15 +53,15 @@ export function isAboutSuspect(dependency: Dependency): boolean {
 
 const JOB = typeKey(resources.jobs);
 
-/** Unfinished Jobs never change the findings of other Jobs of their series. */
-function finishedSeriesOf(job: DeepReadonly<Job>): string | undefined {
-  return !isUndecodable(job) && isFinishedJob(job) ? seriesOf(job) : undefined;
+/** Jobs that have not started never change the findings of other Jobs of their series. */
+function startedSeriesOf(job: DeepReadonly<Job>): string | undefined {
+  return !isUndecodable(job) && hasStarted(job) ? seriesOf(job) : undefined;
 }
 
 function* dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>): Generator<Dependency> {
   const { namespace = "", labels = {} } = object.metadata;
   yield byName(resource, object.metadata);
-  const owner = typeKey(resource) === JOB ? finishedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
+  const owner = typeKey(resource) === JOB ? startedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
   if (owner !== undefined) yield byOwner(resource, owner);
   for (const [label, value] of Object.entries(labels)) yield byLabel(resource, { namespace, label, value });
   const about = (object as DeepReadonly<Event>).involvedObject?.uid;

@@ -1,11 +1,10 @@
-import { compareText, getOrCreate, omitUndefined, oneLine } from "../../../runtime/base/index.ts";
+import { compareText, omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import {
   apiVersionOf,
   controllerOf,
   type DeepReadonly,
   isFinishedJob,
   type Job,
-  keyOf,
   type KubeObject,
   type Resource,
   resources,
@@ -16,7 +15,6 @@ import {
   type AgeThresholds,
   type Finding,
   type FindingState,
-  nameOf,
   nextAfter,
   nextThresholdAt,
   pendingSeverity,
@@ -26,7 +24,15 @@ import {
   type ThresholdRules,
   thresholdsFor,
 } from "../../findings/index.ts";
-import { type ClusterView, conditionOf, createdMs, isDeleting, isRunOfCronJob } from "../../objects/index.ts";
+import {
+  type ClusterView,
+  conditionOf,
+  createdMs,
+  type CronJobRun,
+  historyAround,
+  isDeleting,
+  isRunOfCronJob,
+} from "../../objects/index.ts";
 
 /** An object, and the checks for its type. */
 export interface Subject<T extends KubeObject> {
@@ -62,7 +68,8 @@ export function evaluateObject<T extends KubeObject>(
   let pending: Finding | undefined;
   const young: RawFinding[] = [];
   let isWhole = true;
-  for (const { checks } of stagesOf(order, object, cluster)) {
+  for (const stage of stagesOf(order, object, cluster)) {
+    const { checks } = stage;
     for (const check of checks) {
       const raw = check.evaluate(object, cluster, now, young);
       // Only objects in dumps have invalid times.
@@ -71,13 +78,18 @@ export function evaluateObject<T extends KubeObject>(
         continue;
       }
       const { id, thresholds: defaults } = check;
-      const thresholds = thresholdsFor(object, { id, thresholds: raw.thresholds ?? defaults }, cluster, rules);
-      const silence = silenceOf(object, id, now);
+      const thresholds =
+        raw.annotatedThresholds ??
+        thresholdsFor(object, { id, thresholds: raw.thresholds ?? defaults }, cluster, rules);
+      times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
+      if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
+      const silence = silenceOf(raw.silencedBy ?? object, id, now);
       const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
-      times.push(nextThresholdAt(raw.sinceMs, now, thresholds), silence.untilMs, raw.untilMs);
-      times.push(raw.infoFromMs, raw.pendingUntilMs);
+      times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
       if (finding.state !== "pending") {
-        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && check === order.at(-1)?.checks.at(-1) };
+        const isLast =
+          check === checks.at(-1) && order.slice(order.indexOf(stage) + 1).every(({ stateless }) => stateless);
+        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLast };
       }
       pending ??= finding;
       young.push(raw);
@@ -144,7 +156,7 @@ function findingOf<T extends KubeObject>(
     message: raw.message,
     evidence: [
       ...raw.evidence,
-      ...(success ? [`${nameOf("Job", success)}, a later run, has succeeded`] : []),
+      ...(success ? [`Job ${oneLine(`${namespace}/${success.job}`)}, a later run, has succeeded`] : []),
       ...silence.remarks,
       ...silence.mistakes,
     ],
@@ -200,23 +212,10 @@ function laterSuccessOf(
   resource: Pick<Resource, "group" | "kind">,
   object: DeepReadonly<KubeObject>,
   cluster: Pick<ClusterView, "jobsOf">,
-): DeepReadonly<Job> | undefined {
+): CronJobRun | undefined {
   if (!isJobType(resource)) return undefined;
   const job = object as DeepReadonly<Job>;
   if (isFinishedJob(job) || isDeleting(job) || !isRunOfCronJob(job)) return undefined;
-  const runs = cluster.jobsOf(controllerOf(job)?.uid ?? "");
-  const newest = getOrCreate(newestSuccesses, runs, () => newestSuccess(runs));
-  return newest && createdMs(newest) > createdMs(job) ? newest : undefined;
-}
-
-/** All runs of a CronJob need the same result, and a `ClusterView` that does not change returns the same list for each. */
-const newestSuccesses: WeakMap<readonly DeepReadonly<Job>[], DeepReadonly<Job> | null> = new WeakMap();
-
-function newestSuccess(runs: readonly DeepReadonly<Job>[]): DeepReadonly<Job> | null {
-  const successes = runs.filter((run) => conditionOf(run, "Complete") && !Number.isNaN(createdMs(run)));
-  return successes.reduce<DeepReadonly<Job> | null>((a, b) => (!a || isNewer(b, a) ? b : a), null);
-}
-
-function isNewer(a: DeepReadonly<Job>, b: DeepReadonly<Job>): boolean {
-  return createdMs(a) > createdMs(b) || (createdMs(a) === createdMs(b) && keyOf(a.metadata) > keyOf(b.metadata));
+  const { newestSuccess } = historyAround(job, cluster);
+  return Date.parse(newestSuccess?.createdAt ?? "") > createdMs(job) ? newestSuccess : undefined;
 }

@@ -198,9 +198,9 @@ export class Evaluator {
     this.#warnings.delete(key);
     this.#heldBack.delete(key);
     const job = this.runs.keptJob(key);
-    const { objects } = this.#options;
-    const view =
-      job && new EvaluationView(job, { objects, runs: this.runs, events: new RememberedEvents(undefined), now });
+    const { objects, cronTimeZone } = this.#options;
+    const events = new RememberedEvents(undefined);
+    const view = job && new EvaluationView(job, { objects, runs: this.runs, events, now, cronTimeZone });
     const removed = view && this.#evaluateRemoved(key, view, now);
     this.#dependencies.set(key, removed ? view.dependencies(true) : new Set());
     if (removed) return this.#publish(key, removed, view.gaps);

@@ -1,5 +1,5 @@
 import type { Clock } from "../../../runtime/base/index.ts";
-import type { Informer } from "../../../runtime/cache/index.ts";
+import { defineIndex, type Index, type Informer } from "../../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -11,10 +11,22 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Gap, type LabelRef, type ObjectReader, typeKey, typeOfOwner } from "../../objects/index.ts";
+import {
+  type Gap,
+  isOwnerless,
+  type LabelRef,
+  type ObjectReader,
+  seriesOf,
+  typeKey,
+  typeOfOwner,
+} from "../../objects/index.ts";
 
 /** Events are never cached. */
 export type CacheReader = Omit<ObjectReader, "eventsAbout" | "eventsOfRun">;
+
+const OWNERLESS_SERIES: Index<Job> = defineIndex<Job>("ownerless series", (job) =>
+  controllerOf(job) ? undefined : seriesOf(job),
+);
 
 /** Objects in the caches of a live cluster. Unknown is what no cache holds. */
 export class CachedObjects implements CacheReader {
@@ -36,15 +48,14 @@ export class CachedObjects implements CacheReader {
   }
 
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
-    return this.#ownedBy(resources.jobs, uid, namespace);
+    if (!isOwnerless(uid)) return this.#ownedBy(resources.jobs, uid, namespace);
+    const lister = this.#cacheOf(resources.jobs)?.lister;
+    return decodable(lister, lister?.byIndex(OWNERLESS_SERIES, uid, namespace));
   }
 
-  /** Checks need more than the metadata of an undecodable object. */
   #ownedBy<T extends KubeObject>(resource: Resource<T>, uid: string, namespace?: string): readonly DeepReadonly<T>[] {
     const lister = this.#cacheOf(resource)?.lister;
-    const owned = lister?.ownedBy({ metadata: { uid, namespace } }) ?? [];
-    if (!lister || !hasUndecodable(lister, owned)) return owned;
-    return owned.filter(({ metadata }) => lister.undecodable(metadata) === undefined);
+    return decodable(lister, lister?.ownedBy({ metadata: { uid, namespace } }));
   }
 
   find<T extends KubeObject>(
@@ -111,6 +122,15 @@ export class CachedObjects implements CacheReader {
     }
     return undefined;
   }
+}
+
+/** Checks need more than the metadata of an undecodable object. */
+function decodable<T extends DeepReadonly<KubeObject>>(
+  lister: Pick<Informer["lister"], "undecodable"> | undefined,
+  objects: readonly T[] = [],
+): readonly T[] {
+  if (!lister || !hasUndecodable(lister, objects)) return objects;
+  return objects.filter(({ metadata }) => lister.undecodable(metadata) === undefined);
 }
 
 function hasUndecodable(

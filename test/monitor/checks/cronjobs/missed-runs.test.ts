@@ -41,9 +41,9 @@ describe("missed-runs", () => {
     expect(findingAt(started, { events: [event] }, firstEvent + 6 * MINUTE + 1_000)).toBeUndefined();
   });
 
-  it("reports nothing if the CronJob is suspended", () => {
+  it("leaves a suspended CronJob to its own check", () => {
     const suspended = cronJob({ spec: { ...each.spec, suspend: true } });
-    expect(findingAt(suspended, { events: [event] }, firstEvent + 60 * MINUTE)).toBeUndefined();
+    expect(findingAt(suspended, { events: [event] }, firstEvent + 60 * MINUTE)?.check).toBe("cronjob-suspended");
   });
 
   it("considers startingDeadlineSeconds", () => {

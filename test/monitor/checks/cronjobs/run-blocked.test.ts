@@ -47,13 +47,14 @@ describe("run-blocked", () => {
   it.each([
     ["concurrencyPolicy Allow", cronJob({ status: { ...active("export-1"), lastScheduleTime: iso(due) } })],
     ["no active run", cronJob({ spec: { concurrencyPolicy: "Forbid" }, status: { lastScheduleTime: iso(due) } })],
-    [
-      "a suspended CronJob",
-      cronJob({ spec: { concurrencyPolicy: "Forbid", suspend: true }, status: active("export-1") }),
-    ],
     ["a deleted CronJob", { ...blocked, metadata: { ...blocked.metadata, deletionTimestamp: iso(due) } }],
   ])("reports nothing for %s", (_, object) => {
     expect(findingAt(object, { jobs: [running] }, due + HOUR - 1)).toBeUndefined();
+  });
+
+  it("leaves a suspended CronJob to its own check", () => {
+    const suspended = { ...blocked, spec: { ...blocked.spec, suspend: true } };
+    expect(findingAt(suspended, { jobs: [running] }, due + HOUR - 1)?.check).toBe("cronjob-suspended");
   });
 
   it("waits for the duration of the longest earlier run", () => {

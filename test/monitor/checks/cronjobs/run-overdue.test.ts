@@ -56,8 +56,8 @@ describe("run-overdue for a run that has not started", () => {
     expect(findingAt(strict, {}, due, second + 2 * MINUTE)).toMatchObject({ state: "stuck", since: iso(due) });
   });
 
-  it("reports nothing if the CronJob is suspended or the run has started", () => {
-    expect(findingAt(cronJob({ spec: { suspend: true } }), {}, due + 9 * HOUR)).toBeUndefined();
+  it("reports no run if the CronJob is suspended or the run has started", () => {
+    expect(findingAt(cronJob({ spec: { suspend: true } }), {}, due + 9 * HOUR)?.check).toBe("cronjob-suspended");
     expect(findingAt(cronJob({ status: { lastScheduleTime: iso(due) } }), {}, due + 30 * MINUTE)).toBeUndefined();
   });
 
@@ -135,8 +135,10 @@ describe("run-overdue for an invalid schedule", () => {
     expect(at(LAST_MS + 2 * HOUR)?.severity).toBe("warning");
   });
 
-  it("reports nothing if the CronJob is suspended", () => {
-    expect(findingAt(cronJob({ spec: { schedule: "61 * * * *", suspend: true } }), {}, due)).toBeUndefined();
+  it("leaves a suspended CronJob to its own check", () => {
+    expect(findingAt(cronJob({ spec: { schedule: "61 * * * *", suspend: true } }), {}, due)?.check).toBe(
+      "cronjob-suspended",
+    );
   });
 
   it("escapes the schedule and the time zone", () => {

@@ -17,7 +17,8 @@ function waiting(count: number, ready = 0) {
 
 /** The history limits are 3 + 1, so the thirteenth Job exceeds three times their sum. */
 const thirteenth = LAST_MS + 12 * MINUTE;
-const suspended = cronJob({ spec: { suspend: true } });
+/** A template has no other finding. */
+const suspended = { ...cronJob({ spec: { suspend: true } }), status: {} };
 
 describe("too-many-jobs", () => {
   it("counts from the Job that exceeds the limit", () => {
@@ -46,7 +47,7 @@ describe("too-many-jobs", () => {
   });
 
   it("uses the history limits of the CronJob", () => {
-    const more = cronJob({ spec: { suspend: true, successfulJobsHistoryLimit: 6 } });
+    const more = { ...suspended, spec: { ...suspended.spec, successfulJobsHistoryLimit: 6 } };
     expect(findingAt(more, { jobs: waiting(20) }, thirteenth + DAY)).toBeUndefined();
     const none = cronJob({ spec: { suspend: true, successfulJobsHistoryLimit: 0, failedJobsHistoryLimit: 0 } });
     expect(findingAt(none, { jobs: waiting(4) }, thirteenth + DAY)?.since).toBe(iso(LAST_MS + 3 * MINUTE));
