@@ -63,7 +63,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   async function settled(): Promise<Answer> {
     let answer: Answer | undefined;
     const evaluate = async (): Promise<boolean> => {
-      answer = withoutPull(await sidecar.api<Answer>("jobs?all"));
+      answer = ofScenarios(await sidecar.api<Answer>("jobs?all"));
       const stuck = answer.findings.filter(({ state }) => state === "stuck");
       return stuck.length === scenarios.length && stuck.length === answer.findings.length;
     };
@@ -95,24 +95,31 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
     expect(live.findings.filter(({ object }) => !names.has(object.namespace))).toEqual([]);
   });
 
+  test("the Job that blocks its CronJob has a finding too", async () => {
+    const { findings } = await sidecar.api<Answer>("jobs?all");
+    expect(findings.filter(({ reason }) => reason === "BlocksNextRun")).toMatchObject([
+      { object: { kind: "Job", namespace: "run-blocked" }, severity: "info" },
+    ]);
+  });
+
   test("a dump with nodes leads to the same findings", async () => {
     const file = written("nodes.yaml", await dumpOf(stage.cluster, "nodes"));
     const found = await jobsInFile(file, `--thresholds=${thresholds}`, `--at=${live.at}`);
-    expect(linesOf(withoutPull(found))).toEqual(linesOf(live));
+    expect(linesOf(ofScenarios(found))).toEqual(linesOf(live));
   });
 
   test("a dump without nodes leads to the same findings, except those about nodes", async () => {
     const found = await jobsInFile(dump, `--thresholds=${thresholds}`, `--at=${live.at}`);
     const ofNodes = /, and node \S+ (?:is ready|has Ready=\S+)/;
     const unknowing = linesOf(live).map((line) => line.replace("NodeLost", "GracePeriodExceeded").replace(ofNodes, ""));
-    expect(linesOf(withoutPull(found))).toEqual(unknowing);
+    expect(linesOf(ofScenarios(found))).toEqual(unknowing);
   });
 
   test.each(LATER)(
     "$after later, with default thresholds, everything is stuck except $young and observed states",
     async ({ ms, young }) => {
       const at = new Date(Date.parse(live.at) + ms).toISOString();
-      const { findings } = withoutPull(await jobsInFile(dump, `--at=${at}`));
+      const { findings } = ofScenarios(await jobsInFile(dump, `--at=${at}`));
       const pending = findings.filter(({ state }) => state === "pending");
       const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "unknown").map(({ check }) => check));
       expect([...names].toSorted()).toEqual(young.toSorted());
@@ -134,10 +141,10 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   });
 });
 
-/** A pod that pulls its image is pending, because the pull must end in time. */
-function withoutPull(answer: Answer): Answer {
+/** Leaves one finding per scenario. A pod that pulls its image is pending, and a Job that blocks its CronJob is `info`. */
+function ofScenarios(answer: Answer): Answer {
   const findings = answer.findings.filter(({ object, state }) => state !== "pending" || object.namespace !== PULLING);
-  return { ...answer, findings };
+  return { ...answer, findings: findings.filter(({ reason }) => reason !== "BlocksNextRun") };
 }
 
 /** Returns the series that alerts use. */
