@@ -63,7 +63,10 @@ describe("stalewatch cronjobs -f", () => {
   });
 
   it("prints the age of a Job that has just failed as 0s", async () => {
-    const dump = jsonList([wireCronJob("export"), wireRun("export", "2026-01-09T10:00:00Z", "Failed", 30)]);
+    const dump = jsonList([
+      wireCronJob("export", {}, { lastSuccessfulTime: "2026-01-09T09:05:00Z" }),
+      wireRun("export", "2026-01-09T10:00:00Z", "Failed", 30),
+    ]);
     const { out } = await run(["jobs", "--no-headers"], dump);
     expect(out).toMatch(/ 0s +job-failed /);
   });

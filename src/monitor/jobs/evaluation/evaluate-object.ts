@@ -77,19 +77,14 @@ export function evaluateObject<T extends KubeObject>(
         times.push(check.startsAt?.(object, cluster, now));
         continue;
       }
-      const { id, thresholds: defaults } = check;
-      const thresholds =
-        raw.annotatedThresholds ??
-        thresholdsFor(object, { id, thresholds: raw.thresholds ?? defaults }, cluster, rules);
+      const thresholds = thresholdsOf(raw, check, { object, cluster, rules });
       times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
       if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
-      const silence = silenceOf(raw.silencedBy ?? object, id, now);
+      const silence = silenceOf(raw.silencedBy ?? object, check.id, now);
       const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
       times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
       if (finding.state !== "pending") {
-        const isLast =
-          check === checks.at(-1) && order.slice(order.indexOf(stage) + 1).every(({ stateless }) => stateless);
-        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLast };
+        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
       }
       pending ??= finding;
       young.push(raw);
@@ -98,6 +93,20 @@ export function evaluateObject<T extends KubeObject>(
     }
   }
   return { finding: pending, dueAt: nextAfter(now, times), isWhole };
+}
+
+function thresholdsOf<T extends KubeObject>(
+  raw: RawFinding,
+  { id, thresholds }: Check<T>,
+  { object, cluster, rules }: { object: DeepReadonly<T>; cluster: ClusterView; rules: ThresholdRules },
+): AgeThresholds {
+  return (
+    raw.annotatedThresholds ?? thresholdsFor(object, { id, thresholds: raw.thresholds ?? thresholds }, cluster, rules)
+  );
+}
+
+function isLastToObserve<T extends KubeObject>(check: Check<T>, stage: Stage<T>, order: readonly Stage<T>[]): boolean {
+  return check === stage.checks.at(-1) && order.slice(order.indexOf(stage) + 1).every(({ stateless }) => stateless);
 }
 
 function* stagesOf<T extends KubeObject>(
