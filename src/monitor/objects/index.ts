@@ -14,7 +14,7 @@ export {
 } from "./cluster-view.ts";
 export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./container-exit.ts";
 export { isTimeZone, Schedule } from "./cron-schedule.ts";
-export { type CronJobRun, latestMs, runOf, scheduledMs, timeOf } from "./cronjob-run.ts";
+export { type CronJobRun, runOf, scheduledMs, timeOf } from "./cronjob-run.ts";
 export {
   type ActiveRun,
   activeRuns,

@@ -14,7 +14,7 @@ const MAX_STAMP_ERROR_MS = 38 * 60 * 60_000;
 /** Charts end the name of a Job with the revision of the release, or with a hash. */
 const HELM_SUFFIX = /-(?:\d+|(?=[a-z]*\d)[a-z\d]{5,})$/;
 
-/** A UUID, a hash, the characters that Kubernetes generates, or letters and digits in turns. Each has a letter, so it is no date. */
+/** A UUID, a hash, the characters that Kubernetes generates, or letters and digits in turns. Each has a letter, so it is not a date. */
 const RANDOM_SUFFIX =
   /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-z])(?:(?=[a-f]*\d)[\da-f]{7,}|(?![a-z]*(?:sql|http))[b-df-hj-np-tv-xz24-9]{5}|(?=[a-z\d]*[a-z]\d)(?=[a-z\d]*\d[a-z])[a-z\d]{8,}))$/;
 

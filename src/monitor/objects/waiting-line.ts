@@ -11,7 +11,7 @@ const LACKS_ROOM = /Insufficient |Too many pods/;
 /** Enough for a usual wait. The finding depends on the pods of each. */
 const MAX_AHEAD = 10;
 
-/** A pod that was scheduled sooner has not stood in line. */
+/** A pod that was scheduled sooner has not waited for room. */
 const MIN_WAIT_MS = 60_000;
 
 /** Multiple of the usual wait. */
