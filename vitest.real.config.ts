@@ -50,6 +50,9 @@ const lag = filesOf(["lag-proof"]);
 /** Need no cluster, and mostly compute. */
 const packaging = filesOf(["connect", "install", "kubectl", "package", "released", "shells", "status-page-memory"]);
 
+/** In CI, `packaging` gets only the CPU time that the clusters leave, so an installation can take ten times as long as alone. */
+const COMPUTING_MS = 600_000;
+
 /** Run in real time, so a low priority would make them time out. */
 const browser = filesOf(["demo", "status-page"]);
 
@@ -85,7 +88,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       { extends: true, test: { name: "alerts", include: alerts } },
       { extends: true, test: { name: "faults", include: faults } },
       { extends: true, test: { name: "lag", include: lag } },
-      { extends: true, test: { name: "packaging", include: packaging } },
+      { extends: true, test: { name: "packaging", include: packaging, testTimeout: COMPUTING_MS, hookTimeout: COMPUTING_MS } },
       { extends: true, test: { name: "browser", include: browser } },
     ],
   },

@@ -29,7 +29,7 @@ describe.each([
     const project = machine.project();
     await project.withPath(node20).output("npm", "install", await source());
     shell = project.withPath(join(project.folder, "node_modules/.bin"));
-  }, 600_000);
+  });
 
   test("runs the demo with Node 24", async () => {
     const result = await shell.run("stalewatch", "demo", "--for", "1s");

@@ -20,7 +20,7 @@ describe("the npm package", () => {
   beforeAll(async () => {
     installed = await InstalledPackage.create();
     ({ folder } = installed);
-  }, 300_000);
+  });
   afterAll(() => installed?.[Symbol.asyncDispose]());
 
   test("prints its version", async () => {
@@ -54,7 +54,7 @@ describe("the npm package", () => {
     await using application = await InstalledPackage.create(...openTelemetry("1.9.0", "0.223.3"));
     await expectTraces(application, "own SDK");
     await expectTraces(application, "API only");
-  }, 300_000);
+  });
 
   // Adds to the shared folder, so it follows the test of the size.
   test("traces each reconcile in an application with the newest OpenTelemetry API and its own SDK", async () => {
@@ -62,7 +62,7 @@ describe("the npm package", () => {
       ...openTelemetry(dependencies["@opentelemetry/api"], dependencies["@opentelemetry/sdk-node"]),
     );
     await expectTraces(installed, "own SDK");
-  }, 300_000);
+  });
 
   test("exports with grpc from the commands, which need no other package", async () => {
     const paths = new Set<string>();

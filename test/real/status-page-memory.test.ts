@@ -115,4 +115,4 @@ test("50 open pages, slow readers and cut connections do not grow the sidecar's 
   expect(least("rss", 11) - least("rss", 4)).toBeLessThan(30);
   expect(least("live", 11) - before.live).toBeLessThan(15);
   await expect.poll(async () => (await memoryOf(observed)).live - before.live, POLL).toBeLessThan(6);
-}, 300_000);
+});
