@@ -88,7 +88,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       { extends: true, test: { name: "alerts", include: alerts } },
       { extends: true, test: { name: "faults", include: faults } },
       { extends: true, test: { name: "lag", include: lag } },
-      { extends: true, test: { name: "packaging", include: packaging, testTimeout: COMPUTING_MS, hookTimeout: COMPUTING_MS } },
+      {
+        extends: true,
+        test: { name: "packaging", include: packaging, testTimeout: COMPUTING_MS, hookTimeout: COMPUTING_MS },
+      },
       { extends: true, test: { name: "browser", include: browser } },
     ],
   },

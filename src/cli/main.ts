@@ -105,6 +105,7 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     declare(parser, command, aliases);
     args = withLongFlags(args, command.flags);
     parser.action(async () => {
+      if (parser.args.length > 0 && args.some((word) => /^--token=bearer$/i.test(word))) throw strayCredential();
       const settings = await settingsOf(command, parser, aliases, terminal);
       const { args: allArguments } = parser;
       exitCode = await command.run(settings, { terminal, commands, argument: allArguments[0], allArguments, signal });
@@ -116,13 +117,15 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return EXIT.success;
     if (args.length > 1 && selected?.startsWith("-")) throw new UsageError("no command", "see stalewatch --help");
-    if (error.code === "commander.excessArguments" && args.some(isSecretFlag)) {
-      // It may be the end of a value such as `Bearer TOKEN`.
-      throw new UsageError("unexpected argument, which may be a credential", "put quotes around a value with spaces");
-    }
+    if (error.code === "commander.excessArguments" && args.some(isSecretFlag)) throw strayCredential();
     throw usageError(error, program, selected, aliases, terminal);
   }
   return exitCode;
+}
+
+/** The argument may be the end of a value such as `Bearer TOKEN`, so no message must quote it. */
+function strayCredential(): UsageError {
+  return new UsageError("unexpected argument, which may be a credential", "put quotes around a value with spaces");
 }
 
 /** Reads the settings of a command, and prints each remark about them once. */

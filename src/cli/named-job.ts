@@ -1,38 +1,71 @@
 import { oneLine, StalewatchError } from "../runtime/base/index.ts";
-import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import type { JobsAnswer, JobsQuery } from "../monitor/jobs/index.ts";
 import { UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";
 import { mayHideFindings } from "./unread.ts";
 
-// The argument of `stalewatch jobs NAME`.
+// The argument of `stalewatch jobs NAME` and `stalewatch cronjobs NAME`.
 
 /** The spellings of kubectl, of `-o name` and of the table. */
 const JOB_TYPE = /^jobs?(\.v1)?(\.batch)?\//i;
+const CRONJOB_TYPE = /^(cronjobs?|cj)(\.v1)?(\.batch)?\//i;
+const OWNER = /^[a-z][\w.-]*\/[^/]+$/i;
 
 /** Returns the name in `NAME` or `job/NAME`. Throws a `UsageError`. */
 export function jobNameOf(argument: string): string {
-  const name = argument.replace(JOB_TYPE, "");
-  const typed = oneLine(argument);
+  return nameIn(argument, "Job", JOB_TYPE);
+}
+
+/** Returns the name in `NAME` or `cronjob/NAME`. Throws a `UsageError`. */
+export function cronJobNameOf(argument: string): string {
+  return nameIn(argument, "CronJob", CRONJOB_TYPE);
+}
+
+function nameIn(argument: string, kind: string, prefix: RegExp): string {
+  const name = argument.replace(prefix, "");
+  const [typed, type] = [oneLine(argument), kind.toLowerCase()];
   if (name === argument && looksLikeDump(name)) {
-    throw new UsageError(`${typed} looks like a file`, `use -f ${typed}, or job/${typed} for a Job with that name`);
+    throw new UsageError(
+      `${typed} looks like a file`,
+      `use -f ${typed}, or ${type}/${typed} for a ${kind} with that name`,
+    );
   }
   if (name === "" || name.includes("/")) {
-    throw new UsageError(`"${typed}" is not the name of a Job`, "use NAME or job/NAME, and -n for the namespace");
+    throw new UsageError(
+      `"${typed}" is not the name of a ${kind}`,
+      `use NAME or ${type}/NAME, and -n for the namespace`,
+    );
   }
   return name;
 }
 
+/** What to look for. A Job comes before an owner with the same name. */
+export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "owner">[] {
+  if (OWNER.test(argument) && !JOB_TYPE.test(argument)) return [{ owner: argument }];
+  const name = jobNameOf(argument);
+  // Alerts name the runs of a tool that sets no owner as `Job/prefix-*`.
+  return name === argument || name.endsWith("*") ? [{ name }, { owner: name }] : [{ name }];
+}
+
+export function isFound({ jobs = [], owners = [], findings }: JobsAnswer): boolean {
+  return jobs.length + owners.length + findings.length > 0;
+}
+
 /** Throws `JOB_NOT_FOUND`, because an answer without findings would look like a healthy Job. */
-export function requireJob(
-  { jobs = [], findings, unread }: JobsAnswer,
-  name: string,
-  namespaces: readonly string[],
-): void {
-  if (jobs.length + findings.length > 0) return;
-  const problem = `Job ${oneLine(name)} not found${inNamespaces(namespaces)}`;
-  const gap = unread.find((part) => mayHideFindings([part]) && ["files", "jobs.batch"].includes(part.what));
-  if (gap) throw new StalewatchError("JOB_NOT_FOUND", `${problem}, but it may be in what was not read`, gap.message);
+export function requireJob(answer: JobsAnswer, argument: string, namespaces: readonly string[]): void {
+  if (isFound(answer)) return;
+  if (CRONJOB_TYPE.test(argument)) throw notFound(`CronJob ${cronJobNameOf(argument)}`, namespaces, answer.unread);
+  // An unknown kind is more likely a namespace or a folder, for which `jobNameOf` throws.
+  throw notFound(`Job ${jobNameOf(argument)}`, namespaces, answer.unread);
+}
+
+/** `what` is a kind and a name. */
+export function notFound(what: string, namespaces: readonly string[], unread: JobsAnswer["unread"]): StalewatchError {
+  const problem = `${oneLine(what)} not found${inNamespaces(namespaces)}`;
+  const type = what.startsWith("CronJob") ? "cronjobs.batch" : "jobs.batch";
+  const gap = unread.find((part) => mayHideFindings([part]) && ["files", type].includes(part.what));
+  if (gap) return new StalewatchError("JOB_NOT_FOUND", `${problem}, but it may be in what was not read`, gap.message);
   const remedy = namespaces.length > 0 ? "check the name, or use -A" : "check the name; a namespace needs -n";
-  throw new StalewatchError("JOB_NOT_FOUND", problem, remedy);
+  return new StalewatchError("JOB_NOT_FOUND", problem, remedy);
 }

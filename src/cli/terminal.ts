@@ -11,6 +11,8 @@ export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Width of the help. */
   readonly columns: number;
+  /** Width to which long rows are cut. Unset if results go to a pipe or a file, which get whole rows. */
+  readonly width?: number | undefined;
   /** Whether results may be colored: on a terminal, unless NO_COLOR is set (https://no-color.org). */
   readonly color: boolean;
   /** Whether a person reads `err`. */
@@ -33,6 +35,7 @@ export function systemTerminal(): Terminal {
     },
     env,
     columns: stdout.columns ?? DEFAULT_COLUMNS,
+    width: stdout.isTTY && stdout.columns > 0 ? stdout.columns : undefined,
     color: stdout.isTTY && stdout.hasColors(env),
     interactive: stderr.isTTY,
   };

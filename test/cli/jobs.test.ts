@@ -87,16 +87,19 @@ describe("stalewatch jobs -f", () => {
 
   it("lists findings below their thresholds only with --all", async () => {
     const at = "2026-01-02T03:09:05Z";
-    expect((await jobs(DUMP, "--at", at)).out).toBe("No stuck Jobs found: 2 of 2 Jobs healthy.\n");
+    expect((await jobs(DUMP, "--at", at)).out).toBe(
+      "No stuck Jobs found: 1 of 2 Jobs healthy. Add --all to see 1 young problem (image-pull).\n",
+    );
     expect((await jobs(DUMP, "--at", at, "--all")).out).toMatch(/ pending +5m +image-pull /);
   });
 
-  it("points to --all only if all findings of a dump are too young to be listed", async () => {
+  it("points to --all only if a selected finding is too young to be listed", async () => {
     const young = "2026-01-02T03:09:05Z";
-    expect((await jobs(DUMP, "--at", young)).err).toBe("note: add --all to see 1 young problem\n");
-    expect((await jobs(DUMP, "--at", young, "--all")).err).toBe("");
-    expect((await jobs(DUMP, "--at", young, "-n", "other")).err).toBe("");
-    expect((await jobs(DUMP, "--at", AT)).err).toBe("");
+    expect((await jobs(DUMP, "--at", young)).out).toContain("--all");
+    expect((await jobs(DUMP, "--at", young, "--all")).out).toMatch(/\n1 of 2 Jobs healthy\.\n$/);
+    expect((await jobs(DUMP, "--at", young, "-n", "other")).out).not.toContain("--all");
+    expect((await jobs(DUMP, "--at", AT)).out).not.toContain("--all");
+    expect((await jobs(DUMP, "--at", young, "--exit-code")).code).toBe(0);
   });
 
   it("selects namespaces", async () => {

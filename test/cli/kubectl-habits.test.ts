@@ -287,7 +287,9 @@ describe("kubectl's habits", () => {
   it.each([
     ["jobs -l a=(", 'invalid --selector "a=(": write it as'],
     ["jobs export -l a", "--selector cannot be used with a name"],
-    ["jobs cronjob/a", '"cronjob/a" is not the name of a Job'],
+    ["jobs shop/cronjob/a", '"shop/cronjob/a" is not the name of a Job'],
+    ["cronjobs job/a", '"job/a" is not the name of a CronJob'],
+    ["jobs --token Bearer s3cret", "unexpected argument, which may be a credential"],
     ["jobs dump.yaml", "dump.yaml looks like a file: use -f dump.yaml"],
     ["jobs a b", "unexpected argument b: see stalewatch jobs --help"],
     ["jobs -w -f x", "--watch cannot be used with --filename"],

@@ -46,8 +46,11 @@ describe("stalewatch", () => {
     [["version", "-o", "xml"], 'error: invalid --output "xml": use table, json or yaml\n'],
     [["replay"], "error: missing argument FILE: see stalewatch replay --help\n"],
     [["jobs", "-n"], "error: --namespace requires a value: see stalewatch jobs --help\n"],
-    [["cronjobs", "shop"], "error: unexpected argument shop: did you mean -n shop?\n"],
-    [["cronjobs", "dump.yaml"], "error: unexpected argument dump.yaml: see stalewatch cronjobs --help\n"],
+    [["record", "shop"], "error: unexpected argument shop: did you mean -n shop?\n"],
+    [
+      ["cronjobs", "dump.yaml"],
+      "error: dump.yaml looks like a file: use -f dump.yaml, or cronjob/dump.yaml for a CronJob with that name\n",
+    ],
   ])("%j is an error on one line, with exit code 2", async (argv, err) => {
     expect(await stalewatch(...argv)).toEqual({ code: 2, out: "", err });
   });

@@ -4,6 +4,7 @@ import { cronJobsListing } from "../tables/cronjobs.ts";
 import { clusterFlags, cronFlags, type CronSettings, namespacesOf, scopeFlags, sidecarFlags } from "../flags/common.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
+import { cronJobNameOf, notFound } from "../named-job.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
@@ -23,19 +24,30 @@ export const command: Command<CronJobsSettings> = {
     ...clusterFlags,
     ...sidecarFlags(["filename", "at", "cron-time-zone", "kubeconfig", "context"]),
   },
+  argument: ["[NAME]", "show only the CronJob with this name; cronjob/NAME works too"],
   examples: [
     "stalewatch cronjobs -n shop",
+    "stalewatch cronjobs nightly-export",
     "stalewatch cronjobs -l team=billing -o wide --watch",
     "stalewatch cronjobs --sidecar http://127.0.0.1:8083 -o json",
   ],
   async run(settings, context) {
     const { cronTimeZone, selector } = settings;
+    const name = context.argument === undefined ? undefined : cronJobNameOf(context.argument);
     const question: Question<CronJobsAnswer> = {
       feature: "cronJobs",
       types: cronJobTypes,
       options: { cronTimeZone },
       ask: (answers, namespaces) => answers.cronJobs({ namespaces, selector }),
       askSidecar: () => fromSidecar(settings, context),
+      select: (answer) => ({
+        ...answer,
+        cronJobs: answer.cronJobs.filter((one) => name === undefined || one.name === name),
+      }),
+      check({ cronJobs, unread }, namespaces) {
+        if (name === undefined || cronJobs.some((one) => one.name === name)) return;
+        throw notFound(`CronJob ${name}`, namespaces, unread);
+      },
       listing: (answer, view) => cronJobsListing(answer, view, context.terminal),
     };
     return await runQuestion(question, settings, context);

@@ -1,4 +1,4 @@
-import { omitUndefined, pluralize } from "../../runtime/base/index.ts";
+import { omitUndefined } from "../../runtime/base/index.ts";
 import { isNarrow, type JobsAnswer, type JobsQuery } from "../../monitor/jobs/index.ts";
 import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
@@ -18,10 +18,11 @@ import { type Flags, toggle } from "../flags/definition.ts";
 import { fileFlags } from "../flags/files.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
-import { jobNameOf, requireJob } from "../named-job.ts";
+import { isFound, lookupsOf, requireJob } from "../named-job.ts";
 import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
+import { ownerListing } from "../tables/owner.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
@@ -35,8 +36,8 @@ type JobsSettings = QuestionSettings &
     readonly exitCode: boolean;
   };
 
-/** The settings, and the name of the Job if the user has given one. */
-type Request = JobsSettings & Pick<JobsQuery, "name">;
+/** The settings, and what the user has named. */
+type Request = JobsSettings & Pick<JobsQuery, "name" | "owner">;
 
 const flags: Flags<JobsSettings> = {
   ...scopeFlags,
@@ -58,17 +59,18 @@ const flags: Flags<JobsSettings> = {
 
 export const command: Command<JobsSettings> = {
   flags,
-  argument: ["[NAME]", "show this Job with its timeline, evidence and next steps; job/NAME works too"],
+  argument: ["[NAME]", "show this Job, CronJob or other owner with evidence and next steps; KIND/NAME works too"],
   examples: [
     "stalewatch jobs -n shop",
     "stalewatch jobs -n shop nightly-export-29957760",
+    "stalewatch jobs -n shop cronjob/nightly-export",
     "stalewatch jobs -l team=billing --watch",
     "kubectl get jobs,pods,cronjobs,events,leases -A -o yaml | stalewatch jobs -f -",
     "stalewatch jobs -f must-gather.tar.gz --at 2026-01-02T03:04:05Z -o json",
   ],
   async run(settings, context) {
     const { argument } = context;
-    const request = argument === undefined ? settings : withName(settings, jobNameOf(argument));
+    const request = argument === undefined ? settings : withName(settings);
     if (settings.logs && !settings.watch && (settings.sidecar !== undefined || settings.files.length > 0)) {
       throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
     }
@@ -77,48 +79,57 @@ export const command: Command<JobsSettings> = {
 };
 
 /** Someone who asks about one Job also wants to know about a young problem. */
-function withName(settings: JobsSettings, name: string): Request {
+function withName(settings: JobsSettings): JobsSettings {
   if (settings.selector !== undefined) throw new UsageError("--selector cannot be used with a name", "remove one");
-  return { ...settings, name, all: true };
+  return { ...settings, all: true };
 }
 
-function questionOf(request: Request, context: Context): Question<JobsAnswer> {
-  const { owners, thresholds, cronTimeZone, terminationMessages, all, selector, name } = request;
-  const { terminal, signal } = context;
+function questionOf(request: JobsSettings, context: Context): Question<JobsAnswer> {
+  const { owners, thresholds, cronTimeZone, terminationMessages, all, selector } = request;
+  const { terminal, signal, argument } = context;
+  const [first = {}, second] = argument === undefined ? [] : lookupsOf(argument);
   return {
     feature: "jobs",
     types: [resources.jobs],
     options: { ...owners, thresholds, terminationMessages, cronTimeZone },
     ask(answers, namespaces) {
-      const answer = answers.jobs({ all, selector, name, namespaces });
-      // A file does not age, so asking again would never show these findings.
-      const isEmptyFile = request.files.length > 0 && answer.findings.length === 0;
-      const young = isEmptyFile ? answers.jobs({ all: true, selector, name, namespaces }).findings.length : 0;
-      if (young > 0) note(terminal, `add --all to see ${pluralize(young, "young problem")}`);
-      return answer;
+      const answer = answers.jobs({ all, selector, namespaces, ...first });
+      return !second || isFound(answer) ? answer : orFound(answers.jobs({ all, namespaces, ...second }), answer);
     },
     async askSidecar() {
-      const answer = await fromSidecar(request, context);
+      const asked = await fromSidecar({ ...request, ...first }, context);
+      if (first.owner !== undefined) requireApplied(asked.owners, "by owner");
+      const answer =
+        !second || isFound(asked) ? asked : orFound(await fromSidecar({ ...request, ...second }, context), asked);
       return terminationMessages ? answer : { ...answer, findings: answer.findings.map(withoutTerminationMessage) };
     },
     complete: async (answer, connection) => (request.logs ? await withLogs(answer, { ...connection, signal }) : answer),
     check(answer, namespaces) {
-      if (name !== undefined) requireJob(answer, name, namespaces);
+      if (argument !== undefined) requireJob(answer, argument, namespaces);
     },
-    listing: (answer, view) =>
-      name === undefined ? jobsListing(answer, view, terminal) : jobListing(answer, name, view, terminal),
+    listing(answer, view) {
+      if (answer.owners) return ownerListing(answer, view, terminal);
+      return first.name === undefined
+        ? jobsListing(answer, view, terminal)
+        : jobListing(answer, first.name, view, terminal);
+    },
     exitCode: (answer) => (request.exitCode ? exitCodeOf(answer, request) : EXIT.success),
   };
 }
 
-function exitCodeOf(answer: JobsAnswer, request: Request): number {
-  const { findings, unread, selector, objects, jobs = [] } = answer;
+/** An older sidecar does not select by owner, and so has no `owners`. */
+function orFound(byOwner: JobsAnswer, byName: JobsAnswer): JobsAnswer {
+  return byOwner.owners?.length ? byOwner : byName;
+}
+
+function exitCodeOf(answer: JobsAnswer, request: JobsSettings): number {
+  const { findings, unread, selector, objects, owners, jobs = [] } = answer;
   const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
-  // An earlier run has no finding.
-  const hasFailed = jobs.some(({ state }) => state === "failed") && !isSilenced;
+  // An earlier run has no finding. It counts only if the user has asked for that run.
+  const hasFailed = !owners && jobs.some(({ state }) => state === "failed") && !isSilenced;
   if (hasFailed || findings.some(needsAttention)) return EXIT.found;
   const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
-  const isPartial = request.name === undefined && isOnlyOwnNamespace(answer, request);
+  const isPartial = answer.jobs === undefined && isOnlyOwnNamespace(answer, request);
   return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
 }
 
@@ -140,11 +151,11 @@ async function fromSidecar(settings: Request, { terminal, signal }: Context): Pr
 }
 
 function pathOf(request: Request): string {
-  const { all, name } = request;
+  const { all, name, owner } = request;
   const namespaces = namespacesOf(request);
   // The API applies namespaces only together with a name or a selector, and an empty selector matches everything.
   const selector = isNarrow(request) || namespaces.length === 0 ? request.selector : "";
-  const selection = new URLSearchParams(omitUndefined({ selector, name }));
+  const selection = new URLSearchParams(omitUndefined({ selector, name, owner }));
   for (const namespace of namespaces) selection.append("namespace", namespace);
   const query = [all ? "all" : "", selection.toString()].filter(Boolean).join("&");
   return query === "" ? "jobs" : `jobs?${query}`;

@@ -109,6 +109,6 @@ function section(title: string, lines: readonly string[]): string {
   return lines.length > 0 ? `  ${title}:\n${indented.join("")}` : "";
 }
 
-function aligned(rows: readonly (readonly string[])[], indent: string): string {
+export function aligned(rows: readonly (readonly string[])[], indent: string): string {
   return renderRows(rows, { widths: widthsOf(rows) }).replaceAll(/^(?=.)/gm, indent);
 }

@@ -1,9 +1,9 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { JobsAnswer } from "../../monitor/jobs/index.ts";
-import type { Finding } from "../../monitor/findings/index.ts";
+import type { Finding, NextStep } from "../../monitor/findings/index.ts";
 import type { LogSource } from "../container-logs.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import { colored, formatAge, type Paint, renderTable } from "../output.ts";
+import { colored, formatAge, type Paint, renderFitted, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
@@ -16,7 +16,7 @@ const WIDE_HEADER = HEADER.toSpliced(-1, 0, "REASON", "OWNER", "SINCE");
 export function jobsListing(
   answer: JobsAnswer,
   { namespaces, isWide }: ListingView,
-  terminal: Pick<Terminal, "color">,
+  terminal: Pick<Terminal, "color" | "width">,
 ): Listing {
   return {
     header: isWide ? WIDE_HEADER : HEADER,
@@ -46,7 +46,7 @@ function typedName({ apiVersion, kind, name }: Finding["object"]): string {
 export function renderJobs(
   answer: JobsAnswer,
   namespaces: readonly string[],
-  terminal: Pick<Terminal, "color">,
+  terminal: Pick<Terminal, "color" | "width">,
   isWide = false,
 ): string {
   const { findings } = answer;
@@ -58,7 +58,7 @@ export function renderJobs(
 function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): string {
   const { findings, counts, objects, unread, selector } = answer;
   const { jobs = 0, pods = 0 } = objects;
-  const summary = `${renderCounts(answer)}.${notRead(unread)}\n`;
+  const summary = `${renderCounts(answer)}${renderOthers(answer)}.${renderYoung(answer)}${notRead(unread)}\n`;
   if (findings.length > 0) return summary;
   if (mayHideFindings(unread) || counts.unknown > 0) {
     // The counts of a sidecar are not about a namespace that it does not watch.
@@ -82,6 +82,21 @@ function renderCounts({ findings, healthy, counts: { failed, unknown }, objects,
   return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
 }
 
+/** Counts of Jobs alone would contradict a table that lists something else. */
+function renderOthers({ findings, healthy, objects }: JobsAnswer): string {
+  if (findings.length === 0 || healthy < (objects["jobs"] ?? 0)) return "";
+  const byKind = Map.groupBy(findings, ({ object: { kind } }) => (kind === "Job" ? "deleted Job" : oneLine(kind)));
+  const counts = Array.from(byKind, ([kind, { length }]) => pluralize(length, kind));
+  return `, but ${counts.join(" and ")} ${findings.length === 1 ? "has" : "have"} a finding`;
+}
+
+/** Names the pending findings that the table leaves out. */
+function renderYoung({ young = {}, findings }: JobsAnswer): string {
+  const count = Object.values(young).reduce((sum, one) => sum + one, 0);
+  if (count === 0 || findings.some(({ state }) => state === "pending")) return "";
+  return ` Add --all to see ${pluralize(count, "young problem")} (${oneLine(Object.keys(young).join(", "))}).`;
+}
+
 export function renderLog({ object, log }: LogSource): string {
   if (!log?.lines) return "";
   const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
@@ -91,22 +106,33 @@ export function renderLog({ object, log }: LogSource): string {
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
 export function renderFindings(
   findings: readonly Finding[],
-  terminal: Pick<Terminal, "color">,
+  terminal: Pick<Terminal, "color" | "width">,
   isWide = false,
 ): string {
   const byCause = Map.groupBy(findings, (finding) => (sharesRow(finding) ? rowKeyOf(finding) : finding));
+  const rows = [...byCause.values()].map(rowOf);
   const table = isWide
     ? renderTable(WIDE_HEADER, findings.map(wideRowOf), paintFindings(terminal))
-    : renderTable(HEADER, [...byCause.values()].map(rowOf), paintFindings(terminal));
-  const next = (findings.find(({ causedBy }) => !causedBy) ?? findings[0])?.next[0];
-  if (!next) return table;
-  return `${table}\nNext: ${oneLine(next.text)}\n${next.command === undefined ? "" : `  ${oneLine(next.command)}\n`}`;
+    : renderFitted(HEADER, rows, paintFindings(terminal), terminal.width);
+  const first = findings.find(({ causedBy }) => !causedBy) ?? findings[0];
+  const isCut = (finding: Finding): boolean => !table.includes(oneLine(whyOf(finding)));
+  const why = first && terminal.width !== undefined && isCut(first) ? `Why: ${oneLine(whyOf(first))}\n` : "";
+  const cut = terminal.width !== undefined && [...byCause.values()].find(([one]) => one && one !== first && isCut(one));
+  const rest = cut ? "\nFor the rest of a row: stalewatch jobs -n NAMESPACE OBJECT\n" : "";
+  const step = renderStep(first?.next[0]);
+  return `${table}${why + step && "\n"}${why}${step}${rest}`;
 }
 
-/** The runs of one owner share a row if nothing but their names and ages differs. */
+function renderStep(step: NextStep | undefined): string {
+  if (!step) return "";
+  return `Next: ${oneLine(step.text)}\n${step.command === undefined ? "" : `  ${oneLine(step.command)}\n`}`;
+}
+
+/** The runs of one owner share a row if nothing but their names, ages and counts differs. */
 function rowKeyOf(finding: Finding): string {
   const { cause, object, owner, check } = finding;
-  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), whyOf(finding)]);
+  const why = whyOf(finding).replaceAll(/\d+ (?=restarts|pods)/g, "");
+  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), why]);
 }
 
 function sharesRow(finding: Finding): boolean {

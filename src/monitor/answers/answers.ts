@@ -72,7 +72,7 @@ export class Features implements Answers {
   }
 
   jobs(query: JobsQuery): JobsAnswer {
-    return this.useJobs().answer(query, this.findings(query));
+    return this.useJobs().answer(query, this.findings({ ...query, all: true }));
   }
 
   cronJobs(query: Query): CronJobsAnswer {

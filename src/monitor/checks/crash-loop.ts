@@ -6,16 +6,6 @@ import {
   type Job,
   type Pod,
 } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
-import {
-  type ClusterView,
-  describeExit,
-  isDeleting,
-  podStart,
-  startedSince,
-  stepsAfterExit,
-  wordsAboutExit,
-} from "../objects/index.ts";
 import {
   bySinceAndPod,
   firstLines,
@@ -27,6 +17,16 @@ import {
   sinceOf,
   warningAfter,
 } from "../findings/index.ts";
+import {
+  type ClusterView,
+  describeExit,
+  isDeleting,
+  podStart,
+  startedSince,
+  stepsAfterExit,
+  wordsAboutExit,
+} from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 /** A few failures are normal. */
 const MAX_FAILURES = 5;
@@ -84,7 +84,7 @@ function crashingContainer(
     reason: "CrashLoop",
     ...sinceIn(first),
     untilMs: Math.min(...crashing.map(({ status }) => recoveredAt(status))),
-    message: `Container ${oneLine(first.status.name)} has crashed more than ${MAX_FAILURES} times${exit.exitCode ? `: it ${describeExit(exit, words)}` : ""}`,
+    message: `Container ${oneLine(first.status.name)} keeps crashing, with ${first.status.restartCount} restarts${exit.exitCode ? `: it ${describeExit(exit, words)}` : ""}`,
     pods: crashing.map(({ pod }) => pod),
     evidence: firstLines(
       crashing.map(({ pod, status: { name: container, restartCount, lastState } }) => {
@@ -119,7 +119,7 @@ function failingPods(job: DeepReadonly<Job>): RawFinding | undefined {
   return {
     reason: "PodsFailing",
     ...since,
-    message: `More than ${MAX_FAILURES} pods have failed, none has succeeded, and backoffLimit is ${backoffLimit}`,
+    message: `${failed} pods have failed, none has succeeded, and backoffLimit is ${backoffLimit}`,
     evidence: [`${nameOf("Job", job)}: failed ${failed}, succeeded 0`],
     next: [readLog(job), readEvents("Job", job)],
   };

@@ -4,6 +4,7 @@ import {
   kubectl,
   leaderCause,
   nameOf,
+  type NextStep,
   printObject,
   quoted,
   type RawFinding,
@@ -121,17 +122,38 @@ function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
   const expiry = expiryOf(lease);
   const from = leaderFrom(lease);
   if (!expiry || from === undefined || now < from) return undefined;
-  if (!isAlwaysHeld(lease) && !hasRunningHolder(lease, cluster)) return undefined;
+  const pod = isAlwaysHeld(lease) ? undefined : runningHolder(lease, cluster);
+  if (!isAlwaysHeld(lease) && pod === undefined) return undefined;
   const leader = quoted(lease.spec.holderIdentity);
+  const { name } = lease.metadata;
   return {
     reason: "LeaseNotRenewed",
     ...expiry,
     thresholds: LEADER_THRESHOLDS,
+    headline: `${pod === undefined ? name : `The controller with the Lease ${quoted(name)}`} has no leader`,
     message: `The lease expired at ${rfc3339(expiry.sinceMs)}, and there is no new leader${leader && ` after ${leader}`}`,
     evidence: [leaseLine(lease)],
-    next: [readLease(lease), { text: "Check the pods of the component.", command: kubectl(lease)`get pods -o wide` }],
+    next: [...(pod === undefined ? controlPlaneSteps(lease) : holderSteps(lease, pod)), readLease(lease)],
     cause: leaderCause(lease.metadata),
   };
+}
+
+function controlPlaneSteps(lease: DeepReadonly<Lease>): readonly NextStep[] {
+  const { name } = lease.metadata;
+  return [
+    {
+      text: `Check that ${name} runs. On a managed cluster, tell the provider.`,
+      command: kubectl(lease)`get pods -l component=${name} -o wide`,
+    },
+    { text: `Read the log of ${name}.`, command: kubectl(lease)`logs -l component=${name} --tail=100` },
+  ];
+}
+
+function holderSteps(lease: DeepReadonly<Lease>, pod: string): readonly NextStep[] {
+  return [
+    { text: "Read the log of the last leader, whose pod still runs.", command: kubectl(lease)`logs ${pod} --tail=100` },
+    { text: "If it hangs, delete its pod, so that another one can lead.", command: kubectl(lease)`delete pod ${pod}` },
+  ];
 }
 
 /** Every cluster needs these leaders, so their expired leases never belong to removed components. */
@@ -151,9 +173,10 @@ function leaderFrom(lease: DeepReadonly<Lease>): number | undefined {
   return expiry === undefined || isAlwaysHeld(lease) ? expiry : expiry + LEADER_THRESHOLDS.warningMs;
 }
 
-function hasRunningHolder(lease: DeepReadonly<Lease>, cluster: ClusterView): boolean {
+/** Returns the name of the holder's pod. */
+function runningHolder(lease: DeepReadonly<Lease>, cluster: ClusterView): string | undefined {
   const { namespace = "" } = lease.metadata;
-  return holderPodNames(lease).some((name) => {
+  return holderPodNames(lease).find((name) => {
     const pod = cluster.find(resources.pods, { namespace, name });
     return pod !== undefined && pod !== null && !isFinishedPod(pod);
   });

@@ -1,6 +1,5 @@
 import { compareText } from "../../runtime/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
 import {
   bySince,
   describeObject,
@@ -12,6 +11,7 @@ import {
   warningAfter,
 } from "../findings/index.ts";
 import { createdSince, finishedSince, isSuspended } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 /** Kubernetes' defaults. */
 const DEFAULT_LIMITS = { successful: 3, failed: 1 };
@@ -60,8 +60,8 @@ export const tooManyJobs: Check<CronJob> = {
       ...sinceIn(first),
       message:
         jobs === waiting
-          ? `More than ${max} Jobs have no ready pod`
-          : `More than ${max} finished Jobs exist, but the history limits are ${successful} successful and ${failed} failed ones`,
+          ? `${jobs.length} Jobs have no ready pod`
+          : `${jobs.length} finished Jobs exist, but the history limits are ${successful} successful and ${failed} failed ones`,
       evidence: firstLines(jobs.map(({ job }) => nameOf("Job", job))),
       next: [
         describeObject("job", first.job, "Check one of the Jobs."),

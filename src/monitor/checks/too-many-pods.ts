@@ -1,7 +1,7 @@
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
 import { identifier, kubectl, mergePatch, nameOf, sinceOf, warningAfter } from "../findings/index.ts";
 import { podSelectorOf } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 /** Multiple of the number of pods that the spec explains. */
 const FACTOR = 10;
@@ -41,7 +41,7 @@ export const tooManyPods: Check<Job> = {
     return {
       reason: "TooManyPods",
       ...since,
-      message: `More than ${max} pods have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
+      message: `${unsuccessful.length} pods have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
       evidence: [`${nameOf("Job", job)}: ${unsuccessful.length} pods, active ${active}, failed ${failed}`],
       next: [
         mergePatch("job", job, "Suspend the Job.", { spec: { suspend: true } }),

@@ -1,5 +1,5 @@
 import type { Job, Pod } from "../../runtime/kube/index.ts";
-import type { Check, CheckInfo } from "./definition.ts";
+import { firstLines, nameOf, type RawFinding, warningAfter } from "../findings/index.ts";
 import {
   type ClusterView,
   lingeringFacts,
@@ -8,7 +8,7 @@ import {
   lingeringPods,
   nodeOf,
 } from "../objects/index.ts";
-import { firstLines, nameOf, type RawFinding, warningAfter } from "../findings/index.ts";
+import type { Check, CheckInfo } from "./definition.ts";
 
 /** Until then, pod-not-terminating reports the pod. */
 const UNKILLABLE_AFTER_MS = 24 * 60 * 60_000;
@@ -56,7 +56,7 @@ function findingOf(pods: readonly LingeringPod[], cluster: ClusterView, now: num
   if (!node || node.problem) return undefined;
   return {
     reason: "UnkillableProcess",
-    message: `${nameOf("Pod", first.pod)} has not terminated for more than a day, although node ${node.name} is ready`,
+    message: `${nameOf("Pod", first.pod)} does not terminate, although node ${node.name} is ready`,
     evidence: firstLines(pods.map(lingeringLine)),
     ...lingeringFacts(first),
   };

@@ -17,6 +17,8 @@ export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | 
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
   readonly message: string;
+  /** Replaces the usual headline, which says that the object is stuck, if something else is. */
+  readonly headline?: string;
   /** The observed facts, one line per object. */
   readonly evidence: readonly string[];
   readonly next: readonly NextStep[];

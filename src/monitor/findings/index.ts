@@ -14,6 +14,6 @@ export {
 } from "./root-causes.ts";
 export { identifier, kubectl, shell } from "./shell.ts";
 export * from "./since.ts";
-export { countJobs, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
+export { countJobs, countYoung, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
 export * from "./text.ts";
 export * from "./thresholds.ts";

@@ -33,7 +33,7 @@ export class ObjectCounts {
 }
 
 export interface JobCounts {
-  /** Number of Jobs that are running or have succeeded. */
+  /** Number of Jobs that are running or have succeeded, and have no finding, not even a pending one or one of a pod. */
   readonly healthy: number;
   /**
    * Each Job counts once. `failed` includes earlier runs, which have no finding. A pending finding does not count.
@@ -42,6 +42,7 @@ export interface JobCounts {
   readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued" | "unknown", number>>;
 }
 
+/** `findings` includes the pending ones. */
 export function countJobs(
   jobs: readonly DeepReadonly<Job>[],
   findings: readonly Finding[],
@@ -53,8 +54,31 @@ export function countJobs(
     const result = resultOf(job);
     return result !== "failed" && isUnread(job) ? "unknown" : result;
   };
-  for (const job of jobs) counts[states.get(job.metadata.uid) ?? stateOf(job)] += 1;
-  return { healthy: counts.running + counts.succeeded, counts };
+  const troubled = new Set(findings.flatMap(jobKeyOf));
+  let healthy = 0;
+  for (const job of jobs) {
+    const state = states.get(job.metadata.uid) ?? stateOf(job);
+    counts[state] += 1;
+    const isFine = troubled.size === 0 || !troubled.has(keyOf(job.metadata));
+    if (isFine && (state === "running" || state === "succeeded")) healthy += 1;
+  }
+  return { healthy, counts };
+}
+
+/** The Job that a finding is about, itself or through a pod. A finding that outlasts its Job says nothing about a new one with that name. */
+function jobKeyOf({ object, owner, state }: Finding): readonly string[] {
+  if (object.kind === "Job") return state === "pending" ? [keyOf(object)] : [];
+  return owner.kind === "Job" ? [keyOf({ namespace: object.namespace, name: owner.name })] : [];
+}
+
+/** Counts the pending findings by their check, the most frequent first. */
+export function countYoung(findings: readonly Finding[]): Readonly<Record<string, number>> {
+  const young = findings.filter(({ state }) => state === "pending");
+  const counts = Array.from(
+    Map.groupBy(young, ({ check }) => check),
+    ([check, { length }]) => [check, length] as const,
+  );
+  return Object.fromEntries(counts.toSorted((a, b) => b[1] - a[1] || compareText(a[0], b[0])));
 }
 
 function resultOf({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {

@@ -16,3 +16,4 @@ export { EvaluationControllers } from "./evaluation/reconcilers.ts";
 export { Jobs } from "./jobs.ts";
 export { jobsMetrics, stuckSince } from "./metrics.ts";
 export { isNarrow } from "./selection.ts";
+export type { OwnerName } from "./named-owner.ts";

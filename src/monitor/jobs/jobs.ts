@@ -32,7 +32,7 @@ export class Jobs {
     return this.#source.isOnce ? undefined : this.#source.now();
   }
 
-  /** `findings` are those of `findings()`, with the causes that other features know. Throws `BAD_SELECTOR`. */
+  /** `findings` are those of `findings({ all: true })`, with the causes that other features know. Throws `BAD_SELECTOR`. */
   answer(query: JobsQuery, findings: readonly Finding[]): JobsAnswer {
     const source = this.#source;
     const unread = this.#unread();
@@ -59,6 +59,7 @@ export class Jobs {
       jobs: {
         objects: countObjects(this.#source, []),
         notes: this.#source.describe().outage ? [] : this.#notes().slice(0, 10),
+        young: this.#evaluation.findings.filter(({ state }) => state === "pending", undefined).length,
         isStarting: this.#evaluation.isStarting === true,
         unread: unread.filter(({ required }) => required).slice(0, 1),
       },

@@ -1,3 +1,4 @@
+import { compareText } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -5,42 +6,50 @@ import {
   type Job,
   type KubeObject,
   parseLabelSelector,
-  type Pod,
-  type Resource,
   resources,
 } from "../../runtime/kube/index.ts";
-import { countJobs, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
+import { countJobs, countYoung, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
 import { conditionOf } from "../objects/index.ts";
 import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery, JobView } from "./answer.ts";
 import { timelineOf } from "./evaluation/evaluate-object.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
+import { ownerMatcher, type OwnerName } from "./named-owner.ts";
 
 type Selected = Omit<JobsAnswer, keyof AnswerBase>;
 
+type Selection = Omit<Selected, "young" | "groups">;
+
 interface Evaluated {
+  /** Includes the pending ones. */
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
 }
 
-type Lists = readonly (readonly [Resource, readonly DeepReadonly<KubeObject>[]])[];
-
 /** Whether it selects by more than namespaces. */
-export function isNarrow({ selector, name }: JobsQuery): boolean {
-  return selector !== undefined || name !== undefined;
+export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
+  return selector !== undefined || name !== undefined || owner !== undefined;
 }
 
 /** Returns the findings and counts of the selected objects. Throws `BAD_SELECTOR`. */
 export function select(source: Source, evaluated: Evaluated, query: JobsQuery): Selected {
-  const { namespaces = [], selector, name } = query;
+  const { findings, ...selected } = selectAll(source, evaluated, query);
+  const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
+  const young = countYoung(findings);
+  return { ...selected, findings: listed, ...(Object.keys(young).length > 0 && { young }), groups: groupsOf(findings) };
+}
+
+function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Selection {
+  const { namespaces = [], selector, name, owner } = query;
+  if (owner !== undefined) return selectOwners(source, evaluated, namespaces, owner);
   if (selector || name !== undefined) return selectObjects(source, evaluated, query);
   const findings = evaluated.findings.filter(({ object }) => isInNamespaces(namespaces, object.namespace));
   const all = source.list(resources.jobs);
   const jobs =
     namespaces.length === 0 ? all : all.filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
   const objects = countObjects(source, namespaces);
-  return { objects, ...countJobs(jobs, findings, evaluated.isUnread), findings, groups: groupsOf(findings) };
+  return { objects, ...countJobs(jobs, findings, evaluated.isUnread), findings };
 }
 
 /** Types that only explain others are left out if they have no objects. */
@@ -54,7 +63,11 @@ export function countObjects(source: Source, namespaces: readonly string[]): Job
 }
 
 /** What a Job controls, such as its pods, is selected with it. */
-function selectObjects(source: Source, evaluated: Evaluated, { namespaces = [], selector, name }: JobsQuery): Selected {
+function selectObjects(
+  source: Source,
+  evaluated: Evaluated,
+  { namespaces = [], selector, name }: JobsQuery,
+): Selection {
   const { findings: all, isUnread, keptJobs } = evaluated;
   const hasLabels = parseLabelSelector(selector ?? "");
   const matches = ({ metadata }: DeepReadonly<KubeObject>): boolean =>
@@ -82,23 +95,48 @@ function selectObjects(source: Source, evaluated: Evaluated, { namespaces = [], 
     selector === undefined && kind === "Job" && own === name && isInNamespaces(namespaces, namespace);
   const findings = all.filter(({ object }) => uids.has(object.uid) || isNamed(object));
   return {
-    ...(name !== undefined && { jobs: jobs.map((job) => viewOf(job, lists, { findings, isUnread })) }),
+    ...(name !== undefined && { jobs: jobs.map((job) => viewOf(job, source, { findings, isUnread })) }),
     objects: counts.byPlural(),
     ...countJobs(jobs, findings, isUnread),
     findings,
-    groups: groupsOf(findings),
   };
 }
 
-function objectsOf<T extends KubeObject>(resource: Resource<T>, lists: Lists): readonly DeepReadonly<T>[] {
-  return lists.flatMap(([type, objects]) => (type === resource ? (objects as readonly DeepReadonly<T>[]) : []));
+/** Selects what an alert names: the owner, the findings that carry its name, and its Jobs with their pods. */
+function selectOwners(source: Source, evaluated: Evaluated, namespaces: readonly string[], typed: string): Selection {
+  const { findings: all, isUnread } = evaluated;
+  const isNamed = ownerMatcher(typed);
+  const owners = new Map<string, OwnerName>();
+  const admits = (owner: Pick<OwnerName, "kind" | "name"> | undefined, namespace = ""): boolean => {
+    if (!owner || !isNamed(owner) || !isInNamespaces(namespaces, namespace)) return false;
+    owners.set(`${namespace} ${owner.kind}`, { kind: owner.kind, namespace, name: owner.name });
+    return true;
+  };
+  for (const type of source.types().filter((one) => ![resources.jobs, resources.pods, ...lookupTypes].includes(one))) {
+    for (const { metadata } of source.list(type)) admits({ kind: type.kind, name: metadata.name }, metadata.namespace);
+  }
+  const own = all.filter(({ object, owner }) => admits(owner, object.namespace) || admits(object, object.namespace));
+  const uids = new Set(own.map(({ object }) => object.uid));
+  const jobs = source
+    .list(resources.jobs)
+    .filter((job) => admits(controllerOf(job), job.metadata.namespace) || uids.has(job.metadata.uid));
+  const pods = jobs.flatMap(({ metadata }) => source.podsOf(metadata.uid, metadata.namespace));
+  for (const uid of uidsOf([...jobs, ...pods])) uids.add(uid);
+  const findings = all.filter(({ object }) => uids.has(object.uid));
+  return {
+    owners: [...owners].toSorted(([a], [b]) => compareText(a, b)).map(([, owner]) => owner),
+    jobs: jobs.map((job) => viewOf(job, source, { findings, isUnread })),
+    objects: { jobs: jobs.length, pods: pods.length },
+    ...countJobs(jobs, findings, isUnread),
+    findings,
+  };
 }
 
 function uidsOf(objects: readonly DeepReadonly<KubeObject>[]): ReadonlySet<string> {
   return new Set(objects.map(({ metadata }) => metadata.uid));
 }
 
-function viewOf(job: DeepReadonly<Job>, lists: Lists, { findings, isUnread }: Omit<Evaluated, "keptJobs">): JobView {
+function viewOf(job: DeepReadonly<Job>, source: Source, { findings, isUnread }: Omit<Evaluated, "keptJobs">): JobView {
   const { namespace = "", name } = job.metadata;
   const owner = controllerOf(job);
   const { counts } = countJobs([job], findings, isUnread);
@@ -107,12 +145,10 @@ function viewOf(job: DeepReadonly<Job>, lists: Lists, { findings, isUnread }: Om
   if (isUndecodable(job)) return { ...known, failure: null, pods: null, timeline: [] };
   const failure = conditionOf(job, "Failed");
   const { active = 0, succeeded = 0, failed = 0 } = job.status;
-  const podsOf = (uid: string): readonly DeepReadonly<Pod>[] =>
-    objectsOf(resources.pods, lists).filter((pod) => controllerOf(pod)?.uid === uid);
   return {
     ...known,
     failure: [failure?.reason, failure?.message].filter(Boolean).join(": ") || null,
     pods: { active, succeeded, failed },
-    timeline: timelineOf(resources.jobs, job, { podsOf }),
+    timeline: timelineOf(resources.jobs, job, { podsOf: (uid) => source.podsOf(uid, namespace) }),
   };
 }

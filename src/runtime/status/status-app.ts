@@ -19,9 +19,10 @@ interface Query {
   /** A valid label selector. */
   readonly selector?: string | undefined;
   readonly name?: string | undefined;
+  readonly owner?: string | undefined;
 }
 
-/** Called for every request, with the values of `?limit=`, `?all`, `?namespace=`, `?selector=` and `?name=`. */
+/** Called for every request, with the values of `?limit=`, `?all`, `?namespace=`, `?selector=`, `?name=` and `?owner=`. */
 export type Routes = Readonly<Record<string, (query: Query) => object>>;
 
 /** What a part of a process adds to the API and the page. */
@@ -78,13 +79,13 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
         }
         const all = queryValues(request, "all").some((value) => value !== "false");
         const namespaces = queryValues(request, "namespace");
-        const [selector, name] = ["selector", "name"].map((key) => queryValues(request, key).at(-1));
+        const [selector, name, owner] = ["selector", "name", "owner"].map((key) => queryValues(request, key).at(-1));
         try {
           parseLabelSelector(selector ?? "");
         } catch (error) {
           return sendError(response, 400, "BAD_QUERY", messageOf(error));
         }
-        const query = { limit, all, namespaces, selector, name };
+        const query = { limit, all, namespaces, selector, name, owner };
         await pages.send(request, response, JSON.stringify([path, query]), () => {
           const json = JSON.stringify({
             at: new Date(clock.now()).toISOString(),

@@ -114,12 +114,16 @@ describe("a sidecar", () => {
     expect(body).toMatch(/^stalewatch_build_info\{version="1\.2\.3",/m);
   });
 
-  it("counts Jobs below their thresholds as healthy, and lists them with ?all", async () => {
+  it("does not count Jobs below their thresholds as healthy, and lists them with ?all", async () => {
     addJob("young");
     await using sidecar = await startSidecar(cluster);
-    expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({ healthy: 1, findings: [] });
+    expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({
+      healthy: 0,
+      young: { "image-pull": 1 },
+      findings: [],
+    });
     expect(await sidecar.json<JobsAnswer>("/api/v1/jobs?all")).toMatchObject({
-      healthy: 1,
+      healthy: 0,
       findings: [{ state: "pending" }],
     });
   });

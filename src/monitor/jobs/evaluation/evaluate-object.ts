@@ -155,7 +155,9 @@ function findingOf<T extends KubeObject>(
     reason: raw.reason,
     severity: isOutdated ? "info" : (severity ?? pendingSeverity(thresholds)),
     state,
-    headline: `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
+    headline:
+      raw.headline ??
+      `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
     object: { apiVersion: versionRead(resource, object), kind, namespace, name, uid },
     owner: { kind: owner.kind, name: owner.name },
     since: rfc3339(raw.sinceMs),

@@ -121,10 +121,10 @@ export function foldedProblems(page: Page): Content {
 
 export function failedList(page: Page, answered?: Problem): Content {
   const problems = problemsIn(page, "failed").filter((problem) => problem !== answered);
-  const empty = `No ${answered?.list === "failed" ? "other " : ""}Job has failed.`;
+  const empty = `No ${answered?.list === "failed" ? "other " : ""}failure needs attention.`;
   return section(
     page,
-    { id: "failed", title: "Failed Jobs", note: "Last 24 hours", empty },
+    { id: "failed", title: "Failed Jobs", note: "The last run of each owner", empty },
     shortList(page, "failed", problems, failures),
   );
 }

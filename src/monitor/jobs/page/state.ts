@@ -4,8 +4,11 @@ import type { JobsAnswer } from "../answer.ts";
 
 /** What the page knows about Jobs. */
 export interface JobsState extends FindingsState {
-  /** `isStarting`: some objects still wait for their first evaluation. */
-  readonly jobs: Pick<JobsAnswer, "objects" | "notes" | "unread"> & { readonly isStarting: boolean };
+  /** `young`: the number of pending findings. `isStarting`: some objects still wait for their first evaluation. */
+  readonly jobs: Pick<JobsAnswer, "objects" | "notes" | "unread"> & {
+    readonly young: number;
+    readonly isStarting: boolean;
+  };
 }
 
 export type JobsPage = Page<PageState & JobsState>;

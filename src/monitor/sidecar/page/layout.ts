@@ -47,19 +47,20 @@ function ownProblem(state: State): string | undefined {
 }
 
 function allClear({
-  jobs: { objects },
+  jobs: { objects, young },
   caches,
   controllers: { listed, coverage },
 }: State): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
   const healthy = caches.filter(isHealthyCache).length;
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
+  const unlisted = young > 0 ? `Run stalewatch jobs --all to see ${pluralize(young, "young problem")}. ` : "";
   const ok = listed.filter(({ status }) => status === "ok").length;
   const unknown = listed.filter(({ status }) => status === "unknown").length;
   const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `Stalewatch has checked ${checked}. ${healthy} of ${caches.length} caches follow the API server. ${answering}. ${coverage.summary}.`,
+    why: `Stalewatch has checked ${checked}. ${unlisted}${healthy} of ${caches.length} caches follow the API server. ${answering}. ${coverage.summary}.`,
   };
 }
 

@@ -1,0 +1,52 @@
+// What holds for the table and the summary of every dump in reports/, at its own time and at seeded later ones.
+import { globSync } from "node:fs";
+import { relative } from "node:path";
+import { describe, expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import { seededRandom } from "../../src/runtime/base/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+
+const dumps = globSync(`${import.meta.dirname}/reports/*/*.yaml`).map((path) => relative(process.cwd(), path));
+const TAKEN = Date.parse("2026-09-15T12:00:00Z");
+const WIDTH = 120;
+
+async function jobs(dump: string, at: number, ...more: string[]): Promise<string> {
+  const terminal = { ...memoryTerminal(), width: WIDTH };
+  await main(["jobs", "-f", dump, "--at", new Date(at).toISOString(), ...more], { terminal });
+  return terminal.stdout();
+}
+
+describe("the summary and the table", () => {
+  it.each(dumps.toSorted().map((dump, seed) => [dump, seed] as const))("agree for %s", async (dump, seed) => {
+    const later = TAKEN + Math.round(2 ** (20 * seededRandom(seed)())) * 1_000;
+    for (const at of [TAKEN, later]) {
+      const all = JSON.parse(await jobs(dump, at, "--all", "-o", "json")) as JobsAnswer;
+      const page = await jobs(dump, at);
+      const summary = page.trimEnd().split("\n").at(-1) ?? "";
+      const young = all.findings.filter(({ state }) => state === "pending").length;
+      const hasRows = all.findings.length > young;
+      const total = all.objects["jobs"] ?? 0;
+      const troubled = new Set(
+        all.findings.flatMap(({ object, owner }) => {
+          const job = [object, owner].find(({ kind }) => kind === "Job");
+          return job ? `${object.namespace}/${job.name}` : [];
+        }),
+      );
+
+      expect(all.healthy).toBeLessThanOrEqual(Math.max(0, total - troubled.size));
+      expect(summary).toContain(`${all.healthy} of ${total} Job`);
+      expect(summary.startsWith("No stuck Jobs found")).toBe(!hasRows);
+      expect(summary.includes(", but ")).toBe(hasRows && all.healthy === total);
+      expect(Number(/--all to see (\d+) young/.exec(summary)?.[1] ?? 0)).toBe(young);
+      const [table = ""] = hasRows ? page.split("\n\n") : [];
+      expect(table.split("\n").filter((line) => line.length > WIDTH)).toEqual([]);
+    }
+  });
+
+  it("prints all of the first cause if its row is cut", async () => {
+    const dump = "test/field/reports/hook-pod-security/dump.yaml";
+    const { findings } = JSON.parse(await jobs(dump, TAKEN, "-o", "json")) as JobsAnswer;
+    expect(await jobs(dump, TAKEN)).toContain(`...\n\nWhy: ${findings[0]?.message}\nNext: `);
+  });
+});
