@@ -45,7 +45,7 @@ describe("the summary and the table", () => {
   });
 
   it("prints all of the first cause if its row is cut", async () => {
-    const dump = "test/field/reports/hook-pod-security/dump.yaml";
+    const dump = "test/field/reports/cni-no-ip/dump.yaml";
     const { findings } = JSON.parse(await jobs(dump, TAKEN, "-o", "json")) as JobsAnswer;
     expect(await jobs(dump, TAKEN)).toContain(`...\n\nWhy: ${findings[0]?.message}\nNext: `);
   });

@@ -119,7 +119,7 @@ function failingPods(job: DeepReadonly<Job>): RawFinding | undefined {
   return {
     reason: "PodsFailing",
     ...since,
-    message: `${failed} pods have failed, none has succeeded, and backoffLimit is ${backoffLimit}`,
+    message: `No pod has succeeded, ${failed} pods have failed, and backoffLimit is ${backoffLimit}`,
     evidence: [`${nameOf("Job", job)}: failed ${failed}, succeeded 0`],
     next: [readLog(job), readEvents("Job", job)],
   };

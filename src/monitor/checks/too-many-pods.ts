@@ -41,7 +41,7 @@ export const tooManyPods: Check<Job> = {
     return {
       reason: "TooManyPods",
       ...since,
-      message: `${unsuccessful.length} pods have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
+      message: `The Job has ${unsuccessful.length} pods that have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
       evidence: [`${nameOf("Job", job)}: ${unsuccessful.length} pods, active ${active}, failed ${failed}`],
       next: [
         mergePatch("job", job, "Suspend the Job.", { spec: { suspend: true } }),

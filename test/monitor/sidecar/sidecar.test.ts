@@ -119,7 +119,7 @@ describe("a sidecar", () => {
     await using sidecar = await startSidecar(cluster);
     expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({
       healthy: 0,
-      young: { "image-pull": 1 },
+      young: { "job-ignored": 1 },
       findings: [],
     });
     expect(await sidecar.json<JobsAnswer>("/api/v1/jobs?all")).toMatchObject({
