@@ -278,6 +278,13 @@ describe("stale-lock for leader election", () => {
     });
   });
 
+  it("names the program and not its lease, and first looks at its pods", () => {
+    const kcm = findingAt(election(60, { namespace: "kube-system", name: "kube-controller-manager" }), {}, HOUR);
+    expect(kcm?.headline).toBe("kube-controller-manager has no leader");
+    expect(kcm?.next[0]?.command).toBe("kubectl -n kube-system get pods -l component=kube-controller-manager -o wide");
+    expect(findingAt(election(60), around, HOUR)?.next[0]?.command).toMatch(/ logs checker-0 /);
+  });
+
   it("reports nothing about a released lease, such as that of kube-scheduler on OpenShift", () => {
     const held = election(60, { namespace: "kube-system", name: "kube-scheduler" });
     expect(findingAt(held, {}, 9 * HOUR)?.severity).toBe("critical");
