@@ -45,7 +45,9 @@ describe("stalewatch jobs -f", () => {
     expect(out).toMatch(
       /^shop {8}Job\/export-1 {3}warning {3}16m {3}image-pull {3}Image .*registry\.example\/export:v9/m,
     );
-    expect(out).toMatch(/^Next: .+\n {2}kubectl -n shop describe pod export-1-x\n\n1 of 2 Jobs healthy\.\n$/m);
+    expect(out).toMatch(
+      /^Next: .+\n {2}kubectl -n shop get pod export-1-x -o jsonpath=.+\n\n1 of 2 Jobs healthy\.\n$/m,
+    );
   });
 
   it("prints the same in JSON and YAML, and reads both", async () => {

@@ -2,10 +2,12 @@
 // have a healthy dump that differs in the one thing that matters. Three have the whole table.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { trials } from "../trials.ts";
 
 const folder = join(import.meta.dirname, "reports");
 const names = readdirSync(folder);
@@ -83,5 +85,60 @@ describe("public reports", () => {
     expect(JSON.parse(terminal.stdout())).toMatchObject({
       final: [{ check: "no-success", reason: "RunsReplaced", severity: "warning" }],
     });
+  });
+});
+
+describe("next steps", () => {
+  it.each([
+    ["csi-secret-denied", "ServiceAccount orders-migrate permission"],
+    ["jobset-suspended-by-kueue", "Give JobSet sweep the label kueue.x-k8s.io/queue-name"],
+    ["karpenter-no-instance", "NodePool"],
+    ["limitrange-default", "the default of the LimitRange"],
+    ["missing-key-pile", "Add key AWS_ACCESS_KEY_ID to Secret snapshot-s3"],
+    ["node-unreachable", "out-of-service"],
+    ["non-root-blocks-schedule", "Set a numeric runAsUser"],
+    ["rook-prepare-no-pv", "Add a PersistentVolume"],
+    ["volumes-in-two-zones", "zones of the pod's PersistentVolumes"],
+  ])("%s begins with its cause", async (name, text) => {
+    const findings = await findingsIn(`${name}/dump.yaml`);
+    expect(findings.find(({ object }) => object.kind === "Job")?.next[0]?.text).toContain(text);
+  });
+
+  /** The type and the name in a command. Those of the control plane and of Kueue have well-known names. */
+  const NAMED =
+    /^kubectl (?:-n (?!kube-system|kueue-system)\S+ )?(?:(?:get|describe|delete|patch) [\w.-]+ |logs (?:job\/)?)(\w[\w.-]*)/;
+  const IN_TEXT =
+    /\b(?:Secret|ConfigMap|PersistentVolumeClaim|ServiceAccount|CSI driver|JobSet|pull secret) ([a-z0-9]+[-.][\w.-]*\w)/g;
+
+  /** A command that lists a type, and what shows that the pod uses it. */
+  const USES: readonly (readonly [RegExp, RegExp])[] = [
+    [/ configmaps?\b(?! kueue)/, /configMap/],
+    [/ secrets?\b/, /secret/i],
+    [/ persistentvolume/, /persistentVolumeClaim|ephemeral:/],
+    [/ secretproviderclass/, /secretProviderClass/],
+    [/ resourceclaims/, /resourceClaims/],
+  ];
+
+  it.each(names)("%s names only objects of its dump, at any later time", async (name) => {
+    const file = join(folder, name, "dump.yaml");
+    const dump = readFileSync(file, "utf8");
+    const words = new Set(dump.split(/[^\w.-]+/));
+    const takenMs = Date.parse(TAKEN_AT[`${name}/dump.yaml`] ?? "2026-09-15T12:00:00Z");
+    const property = fc.asyncProperty(fc.nat(2 * 86_400), async (seconds) => {
+      const terminal = memoryTerminal();
+      const at = new Date(takenMs + seconds * 1_000).toISOString();
+      await main(["jobs", "-f", file, "--at", at, "--all", "-o", "json"], { terminal });
+      const { findings } = JSON.parse(terminal.stdout()) as JobsAnswer;
+      for (const { text, command = "" } of findings.flatMap(({ next }) => next)) {
+        const named = [NAMED.exec(command), ...text.matchAll(IN_TEXT)].flatMap((match) => match?.[1] ?? []);
+        expect(named.filter((word) => !words.has(word))).toEqual([]);
+        expect(USES.filter(([type, use]) => type.test(command) && !use.test(dump))).toEqual([]);
+        expect(command).not.toMatch(/describe secrets?\b|get secrets?\b.* -o (?:yaml|json)/);
+      }
+      expect(findings.filter(({ next }) => /^Read the events of the (?:Pod|Job)/.test(next[0]?.text ?? ""))).toEqual(
+        [],
+      );
+    });
+    await fc.assert(property, { seed: 42, examples: [[0]], numRuns: trials({ quick: 2, full: 20 }) });
   });
 });

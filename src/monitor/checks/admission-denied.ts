@@ -4,15 +4,19 @@ import { type Check, describeThresholds } from "./definition.ts";
 import {
   type AgeThresholds,
   criticalAfter,
-  kubectl,
-  type NextStep,
   quoted,
   type RawFinding,
   readEvents,
-  shell,
   warningAfter,
 } from "../findings/index.ts";
-import { attemptsFrom, type Rejection, rejectionFacts, rejectionOf, templateStep } from "../objects/index.ts";
+import {
+  attemptsFrom,
+  type Rejection,
+  rejectionFacts,
+  rejectionOf,
+  stepsForCause,
+  violations,
+} from "../objects/index.ts";
 
 const WEBHOOK_FAILED: AgeThresholds = criticalAfter(3 * 60_000);
 
@@ -57,7 +61,7 @@ export const admissionDenied: Check<Job> = {
     const rejection = rejectionOf(job, cluster, now);
     const denial = rejection && denialOf(rejection, job);
     if (!denial) return undefined;
-    const { steps, message, ...finding } = denial;
+    const { message, ...finding } = denial;
     const why = quoted(
       rejection.by === "podSecurity"
         ? violations(rejection.words)
@@ -67,102 +71,48 @@ export const admissionDenied: Check<Job> = {
       ...finding,
       ...rejectionFacts(rejection),
       message: `${message}${why && `: ${why}`}`,
-      next: [...steps, readEvents("Job", job)],
+      next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       ...(rejection.by === "webhookFailed" ? {} : { thresholds: DENIED }),
     };
   },
 };
 
-type Denial = Pick<RawFinding, "reason" | "message" | "cause"> & { readonly steps: readonly NextStep[] };
-
-/** Pod Security explains each violation in parentheses, and most explanations end with what to set. */
-function violations(words: string): string {
-  return words.replaceAll(/ \([^()]*\)/g, "");
-}
+type Denial = Pick<RawFinding, "reason" | "message" | "cause">;
 
 /** Returns undefined for rejections that other checks report. */
-function denialOf({ by, name, text }: Rejection, job: DeepReadonly<Job>): Denial | undefined {
+function denialOf({ by, name }: Rejection, job: DeepReadonly<Job>): Denial | undefined {
   const { namespace = "" } = job.metadata;
   const [printed, where] = [oneLine(name), oneLine(namespace)];
   const cause = `webhook ${printed}`;
   switch (by) {
     case "webhookFailed":
-      return {
-        reason: "WebhookFailed",
-        message: `Webhook ${printed} does not answer`,
-        cause,
-        steps: [webhookServiceStep(text)],
-      };
+      return { reason: "WebhookFailed", message: `Webhook ${printed} does not answer`, cause };
     case "webhookDenied":
-      return {
-        reason: "WebhookDenied",
-        message: `Webhook ${printed} rejects the pods`,
-        cause,
-        steps: [templateStep(job, "Change what the webhook objects to"), WEBHOOKS],
-      };
+      return { reason: "WebhookDenied", message: `Webhook ${printed} rejects the pods`, cause };
     case "policy":
       return {
         reason: "PolicyDenied",
         message: `Admission policy ${printed} rejects the pods`,
         cause: `policy ${printed}`,
-        steps: [{ text: "Read the policy.", command: shell`kubectl get ${policyKind(text)} ${name} -o yaml` }],
       };
     case "podSecurity":
       return {
         reason: "PodSecurityDenied",
         message: `The pods violate the Pod Security level ${printed} of namespace ${where}`,
         cause: `pod security of namespace ${where}`,
-        steps: [
-          templateStep(job, "Set the fields that the event names"),
-          {
-            text: "Check the Pod Security labels of the namespace.",
-            command: shell`kubectl get namespace ${namespace} --show-labels`,
-          },
-        ],
       };
     case "limitRange":
       return {
         reason: "LimitRangeDenied",
-        message: `The pods violate a limit per ${printed} in namespace ${where}`,
-        steps: [
-          { text: "Read the limits.", command: kubectl(job)`describe limitrange` },
-          templateStep(job, "Change the requests or limits"),
-        ],
+        message: name
+          ? `The pods violate a limit per ${printed} in namespace ${where}`
+          : `The pods request more than their limit, probably the default of a LimitRange in namespace ${where}`,
       };
     case "forbidden":
-      return {
-        reason: "AdmissionDenied",
-        message: "The API server rejects the pods",
-        steps: [templateStep(job, "Create what is missing, or correct the field")],
-      };
+      return { reason: "AdmissionDenied", message: "The API server rejects the pods" };
     case "other":
-      return { reason: "AdmissionDenied", message: "The API server fails to create the pods", steps: [API_SERVER] };
+      return { reason: "AdmissionDenied", message: "The API server fails to create the pods" };
     default:
       return undefined;
   }
-}
-
-/** Only a ValidatingAdmissionPolicy names its kind. */
-function policyKind(text: string): string {
-  return text.includes("ValidatingAdmissionPolicy '") ? "validatingadmissionpolicy" : "mutatingadmissionpolicy";
-}
-
-const API_SERVER: NextStep = {
-  text: "Check the health of the API server.",
-  command: "kubectl get --raw '/readyz?verbose'",
-};
-
-const WEBHOOKS: NextStep = {
-  text: "Find the webhook's configuration.",
-  command: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o yaml",
-};
-
-/** The event contains the URL of the webhook, with its Service if that runs in the cluster. */
-function webhookServiceStep(text: string): NextStep {
-  const [, service, namespace] = /https:\/\/([a-z0-9-]+)\.([a-z0-9-]+)\.svc\b/.exec(text) ?? [];
-  if (service === undefined || namespace === undefined) return WEBHOOKS;
-  return {
-    text: "Check that the webhook's Service has endpoints.",
-    command: shell`kubectl -n ${namespace} get endpointslices -l kubernetes.io/service-name=${service}`,
-  };
 }

@@ -1,7 +1,7 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { waitingContainers, waitingLine } from "../objects/index.ts";
-import { firstLines, kubectl, quoted, readEvents, sinceIn, warningAfter } from "../findings/index.ts";
+import { stepsForCause, waitingContainers, waitingLine } from "../objects/index.ts";
+import { firstLines, quoted, readEvents, sinceIn, warningAfter } from "../findings/index.ts";
 
 const REASONS = {
   CreateContainerConfigError: "CreateContainerConfigError",
@@ -19,6 +19,7 @@ export const containerConfig: Check<Job> = {
   remedy: [
     "Read the message: it names what is missing.",
     "Create it in the pod's namespace. The kubelet retries without help.",
+    "With `runAsNonRoot`, set a numeric `runAsUser` other than 0.",
     "If the reference is wrong, correct it where the Job comes from, and delete this Job: its template cannot change.",
   ],
   thresholds: warningAfter(5 * 60_000),
@@ -40,10 +41,7 @@ export const containerConfig: Check<Job> = {
       message: `Container ${first.container} cannot be created${first.message && `: ${quoted(first.message)}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
-      next: [
-        readEvents("Pod", first.pod),
-        { text: "Check which ConfigMaps exist.", command: kubectl(job)`get configmaps` },
-      ],
+      next: [...stepsForCause(first, { pod: first.pod }), readEvents("Pod", first.pod)],
     };
   },
 };

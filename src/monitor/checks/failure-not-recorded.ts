@@ -85,7 +85,7 @@ export function endingCheck(
               reason: "PodsTerminating",
               thresholds: warningAfter(GRACE_MS),
               message: `${nameOf("Pod", first.pod)} still runs after its grace period${nodeClause(nodeOf(first.pod, cluster))}`,
-              ...lingeringFacts(first),
+              ...lingeringFacts(first, nodeOf(first.pod, cluster)),
             }
           : { ...unrecorded(uncounted, terminal), next: controllerSteps, cause: controllerCause.job }),
         ...since,

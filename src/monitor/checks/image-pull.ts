@@ -5,11 +5,13 @@ import {
   gistOf,
   latestFirst,
   LOOKUP_AFTER_MS,
+  pullProblem,
+  stepsForCause,
   type WaitingContainer,
   waitingContainers,
   waitingLine,
 } from "../objects/index.ts";
-import { describeObject, firstLines, printObject, sinceIn, warningAfter } from "../findings/index.ts";
+import { describeObject, firstLines, sinceIn, warningAfter } from "../findings/index.ts";
 
 /**
  * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
@@ -59,8 +61,10 @@ export const imagePull: Check<Job> = {
     const lookupMs = first.sinceMs + LOOKUP_AFTER_MS;
     const error = errorInStatus(first) || (now < lookupMs ? "" : errorInEvents(first, cluster));
     // The name of an image may contain any of the words.
-    const problem = PROBLEMS.find(({ pattern }) => pattern.test(error.replaceAll(first.image || "\0", "")));
-    const why = problem?.why ?? gistOf(error);
+    const words = error.replaceAll(first.image || "\0", "");
+    const why = pullProblem(words) ?? gistOf(error);
+    const { pod, waitingReason: reason } = first;
+    const steps = stepsForCause({ reason, message: words }, { pod });
     return {
       reason: first.reason,
       ...sinceIn(first),
@@ -68,54 +72,11 @@ export const imagePull: Check<Job> = {
       message: `Image ${first.image} cannot be pulled${why && `: ${why}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
-      next: [
-        ...(problem?.needsSecret ? [printObject("pod", first.pod, problem.remedy, ".spec.imagePullSecrets")] : []),
-        describeObject("pod", first.pod, problem && !problem.needsSecret ? problem.remedy : "Read the pull error."),
-      ],
+      next: [...steps, describeObject("pod", pod, "Read the pull error.")],
       ...(first.image && { cause: `image ${first.image}` }),
     };
   },
 };
-
-interface PullProblem {
-  readonly pattern: RegExp;
-  readonly why: string;
-  readonly remedy: string;
-  readonly needsSecret?: true;
-}
-
-/** What registries and container runtimes say. The first match counts. */
-const PROBLEMS: readonly PullProblem[] = [
-  {
-    pattern: /toomanyrequests|too many requests|rate limit|pull QPS exceeded/i,
-    why: "pulls are rate limited",
-    remedy: "Add a pull secret with a higher limit, or use a mirror.",
-    needsSecret: true,
-  },
-  {
-    pattern: /does not exist or may require/i,
-    why: "the repository does not exist, or the pod is unauthorized",
-    remedy: "Check the name of the image, and which pull secrets the pod uses.",
-    needsSecret: true,
-  },
-  {
-    pattern:
-      /unauthorized|403 Forbidden|authorization failed|authentication required|no basic auth|access (to .* is )?denied/i,
-    why: "the registry answers unauthorized",
-    remedy: "Check which pull secrets the pod uses, and that they are still valid.",
-    needsSecret: true,
-  },
-  {
-    pattern: /no match for platform|no matching manifest|no image found in .* for architecture/i,
-    why: "it is not built for the platform of the node",
-    remedy: "Build the image for the node's platform, or select other nodes.",
-  },
-  {
-    pattern: /manifest unknown|name unknown|[:"] not found$|404 Not Found/i,
-    why: "it is not found in the registry",
-    remedy: "Push the image, or change its name or tag where the Job comes from.",
-  },
-];
 
 /** Before Kubernetes 1.32, the message of a container in backoff only repeats the image. */
 function errorInStatus({ message }: WaitingContainer): string {

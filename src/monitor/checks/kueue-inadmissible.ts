@@ -1,7 +1,7 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { conditionOf, isUnadmitted, kueueWaitOf, type Workload, workloadFrom } from "../objects/index.ts";
+import { conditionOf, isUnadmitted, kueueWaitOf, type Workload, workloadFrom, WORKLOADS } from "../objects/index.ts";
 import {
   describeObject,
   mergePatch,
@@ -65,7 +65,7 @@ export const kueueInadmissible: Check<Job> = {
       ...text,
       ...(changed && changed.sinceMs > sinceMs ? changed : { sinceMs, sinceSource }),
       evidence: [`${nameOf("Workload", workload)}: ${condition ? conditionText(condition) : "spec.active false"}`],
-      next: [step, describeObject("workload", workload, "Check the Workload.")],
+      next: [step, describeObject(WORKLOADS, workload, "Check the Workload.")],
     };
   },
 };
@@ -87,7 +87,7 @@ function deactivation(workload: DeepReadonly<Workload>): Obstacle {
     reason: "Deactivated",
     message: `The Workload is deactivated${/^\w/.test(why) ? ": " : ""}${why}`,
     condition,
-    step: mergePatch("workload", workload, "Activate the Workload if the Job should run.", { spec: { active: true } }),
+    step: mergePatch(WORKLOADS, workload, "Activate the Workload if the Job should run.", { spec: { active: true } }),
   };
 }
 

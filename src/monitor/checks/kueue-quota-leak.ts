@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { type ClusterView, conditionOf, finishedSince, type Workload } from "../objects/index.ts";
+import { type ClusterView, conditionOf, finishedSince, type Workload, WORKLOADS } from "../objects/index.ts";
 import {
   describeObject,
   kubectl,
@@ -74,8 +74,8 @@ function leakOf(
         : `${jobName}: not found with UID ${oneLine(owner.uid)}`,
     ],
     next: [
-      describeObject("workload", workload, "Check the Workload."),
-      { text: "Delete it to release its quota.", command: kubectl(workload)`delete workload ${name}` },
+      describeObject(WORKLOADS, workload, "Check the Workload."),
+      { text: "Delete it to release its quota.", command: kubectl(workload)`delete ${WORKLOADS} ${name}` },
     ],
     ...(clusterQueue ? { cause: `clusterqueue ${clusterQueue}` } : {}),
   };

@@ -20,6 +20,7 @@ import {
   lookupResources,
   needsOwnWorkload,
   type Workload,
+  WORKLOADS,
 } from "../objects/index.ts";
 import { noAnswer } from "./controller-checks.ts";
 
@@ -44,7 +45,7 @@ export function kueueSilence(job: DeepReadonly<Job>, cluster: ClusterView, now: 
     ...since,
     message: "Kueue does not answer: it has not tried to admit the Job, although no other Workload is ahead of it",
     evidence: [`${nameOf("Workload", workload)}: status {}`, ...queues],
-    next: [...kueueSteps, describeObject("workload", workload, "Check the Workload.")],
+    next: [...kueueSteps, describeObject(WORKLOADS, workload, "Check the Workload.")],
     ...SILENCE,
   };
 }

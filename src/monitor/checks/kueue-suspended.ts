@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import { describeObject, nameOf, READ_KUEUE_LOG, readEvents, sinceOf, warningAfter } from "../findings/index.ts";
-import { ADMISSION_GATE, conditionOf, kueueWaitOf, workloadFrom } from "../objects/index.ts";
+import { ADMISSION_GATE, conditionOf, kueueWaitOf, workloadFrom, WORKLOADS } from "../objects/index.ts";
 
 export const kueueSuspended: Check<Job> = {
   id: "kueue-suspended",
@@ -41,7 +41,7 @@ export const kueueSuspended: Check<Job> = {
         `${nameOf("Workload", workload)}: Admitted=True`,
         `${nameOf("Job", job)}: ${held === "pod" ? `a pod has the gate ${ADMISSION_GATE}` : "spec.suspend true"}`,
       ],
-      next: [describeObject("workload", workload, "Check the Workload."), readEvents("Job", job), READ_KUEUE_LOG],
+      next: [describeObject(WORKLOADS, workload, "Check the Workload."), readEvents("Job", job), READ_KUEUE_LOG],
     };
   },
 };

@@ -1,6 +1,6 @@
 import type { DeepReadonly, Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { conditionOf, kueueWaitOf, MULTIKUEUE, type Workload, workloadFrom } from "../objects/index.ts";
+import { conditionOf, kueueWaitOf, MULTIKUEUE, type Workload, workloadFrom, WORKLOADS } from "../objects/index.ts";
 import {
   describeObject,
   latestOf,
@@ -50,7 +50,7 @@ export const multikueueSync: Check<Job> = {
         `${nameOf("Workload", workload)}: ${(workload.status.conditions ?? []).map(({ type, status }) => `${quoted(type)}=${quoted(status)}`).join(", ")}`,
       ],
       next: [
-        describeObject("workload", workload, "Read the messages of the Workload."),
+        describeObject(WORKLOADS, workload, "Read the messages of the Workload."),
         printObject("job", job, "Compare the Job with its copy in the worker cluster."),
       ],
     };

@@ -13,6 +13,7 @@ import {
   type Rejection,
   rejectionLine,
   startedSince,
+  stepsForCause,
   unnoticedPods,
 } from "../objects/index.ts";
 import {
@@ -86,7 +87,7 @@ function afterRejection(job: DeepReadonly<Job>, rejection: Rejection): RawFindin
     ...rejection.last,
     message: `The Job has no pods, and no event shows an attempt since one failed: ${quoted(rejection.words || rejection.text)}`,
     evidence: [rejectionLine(rejection)],
-    next: [readEvents("Job", job), ...controllerSteps],
+    next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), ...controllerSteps],
     thresholds: warningAfter(GRACE_MS),
   };
 }

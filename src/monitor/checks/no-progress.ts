@@ -176,7 +176,7 @@ function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): 
       ? "The Job needs no more pods, but the Job controller has not marked it as finished"
       : "The Job needs a pod, but the Job controller has not created one",
     evidence,
-    next: [readEvents("Job", job), ...controllerSteps],
+    next: [...controllerSteps, readEvents("Job", job)],
     cause: controllerCause.job,
     thresholds: warningAfter(JOB_STEP_MS),
   };
@@ -219,7 +219,7 @@ function stalledManager(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | 
   return {
     reason: "StatusNotUpdated",
     message: `Controller ${manager} reports no ready pod, and has not finished the Job`,
-    next: [readEvents("Job", job), { text: "Check that the controller runs.", command: "kubectl get deployments -A" }],
+    next: [{ text: "Check that the controller runs.", command: "kubectl get deployments -A" }, readEvents("Job", job)],
     cause: `manager ${manager}`,
     thresholds: warningAfter(DELEGATED_STEP_MS),
   };

@@ -65,6 +65,6 @@ function findingOf(pods: readonly LingeringPod[], cluster: ClusterView): RawFind
     message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
     pods: pods.map(({ pod }) => pod),
     evidence: firstLines(pods.map(lingeringLine)),
-    ...lingeringFacts(first),
+    ...lingeringFacts(first, node),
   };
 }

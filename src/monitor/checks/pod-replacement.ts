@@ -53,7 +53,7 @@ export const podReplacement: Check<Job> = {
         `${nameOf("Job", job)}: active 0, terminating ${terminating}, podReplacementPolicy ${podReplacementPolicy ?? "not set"}`,
         ...firstLines(pods.map(lingeringLine)),
       ],
-      ...lingeringFacts(first),
+      ...lingeringFacts(first, node),
     };
   },
 };

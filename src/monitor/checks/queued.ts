@@ -16,6 +16,7 @@ import {
   type OwnerRules,
   waitOf,
   type Workload,
+  WORKLOADS,
 } from "../objects/index.ts";
 import { infoAfter, kubectl, nameOf, quoted } from "../findings/index.ts";
 
@@ -56,7 +57,9 @@ export const queued: Check<Job> = {
       next: [
         {
           text: "Check why there is no quota yet.",
-          command: workload ? kubectl(job)`describe workload ${workload.metadata.name}` : kubectl(job)`get workloads`,
+          command: workload
+            ? kubectl(job)`describe ${WORKLOADS} ${workload.metadata.name}`
+            : kubectl(job)`get ${WORKLOADS}`,
         },
         ...(queue === undefined
           ? []

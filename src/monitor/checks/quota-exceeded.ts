@@ -1,7 +1,14 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { attemptsFrom, quotaCause, readQuota, rejectionFacts, rejectionOf, templateStep } from "../objects/index.ts";
+import {
+  attemptsFrom,
+  quotaCause,
+  rejectionFacts,
+  rejectionOf,
+  requiredResources,
+  stepsForCause,
+} from "../objects/index.ts";
 import { quoted, readEvents, warningAfter } from "../findings/index.ts";
 
 export const quotaExceeded: Check<Job> = {
@@ -31,34 +38,16 @@ export const quotaExceeded: Check<Job> = {
     const { namespace = "" } = job.metadata;
     const quota = rejection.name;
     const required = requiredResources(rejection.words);
-    const lacksScope = rejection.words.includes("to match these scopes");
     const why = quoted(required ? `they must specify ${required}` : shortage(rejection.words));
     return {
       reason: "QuotaDenied",
       ...rejectionFacts(rejection),
       message: `ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
-      next: [
-        required
-          ? templateStep(job, `Set ${quoted(required)}`)
-          : { ...readQuota(namespace, quota), ...(lacksScope && { text: ADD_SCOPE }) },
-        readEvents("Job", job),
-      ],
+      next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       ...quotaCause(namespace, quota),
     };
   },
 };
-
-const ADD_SCOPE =
-  "Add a ResourceQuota with this scope, or remove from the pod template what needs it, such as priorityClassName.";
-
-/** Reads `must specify limits.cpu for: a,b; requests.cpu for: a`. Older versions name no containers. */
-function requiredResources(words: string): string | undefined {
-  return /^must specify (.+)/
-    .exec(words)?.[1]
-    ?.replaceAll(/ for: [^;]*/g, "")
-    .split(/[;,] ?/)
-    .join(", ");
-}
 
 /** Omits the usage, which changes with every other pod of the namespace. */
 function shortage(words: string): string {

@@ -1,8 +1,8 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { attemptsFrom, rejectionFacts, rejectionOf } from "../objects/index.ts";
-import { kubectl, readEvents, warningAfter } from "../findings/index.ts";
+import { attemptsFrom, rejectionFacts, rejectionOf, stepsForCause } from "../objects/index.ts";
+import { readEvents, warningAfter } from "../findings/index.ts";
 
 export const serviceAccountMissing: Check<Job> = {
   id: "service-account-missing",
@@ -30,10 +30,7 @@ export const serviceAccountMissing: Check<Job> = {
       reason: "ServiceAccountMissing",
       ...rejectionFacts(rejection),
       message: `ServiceAccount ${account} does not exist`,
-      next: [
-        { text: "Check which ServiceAccounts exist.", command: kubectl(job)`get serviceaccounts` },
-        readEvents("Job", job),
-      ],
+      next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       cause: `serviceaccount ${account}`,
     };
   },

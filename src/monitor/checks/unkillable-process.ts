@@ -58,6 +58,6 @@ function findingOf(pods: readonly LingeringPod[], cluster: ClusterView, now: num
     reason: "UnkillableProcess",
     message: `${nameOf("Pod", first.pod)} does not terminate, although node ${node.name} is ready`,
     evidence: firstLines(pods.map(lingeringLine)),
-    ...lingeringFacts(first),
+    ...lingeringFacts(first, node),
   };
 }

@@ -1,10 +1,15 @@
 import type { Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
-import { announcedNode, claimProblem, movingLine, unschedulablePods } from "../objects/index.ts";
+import {
+  announcedNode,
+  autoscalerRefusal,
+  claimProblem,
+  movingLine,
+  NO_VICTIMS,
+  stepsForCause,
+  unschedulablePods,
+} from "../objects/index.ts";
 import { firstLines, nameOf, quoted, readEvents, sinceIn, warningAfter } from "../findings/index.ts";
-
-/** The scheduler adds why preemption does not help, which would displace the reasons before it. */
-const NO_VICTIMS = / (no new claims to deallocate, )?preemption: .*/s;
 
 /** Pods with the same message have the same cause only if it does not depend on their selectors or affinities. */
 const ONE_OBSTACLE =
@@ -22,6 +27,7 @@ export const unschedulable: Check<Job> = {
   remedy: [
     "Read the scheduler's message: it counts the nodes by the reason why they do not fit.",
     "Free or add nodes, or correct the requests, selectors or tolerations where the Job comes from.",
+    "If it names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
     "If an autoscaler should have added a node, read its events and its status.",
   ],
   thresholds: warningAfter(15 * 60_000),
@@ -37,19 +43,22 @@ export const unschedulable: Check<Job> = {
     if (!first) return undefined;
     const why = quoted(first.condition.message?.replace(NO_VICTIMS, ""));
     const obstacle = ONE_OBSTACLE.exec(why)?.[1];
+    const events = cluster.eventsAbout(first.pod) ?? [];
+    const refusal = autoscalerRefusal(events, { pod: first.pod });
     return {
       reason: "Unschedulable",
       ...sinceIn(first),
-      ...movingLine(job, first, cluster, announcedNode(cluster.eventsAbout(first.pod) ?? [], now)),
+      ...movingLine(job, first, cluster, announcedNode(events, now)),
       pods: pods.map(({ pod }) => pod),
       message: `No node fits the pod: ${why}`,
       ...(obstacle && { cause: `all nodes: ${obstacle}` }),
       evidence: firstLines(
         pods.map(({ pod, condition }) => `${nameOf("Pod", pod)}: PodScheduled=False, ${quoted(condition.message)}`),
-      ),
+      ).concat(refusal?.line ?? []),
       next: [
+        ...(refusal?.steps ?? []),
+        ...stepsForCause({ reason: "Unschedulable", message: first.condition.message }, { pod: first.pod }),
         readEvents("Pod", first.pod),
-        { text: "Compare its requests with the nodes.", command: "kubectl describe nodes" },
       ],
     };
   },

@@ -1,4 +1,4 @@
-import type { DeepReadonly, Event, Job, Pod } from "../../runtime/kube/index.ts";
+import type { DeepReadonly, Event, Job } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import {
   claimProblem,
@@ -10,6 +10,7 @@ import {
   LOOKUP_AFTER_MS,
   podStart,
   type PodStep,
+  stepsForCause,
   unschedulablePods,
   waitingPods,
 } from "../objects/index.ts";
@@ -17,7 +18,6 @@ import {
   bySince,
   firstLines,
   firstSeen,
-  kubectl,
   latestOf,
   nameOf,
   quoted,
@@ -76,7 +76,10 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
     message: `The pod waits for a volume claim: ${message}`,
     pods: waiting.map(({ pod }) => pod),
     evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],
-    next: stepsFor(first.pod),
+    next: [
+      ...stepsForCause({ reason: "Unschedulable", message: first.condition.message }, { pod: first.pod }),
+      readEvents("Pod", first.pod),
+    ],
   };
 }
 
@@ -105,7 +108,7 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
     message: `A volume cannot be ${reason === "FailedMount" ? "mounted" : "attached"}: ${gistOf(message)}`,
     pods: starting.map(({ pod }) => pod),
     evidence: firstLines(events.map(eventLine)),
-    next: stepsFor(oldest.pod),
+    next: [...stepsForCause(latest, { pod: oldest.pod }), readEvents("Pod", oldest.pod)],
     ...(disk === undefined ? {} : { cause: `volume ${quoted(disk)}` }),
   };
 }
@@ -126,13 +129,6 @@ function resolves(event: DeepReadonly<Event>, failure: DeepReadonly<Event>): boo
   const [volume = ""] = /volume "[^"]*"/.exec(failure.message ?? "") ?? [];
   const isAttached = event.reason === "SuccessfulAttachVolume" && event.message?.includes(volume) === true;
   return LATER_STEPS.has(event.reason) || (isAttached && failure.reason === "FailedAttachVolume");
-}
-
-function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
-  return [
-    readEvents("Pod", pod),
-    { text: "Check the volume claims.", command: kubectl(pod)`get persistentvolumeclaims` },
-  ];
 }
 
 /** Returns scheduled pods without a sandbox, the oldest first. */

@@ -14,4 +14,8 @@ export const annotationNames = {
   lockInfo: "app.terraform.io/lock-info",
   /** The controller of a Cluster API object ignores it. */
   paused: "cluster.x-k8s.io/paused",
+  /** Kueue's name of the Workload that several pods share. Before Kueue 0.18, only a label. */
+  podGroup: "kueue.x-k8s.io/pod-group-name",
+  /** Kueue's name of a Workload that someone else creates. Before Kueue 0.18, only a label. */
+  prebuiltWorkload: "kueue.x-k8s.io/prebuilt-workload-name",
 } as const;

@@ -1,6 +1,9 @@
 // objects/: what Jobs, pods, CronJobs, leases and owners say about their state.
 // Start with cluster-view.ts, which is all that a check can read.
 export { annotationNames } from "./annotations.ts";
+export { pullProblem } from "./causes/images.ts";
+export { autoscalerRefusal, NO_VICTIMS } from "./causes/scheduling.ts";
+export { stepsForCause } from "./causes/steps.ts";
 export {
   type ClusterView,
   type Gap,

@@ -1,6 +1,8 @@
 import { formatDuration, pluralize } from "../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
 import { kubectl, nameOf, type NextStep, quoted, type RawFinding, readEvents } from "../findings/index.ts";
+import type { Subject } from "./causes/rule.ts";
+import { stepsForCause } from "./causes/steps.ts";
 import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "./container-exit.ts";
 import { isDeleting } from "./job.ts";
 import type { ContainerFailure, LastWords, PodFailure } from "./cluster-view.ts";
@@ -52,9 +54,32 @@ function afterDeadline({ job, words }: JobFailure): Explanation {
     notStarted: "while its pod could not start",
     notCreated: "while its pod was rejected",
   }[words.fate];
-  const text = words.fate === "evicted" ? remedyForEviction(words) : "Fix that first: a longer deadline does not help.";
-  const read = words.fate === "notCreated" ? readJob(job) : readEventsAbout(job, words.about);
-  return { reason, message: `${exceeded} ${fate}: ${words.message}`, next: [read, { text }] };
+  const message = `${exceeded} ${fate}: ${words.message}`;
+  if (words.fate === "evicted")
+    return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }] };
+  return {
+    reason,
+    message,
+    next: [...stepsBeforeStart(job, words), { text: "Then run the Job again. A longer deadline does not help." }],
+  };
+}
+
+function stepsBeforeStart(job: DeepReadonly<Job>, words: LastWords): readonly NextStep[] {
+  return [
+    ...stepsForCause(words, { job }),
+    words.fate === "notCreated" ? readJob(job) : readEventsAbout(job, words.about),
+  ];
+}
+
+/** For a pod that Kubernetes has stopped or refused. */
+function stepsAfterStop(
+  stopped: NonNullable<PodFailure["stopped"]>,
+  subject: Subject,
+  read: NextStep,
+): readonly NextStep[] {
+  if (stopped.reason.startsWith("Evict")) return [{ ...read, text: remedyForEviction(stopped) }];
+  if (DISRUPTED.test(stopped.reason)) return [{ ...read, text: RETRY_DISRUPTED }];
+  return [...stepsForCause(stopped, subject), read];
 }
 
 function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): Explanation {
@@ -62,10 +87,8 @@ function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): 
   const why = whyPodFailed(failure);
   const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
   if (why.reason === "DeadlineExceeded") return { ...why, next: [{ ...read, text: RAISE_DEADLINE }] };
-  if (stopped || !container) {
-    const remedy = stopped && why.reason === "Evicted" ? [{ text: remedyForEviction(stopped) }] : [];
-    return { ...why, next: [read, ...remedy] };
-  }
+  if (stopped) return { ...why, next: stepsAfterStop(stopped, pod ? { pod } : { job }, read) };
+  if (!container) return { ...why, next: [read] };
   const message = `Container ${container.name} ${describeExit(container, words?.message)}`;
   if (!pod) return { ...why, message, next: [{ ...readJob(job), text: remedyWithoutLog(job, container) }] };
   const log = { pod: pod.metadata.name, container: container.name, previous: container.previous };
@@ -84,7 +107,7 @@ function withoutPod({ job, condition, words }: JobFailure): Explanation {
   }
   if (words?.fate === "notStarted") {
     const message = `The Job reached its backoff limit, and its last pod could not start: ${words.message}`;
-    return { reason, message, next: [readEventsAbout(job, words.about)] };
+    return { reason, message, next: stepsBeforeStart(job, words) };
   }
   if (words?.fate === "killed") {
     const message = `The Job reached its backoff limit, because the kubelet killed its container: ${words.message}`;
@@ -96,10 +119,17 @@ function withoutPod({ job, condition, words }: JobFailure): Explanation {
   }
   const pods = pluralize(job.status.failed ?? 0, "failed pod");
   const message = `The Job reached its backoff limit with ${pods}; no pod shows the exit code`;
-  return { reason, message, next: [readJob(job)] };
+  const text = "Look in your log store, or run the Job again and keep its failed pods.";
+  return { reason, message, next: [{ ...readJob(job), text }] };
 }
 
 const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
+
+/** Reasons of a pod that lost its node, or had to make room. */
+const DISRUPTED = /^(?:Preempt|DeletionBy|Terminat|Shutdown|NodeShutdown|NodeLost)/;
+
+const RETRY_DISRUPTED =
+  "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on nodes that stay.";
 
 const RUN_WITH_NEVER = "Run the Job again with restartPolicy Never, which keeps the failed pod and its log.";
 

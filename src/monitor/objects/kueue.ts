@@ -6,6 +6,7 @@ import {
   type KubeObject,
   type Pod,
 } from "../../runtime/kube/index.ts";
+import { annotationNames } from "./annotations.ts";
 import { type ClusterView, lookupResources, type Workload } from "./cluster-view.ts";
 import { bySince, type Since } from "../findings/index.ts";
 import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
@@ -17,11 +18,8 @@ const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
 /** Label of a Workload with the UID of the object that it represents, whatever its kind. */
 const JOB_UID_LABEL = "kueue.x-k8s.io/job-uid";
 
-/** Label of pods that share a Workload, with its name. */
-const POD_GROUP_LABEL = "kueue.x-k8s.io/pod-group-name";
-
-/** Label of a Job whose Workload someone else creates. */
-const PREBUILT_LABEL = "kueue.x-k8s.io/prebuilt-workload-name";
+/** For kubectl, to which a plain `workload` may be the type of scheduling.k8s.io. */
+export const WORKLOADS = "workloads.kueue.x-k8s.io";
 
 /** Kueue cannot suspend a pod, so it holds it with this scheduling gate. */
 export const ADMISSION_GATE = "kueue.x-k8s.io/admission";
@@ -76,7 +74,9 @@ export function workloadFrom(job: DeepReadonly<Job>, cluster: ClusterView): numb
 
 /** Kueue creates a Workload for this Job itself, not for an owner. */
 export function needsOwnWorkload(job: DeepReadonly<Job>): boolean {
-  return queueOf(job) !== undefined && !mayWaitWithOwner(job) && job.metadata.labels?.[PREBUILT_LABEL] === undefined;
+  return (
+    queueOf(job) !== undefined && !mayWaitWithOwner(job) && nameIn(job, annotationNames.prebuiltWorkload) === undefined
+  );
 }
 
 export function hasAdmissionGate(pod: DeepReadonly<Pod>): boolean {
@@ -134,11 +134,14 @@ function ancestorsOf(job: DeepReadonly<Job>, cluster: ClusterView): readonly Dee
   return ancestors;
 }
 
-function workloadOf(
-  { metadata: { namespace = "", uid, labels } }: DeepReadonly<KubeObject>,
-  cluster: ClusterView,
-): KueueWait["workload"] {
-  const name = labels?.[POD_GROUP_LABEL];
+/** Kueue reads the annotation first. */
+function nameIn({ metadata }: DeepReadonly<KubeObject>, key: string): string | undefined {
+  return metadata.annotations?.[key] || metadata.labels?.[key];
+}
+
+function workloadOf(object: DeepReadonly<KubeObject>, cluster: ClusterView): KueueWait["workload"] {
+  const { namespace = "", uid } = object.metadata;
+  const name = nameIn(object, annotationNames.podGroup);
   if (name === undefined) return workloadFor(uid, namespace, cluster);
   return cluster.find(lookupResources.workloads, { namespace, name });
 }

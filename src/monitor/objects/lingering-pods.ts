@@ -1,20 +1,24 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import { type DeepReadonly, isFinishedPod, type Pod } from "../../runtime/kube/index.ts";
+import { type DeepReadonly, isFinishedPod, type Pod, resources } from "../../runtime/kube/index.ts";
 import { type ClusterView, lookupResources } from "./cluster-view.ts";
 import {
   bySinceAndPod,
+  kubectl,
   latestOf,
   nameOf,
   nextAfter,
   type NextStep,
   printObject,
   type RawFinding,
+  rfc3339,
   shell,
   type Since,
   sinceIn,
   sinceOf,
 } from "../findings/index.ts";
-import { isDeleting } from "./job.ts";
+import { conditionOf, isDeleting } from "./job.ts";
+import { NODE_LEASES } from "./lease.ts";
+import { isMarkedNotReady } from "./pod.ts";
 
 /** A pod that should have terminated: its grace period is over, or its node is lost. */
 export interface LingeringPod extends Since {
@@ -72,14 +76,33 @@ interface NodeState {
 }
 
 /** Returns undefined if the pod has no node, or if the node is not known. Needs a lookup. */
-export function nodeOf({ spec }: DeepReadonly<Pod>, cluster: ClusterView): NodeState | undefined {
+export function nodeOf(pod: DeepReadonly<Pod>, cluster: ClusterView): NodeState | undefined {
+  const { spec } = pod;
   if (!spec.nodeName) return undefined;
   const node = cluster.find(lookupResources.nodes, { name: spec.nodeName });
-  if (node === undefined) return undefined;
   const name = oneLine(spec.nodeName);
+  if (node === undefined) {
+    const problem = signsOfLoss(pod, spec.nodeName, cluster);
+    return problem === undefined ? undefined : { name, problem };
+  }
   if (node === null) return { name, problem: "does not exist" };
   const ready = node.status.conditions?.find(({ type }) => type === "Ready");
   return { name, problem: ready?.status === "True" ? undefined : `has Ready=${oneLine(ready?.status ?? "absent")}` };
+}
+
+/** A kubelet renews its Lease every ten seconds, and the node controller gives up on it after less than this. */
+const NODE_SILENT_MS = 60_000;
+
+/** Looks for signs in other objects if the node cannot be read. */
+function signsOfLoss(pod: DeepReadonly<Pod>, name: string, cluster: ClusterView): string | undefined {
+  const renewed = sinceOf(cluster.find(resources.leases, { namespace: NODE_LEASES, name })?.spec.renewTime, "");
+  if (renewed) {
+    const isSilent = renewed.sinceMs + NODE_SILENT_MS < (lingeringSince(pod)?.sinceMs ?? 0);
+    return isSilent ? `is unreachable: it has not renewed its Lease since ${rfc3339(renewed.sinceMs)}` : undefined;
+  }
+  // A user may set such a taint too. But only the node controller makes a pod unready while its containers are ready.
+  const isEvicted = conditionOf(pod, "DisruptionTarget")?.reason === "DeletionByTaintManager";
+  return isEvicted && isMarkedNotReady(pod) ? "is not ready: the taint manager has deleted the pod" : undefined;
 }
 
 /** Ends a sentence about a pod with the state of its node. Empty if the node is not known. */
@@ -105,10 +128,31 @@ export function lingeringLine({ pod }: LingeringPod): string {
 }
 
 /** The fields that all findings about a lingering pod share. */
-export function lingeringFacts(first: LingeringPod): Pick<RawFinding, keyof Since | "next" | "cause"> {
+export function lingeringFacts(
+  first: LingeringPod,
+  node?: NodeState,
+): Pick<RawFinding, keyof Since | "next" | "cause"> {
   const { pod } = first;
   const read = printObject("pod", pod, "Look for finalizers and conditions of the pod.");
-  return { ...sinceIn(first), next: [...checkNode(pod, "Check that the node is ready."), read], ...nodeCause(pod) };
+  const text = node
+    ? "Read the kubelet's log on the node: a process or a mount hangs."
+    : "Check that the node is ready.";
+  const steps = node?.problem ? lostNodeSteps(pod) : checkNode(pod, text);
+  return { ...sinceIn(first), next: [...steps, read], ...nodeCause(pod) };
+}
+
+/** The kubelet of a lost node never confirms that a pod has ended. */
+function lostNodeSteps(pod: DeepReadonly<Pod>): readonly NextStep[] {
+  return [
+    ...checkNode(
+      pod,
+      "Bring the node back. If it is off for good, delete it or taint it node.kubernetes.io/out-of-service.",
+    ),
+    {
+      text: "Or force the deletion of the pod, but only if none of its processes can still run.",
+      command: kubectl(pod)`delete pod ${pod.metadata.name} --force --grace-period=0`,
+    },
+  ];
 }
 
 export function checkNode({ spec: { nodeName } }: DeepReadonly<Pod>, text: string): readonly NextStep[] {

@@ -6,7 +6,6 @@ import {
   lastSeen,
   latestOf,
   type NextStep,
-  printObject,
   quoted,
   type RawFinding,
   rfc3339,
@@ -107,7 +106,9 @@ const PATTERNS: Readonly<Record<Exclude<RejectedBy, "forbidden" | "other">, RegE
   webhookDenied: /admission webhook "([^"]+)" denied the request/,
   policy: /[Pp]olicy ['"]([^'"]+)['"] (?:with binding ['"][^'"]*['"] )?denied request/,
   podSecurity: /violates PodSecurity "([^"]+)"/,
-  limitRange: /(?:(?:maximum|minimum) \S+ usage|max limit to request ratio) per (Pod|Container)/,
+  // The API server has accepted the template, so a limit below the request was added to the pod.
+  limitRange:
+    /(?:(?:maximum|minimum) \S+ usage|max limit to request ratio) per (Pod|Container)|must be less than or equal to \S+ limit/,
   serviceAccount: /error looking up service account [^\s/]+\/([^\s:]+):/,
 };
 
@@ -140,9 +141,18 @@ export function quotaCause(namespace: string, quota: string): Pick<RawFinding, "
   return quota ? { cause: `quota ${quoted(namespace)}/${quoted(quota)}` } : {};
 }
 
-/** A step for pods that break a rule. The template of an existing Job cannot change. */
-export function templateStep(job: DeepReadonly<Job>, change: string): NextStep {
-  return printObject("job", job, `${change} in the pod template where the Job comes from, and create the Job again.`);
+/** Pod Security explains each violation in parentheses, and most explanations end with what to set. */
+export function violations(words: string): string {
+  return words.replaceAll(/ \([^()]*\)/g, "");
+}
+
+/** Reads `must specify limits.cpu for: a,b; requests.cpu for: a`. Older versions name no containers. */
+export function requiredResources(words: string): string | undefined {
+  return /^must specify (.+)/
+    .exec(words)?.[1]
+    ?.replaceAll(/ for: [^;]*/g, "")
+    .split(/[;,] ?/)
+    .join(", ");
 }
 
 /** A healthy Job has pods within a second or two, so its events are not worth a lookup before. */

@@ -9,6 +9,8 @@ import {
   readEvents,
   schedulerCause,
 } from "../findings/index.ts";
+import { MEMORY_TOO_LOW } from "./causes/containers.ts";
+import { stepsForCause } from "./causes/steps.ts";
 import { checkNode, nodeCause } from "./lingering-pods.ts";
 import { eventLine, gistOf, lastMs, latestFirst, runningPull } from "./pod-events.ts";
 import { podCondition, type PodStep, type StepName } from "./pod-step.ts";
@@ -31,9 +33,12 @@ export function describeStep(
   const [last] = [...warnings, ...(pull ? [pull] : [])].sort(latestFirst);
   const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
   const text =
-    step === "sandbox" && SANDBOX_OOM.test(words) ? sandboxOutOfMemory(pod) : TEXTS[step](pod, quoted(container?.name));
+    step === "sandbox" && MEMORY_TOO_LOW.test(words)
+      ? sandboxOutOfMemory(pod)
+      : TEXTS[step](pod, quoted(container?.name));
   return {
     ...text,
+    ...stepsOfCause(waiting, last),
     message: `${text.message}${words && `: ${words}`}`,
     evidence: [
       `${nameOf("Pod", pod)}: phase ${quoted(pod.status.phase) || "not set"}, node ${quoted(pod.spec.nodeName) || "not set"}`,
@@ -42,16 +47,20 @@ export function describeStep(
   };
 }
 
-/** The sandbox counts toward the pod's memory limit, so this is not the node's fault. */
-const SANDBOX_OOM = /OOM-killed|memory limit too low/;
+/** At the other steps, a warning is from an earlier step, or its sender has stopped. */
+const STARTING: ReadonlySet<StepName> = new Set(["sandbox", "initialized", "started"]);
 
+/** Empty if neither the container nor the last warning gives a known reason. */
+function stepsOfCause(waiting: PodStep, last: DeepReadonly<Event> | undefined): Partial<Pick<RawFinding, "next">> {
+  const { pod, step, container } = waiting;
+  const said = wordsInStatus(waiting) ? container?.state?.waiting : last;
+  const steps = said && STARTING.has(step) ? stepsForCause(said, { pod }) : [];
+  return steps.length > 0 ? { next: [...steps, readEvents("Pod", pod)] } : {};
+}
+
+/** Has no `cause`, because the node is not at fault. */
 function sandboxOutOfMemory(pod: DeepReadonly<Pod>): StepText {
-  const text = "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.";
-  return {
-    reason: "SandboxNotReady",
-    message: "The pod's sandbox does not start",
-    next: [{ ...readEvents("Pod", pod), text }],
-  };
+  return { reason: "SandboxNotReady", message: "The pod's sandbox does not start", next: [readEvents("Pod", pod)] };
 }
 
 function isAbout(step: StepName, { reason }: DeepReadonly<Event>): boolean {
@@ -99,25 +108,25 @@ const TEXTS: Readonly<Record<StepName, (pod: DeepReadonly<Pod>, container: strin
     reason: "SandboxNotReady",
     message: `${kubeletOf(pod)} has not set up the pod's sandbox and volumes`,
     next: [
-      readEvents("Pod", pod),
       ...checkNode(pod, "Check the node's network plugin, drivers and container runtime."),
+      readEvents("Pod", pod),
     ],
     ...nodeCause(pod),
   }),
   initialized: (pod, container) => ({
     reason: "InitNotDone",
     message: `${kubeletOf(pod)} does not get past init container ${container}`,
-    next: [readEvents("Pod", pod)],
+    next: [...checkNode(pod, "Check the node's container runtime."), readEvents("Pod", pod)],
   }),
   started: (pod, container) => ({
     reason: "ContainerNotStarted",
     message: `${kubeletOf(pod)} has not started ${container ? `container ${container}` : "the containers"}`,
-    next: [readEvents("Pod", pod)],
+    next: [...checkNode(pod, "Check the node's container runtime."), readEvents("Pod", pod)],
   }),
   finished: (pod, sidecar) => ({
     reason: "PodNotFinished",
     message: `${kubeletOf(pod)} has not ${sidecar ? `stopped sidecar ${sidecar}` : "finished the pod"}, although the main containers have ended`,
-    next: [readEvents("Pod", pod), ...checkNode(pod, "Check the node's container runtime.")],
+    next: [...checkNode(pod, "Check the node's container runtime."), readEvents("Pod", pod)],
     ...nodeCause(pod),
   }),
 };

@@ -113,7 +113,8 @@ describe("image-pull", () => {
     pod.spec.containers = [{ name: "main", image: "evil\u001b[2Jname" }];
     const found = seen([pod], DAY);
     expect(found?.message).toContain("evil\\x1b[2Jname");
-    expect(found?.next[0]?.command).toBe("kubectl -n shop describe pod INVALID_NAME");
+    expect(found?.next.at(-1)?.command).toBe("kubectl -n shop describe pod INVALID_NAME");
+    expect(found?.next[0]?.command).toMatch(/^kubectl -n shop get pod INVALID_NAME -o /);
   });
 });
 

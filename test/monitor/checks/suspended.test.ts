@@ -267,3 +267,19 @@ describe("kueue-quota-leak", () => {
     expect(findingAt({ subject: "workload", workloads }, 500, DAY)).toBeUndefined();
   });
 });
+
+describe("Kueue's names", () => {
+  it("reads a prebuilt Workload from an annotation as from a label", () => {
+    const name = { "kueue.x-k8s.io/prebuilt-workload-name": "reserved" };
+    const reasons = [{ labels }, { labels: { ...labels, ...name } }, { labels, annotations: name }].map(
+      (metadata) => findingAt({ job: job({ ...suspended, metadata }), workloads: [] }, DAY)?.reason,
+    );
+    expect(reasons).toEqual(["WorkloadMissing", "Queued", "Queued"]);
+  });
+
+  it("gives the group of a Workload in commands, because Kubernetes has a type of that name too", () => {
+    const workload = { ...workloadOf({}), spec: { queueName: "nightly", active: false } };
+    const { next = [] } = findingAt({ job: inQueue, workloads: [workload] }, DAY) ?? {};
+    expect(next.map(({ command }) => command?.split(" ")[4])).toEqual(Array(2).fill("workloads.kueue.x-k8s.io"));
+  });
+});

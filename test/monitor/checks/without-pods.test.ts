@@ -220,7 +220,7 @@ describe("a Job whose pods are rejected", () => {
       "maximum cpu usage per Pod is 1, but limit is 2",
       "describe limitrange",
     ],
-    ["no PriorityClass with name high was found", "no PriorityClass with name high was found", "get job export-1"],
+    ["no PriorityClass with name high was found", "no PriorityClass with name high was found", "get priorityclasses"],
   ])("gives the reason in %s", (text, why, command) => {
     const found = seen([rejectedWith(`pods "a-b" is forbidden: ${text}`)], 610);
     expect(found?.message.split(": ").slice(1)).toEqual([why]);

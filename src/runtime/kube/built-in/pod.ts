@@ -33,6 +33,7 @@ export interface PodSpec {
   activeDeadlineSeconds?: number;
   serviceAccountName?: string;
   nodeName?: string;
+  imagePullSecrets?: { name?: string }[];
   schedulerName?: string;
   schedulingGates?: SchedulingGate[];
   resourceClaims?: { name: string }[];
@@ -128,6 +129,7 @@ export const podShape: Shape<Pod> = shape<Pod>({
       activeDeadlineSeconds: optionalInt(5),
       serviceAccountName: string(8),
       nodeName: string(10),
+      imagePullSecrets: messages(15, shape<{ name?: string }>({ name: string(1) })),
       schedulerName: string(19),
       schedulingGates: messages(38, shape<SchedulingGate>({ name: requiredString(1) })),
       resourceClaims: messages(39, shape<{ name: string }>({ name: requiredString(1) })),

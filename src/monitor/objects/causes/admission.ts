@@ -1,0 +1,129 @@
+// Steps for a pod that the API server rejects.
+import { type NextStep, quoted, shell } from "../../findings/index.ts";
+import { readQuota, rejectedBy, requiredResources, violations } from "../rejected-pods.ts";
+import { changeTemplate, inNamespace, type Rule, stepsByRules, type Subject } from "./rule.ts";
+
+export function admissionSteps(message: string, subject: Subject): readonly NextStep[] {
+  const { by, name, words } = rejectedBy(message);
+  const { namespace = "" } = (subject.pod ?? subject.job).metadata;
+  switch (by) {
+    case "quota":
+      return [quotaStep(subject, namespace, name, words)];
+    case "serviceAccount":
+      return [
+        {
+          text: `Create ServiceAccount ${quoted(name)}, or correct its name where the Job comes from.`,
+          command: inNamespace(subject)`get serviceaccounts`,
+        },
+      ];
+    case "webhookFailed":
+      return [failedWebhookStep(message)];
+    case "webhookDenied":
+      return [changeTemplate(subject, "Change what the webhook objects to"), WEBHOOKS];
+    case "policy":
+      return [
+        {
+          text: `Change the pod template so that it meets policy ${quoted(name)}, or exempt the Job.`,
+          command: shell`kubectl get ${policyKind(message)} ${name} -o yaml`,
+        },
+      ];
+    case "podSecurity":
+      return [
+        changeTemplate(
+          subject,
+          `Correct ${quoted(violations(words).replaceAll(/ != \w+/g, "")) || "the securityContext"}`,
+        ),
+        {
+          text: "Check the Pod Security labels of the namespace.",
+          command: shell`kubectl get namespace ${namespace} --show-labels`,
+        },
+      ];
+    case "limitRange":
+      return [
+        {
+          text: name
+            ? "Keep the pod's requests and limits within the LimitRange, or change it."
+            : "Set a limit of at least the request in the pod template, or raise the default of the LimitRange.",
+          command: inNamespace(subject)`describe limitrange`,
+        },
+        changeTemplate(subject, "Change the requests or limits"),
+      ];
+    case "forbidden":
+      return (
+        stepsByRules(FORBIDDEN, words, subject) ?? [
+          changeTemplate(subject, "Create what is missing, or correct the field"),
+        ]
+      );
+    default:
+      return [{ text: "Check the health of the API server.", command: "kubectl get --raw '/readyz?verbose'" }];
+  }
+}
+
+function quotaStep(subject: Subject, namespace: string, quota: string, words: string): NextStep {
+  const required = requiredResources(words);
+  if (required) return changeTemplate(subject, `Set ${quoted(required)}`);
+  return { ...readQuota(namespace, quota), ...(words.includes("to match these scopes") && { text: ADD_SCOPE }) };
+}
+
+const ADD_SCOPE =
+  "Add a ResourceQuota with this scope, or remove from the pod template what needs it, such as priorityClassName.";
+
+function createClass(kind: string, name: string): readonly NextStep[] {
+  const text = `Create ${kind} ${quoted(name)}, or correct its name where the Job comes from.`;
+  return [{ text, command: shell`kubectl get ${`${kind.toLowerCase()}es`}` }];
+}
+
+const FORBIDDEN: readonly Rule[] = [
+  [/no PriorityClass with name (\S+) was found/, (_, name) => createClass("PriorityClass", name)],
+  [/RuntimeClass "([^"]+)" not found/, (_, name) => createClass("RuntimeClass", name)],
+  [
+    /security context constraint/,
+    (subject) => [
+      changeTemplate(subject, "Remove what the security context constraints forbid, such as a fixed runAsUser,"),
+      {
+        text: "Or let the pod's ServiceAccount use a constraint that allows it.",
+        command: "kubectl get securitycontextconstraints",
+      },
+    ],
+  ],
+  [
+    /namespace (\S+) because it is being terminated/,
+    (_, name) => [
+      {
+        text: "Run the Job in another namespace, or check what delays the deletion of this one.",
+        command: shell`kubectl describe namespace ${name}`,
+      },
+    ],
+  ],
+  [
+    /node label selector (?:labels )?conflicts? with its (?:namespace|project)/,
+    (subject) => [changeTemplate(subject, "Use a nodeSelector that the namespace allows")],
+  ],
+  [/^\[?((?:spec|metadata)\.[\w.[\]/-]+): /, (subject, field) => [changeTemplate(subject, `Correct ${quoted(field)}`)]],
+];
+
+/** Only a ValidatingAdmissionPolicy names its kind. */
+function policyKind(message: string): string {
+  return message.includes("ValidatingAdmissionPolicy '") ? "validatingadmissionpolicy" : "mutatingadmissionpolicy";
+}
+
+const WEBHOOKS: NextStep = {
+  text: "Find the webhook's configuration.",
+  command: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o yaml",
+};
+
+/** The event contains the URL of the webhook, with its Service if that runs in the cluster. */
+function failedWebhookStep(message: string): NextStep {
+  if (message.includes("x509:")) {
+    return { ...WEBHOOKS, text: "Renew the webhook's certificate, or correct the caBundle of its configuration." };
+  }
+  if (/service "[^"]*" not found/.test(message)) {
+    return { ...WEBHOOKS, text: "Restore the webhook's Service, or delete its configuration if it was uninstalled." };
+  }
+  const [, service, namespace] = /https:\/\/([a-z0-9-]+)\.([a-z0-9-]+)\.svc\b/.exec(message) ?? [];
+  if (service === undefined || namespace === undefined) return WEBHOOKS;
+  return {
+    text: "Check that the webhook's Service has endpoints.",
+    command: shell`kubectl -n ${namespace} get endpointslices -l kubernetes.io/service-name=${service}`,
+  };
+}

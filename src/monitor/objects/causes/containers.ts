@@ -1,0 +1,103 @@
+// Steps for a container or a sandbox that the kubelet cannot create.
+import { type NextStep, quoted } from "../../findings/index.ts";
+import { REFERENCES } from "./references.ts";
+import { changeTemplate, inNamespace, onNode, podsOnNode, printSpec, type Rule, type Subject } from "./rule.ts";
+
+function securityContext(subject: Subject, change: string): readonly NextStep[] {
+  const text = `${change} in the securityContext where the Job comes from, and create the Job again.`;
+  return [printSpec(subject, text, "securityContext", "containers[*].securityContext")];
+}
+
+/** The sandbox counts toward the pod's memory limit, so this is not the node's fault. */
+export const MEMORY_TOO_LOW: RegExp =
+  /OOM-killed|memory limit too low|[Mm]inimum memory limit|memory limit \d+ too low/;
+
+const OF_RUNTIME: readonly Rule[] = [
+  [
+    MEMORY_TOO_LOW,
+    (subject) => [
+      printSpec(
+        subject,
+        "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.",
+        "containers[*].resources",
+      ),
+    ],
+  ],
+  [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
+  [/seccomp|apparmor/i, (subject) => securityContext(subject, "Install the profile on the node, or name another one")],
+  [
+    /no runtime for "([^"]+)"|failed to find runtime handler (\S+)|RuntimeHandler "([^"]+)" not supported/,
+    (_, handler) => [
+      {
+        text: `Install runtime ${quoted(handler)} on the node, or let the RuntimeClass select nodes that have it.`,
+        command: "kubectl get runtimeclasses -o yaml",
+      },
+    ],
+  ],
+  [
+    /nvidia-container|CDI devices/,
+    (subject) => [podsOnNode(subject, "Check the device's driver and its plugin on the node.")],
+  ],
+  [
+    /failed to reserve (?:container|sandbox) name|name is reserved|is already in use by|failed to sync \w+ cache/,
+    (subject) => [onNode(subject, "Check the load of the node, its kubelet and its container runtime.")],
+  ],
+];
+
+export const CONTAINERS: readonly Rule[] = [
+  ...REFERENCES,
+  [/runAsNonRoot and image has non-numeric user/, (subject) => securityContext(subject, "Set a numeric runAsUser")],
+  [
+    /runAsNonRoot and image will run as root|runAsUser breaks non-root policy/,
+    (subject) => securityContext(subject, "Set a runAsUser other than 0"),
+  ],
+  [
+    /unable to find (?:user|group)|no (?:users|groups) found|runAsGroup is specified without/,
+    (subject) => securityContext(subject, "Set a numeric runAsUser"),
+  ],
+  [/no command specified/i, (subject) => [changeTemplate(subject, "The image has no entrypoint: set a command")]],
+  [
+    /executable file .*not found|exec: "[^"]*": /,
+    (subject) => [changeTemplate(subject, "Name a command that the image can run")],
+  ],
+  [
+    /subPath|error mounting|not a directory/,
+    (subject) => [
+      printSpec(subject, "Correct the mountPath or subPath where the Job comes from.", "containers[*].volumeMounts"),
+    ],
+  ],
+  ...OF_RUNTIME,
+];
+
+export const SANDBOXES: readonly Rule[] = [
+  [
+    /failed to assign an IP|no IP addresses available|failed to allocate for range|range is full|No more free (?:IP|address)|no IPs (?:currently )?available|InsufficientFreeAddresses/i,
+    (subject) => [onNode(subject, "Free or add IP addresses for pods: the node or its subnet has none left.")],
+  ],
+  [
+    /network-?attachment-?definition.*not found|cannot find a network-attachment-definition/i,
+    (subject) => [
+      {
+        text: "Create the NetworkAttachmentDefinition, or correct the pod's annotation.",
+        command: inNamespace(subject)`get network-attachment-definitions`,
+      },
+    ],
+  ],
+  [
+    /sandbox image/,
+    (subject) => [onNode(subject, "Check that the node can pull the sandbox image of its container runtime.")],
+  ],
+  ...OF_RUNTIME,
+  [
+    /\bcni\b|network ?plugin|(?:set ?up|create pod) network|network is not ready/i,
+    (subject) => [podsOnNode(subject, "Check that the network plugin runs on the node, and read its log.")],
+  ],
+];
+
+/** Dynamic resource allocation. */
+export function deviceSteps(subject: Subject): readonly NextStep[] {
+  return [
+    podsOnNode(subject, "Check that the driver of the pod's devices runs on the node, and read its log."),
+    { text: "Check the pod's ResourceClaims.", command: inNamespace(subject)`get resourceclaims` },
+  ];
+}

@@ -1,0 +1,106 @@
+// Steps for an image that cannot be pulled.
+import { type NextStep, quoted } from "../../findings/index.ts";
+import { inNamespace, onNode, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
+
+function image(subject: Subject, text: string): NextStep {
+  return printSpec(subject, text, "initContainers[*].image", "containers[*].image");
+}
+
+function pullSecret(subject: Subject): NextStep {
+  const names = subject.pod?.spec.imagePullSecrets?.flatMap(({ name }) => name ?? []) ?? [];
+  const [first] = names;
+  if (first === undefined) {
+    const text = "Give the pod a valid pull secret for this registry, or let its node pull the image.";
+    return printSpec(subject, text, "imagePullSecrets");
+  }
+  return {
+    text: `Check that pull secret ${quoted(names.join(" or "))} exists, and is valid for this registry.`,
+    command: names.length > 1 ? inNamespace(subject)`get secrets` : inNamespace(subject)`get secret ${first}`,
+  };
+}
+
+/** The first match counts. `why` replaces the words of the registry. */
+const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
+  [
+    /pull QPS exceeded/i,
+    (subject) => [onNode(subject, "Start fewer pods at once, or raise registryPullQPS of the kubelet.")],
+    "pulls are rate limited",
+  ],
+  [
+    /toomanyrequests|too many requests|rate limit/i,
+    (subject) => [printSpec(subject, "Add a pull secret with a higher limit, or use a mirror.", "imagePullSecrets")],
+    "pulls are rate limited",
+  ],
+  [
+    /does not exist or may require/i,
+    (subject) => [
+      image(subject, "Check the name of the image. If it is right, the pod needs a valid pull secret."),
+      pullSecret(subject),
+    ],
+    "the repository does not exist, or the pod is unauthorized",
+  ],
+  [
+    /unauthorized|403 Forbidden|authorization failed|authentication required|no basic auth|access (?:to .* is )?denied|denied: /i,
+    (subject) => [pullSecret(subject)],
+    "the registry answers unauthorized",
+  ],
+  [
+    /no match for platform|no matching manifest|no image found in .* for architecture/i,
+    (subject) => [onNode(subject, "Build the image for the node's platform, or select other nodes.")],
+    "it is not built for the platform of the node",
+  ],
+  [
+    /manifest unknown|name unknown|[:"] not found$|404 Not Found|code = NotFound/i,
+    (subject) => [image(subject, "Push the image, or change its name or tag where the Job comes from.")],
+    "it is not found in the registry",
+  ],
+  [
+    /invalid reference format|couldn't parse image|InvalidImageName|short.name/i,
+    (subject) => [image(subject, "Correct the name of the image where the Job comes from.")],
+  ],
+  [
+    /pull policy of Never|ErrImageNeverPull/,
+    (subject) => [onNode(subject, "Load the image onto the node, or change imagePullPolicy where the Job comes from.")],
+  ],
+  [
+    /x509:|HTTP response to HTTPS client/,
+    (subject) => [onNode(subject, "Make the node's container runtime trust the registry, or renew its certificate.")],
+  ],
+  [/no space left on device/, (subject) => [onNode(subject, "Free disk space on the node, or use a smaller image.")]],
+  [
+    /no such host|server misbehaving|i\/o timeout|connection (?:refused|reset)|unreachable|no route to host|deadline exceeded|handshake timeout|Client\.Timeout|\b50[234] /,
+    (subject) => [
+      onNode(subject, "Check the registry's address, and that the node can reach it: DNS, proxy, firewall."),
+    ],
+  ],
+  [
+    /signature|Source image rejected/i,
+    (subject) => [image(subject, "Sign the image, or change the signature policy of the nodes.")],
+  ],
+  [
+    /schema ?1|manifest\.v1\+prettyjws|unsupported media ?type/i,
+    (subject) => [image(subject, "Use an image in a format that the container runtime supports.")],
+  ],
+];
+
+/** Says in a few words why a pull fails. Undefined if the error says it best. */
+export function pullProblem(error: string): string | undefined {
+  return PROBLEMS.find(([pattern]) => pattern.test(withoutNames(error)))?.[2];
+}
+
+export function imageSteps(error: string, subject: Subject): readonly NextStep[] | undefined {
+  return stepsByRules(
+    PROBLEMS.map(([pattern, steps]) => [pattern, steps]),
+    withoutNames(error),
+    subject,
+  );
+}
+
+export function checkImage(subject: Subject): NextStep {
+  return image(subject, "Check that the image exists, and that the pod may pull it.");
+}
+
+/** The name of an image may contain any of the words. */
+function withoutNames(error: string): string {
+  return error.replaceAll(/\b(image|reference) "[^"\s]*"/g, '$1 ""');
+}

@@ -1,0 +1,34 @@
+// Secrets and ConfigMaps, which a pod uses as variables or as volumes.
+import { type NextStep, quoted } from "../../findings/index.ts";
+import { inNamespace, printSpec, type Rule, type Subject } from "./rule.ts";
+
+/** `kubectl describe` would print the token of a ServiceAccount's Secret. */
+const ONLY_KEYS = "-o go-template='{{range $key, $_ := .data}}{{println $key}}{{end}}'";
+
+export const REFERENCES: readonly Rule[] = [
+  [
+    /couldn't find key (\S+) in (Secret|ConfigMap) [^\s/]+\/([a-z0-9.-]+)/,
+    (subject, key, kind, name) => [
+      {
+        text: `Add key ${quoted(key)} to ${kind} ${quoted(name)}, or refer to one of the keys that it has.`,
+        command: `${inNamespace(subject)`get ${kind.toLowerCase()} ${name}`} ${ONLY_KEYS}`,
+      },
+    ],
+  ],
+  [/\b[Ss]ecrets? "([a-z0-9.-]+)" not found/, (subject, name) => [create(subject, "Secret", name)]],
+  [/\bconfig[Mm]aps? "([a-z0-9.-]+)" not found/, (subject, name) => [create(subject, "ConfigMap", name)]],
+  [
+    /references non-existent (secret|config) key:? ?(\S*)/,
+    (subject, kind, key = "") => {
+      const text = `Add ${key ? `key ${quoted(key)}` : "the key"} to the volume's ${kind === "secret" ? "Secret" : "ConfigMap"}, or correct the volume's items.`;
+      return [printSpec(subject, text, "volumes")];
+    },
+  ],
+];
+
+function create(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {
+  return {
+    text: `Create ${kind} ${quoted(name)} in the pod's namespace, or correct its name where the Job comes from.`,
+    command: inNamespace(subject)`get ${`${kind.toLowerCase()}s`}`,
+  };
+}

@@ -1,0 +1,57 @@
+import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
+import { kubectl, type NextStep, printObject, shell } from "../../findings/index.ts";
+import { isDeleting } from "../job.ts";
+import { checkNode } from "../lingering-pods.ts";
+
+/** The subject of a message: a pod that exists, or else its Job. */
+export type Subject =
+  | { readonly pod: DeepReadonly<Pod>; readonly job?: undefined }
+  | { readonly job: DeepReadonly<Job>; readonly pod?: undefined };
+
+/** Something that Kubernetes says, and what to do about it. `names` are the groups of the pattern, and not safe to print. */
+export type Rule = readonly [pattern: RegExp, steps: (subject: Subject, ...names: string[]) => readonly NextStep[]];
+
+/** The first rule that matches counts. */
+export function stepsByRules(
+  rules: readonly Rule[],
+  message: string,
+  subject: Subject,
+): readonly NextStep[] | undefined {
+  for (const [pattern, steps] of rules) {
+    const match = pattern.exec(message);
+    if (match) return steps(subject, ...match.slice(1).filter(Boolean));
+  }
+  return undefined;
+}
+
+/** `kubectl` in the namespace of the pod. */
+export function inNamespace({ pod, job }: Subject): typeof shell {
+  return kubectl(pod ?? job);
+}
+
+/** A step that prints fields of the pod's spec, or of the template if the pod is gone. A Job that its TTL has removed has neither. */
+export function printSpec({ pod, job }: Subject, text: string, ...fields: readonly string[]): NextStep {
+  if (job && isDeleting(job)) return { text };
+  const paths = fields.map((field) => `{.spec${pod ? "" : ".template.spec"}.${field}}`).join("");
+  const get = pod ? kubectl(pod)`get pod ${pod.metadata.name}` : kubectl(job)`get job ${job.metadata.name}`;
+  return { text, command: `${get} -o jsonpath='${paths}'` };
+}
+
+/** A step for pods that break a rule. The template of an existing Job cannot change. */
+export function changeTemplate({ pod, job }: Subject, change: string): NextStep {
+  const text = `${change} in the pod template where the Job comes from, and create the Job again.`;
+  if (pod) return printObject("pod", pod, text);
+  return isDeleting(job) ? { text } : printObject("job", job, text);
+}
+
+/** A step about the pod's node, which is not known if the pod is gone. */
+export function onNode({ pod }: Subject, text: string): NextStep {
+  return (pod && checkNode(pod, text)[0]) ?? { text, command: "kubectl get nodes" };
+}
+
+/** A step that lists the pods of a component, such as a driver, on the pod's node. */
+export function podsOnNode({ pod }: Subject, text: string): NextStep {
+  const node = pod?.spec.nodeName;
+  if (!node) return { text, command: "kubectl get daemonsets -A" };
+  return { text, command: shell`kubectl get pods -A --field-selector spec.nodeName=${node}` };
+}

@@ -1,0 +1,197 @@
+// Steps for a pod that fits no node. The scheduler counts each node once, for its first obstacle.
+import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
+import { type NextStep, quoted } from "../../findings/index.ts";
+import { eventLine, latestFirst } from "../pod-events.ts";
+import { inNamespace, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
+import { CLAIMS, claimSteps } from "./volumes.ts";
+
+/** The scheduler adds why preemption does not help, which would displace the reasons before it. */
+export const NO_VICTIMS: RegExp = / (no new claims to deallocate, )?preemption: .*/s;
+
+const NODES = "kubectl get nodes";
+const LABELS = "kubectl get nodes --show-labels";
+const TAINTS = "kubectl get nodes -o 'custom-columns=NAME:.metadata.name,TAINTS:.spec.taints'";
+const VOLUME_AFFINITY =
+  "kubectl get persistentvolumes -o 'custom-columns=NAME:.metadata.name,CLAIM:.spec.claimRef.name,NODES:.spec.nodeAffinity'";
+
+function step(text: string, command: string): () => readonly NextStep[] {
+  return () => [{ text, command }];
+}
+
+function requests(subject: Subject, text: string): readonly NextStep[] {
+  return [
+    { text, command: "kubectl describe nodes" },
+    printSpec(subject, "Read the pod's requests.", "containers[*].resources"),
+  ];
+}
+
+/**
+ * The scheduler tests taints and labels first, then resources, volumes and other pods. The nodes that fail last are those that
+ * the pod is meant for, so their obstacle comes first.
+ */
+const OBSTACLES: readonly Rule[] = [
+  [
+    /cannot allocate all claims|resourceclaim|device ?class/i,
+    (subject) => [
+      {
+        text: "Check that a node has a free device for each ResourceClaim of the pod.",
+        command: inNamespace(subject)`get resourceclaims,resourceslices`,
+      },
+    ],
+  ],
+  [
+    /anti-affinity|pod affinity/,
+    (subject) => [
+      printSpec(subject, "Check where the pods that its affinity names run, or relax the affinity.", "affinity"),
+    ],
+  ],
+  [
+    /topology spread constraints/,
+    (subject) => [
+      printSpec(
+        subject,
+        "Add a node with the topology label where one lacks, or relax the constraint.",
+        "topologySpreadConstraints",
+      ),
+    ],
+  ],
+  [
+    /volume node affinity conflict|PersistentVolume's node affinity|no available volume zone/,
+    (subject) =>
+      claimSteps(
+        subject,
+        "Compare the zones of the pod's PersistentVolumes: one node with room must reach them all.",
+        VOLUME_AFFINITY,
+      ),
+  ],
+  [
+    /didn't find available persistent volumes/,
+    (subject) =>
+      claimSteps(
+        subject,
+        "Add a PersistentVolume that fits the claim's StorageClass, size and mode, on a node that the pod may use.",
+        inNamespace(subject)`get persistentvolumeclaims,persistentvolumes`,
+      ),
+  ],
+  [
+    /did not have enough free storage/,
+    (subject) =>
+      claimSteps(subject, "Add storage, or let the claim request less.", "kubectl get csistoragecapacities -A"),
+  ],
+  [/max volume count/, step("Add nodes: these cannot attach more volumes.", "kubectl get volumeattachments")],
+  [
+    /ReadWriteOncePod|no available disk/,
+    (subject) => claimSteps(subject, "Stop the other pod that uses the volume, or wait for it."),
+  ],
+  [
+    /Insufficient ([^\s,]+\/[^\s,]*[^\s,.])/,
+    (subject, name) =>
+      requests(subject, `Check that a node offers ${quoted(name)}: its device plugin must run, and one must be free.`),
+  ],
+  [
+    /Insufficient (cpu|memory|ephemeral-storage|hugepages-\w+)(?:.*Insufficient (cpu|memory|ephemeral-storage))?/,
+    (subject, ...names) => requests(subject, `Request less ${names.join(" and ")}, or free or add nodes.`),
+  ],
+  [
+    /Too many pods|Insufficient pods/,
+    step("Add nodes, or raise maxPods: these run as many pods as they may.", "kubectl describe nodes"),
+  ],
+  [
+    /free ports/,
+    (subject) => [printSpec(subject, "Remove the hostPort, or stop the pod that uses it.", "containers[*].ports")],
+  ],
+  [
+    /node\.cloudprovider\.kubernetes\.io\/uninitialized/,
+    step(
+      "Check that the cloud controller manager runs: it has not initialized the nodes.",
+      "kubectl -n kube-system get pods",
+    ),
+  ],
+  [
+    /node\.kubernetes\.io\/(disk|memory|pid)-pressure/,
+    (_, what) => [{ text: `Relieve the nodes that are under ${what} pressure.`, command: TAINTS }],
+  ],
+  [
+    /node\.kubernetes\.io\/(?:not-ready|unreachable|network-unavailable)|agent-not-ready|were not ready/,
+    step("Repair or replace the nodes that are not ready.", NODES),
+  ],
+  [/were unschedulable|node\.kubernetes\.io\/unschedulable/, step("Uncordon a node, or add one.", NODES)],
+  [/no nodes available|^0\/0 nodes/, step("Add a node: the cluster has none.", NODES)],
+];
+
+const SELECTOR =
+  /node affinity\/selector|match node selector|satisfy plugin\(s\) \[NodeAffinity|requested (?:node|host) ?name/;
+
+/** Few pods are meant for the control plane, and `OBSTACLES` has the taints that represent the state of a node. */
+const OTHER_TAINT =
+  /^(?:node-role\.kubernetes\.io\/(?:control-plane|master)$|node\.(?:cloudprovider\.)?kubernetes\.io\/)/;
+
+/** Events of Cluster Autoscaler and Karpenter if they would add a node, but cannot. */
+const AUTOSCALERS: readonly Rule[] = [
+  [
+    /max node group size reached|max cluster \S+ limit|exceed limits for (?:nodepool|provisioner)/,
+    step("Raise the autoscaler's limit for the node group, or free nodes: it may add no more.", NODES),
+  ],
+  [
+    /in backoff after failed scale-up|Node scale up .*failed/,
+    step("Check the quota and the capacity of the cloud: the autoscaler fails to add a node.", NODES),
+  ],
+  [
+    /no instance type/,
+    step(
+      "Let a NodePool offer an instance type that fits the pod, or change what the pod asks for.",
+      "kubectl get nodepools -o yaml",
+    ),
+  ],
+];
+
+/** Says why no node is added for the pod. Undefined if the autoscaler's last event names no such reason. */
+export function autoscalerRefusal(
+  events: readonly DeepReadonly<Event>[],
+  subject: Subject,
+): { readonly line: string; readonly steps: readonly NextStep[] } | undefined {
+  const [last] = events.filter(isOfAutoscaler).sort(latestFirst);
+  const steps = last && stepsByRules(AUTOSCALERS, last.message ?? "", subject);
+  return steps && { line: eventLine(last), steps };
+}
+
+function isOfAutoscaler({ reason = "", message = "" }: DeepReadonly<Event>): boolean {
+  return /ScaleUp$|^Nominated$/.test(reason) || message.startsWith("Failed to schedule pod");
+}
+
+export function schedulingSteps(message: string, subject: Subject): readonly NextStep[] {
+  const why = message.replace(NO_VICTIMS, "");
+  const ofClaim = stepsByRules(CLAIMS, why, subject);
+  if (ofClaim) return ofClaim;
+  const obstacles = OBSTACLES.map((rule) => stepsByRules([rule], why, subject) ?? []).filter(
+    ({ length }) => length > 0,
+  );
+  const [first = [], ...others] = obstacles;
+  const steps = [
+    ...first,
+    ...others.flatMap((more) => more.slice(0, 1)),
+    ...placementSteps(why, subject, first.length > 0),
+  ];
+  return steps.length > 0 ? steps : requests(subject, "Compare what the pod asks for with the nodes.");
+}
+
+/** A node with a taint is not tested for its labels, so it may be the one that the selector means. */
+function placementSteps(why: string, subject: Subject, isExplained: boolean): readonly NextStep[] {
+  const all = [...why.matchAll(/taint \{([^:}\s]+)/g)].map(([, key = ""]) => key);
+  const own = all.filter((key) => !OTHER_TAINT.test(key));
+  const hasSelector = SELECTOR.test(why);
+  const isOnlyObstacle = !isExplained && !hasSelector;
+  const keys = quoted((own.length === 0 && isOnlyObstacle ? all : own).join(" or "));
+  const hasTaint = keys !== "" || (all.length === 0 && !isExplained && /had (?:untolerated )?taint/.test(why));
+  const taint = keys ? `taint ${keys}` : "the taints";
+  const tolerate = hasTaint
+    ? [{ text: `Tolerate ${taint} where the Job comes from, or add a node without it.`, command: TAINTS }]
+    : [];
+  if (!hasSelector || isExplained) return tolerate;
+  const text = `Check that a node has the labels that the pod selects${hasTaint ? `, and that the pod tolerates ${taint}` : ""}.`;
+  return [
+    { text, command: LABELS },
+    printSpec(subject, "Read what the pod selects.", "nodeSelector", "affinity.nodeAffinity"),
+    ...tolerate,
+  ];
+}

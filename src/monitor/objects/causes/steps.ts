@@ -1,0 +1,59 @@
+// The cause chooses the next step, whichever check reports it: also after the Job has failed and its pod is gone.
+import type { NextStep } from "../../findings/index.ts";
+import { admissionSteps } from "./admission.ts";
+import { CONTAINERS, deviceSteps, SANDBOXES } from "./containers.ts";
+import { checkImage, imageSteps } from "./images.ts";
+import { changeTemplate, onNode, podsOnNode, stepsByRules, type Subject } from "./rule.ts";
+import { schedulingSteps } from "./scheduling.ts";
+import { checkVolume, VOLUMES } from "./volumes.ts";
+
+/** An event, a condition or the state of a container. Not safe to print. */
+export interface Said {
+  readonly reason?: string | undefined;
+  readonly message?: string | undefined;
+}
+
+/**
+ * Returns what to do about a pod that is not created or does not start, beginning with the object at fault. A step names only what the
+ * message or the pod names. Empty if the reason is not known.
+ */
+export function stepsForCause({ reason = "", message = "" }: Said, subject: Subject): readonly NextStep[] {
+  // The kubelet's event `Failed` is about an image or a container.
+  const isAboutImage = reason === "Failed" ? IMAGE_EVENT.test(message) : IMAGE_REASON.test(reason);
+  if (isAboutImage) return imageSteps(`${reason}: ${message}`, subject) ?? [checkImage(subject)];
+  return BY_REASON.find(([pattern]) => pattern.test(reason))?.[1](message, subject) ?? [];
+}
+
+const IMAGE_EVENT = /^Failed to pull image|ErrImage|ImagePull|ImageName/;
+const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValidationFailed)$/;
+
+const NETWORK = "Check the node's network plugin and container runtime.";
+const RUNTIME = "Check the node's container runtime, and the settings that it rejects.";
+const DEVICES = "Check the device plugins on the node, and run the Job again.";
+const REFUSED =
+  "Check the node's free resources and labels: its kubelet refused the pod. Leave nodeName to the scheduler.";
+
+const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject) => readonly NextStep[]])[] = [
+  [/^FailedCreate$/, admissionSteps],
+  [/^(?:FailedScheduling|Unschedulable)$/, schedulingSteps],
+  [
+    /^Failed(?:Mount|MapVolume|AttachVolume)$/,
+    (message, subject) => stepsByRules(VOLUMES, message, subject) ?? [checkVolume(message, subject)],
+  ],
+  [
+    /^(?:FailedCreatePodSandBox|NetworkNotReady)$/,
+    (message, subject) => stepsByRules(SANDBOXES, message, subject) ?? [onNode(subject, NETWORK)],
+  ],
+  [/^FailedPrepareDynamicResources$/, (_, subject) => deviceSteps(subject)],
+  [
+    /^CreateContainerConfigError$/,
+    (message, subject) =>
+      stepsByRules(CONTAINERS, message, subject) ?? [changeTemplate(subject, "Correct what the message names")],
+  ],
+  [
+    /^(?:(?:Create|Run)ContainerError|Failed)$/,
+    (message, subject) => stepsByRules(CONTAINERS, message, subject) ?? [onNode(subject, RUNTIME)],
+  ],
+  [/^UnexpectedAdmissionError$/, (_, subject) => [podsOnNode(subject, DEVICES)]],
+  [/^(?:OutOf\w|NodeAffinity$)/, (_, subject) => [onNode(subject, REFUSED)]],
+];

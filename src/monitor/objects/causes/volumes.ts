@@ -1,0 +1,163 @@
+// Steps for a volume that cannot be bound, attached or mounted.
+import { type NextStep, quoted, shell } from "../../findings/index.ts";
+import { REFERENCES } from "./references.ts";
+import { inNamespace, onNode, podsOnNode, printSpec, type Rule, type Subject } from "./rule.ts";
+
+/** For a message that shows that the pod has claims, and does not name them. */
+export function claimSteps(subject: Subject, text: string, command?: string): readonly NextStep[] {
+  return [
+    { text, command: command ?? inNamespace(subject)`describe persistentvolumeclaims` },
+    printSpec(subject, "List the claims that the pod uses.", "volumes[*].persistentVolumeClaim.claimName"),
+  ];
+}
+
+export const CLAIMS: readonly Rule[] = [
+  [
+    /waiting for ephemeral volume controller/,
+    (subject) =>
+      claimSteps(subject, "Check what keeps the claim of the ephemeral volume from being created, such as a quota."),
+  ],
+  [
+    /persistentvolumeclaims? "([a-z0-9.-]+)" not found/,
+    (subject, name) => [
+      {
+        text: `Create PersistentVolumeClaim ${quoted(name)}, or correct its name where the Job comes from.`,
+        command: inNamespace(subject)`get persistentvolumeclaims`,
+      },
+    ],
+  ],
+  [
+    /persistentvolumeclaim "([a-z0-9.-]+)" (is being deleted|bound to non-existent)/,
+    (subject, name, state) => [
+      {
+        text: `Create PersistentVolumeClaim ${quoted(name)} again, ${state === "is being deleted" ? "after the pods that still use it are gone" : "or restore its PersistentVolume"}.`,
+        command: inNamespace(subject)`describe persistentvolumeclaim ${name}`,
+      },
+    ],
+  ],
+  [
+    /unbound (?:immediate )?PersistentVolumeClaims|binding volumes:|PVC is not bound/,
+    (subject) =>
+      claimSteps(subject, "Check why the claim is not bound: its StorageClass must exist, and its provisioner run."),
+  ],
+];
+
+const DENIED = /denied|forbidden|unauthori[sz]ed|not authorized|\b40[13]\b|IAM role|identity not found|AADSTS/i;
+
+function volume(subject: Subject, text: string): NextStep {
+  return printSpec(subject, text, "volumes");
+}
+
+function secretProviders(subject: Subject, text: string): NextStep {
+  return { text, command: inNamespace(subject)`describe secretproviderclasses` };
+}
+
+function grantAccess(subject: Subject, what: string): NextStep {
+  const account = subject.pod?.spec.serviceAccountName;
+  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read ${what}.`;
+  return account
+    ? { text, command: inNamespace(subject)`describe serviceaccount ${account}` }
+    : printSpec(subject, text, "serviceAccountName");
+}
+
+export const VOLUMES: readonly Rule[] = [
+  [
+    /driver name (\S+) not found|CSINode \S+ does not contain driver (\S+)/,
+    (subject, driver) => [
+      podsOnNode(subject, `Install CSI driver ${quoted(driver)}, or check why it does not run on the node.`),
+    ],
+  ],
+  [
+    /SecretProviderClass\S* "([a-z0-9.-]+)" not found/i,
+    (subject, name) => [
+      {
+        text: `Create SecretProviderClass ${quoted(name)} in the pod's namespace, or correct its name in the volume.`,
+        command: inNamespace(subject)`get secretproviderclasses`,
+      },
+    ],
+  ],
+  [
+    /error connecting to provider "([^"]+)"/,
+    (subject, name) => [
+      podsOnNode(subject, `Check that provider ${quoted(name)} of the secrets store runs on the node.`),
+    ],
+  ],
+  [
+    /failed to mount secrets store objects(.*)/s,
+    (subject, error = "") => [
+      ...(DENIED.test(error) ? [grantAccess(subject, "the secret in the store")] : []),
+      secretProviders(subject, "Check that the secrets which the SecretProviderClass names exist in the store."),
+    ],
+  ],
+  ...REFERENCES,
+  ...CLAIMS,
+  [
+    /Multi-Attach error.* used by pod\(s\) ([a-z0-9.-]*[a-z0-9])/,
+    (subject, other) => [
+      {
+        text: `Run the Job on the node of pod ${quoted(other)}, which holds the volume, or use a ReadWriteMany volume.`,
+        command: inNamespace(subject)`get pod ${other} -o wide`,
+      },
+    ],
+  ],
+  [
+    /Multi-Attach error|Waiting for detach|VolumeInUse|already attached|RESOURCE_IN_USE/,
+    () => [
+      {
+        text: "Find the node that holds the volume, and stop the pod that uses it there.",
+        command: "kubectl get volumeattachments",
+      },
+      { text: "If that node is lost, add the taint node.kubernetes.io/out-of-service to it." },
+    ],
+  ],
+  [
+    /hostPath type check failed: (\S+)/,
+    (subject, path) => [onNode(subject, `Create ${quoted(path)} on the node, or correct the hostPath volume.`)],
+  ],
+  [
+    /path "([^"]+)" does not exist/,
+    (subject, path) => [onNode(subject, `Create ${quoted(path)} on the node, or correct the local PersistentVolume.`)],
+  ],
+  [
+    /helper program|unknown filesystem type/,
+    (subject) => [onNode(subject, "Install the client of the volume's file system on the node.")],
+  ],
+  [
+    /mount\.(?:nfs|cifs)|mount error|mount -t nfs/,
+    (subject) => [
+      volume(subject, "Check that the file server exports the path, and that the node may reach and mount it."),
+    ],
+  ],
+  [
+    /fsck|bad superblock|needs cleaning/,
+    (subject) => [volume(subject, "Repair the file system of the volume, or correct its fsType.")],
+  ],
+  [
+    /failed to fetch token|failed to sync \w+ cache|not registered$/,
+    (subject) => [
+      onNode(subject, "Check that the kubelet reaches the API server, and that the pod's ServiceAccount exists."),
+    ],
+  ],
+  [
+    /AttachVolume\.\w+ failed for volume "([a-z0-9.-]+)"/,
+    (_, name) => [
+      {
+        text: `Check that the disk of PersistentVolume ${quoted(name)} exists, and that its CSI driver runs and may attach it.`,
+        command: shell`kubectl describe persistentvolume ${name}`,
+      },
+    ],
+  ],
+  [
+    /for volume "([^"]+)".*(?:rpc error|kubernetes\.io\/csi)/s,
+    (subject, name) => [podsOnNode(subject, `Read the log of the CSI driver of volume ${quoted(name)} on the node.`)],
+  ],
+];
+
+export function checkVolume(message: string, subject: Subject): NextStep {
+  const [, one, several] = /volume "([^"]+)"|unmounted volumes=\[([^\]]+)\]/.exec(message) ?? [];
+  const name = quoted(one ?? several);
+  return volume(
+    subject,
+    `Check that the source of ${name ? `volume ${name}` : "each volume"} exists, and that the node can reach it.`,
+  );
+}
