@@ -37,7 +37,7 @@ describe("stalewatch demo, in real time", () => {
       /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
     );
     expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
-    expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop describe pod nightly-export-\w+$/m);
+    expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop get pod nightly-export-\w+ -o jsonpath=.+$/m);
 
     const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);

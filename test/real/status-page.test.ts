@@ -306,7 +306,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     expect((await stranger.goto(`${ingress.url}/`))?.status()).toBe(401);
     const owner = { namespace: "shop", owner_kind: "Job", owner_name: "export-orders", check: "image-pull" };
     for (const [link, command] of [
-      [alertLink(ingress.url, "StalewatchJobStuck", owner), "kubectl -n shop describe pod export-orders-"],
+      [alertLink(ingress.url, "StalewatchJobStuck", owner), "kubectl -n shop get pod export-orders-"],
       [
         alertLink(ingress.url, "StalewatchJobsBlocked", { cause: "webhook policy.example.com" }),
         "kubectl get validatingwebhook",
