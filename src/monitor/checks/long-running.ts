@@ -36,14 +36,21 @@ export const longRunning: Check<Job> = {
     "warning after three times the usual duration (at least 15m), or ten times with little history (at least 1h)",
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: { LongerThanUsual: "it runs much longer than earlier runs" },
-  startsAt(job, cluster) {
+  startsAt(job, cluster, now) {
     const since = runningSince(job);
-    const history = since && historyOf(job, cluster);
-    return history && since.sinceMs + history.thresholds.warningMs;
+    if (!since) return undefined;
+    const byHistory = (): number =>
+      since.sinceMs + (historyOf(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
+    if (controllerOf(job)) return byHistory();
+    if (namePrefixOf(job) === undefined) return undefined;
+    // A tool may start thousands of Jobs at once. A healthy one does not follow their changes, so it looks at them once per hour.
+    const hours = Math.max(0, Math.floor((now - since.sinceMs) / MIN_WIDE_WARNING_MS));
+    const nextMs = since.sinceMs + (hours + 1) * MIN_WIDE_WARNING_MS;
+    return hours === 0 ? nextMs : Math.min(nextMs, byHistory());
   },
   evaluate(job, cluster, now) {
     const since = runningSince(job);
-    if (!since || now - since.sinceMs < MIN_WARNING_MS) return undefined;
+    if (!since || now - since.sinceMs < (controllerOf(job) ? MIN_WARNING_MS : MIN_WIDE_WARNING_MS)) return undefined;
     const history = historyOf(job, cluster);
     if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
     const { startTime = "", active, ready } = job.status;

@@ -1,5 +1,5 @@
 import { compareText, getOrCreate } from "../../runtime/base/index.ts";
-import type { CronJob, DeepReadonly, Job } from "../../runtime/kube/index.ts";
+import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../runtime/kube/index.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { type CronJobRun, latestMs, runOf } from "./cronjob-run.ts";
 import { seriesOf } from "./series.ts";
@@ -29,7 +29,7 @@ export interface RunHistory {
 
 /** All runs of a series ask about the same list, as long as the `ClusterView` does not change. An entry lives only as long as its list. */
 const knownRuns: WeakMap<readonly DeepReadonly<Job>[], readonly CronJobRun[]> = new WeakMap();
-const histories: WeakMap<readonly CronJobRun[], RunHistory> = new WeakMap();
+const histories: WeakMap<readonly (CronJobRun | DeepReadonly<Job>)[], RunHistory> = new WeakMap();
 
 export function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
   return getOrCreate(knownRuns, jobs, () => jobs.map(runOf));
@@ -43,7 +43,8 @@ export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "j
 
 /** The history of the series that the Job belongs to. */
 export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
-  return historyOf(runsOf(siblingsOf(job, cluster)));
+  const jobs = siblingsOf(job, cluster);
+  return getOrCreate(histories, jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
 }
 
 /** Takes the runs in any order. The status of their CronJob may know of a success whose Job was deleted. */

@@ -113,6 +113,60 @@ const situations: Readonly<Record<string, Situation>> = {
     void cluster.objects.create(resources.deployments, { metadata, spec: {}, status: { observedGeneration: 1 } }),
   unanswered: (cluster, metadata) =>
     void cluster.objects.create(resources.deployments, { metadata, spec: {}, status: {} }),
+  "no-recent-success": (cluster, metadata, at) => {
+    const annotations = { "stalewatch.dev/succeed-within": "30m" };
+    const spec = { schedule: "0 0 * * *", suspend: true, jobTemplate: { spec: {} } };
+    cluster.objects.create(resources.cronJobs, {
+      metadata: { ...metadata, annotations },
+      spec,
+      status: { lastScheduleTime: at, lastSuccessfulTime: at },
+    });
+  },
+  blocked: (cluster, metadata, at) => {
+    const { name, namespace } = metadata;
+    const spec = {
+      schedule: "*/10 * * * *",
+      timeZone: "Etc/UTC",
+      concurrencyPolicy: "Forbid",
+      jobTemplate: { spec: {} },
+    };
+    const { uid } = cluster.objects.create(resources.cronJobs, { metadata, spec, status: {} }).metadata;
+    const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+    const run = addJob(cluster, name, {
+      metadata: { ...metadata, ownerReferences },
+      status: { startTime: at, active: 1, ready: 1 },
+    });
+    const containerStatuses = [{ name: "main", state: { running: { startedAt: at } } }];
+    addPod(cluster, name, run.uid, {
+      spec: { nodeName: "worker" },
+      metadata: { namespace },
+      status: { startTime: at, containerStatuses },
+    });
+    const active = [{ kind: "Job", namespace, name, uid: run.uid }];
+    cluster.objects.patch(resources.cronJobs, metadata, { status: { lastScheduleTime: at, active } });
+  },
+  "moving-line": (cluster, metadata, at) => {
+    const { name, namespace } = metadata;
+    const later = `${new Date(Date.parse(at) + 40 * 60_000).toISOString().slice(0, 19)}Z`;
+    const full = { status: "False", reason: "Unschedulable", message: "1 Insufficient cpu", lastTransitionTime: at };
+    for (const [suffix, ready] of [
+      ["btf7q", 1],
+      ["jr95p", 0],
+    ] as const) {
+      const job = `${name}-${suffix}`;
+      const { uid } = addJob(cluster, job, {
+        metadata: { ...metadata, name: job },
+        status: { startTime: at, active: 1, ready },
+      });
+      const conditions = [{ type: "PodScheduled", ...(ready ? { status: "True", lastTransitionTime: later } : full) }];
+      const containerStatuses = ready ? [{ name: "main", state: { running: { startedAt: later } } }] : [];
+      addPod(cluster, job, uid, {
+        spec: ready ? { nodeName: "worker" } : {},
+        metadata: { namespace },
+        status: { phase: ready ? "Running" : "Pending", conditions, containerStatuses },
+      });
+    }
+  },
 };
 
 const CONTROLLER_MANAGER = { namespace: "kube-system", name: "kube-controller-manager" } as const;

@@ -48,6 +48,17 @@ const longRun = (runs: number): Scene => ({
   jobs: Array.from({ length: runs }, (_, index) => earlierRun(index + 1)),
 });
 
+const withRandomName = (run: Job, name: string): Job => ({
+  ...run,
+  metadata: { ...run.metadata, name, ownerReferences: [] },
+});
+
+const longRunOfTool = (tool: string): Scene => ({
+  job: withRandomName(longRun(0).job as Job, "export-jr95p"),
+  pods: [podOf()],
+  jobs: [1, 2, 3].map((index) => withRandomName(earlierRun(index), `${tool}-btf${index + 3}q`)),
+});
+
 const manyPods = (parallelism: number): Scene => ({
   job: job({ spec: { parallelism } }),
   pods: Array.from({ length: 71 }, (_, index): Pod => {
@@ -145,6 +156,15 @@ export const casesRunning: readonly CheckCase[] = [
     since: 0,
     thresholds: { warningMs: 100 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
     healthy: { because: "there is no earlier run", scene: longRun(0) },
+  },
+  {
+    id: "long-running",
+    case: "no owner",
+    scene: longRunOfTool("export"),
+    reason: "LongerThanUsual",
+    since: 0,
+    thresholds: { warningMs: 100 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
+    healthy: { because: "the earlier Jobs are of another tool", scene: longRunOfTool("import") },
   },
   {
     id: "deadline-ignored",

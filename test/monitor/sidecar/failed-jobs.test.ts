@@ -136,11 +136,14 @@ describe("a failed Job", () => {
     expect(await reported()).toEqual([]);
   });
 
-  it("is info after 24 hours, and ends with its deletion", async () => {
+  it("is info after 24 hours only if its CronJob is suspended, and ends with its deletion", async () => {
     await start("a");
     await finish("a", "Failed", { agoMs: 24 * 3_600_000 - 2_000 });
     expect(await reported()).toEqual(["a failed warning"]);
     await cluster.settle({ advance: 1_000 });
+    expect(await reported()).toEqual(["a failed warning"]);
+    cluster.objects.patch(resources.cronJobs, "export", { spec: { suspend: true } });
+    await cluster.settle();
     expect(await reported()).toEqual(["a failed info"]);
     cluster.objects.delete(resources.jobs, "a");
     await cluster.settle();
@@ -236,7 +239,7 @@ describe("a failed Job with a TTL", () => {
     run("a", "Failed", { agoMs: DAY_MS - 5_000 });
     await remove("a");
     await cluster.settle({ advance: 5_000 });
-    expect(await reported()).toEqual(["a failed info"]);
+    expect(await reported()).toEqual(["a failed warning"]);
     cluster.objects.delete(resources.cronJobs, "export");
     await cluster.settle();
     expect(await reported()).toEqual([]);

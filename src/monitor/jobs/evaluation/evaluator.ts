@@ -105,7 +105,7 @@ export class Evaluator {
     const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
     const own = evaluateObject({ resource, object, order }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
-    this.#dependencies.set(key, view.dependencies(finding !== undefined));
+    this.#dependencies.set(key, view.dependencies(followsSeries(finding)));
     const observed = view.observed(isWhole);
     if (observed) this.#observed.set(key, observed);
     else this.#observed.delete(key);
@@ -246,6 +246,11 @@ export class Evaluator {
   }
 }
 
+/** A pending finding reads its series again when it is due, so a long line costs nothing while it moves. A failure may end before that. */
+function followsSeries(finding: Finding | undefined): boolean {
+  return finding !== undefined && (finding.state !== "pending" || finding.check === "job-failed");
+}
+
 function earlier(a: number | undefined, b: number | undefined): number | undefined {
   return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
 }
@@ -277,7 +282,8 @@ class EvaluationView implements ClusterView {
   readonly #object: DeepReadonly<KubeObject>;
   readonly #parts: ViewParts;
   readonly #dependencies: Set<Dependency> = new Set();
-  #siblings: Dependency | undefined;
+  /** The other Jobs of the series, and their pods. */
+  readonly #siblings: Set<Dependency> = new Set();
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
   #knowsPods = true;
@@ -289,11 +295,13 @@ class EvaluationView implements ClusterView {
   }
 
   /**
-   * Without the objects that the evaluated one owns: they always affect it. Jobs with the same owner change how severe a finding is, but a
+   * Without the objects that the evaluated one owns: they always affect it. Jobs of the same series change how severe a finding is, but a
    * healthy Job need not follow them.
    */
-  dependencies(hasFinding: boolean): ReadonlySet<Dependency> {
-    return hasFinding && this.#siblings !== undefined ? this.#dependencies.add(this.#siblings) : this.#dependencies;
+  dependencies(withSeries: boolean): ReadonlySet<Dependency> {
+    return withSeries && this.#siblings.size > 0
+      ? new Set([...this.#dependencies, ...this.#siblings])
+      : this.#dependencies;
   }
 
   observed(isWhole: boolean): ObservedStates | undefined {
@@ -301,7 +309,9 @@ class EvaluationView implements ClusterView {
   }
 
   podsOf(uid: string): readonly DeepReadonly<Pod>[] {
-    if (uid !== this.#object.metadata.uid) this.#dependencies.add(byOwner(resources.pods, uid));
+    if (uid !== this.#object.metadata.uid) {
+      (this.#siblings.size > 0 ? this.#siblings : this.#dependencies).add(byOwner(resources.pods, uid));
+    }
     // Nearly every check reads the pods of its Job.
     if (this.#pods?.owner !== uid) {
       const cached = this.#parts.objects.podsOf(uid, this.#object.metadata.namespace);
@@ -343,12 +353,12 @@ class EvaluationView implements ClusterView {
   }
 
   newestRunOf(series: string): number | undefined {
-    this.#siblings = byOwner(resources.jobs, series);
+    this.#siblings.add(byOwner(resources.jobs, series));
     return this.#parts.runs.newestRunOf(series);
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {
-    if (uid !== this.#object.metadata.uid) this.#siblings = byOwner(resources.jobs, uid);
+    if (uid !== this.#object.metadata.uid) this.#siblings.add(byOwner(resources.jobs, uid));
     if (this.#jobs?.owner !== uid) {
       this.#jobs = { owner: uid, list: this.#parts.objects.jobsOf(uid, this.#object.metadata.namespace) };
     }

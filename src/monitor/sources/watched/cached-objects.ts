@@ -33,6 +33,7 @@ export class CachedObjects implements CacheReader {
   readonly #informers: () => Iterable<Informer>;
   /** By resource or, for owners, by type key. From their first complete list. */
   readonly #synced: Map<Resource | string, Informer> = new Map();
+  #lastJobs: readonly DeepReadonly<Job>[] = [];
 
   constructor(informers: () => Iterable<Informer>) {
     this.#informers = informers;
@@ -47,7 +48,14 @@ export class CachedObjects implements CacheReader {
     return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata }));
   }
 
+  /** The Jobs of a series are evaluated in a row. They get the same array until it changes, so that its history is computed once. */
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
+    const [jobs, last] = [this.#readJobs(uid, namespace), this.#lastJobs];
+    if (jobs.length !== last.length || jobs.some((job, index) => job !== last[index])) this.#lastJobs = jobs;
+    return this.#lastJobs;
+  }
+
+  #readJobs(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     if (!isOwnerless(uid)) return this.#ownedBy(resources.jobs, uid, namespace);
     const lister = this.#cacheOf(resources.jobs)?.lister;
     return decodable(lister, lister?.byIndex(OWNERLESS_SERIES, uid, namespace));
