@@ -13,7 +13,7 @@ const CRONJOB_TYPE = /^(cronjobs?|cj)(\.v1)?(\.batch)?\//i;
 const OWNER = /^[a-z][\w.-]*\/[^/]+$/i;
 
 /** Returns the name in `NAME` or `job/NAME`. Throws a `UsageError`. */
-export function jobNameOf(argument: string): string {
+function jobNameOf(argument: string): string {
   return nameIn(argument, "Job", JOB_TYPE);
 }
 

@@ -90,6 +90,13 @@ describe("public reports", () => {
 
 describe("next steps", () => {
   it.each([
+    ["injected-proxy-keeps-running", "Stop the process of azwi-proxy"],
+    ["oom-in-later-runs", "memory limit"],
+    ["cronjob-corrected-job-not", "Delete the Job: it keeps its old image"],
+    ["deadline-in-init-container", "what the init container waits for"],
+    ["oom-every-three-hours", "memory limit"],
+    ["injected-container-violates", "container install-oneagent"],
+    ["quota-needs-init-resources", "container wait"],
     ["csi-secret-denied", "ServiceAccount orders-migrate permission"],
     ["jobset-suspended-by-kueue", "Give JobSet sweep the label kueue.x-k8s.io/queue-name"],
     ["karpenter-no-instance", "NodePool"],

@@ -37,13 +37,17 @@ const UNREACHABLE_LIMIT = 1_000_000;
 /** The kubelet resets the restart backoff of a container that has run for ten minutes. */
 const RECOVERED_AFTER_MS = 10 * 60_000;
 
+/** The same work needs the same memory, so fewer restarts prove a loop. */
+const MAX_OOM_KILLS = 2;
+
 export const crashLoop: Check<Job> = {
   id: "crash-loop",
   title: "Job keeps crashing",
   description: "Containers or pods keep failing without reaching `backoffLimit`.",
   detects:
-    "A container has restarted more than 5 times and still crashes. Or more than 5 pods have failed, none has succeeded, and the Job does not reach its `backoffLimit`.",
-  healthyCase: "A container succeeds after a few restarts, or has run for ten minutes since its last crash.",
+    "A container has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods have failed, none has succeeded, and the Job does not reach its `backoffLimit`.",
+  healthyCase:
+    "A container succeeds after a few restarts, or has run for ten minutes since its last crash, and twice as long as before it.",
   explanation:
     "The container fails each time, and is started again. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",
   remedy: [
@@ -98,12 +102,16 @@ function crashingContainer(
 
 function isCrashing({ restartCount = 0, state, lastState }: DeepReadonly<ContainerStatus>): boolean {
   const crashed = (lastState?.terminated?.exitCode ?? 0) !== 0 || state?.waiting?.reason === "CrashLoopBackOff";
-  return restartCount > MAX_FAILURES && crashed;
+  return restartCount > (lastState?.terminated?.reason === "OOMKilled" ? MAX_OOM_KILLS : MAX_FAILURES) && crashed;
 }
 
-function recoveredAt({ state }: DeepReadonly<ContainerStatus>): number {
+/** A container that crashes only after hours has not recovered before it has run much longer than last time. */
+function recoveredAt({ state, lastState }: DeepReadonly<ContainerStatus>): number {
   const started = sinceOf(state?.running?.startedAt, "pod status: start of the container");
-  return started ? started.sinceMs + RECOVERED_AFTER_MS : Number.POSITIVE_INFINITY;
+  const { startedAt = "", finishedAt = "" } = lastState?.terminated ?? {};
+  // A container that could not start has the year 1970 as its start.
+  const lastRunMs = (Date.parse(startedAt) > 0 && Date.parse(finishedAt) - Date.parse(startedAt)) || 0;
+  return started ? started.sinceMs + Math.max(RECOVERED_AFTER_MS, 2 * lastRunMs) : Number.POSITIVE_INFINITY;
 }
 
 function mostRestartsFirst(a: DeepReadonly<ContainerStatus>, b: DeepReadonly<ContainerStatus>): number {

@@ -1,7 +1,7 @@
 import type { CronJob } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
 import { CRONJOB_SUSPENDED, infoAfter, kubectl, nameOf, patchCronJob, quoted, rfc3339 } from "../findings/index.ts";
 import { annotationNames, isTemplate, lastRun } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 export const cronJobSuspended: Check<CronJob> = {
   id: CRONJOB_SUSPENDED,
@@ -27,6 +27,7 @@ export const cronJobSuspended: Check<CronJob> = {
       reason: "CronJobSuspended",
       ...since,
       isNormalWhileYoung: true,
+      headline: `CronJob ${quoted(metadata.name)} is suspended`,
       message: `The CronJob is suspended, and has had no scheduled run since ${rfc3339(since.sinceMs)}`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: spec.suspend true, schedule "${quoted(spec.schedule)}", lastSuccessfulTime ${quoted(status.lastSuccessfulTime) || "not set"}`,

@@ -1,7 +1,23 @@
-import { type DeepReadonly, isFinishedPod, type Job } from "../../runtime/kube/index.ts";
+import { type DeepReadonly, type Event, isFinishedPod, type Job } from "../../runtime/kube/index.ts";
+import {
+  describeObject,
+  firstLines,
+  identifier,
+  infoAfter,
+  kubectl,
+  type NextStep,
+  quoted,
+} from "../findings/index.ts";
+import {
+  type ClusterView,
+  eventLine,
+  evictionsOf,
+  gistOf,
+  lastMs,
+  remedyForEviction,
+  startedSince,
+} from "../objects/index.ts";
 import type { Check } from "./definition.ts";
-import { type ClusterView, eventLine, evictionsOf, gistOf, lastMs, startedSince } from "../objects/index.ts";
-import { firstLines, infoAfter, identifier, kubectl, quoted } from "../findings/index.ts";
 
 /** The API server keeps events for this long by default. */
 const WINDOW_MS = 60 * 60_000;
@@ -43,15 +59,29 @@ export const evictionLoop: Check<Job> = {
       message: `${index ? `The pod of index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
       evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
       next: [
+        protection(job, latest),
         {
           text: "Read who evicts the pods.",
           command: kubectl(job)`get events --field-selector reason=${identifier(latest.reason ?? "")}`,
         },
-        { text: "Protect the pods, for example with karpenter.sh/do-not-disrupt, or save checkpoints." },
+        { text: "Save checkpoints, so that a new pod continues the work." },
       ],
     };
   },
 };
+
+/** Karpenter and Cluster Autoscaler spare a running pod as soon as it has their annotation. */
+function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadonly<Event>): NextStep {
+  const annotation =
+    reason === "ScaleDown"
+      ? "cluster-autoscaler.kubernetes.io/safe-to-evict=false"
+      : /^Evicted pod\b/.test(message) && "karpenter.sh/do-not-disrupt=true";
+  if (!annotation) return describeObject("job", job, remedyForEviction({ message }));
+  return {
+    text: "Protect the running pods from the autoscaler, and add the annotation where the Job comes from.",
+    command: `${kubectl(job)`annotate pods -l job-name=${job.metadata.name}`} ${annotation}`,
+  };
+}
 
 /** Returns when a pod was last stopped or replaced, or -Infinity. Other Jobs are not worth a lookup. */
 function replacedMs(job: DeepReadonly<Job>, cluster: ClusterView): number {

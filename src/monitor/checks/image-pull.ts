@@ -1,7 +1,16 @@
-import type { Job } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
+import type { DeepReadonly, Job } from "../../runtime/kube/index.ts";
+import {
+  describeObject,
+  firstLines,
+  kubectl,
+  type NextStep,
+  quoted,
+  sinceIn,
+  warningAfter,
+} from "../findings/index.ts";
 import {
   type ClusterView,
+  cronJobOf,
   gistOf,
   latestFirst,
   LOOKUP_AFTER_MS,
@@ -11,7 +20,7 @@ import {
   waitingContainers,
   waitingLine,
 } from "../objects/index.ts";
-import { describeObject, firstLines, sinceIn, warningAfter } from "../findings/index.ts";
+import type { Check } from "./definition.ts";
 
 /**
  * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
@@ -72,11 +81,31 @@ export const imagePull: Check<Job> = {
       message: `Image ${first.image} cannot be pulled${why && `: ${why}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
-      next: [...steps, describeObject("pod", pod, "Read the pull error.")],
+      next: [
+        ...stepsIfCorrected(job, first.image, cluster),
+        ...steps,
+        describeObject("pod", pod, "Read the pull error."),
+      ],
       ...(first.image && { cause: `image ${first.image}` }),
     };
   },
 };
+
+/** A Job keeps the template with which it was created. Webhooks may change the registry or add a digest, so only name and tag count. */
+function stepsIfCorrected(job: DeepReadonly<Job>, image: string, cluster: ClusterView): readonly NextStep[] {
+  const { containers = [], initContainers = [] } =
+    cronJobOf(job, cluster)?.spec.jobTemplate?.spec?.template?.spec ?? {};
+  const [name, tag] = nameAndTag(image);
+  const current = [...containers, ...initContainers].filter((one) => nameAndTag(one.image ?? "")[0] === name);
+  if (current.length === 0 || current.some((one) => nameAndTag(one.image ?? "")[1] === tag)) return [];
+  const text = `Delete the Job: it keeps its old image, while its CronJob now has ${quoted(current[0]?.image)}.`;
+  return [{ text, command: kubectl(job)`delete job ${job.metadata.name}` }];
+}
+
+function nameAndTag(image: string): readonly [string, string] {
+  const [name = "", tag = "latest"] = (image.split("@")[0]?.split("/").at(-1) ?? "").split(":");
+  return [name, tag];
+}
 
 /** Before Kubernetes 1.32, the message of a container in backoff only repeats the image. */
 function errorInStatus({ message }: WaitingContainer): string {

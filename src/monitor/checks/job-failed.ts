@@ -1,5 +1,5 @@
-import { controllerOf, type DeepReadonly, type Job } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
+import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type Pod } from "../../runtime/kube/index.ts";
+import { rfc3339, warningAfter } from "../findings/index.ts";
 import {
   type ClusterView,
   conditionOf,
@@ -22,7 +22,7 @@ import {
   seriesOf,
   startedSince,
 } from "../objects/index.ts";
-import { rfc3339, warningAfter } from "../findings/index.ts";
+import type { Check } from "./definition.ts";
 
 const INFO_AFTER_MS = 24 * 60 * 60_000;
 
@@ -66,8 +66,12 @@ export const jobFailed: Check<Job> = {
     const readsEvents = needsEvents({ condition, failure });
     const words = readsEvents ? cluster.lastWordsAbout(job) : undefined;
     const prefix = namePrefixOf(job);
-    const described = describeFailure({ job, condition, failure, pod, words });
     const cronJob = cronJobOf(job, cluster);
+    const laterPods = (): readonly DeepReadonly<Pod>[] =>
+      (cronJob ? cluster.jobsOf(cronJob.metadata.uid) : [])
+        .filter((run) => !isFinishedJob(run) && createdMs(run) > createdMs(job))
+        .flatMap((run) => cluster.podsOf(run.metadata.uid));
+    const described = describeFailure({ job, condition, failure, pod, words, laterPods });
     const streak = cronJob && failureStreak(job, presentFacts(cronJob, cluster, now));
     const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
     return {

@@ -1,8 +1,8 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
-import { type ClusterView, historyAround, namePrefixOf } from "../objects/index.ts";
 import { type AgeThresholds, kubectl, nameOf, readLog, type Since, sinceOf, warningAfter } from "../findings/index.ts";
+import { type ClusterView, historyAround, lastCrashIn, namePrefixOf } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 /** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
 const MIN_RUNS = 3;
@@ -56,16 +56,18 @@ export const longRunning: Check<Job> = {
     const { startTime = "", active, ready } = job.status;
     const owner = controllerOf(job);
     const usual = formatDuration(history.p95Ms);
+    const crash = lastCrashIn(cluster.podsOf(job.metadata.uid));
     return {
       reason: "LongerThanUsual",
       ...since,
       thresholds: history.thresholds,
-      message: `The Job still runs, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}`,
+      message: `The Job still runs, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
         `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
       ],
       next: [
+        ...(crash?.next ?? []),
         readLog(job),
         { text: "Compare the Job with earlier runs.", command: kubectl(job)`get jobs --sort-by=.status.startTime` },
       ],

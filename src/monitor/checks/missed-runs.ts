@@ -1,5 +1,4 @@
 import type { CronJob, DeepReadonly, Event } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
 import {
   bySince,
   firstSeen,
@@ -13,6 +12,7 @@ import {
   warningAfter,
 } from "../findings/index.ts";
 import { type CronJobFacts, eventLine, isBlocked, lastMs, missedFrom, observedFacts } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 /** Event reasons since Kubernetes 1.21 and before. */
 const REASONS: ReadonlySet<string> = new Set(["TooManyMissedTimes", "FailedNeedsStart"]);
@@ -59,8 +59,10 @@ export const missedRuns: Check<CronJob> = {
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", startingDeadlineSeconds ${startingDeadlineSeconds ?? "not set"}`,
       ],
       next: [
+        patchCronJob(cronJob, "Set startingDeadlineSeconds, so that old runs no longer count as missed.", {
+          startingDeadlineSeconds: 600,
+        }),
         readEvents("CronJob", cronJob),
-        patchCronJob(cronJob, "Limit how long a missed run counts.", { startingDeadlineSeconds: 600 }),
       ],
     };
   },

@@ -1,6 +1,21 @@
 import { compareText, formatDuration, omitUndefined } from "../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly, Event } from "../../runtime/kube/index.ts";
-import type { Check, CheckInfo } from "./definition.ts";
+import {
+  bySince,
+  controllerCause,
+  controllerSteps,
+  criticalAfter,
+  kubectl,
+  nameOf,
+  quoted,
+  type RawFinding,
+  readEvents,
+  rfc3339,
+  runByHand,
+  type Since,
+  sinceIn,
+  warningAfter,
+} from "../findings/index.ts";
 import {
   type ClusterView,
   CONTROLLER_GRACE_MS,
@@ -32,22 +47,7 @@ import {
   textOf,
   waitOf,
 } from "../objects/index.ts";
-import {
-  bySince,
-  controllerCause,
-  controllerSteps,
-  criticalAfter,
-  kubectl,
-  nameOf,
-  quoted,
-  type RawFinding,
-  readEvents,
-  rfc3339,
-  runByHand,
-  type Since,
-  sinceIn,
-  warningAfter,
-} from "../findings/index.ts";
+import type { Check, CheckInfo } from "./definition.ts";
 
 const info: CheckInfo = {
   id: "run-overdue",
@@ -166,11 +166,12 @@ function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" 
 
 function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: boolean): Explanation {
   if (!isSkipped) {
-    const next = [readEvents("CronJob", cronJob), ...controllerSteps];
+    const next = [...controllerSteps, readEvents("CronJob", cronJob)];
     return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
   }
   const { name } = cronJob.metadata;
-  const deadline = formatDuration((cronJob.spec.startingDeadlineSeconds ?? 0) * 1_000);
+  const seconds = cronJob.spec.startingDeadlineSeconds ?? 0;
+  const deadline = seconds === 0 ? "0s" : formatDuration(seconds * 1_000);
   return {
     reason: "RunSkipped",
     message: `${due} missed its starting deadline of ${deadline}, and will not be made up`,

@@ -1,6 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
 import {
   bySinceAndPod,
   firstLines,
@@ -13,6 +12,7 @@ import {
   warningAfter,
 } from "../findings/index.ts";
 import { type ContainerExit, describeExit, hasEnded, isDeleting, podStart, stepsAfterExit } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
@@ -61,10 +61,13 @@ export const sidecarNotExiting: Check<Job> = {
         ),
       ),
       next: [
-        ...(failed
-          ? stepsAfterExit(first.pod, failed.name, failed, false)
-          : [{ text: "Read the log of the sidecar.", command }]),
-        { text: "Stop the process of the sidecar.", command: kubectl(job)`exec ${name} -c ${sidecar} -- kill 1` },
+        ...(failed ? stepsAfterExit(first.pod, failed.name, failed, false) : []),
+        {
+          text: `Stop the process of ${oneLine(sidecar)}, so that the Job can end. Deleting the pod would repeat the work.`,
+          command: kubectl(job)`exec ${name} -c ${sidecar} -- kill 1`,
+        },
+        { text: "For later runs, make it a native sidecar, or turn off its injection for Jobs." },
+        { text: "If it may still have work to do, read its log.", command },
       ],
     };
   },

@@ -22,8 +22,8 @@ export {
   type ActiveRun,
   activeRuns,
   CONTROLLER_GRACE_MS,
-  type CronJobFacts,
   cronJobFacts,
+  type CronJobFacts,
   cronJobOf,
   isBlocked,
   isStaleEntry,
@@ -33,7 +33,7 @@ export {
   presentFacts,
 } from "./cronjob.ts";
 export { failureStreak } from "./failure-streak.ts";
-export { describeFailure, needsEvents } from "./job-failure.ts";
+export { describeFailure, lastCrashIn, needsEvents, remedyForEviction } from "./job-failure.ts";
 export * from "./job.ts";
 export * from "./kueue.ts";
 export { MAX_DEPTH, shallow } from "./language/nesting.ts";

@@ -3,9 +3,10 @@ import type { Condition, DeepReadonly, Job, Pod } from "../../runtime/kube/index
 import { kubectl, nameOf, type NextStep, quoted, type RawFinding, readEvents } from "../findings/index.ts";
 import type { Subject } from "./causes/rule.ts";
 import { stepsForCause } from "./causes/steps.ts";
+import type { ContainerFailure, LastWords, PodFailure } from "./cluster-view.ts";
 import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "./container-exit.ts";
 import { isDeleting } from "./job.ts";
-import type { ContainerFailure, LastWords, PodFailure } from "./cluster-view.ts";
+import { failureOf, laterFailure } from "./pod-failure.ts";
 
 /** What is known about a failed Job. */
 export interface JobFailure {
@@ -15,6 +16,8 @@ export interface JobFailure {
   /** The pod of `failure`, if it still exists. */
   readonly pod: DeepReadonly<Pod> | undefined;
   readonly words: LastWords | undefined;
+  /** The pods of later runs, which may fail in the same way. */
+  readonly laterPods: () => readonly DeepReadonly<Pod>[];
 }
 
 type Why = Pick<RawFinding, "reason" | "message">;
@@ -57,10 +60,11 @@ function afterDeadline({ job, words }: JobFailure): Explanation {
   const message = `${exceeded} ${fate}: ${words.message}`;
   if (words.fate === "evicted")
     return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }] };
+  const futile = words.reason === "Killing" ? "" : " A longer deadline does not help.";
   return {
     reason,
     message,
-    next: [...stepsBeforeStart(job, words), { text: "Then run the Job again. A longer deadline does not help." }],
+    next: [...stepsBeforeStart(job, words), { text: `Then run the Job again.${futile}` }],
   };
 }
 
@@ -96,7 +100,7 @@ function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): 
   return { ...why, message, next, ...(hasTellingLog(container) && { log }) };
 }
 
-function withoutPod({ job, condition, words }: JobFailure): Explanation {
+function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanation {
   if (words?.fate === "evicted") {
     const next = [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }];
     return { reason: "Evicted", message: `The pod was evicted: ${words.message}`, next };
@@ -113,6 +117,9 @@ function withoutPod({ job, condition, words }: JobFailure): Explanation {
     const message = `The Job reached its backoff limit, because the kubelet killed its container: ${words.message}`;
     return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: "Correct or remove the probe." }] };
   }
+  const later = lastCrashIn(laterPods());
+  if (later)
+    return { reason, message: `The Job reached its backoff limit. In a later run, ${later.what}`, next: later.next };
   if (hasRestartedInPlace(job)) {
     const message = "A container kept crashing, and the Job controller deleted its pod: restartPolicy is OnFailure";
     return { reason, message, next: [{ ...readJob(job, "get"), text: RUN_WITH_NEVER }] };
@@ -121,6 +128,18 @@ function withoutPod({ job, condition, words }: JobFailure): Explanation {
   const message = `The Job reached its backoff limit with ${pods}; no pod shows the exit code`;
   const text = "Look in your log store, or run the Job again and keep its failed pods.";
   return { reason, message, next: [{ ...readJob(job), text }] };
+}
+
+/** The last failure of a container in one of these pods, and what to do about it. */
+export function lastCrashIn(
+  pods: readonly DeepReadonly<Pod>[],
+): { readonly what: string; readonly next: readonly NextStep[] } | undefined {
+  const failure = pods.map(failureOf).reduce(laterFailure, undefined);
+  const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+  const container = failure?.stopped ? undefined : failure?.container;
+  if (!pod || !container) return undefined;
+  const next = stepsAfterExit(pod, container.name, container, container.previous);
+  return { what: `container ${container.name} ${describeExit(container)}`, next };
 }
 
 const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
@@ -147,7 +166,7 @@ function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): 
   return `The log was deleted with the pod. Look in your log store, or run the Job again${ttl}.`;
 }
 
-function remedyForEviction({ message }: Pick<LastWords, "message">): string {
+export function remedyForEviction({ message }: Pick<LastWords, "message">): string {
   const [, resource] = /low on resource: ([\w-]+)/.exec(message) ?? [];
   if (resource) return `Request as much ${resource} as the container uses, or make it use less.`;
   if (/exceed(?:s|ed) .*limit/.test(message)) return "Raise the pod's storage limit, or write to a persistent volume.";

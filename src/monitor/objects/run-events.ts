@@ -124,8 +124,22 @@ export function lastWordsIn(job: DeepReadonly<Job>, events: Events): LastWords |
     wordsOf(
       "killed",
       ofPod.find((event) => event.reason === "Killing" && explainsExit(event)),
-    )
+    ) ??
+    unfinishedInit(ofPod)
   );
+}
+
+/** The kubelet stops what runs. If that is only one init container, the work has never begun. */
+function unfinishedInit(events: Events): LastWords | undefined {
+  const stopped = events.filter(({ reason }) => reason === "Killing");
+  const paths = events.map(({ involvedObject }) => involvedObject?.fieldPath ?? "");
+  const [, name] = /^spec\.initContainers\{(.+)\}$/.exec(stopped[0]?.involvedObject?.fieldPath ?? "") ?? [];
+  if (name === undefined || stopped.length > 1 || paths.some((path) => path.startsWith("spec.containers")))
+    return undefined;
+  return wordsOf("notStarted", {
+    ...(stopped[0] as DeepReadonly<Event>),
+    message: `init container ${name} had not finished`,
+  });
 }
 
 /** Such as `FailedScheduling`, `FailedMount`, and `Failed` for an image. */

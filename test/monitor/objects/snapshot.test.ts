@@ -76,10 +76,12 @@ describe("the runs of a CronJob", () => {
     });
     for (const run of [...runs, ...done]) cluster.set(resources.jobs, run);
     looks = 0;
-    for (const run of runs) {
+    const looksAfterEach = runs.map((run) => {
       const { finding } = evaluateJob(run, cluster, at(3_600));
       expect(finding).toMatchObject({ state: "stuck", severity: "info" });
-    }
-    expect(looks).toBeLessThanOrEqual(2 * MANY);
+      return looks;
+    });
+    expect(looksAfterEach[0]).toBeGreaterThanOrEqual(MANY);
+    expect(looksAfterEach.at(-1)).toBe(looksAfterEach[0]);
   });
 });

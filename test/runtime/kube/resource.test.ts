@@ -81,15 +81,23 @@ describe("built-in shapes", () => {
 
   it("never keep large or sensitive fields", () => {
     const text = JSON.stringify(Object.values(resources).map(({ shape }) => shape));
-    for (const name of ["managedFields", "template", "env", "command", "args", "volumes"]) {
+    for (const name of ["managedFields", "env", "command", "args", "volumes"]) {
       expect(text).not.toContain(`"name":"${name}"`);
     }
+    // Only a CronJob keeps a part of its template.
+    expect(text.match(/"name":"template"/g)).toHaveLength(1);
     const spec = resources.cronJobs.shape?.fields.find(({ name }) => name === "spec");
     const jobTemplate = spec?.shape?.fields.find(({ name }) => name === "jobTemplate");
     expect(JSON.stringify(jobTemplate).match(/(?<="name":")\w+/g)).toEqual([
       "jobTemplate",
       "spec",
       "ttlSecondsAfterFinished",
+      "template",
+      "spec",
+      "containers",
+      "image",
+      "initContainers",
+      "image",
     ]);
   });
 });

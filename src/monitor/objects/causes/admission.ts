@@ -29,9 +29,10 @@ export function admissionSteps(message: string, subject: Subject): readonly Next
       ];
     case "podSecurity":
       return [
-        changeTemplate(
+        changeContainers(
           subject,
           `Correct ${quoted(violations(words).replaceAll(/ != \w+/g, "")) || "the securityContext"}`,
+          words,
         ),
         {
           text: "Check the Pod Security labels of the namespace.",
@@ -61,8 +62,24 @@ export function admissionSteps(message: string, subject: Subject): readonly Next
 
 function quotaStep(subject: Subject, namespace: string, quota: string, words: string): NextStep {
   const required = requiredResources(words);
-  if (required) return changeTemplate(subject, `Set ${quoted(required)}`);
+  if (required) return changeContainers(subject, `Set ${quoted(required)}`, words);
   return { ...readQuota(namespace, quota), ...(words.includes("to match these scopes") && { text: ADD_SCOPE }) };
+}
+
+/** As Pod Security and a quota name them: `containers "a", "b" must set`, and `must specify limits.cpu for: a,b`. */
+const CONTAINERS = /containers? ((?:"[\w-]+"(?:, )?)+)| for: ([\w,-]+)/g;
+
+/** Both judge the pod after webhooks have added their containers. */
+function changeContainers(subject: Subject, change: string, words: string): NextStep {
+  const names = [
+    ...new Set([...words.matchAll(CONTAINERS)].flatMap(([, a, b]) => (a ?? b ?? "").match(/[\w-]+/g) ?? [])),
+  ];
+  if (names.length === 0) return changeTemplate(subject, change);
+  const step = changeTemplate(
+    subject,
+    `${change} of ${names.length > 1 ? "containers" : "container"} ${quoted(names.join(", "))}`,
+  );
+  return { ...step, text: `${step.text} A container that is not there is added by a webhook.` };
 }
 
 const ADD_SCOPE =

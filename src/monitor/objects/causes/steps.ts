@@ -3,7 +3,7 @@ import type { NextStep } from "../../findings/index.ts";
 import { admissionSteps } from "./admission.ts";
 import { CONTAINERS, deviceSteps, SANDBOXES } from "./containers.ts";
 import { checkImage, imageSteps } from "./images.ts";
-import { changeTemplate, onNode, podsOnNode, stepsByRules, type Subject } from "./rule.ts";
+import { changeTemplate, onNode, podsOnNode, printSpec, stepsByRules, type Subject } from "./rule.ts";
 import { schedulingSteps } from "./scheduling.ts";
 import { checkVolume, VOLUMES } from "./volumes.ts";
 
@@ -54,6 +54,7 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject)
     /^(?:(?:Create|Run)ContainerError|Failed)$/,
     (message, subject) => stepsByRules(CONTAINERS, message, subject) ?? [onNode(subject, RUNTIME)],
   ],
+  [/^Killing$/, (_, subject) => [printSpec(subject, "Check what the init container waits for.", "initContainers")]],
   [/^UnexpectedAdmissionError$/, (_, subject) => [podsOnNode(subject, DEVICES)]],
   [/^(?:OutOf\w|NodeAffinity$)/, (_, subject) => [onNode(subject, REFUSED)]],
 ];

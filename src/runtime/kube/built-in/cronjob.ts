@@ -14,7 +14,7 @@ import {
   time,
 } from "../shape.ts";
 
-/** The fields of a CronJob that caches keep. Has only the TTL of the Job template. */
+/** The fields of a CronJob that caches keep. Has only the TTL and the images of the Job template. */
 export interface CronJob {
   metadata: ObjectMeta;
   spec: CronJobSpec;
@@ -29,7 +29,17 @@ export interface CronJobSpec {
   suspend?: boolean;
   successfulJobsHistoryLimit?: number;
   failedJobsHistoryLimit?: number;
-  jobTemplate?: { spec?: { ttlSecondsAfterFinished?: number } };
+  jobTemplate?: { spec?: JobTemplateSpec };
+}
+
+interface JobTemplateSpec {
+  ttlSecondsAfterFinished?: number;
+  template?: { spec?: Images };
+}
+
+interface Images {
+  containers?: { image?: string }[];
+  initContainers?: { image?: string }[];
 }
 
 export interface CronJobStatus {
@@ -58,6 +68,13 @@ export const objectReferenceShape: Shape<ObjectReference> = shape<ObjectReferenc
   fieldPath: string(7),
 });
 
+const imageShape = shape<{ image?: string }>({ image: string(2) });
+const imagesShape = shape<Images>({ containers: messages(2, imageShape), initContainers: messages(20, imageShape) });
+const jobTemplateShape = shape<JobTemplateSpec>({
+  ttlSecondsAfterFinished: optionalInt(8),
+  template: struct(6, shape<{ spec?: Images }>({ spec: struct(2, imagesShape) })),
+});
+
 /** Field numbers: k8s.io/api batch/v1 generated.proto. */
 export const cronJobShape: Shape<CronJob> = shape<CronJob>({
   metadata: message(1, objectMetaShape),
@@ -74,7 +91,7 @@ export const cronJobShape: Shape<CronJob> = shape<CronJob>({
       jobTemplate: struct(
         5,
         shape<{ spec?: object }>({
-          spec: struct(2, shape<{ ttlSecondsAfterFinished?: number }>({ ttlSecondsAfterFinished: optionalInt(8) })),
+          spec: struct(2, jobTemplateShape),
         }),
       ),
     }),
