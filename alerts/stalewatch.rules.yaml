@@ -279,10 +279,15 @@ groups:
           or
           label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
           or
-          label_replace(
-            label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total"),
-            "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler"
-          )
+          label_replace(daemonset_controller_stale_sync_skips_total, "controller", "daemonset", "", "")
+          or
+          label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total, "controller", "horizontalpodautoscaler", "", "")
+          or
+          label_replace(job_controller_stale_sync_skips_total, "controller", "job", "", "")
+          or
+          label_replace(replicaset_controller_stale_sync_skips_total, "controller", "replicaset", "", "")
+          or
+          label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
       - record: queue:workqueue_finished:total
         expr: workqueue_work_duration_seconds_count or histogram_count(workqueue_work_duration_seconds)
       - record: controller:workqueue_depth:sum

@@ -99,7 +99,7 @@ describe("a metric that ends before the others", () => {
   /** The metric is in the first 50 scrapes. With `isNative`, a native histogram follows it. */
   function measure(ended: string, isNative = false): Promise<Measurement> {
     const query: Query = (promql, at = NOW) => {
-      const part = /histogram_(sum|count)/.exec(promql)?.[1];
+      const part = promql.includes("duration_seconds{") && (promql.includes("histogram_sum") ? "sum" : "count");
       const samples = part
         ? samplesOf(`sum (workqueue_work_duration_seconds_${part}{})`, at, isNative ? history.slice(50) : [])
         : samplesOf(promql, at, promql.includes(ended) ? history.slice(0, 50) : history);

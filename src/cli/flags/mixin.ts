@@ -8,7 +8,7 @@ import {
   templateProblem,
 } from "../../monitor/mixin/index.ts";
 import { unknownName } from "../errors.ts";
-import { duration, flag, type Flags, list, number, oneOf, text, type ValueType } from "./definition.ts";
+import { duration, flag, type Flags, list, number, oneOf, text, toggle, type ValueType } from "./definition.ts";
 import { splitPairs } from "./lists.ts";
 
 const selector: ValueType<string> = {
@@ -110,6 +110,9 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
     labelName,
     { defaultHelp: "namespace" },
   ),
+  nativeHistograms: toggle("--native-histograms", "also read native histograms; set to false for VictoriaMetrics", {
+    default: true,
+  }),
   statusUrl: flag(
     "--status-url URL",
     "address of the status page, such as http://127.0.0.1:8083, for links to findings",
@@ -138,4 +141,9 @@ export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
     perAlert(parseThreshold),
   ),
   durations: list("--for ALERT=DURATION", "how long a problem must last before the alert fires", perAlert(parseFor)),
+  keepFiringFor: toggle(
+    "--keep-firing-for",
+    "keep alerts firing during a restart; set to false if your engine rejects keep_firing_for",
+    { default: true },
+  ),
 };

@@ -1,4 +1,5 @@
 import { parser } from "@prometheus-io/lezer-promql";
+import { withoutNative } from "./histograms.ts";
 
 /** Describes the user's Prometheus. Rules and dashboards need the same values. */
 export interface MixinSettings {
@@ -12,6 +13,8 @@ export interface MixinSettings {
   readonly namespaceLabel?: string;
   /** Address of the status page, without a final slash. Without it, there are no links to the page. */
   readonly statusUrl?: string;
+  /** False omits the functions for native histograms, which VictoriaMetrics lacks. Defaults to true. */
+  readonly nativeHistograms?: boolean;
 }
 
 const SIDECAR_METRIC =
@@ -22,7 +25,7 @@ const SIDECAR_METRIC =
  * `object_namespace` for the namespace of a Job.
  */
 export function adaptQuery(query: string, settings: MixinSettings): string {
-  let adapted = renameLabels(query, settings);
+  let adapted = renameLabels(settings.nativeHistograms === false ? withoutNative(query) : query, settings);
   // A duration of the same length keeps the positions.
   const parsable = adapted.replaceAll(/\$__\w+/g, ({ length }) => "5m".padStart(length));
   for (const { from, to } of nodesOf(parsable, "VectorSelector").toReversed()) {

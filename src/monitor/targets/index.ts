@@ -10,7 +10,13 @@ export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 export { ScrapeError, splitRemedy } from "./scrape/errors.ts";
 export { type ExpositionLimits, ExpositionParser, type MetricsSource, type Scrape } from "./scrape/parser.ts";
-export { parseTargetMetrics, scrapeTarget, type Target, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
+export {
+  parseTargetMetrics,
+  scrapeTarget,
+  SKIPPING_CONTROLLERS,
+  type Target,
+  WHO_EXPORTS_VERSIONS,
+} from "./scraped-metrics.ts";
 export type { TargetCacheStatus } from "./target-caches.ts";
 export { Targets } from "./targets.ts";
 export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";

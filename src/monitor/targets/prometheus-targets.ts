@@ -64,10 +64,10 @@ async function findProcesses(
   prometheus: PrometheusConnection,
   { address, selector }: PrometheusTargetsOptions,
 ): Promise<readonly Labels[]> {
-  // `up` remains while scrapes fail, and ends with the pod. The last line excludes this sidecar, whose caches are "self".
+  const versions = [...STORE_VERSIONS].map((metric) => `last_over_time(${metric}{${selector}}[15m])`);
+  // `up` remains while scrapes fail, and ends with the pod. The last part excludes this sidecar, whose caches are "self".
   const found = await prometheus.query(
-    `up{${selector}} and on (job, instance) last_over_time({__name__=~"${[...STORE_VERSIONS].join("|")}",${selector}}[15m])` +
-      " unless on (job, instance) stalewatch_target_up",
+    `up{${selector}} and on (job, instance) (${versions.join(" or ")}) unless on (job, instance) stalewatch_target_up`,
   );
   const processes = found.map(({ labels }) => labels);
   if (processes.length === 0) {
@@ -110,7 +110,7 @@ async function readClock(prometheus: PrometheusConnection, clock: Clock): Promis
   });
 }
 
-/** Uses range selectors, because only they return the timestamps of samples instead of the time of the query. */
+/** Starts with a range selector, because only that returns the timestamps of samples instead of the time of the query. */
 async function lastScrape(
   prometheus: PrometheusConnection,
   target: Labels,
@@ -126,9 +126,11 @@ async function lastScrape(
     return new ScrapeError("unreachable", what, "keep this metric, and scrape at least once a minute");
   }
   const [at, duration] = last;
-  const series = await prometheus.query(`{__name__=~${JSON.stringify(WANTED_NAMES)},${matchers}}[1s]`, at);
+  // The range holds only this scrape. Without `on`, `or` would ignore the names, and drop metrics that have the same labels.
+  const metrics = WANTED_NAMES.map((name) => `last_over_time(${name}{${matchers}}[1ms])`);
+  const series = await prometheus.query(metrics.join(" or on (__name__) "), at);
   const samples = series.flatMap(({ labels, samples: values }) =>
-    values.filter(([time]) => time === at).map(([, value]) => sampleOf(labels, target, value)),
+    values.map(([, value]) => sampleOf(labels, target, value)),
   );
   if (samples.length === 0) {
     return new ScrapeError("unreachable", "its last scrape by Prometheus failed", "check /targets of Prometheus");

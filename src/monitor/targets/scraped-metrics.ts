@@ -144,8 +144,21 @@ const NAMES: ReadonlySet<string> = new Set([
   ...Object.keys(RECONCILES),
 ]);
 
-/** `isWanted` as a regular expression for PromQL. */
-export const WANTED_NAMES: string = [...NAMES, ".*stale_sync_skips_total"].join("|");
+/** The counters of stale sync skips in kube-controller-manager 1.37, by the name of the controller's queue. */
+export const SKIPPING_CONTROLLERS: Readonly<Record<string, string>> = {
+  daemonset: "daemonset_controller_stale_sync_skips_total",
+  horizontalpodautoscaler: "horizontal_pod_autoscaler_controller_stale_sync_skips_total",
+  job: "job_controller_stale_sync_skips_total",
+  replicaset: "replicaset_controller_stale_sync_skips_total",
+  statefulset: "statefulset_controller_stale_sync_skips_total",
+};
+
+/** `isWanted` for PromQL, in which not every engine accepts a pattern for names. */
+export const WANTED_NAMES: readonly string[] = [
+  ...NAMES,
+  "stale_sync_skips_total",
+  ...Object.values(SKIPPING_CONTROLLERS),
+];
 
 function isWanted(name: string): boolean {
   return NAMES.has(name) || (name.endsWith("stale_sync_skips_total") && SKIPS.test(name));

@@ -181,9 +181,11 @@ async function readSeries(
   };
   const work = async (part: "sum" | "count"): Promise<readonly Series[]> => {
     const classic = await current(ofQueue(`workqueue_work_duration_seconds_${part}`));
-    return classic.length > 0
-      ? classic
-      : await current(`histogram_${part}(${ofQueue("workqueue_work_duration_seconds")})`);
+    if (classic.length > 0) return classic;
+    const native = ofQueue("workqueue_work_duration_seconds");
+    // An engine without native histograms would reject the function.
+    const isStored = (await history(`count without () (${native})`)).length > 0;
+    return isStored ? await current(`histogram_${part}(${native})`) : [];
   };
   const errors = await current(ofController("controller_runtime_reconcile_errors_total"));
   const triggers = async (matcher: string): Promise<readonly Series[]> =>

@@ -43,7 +43,7 @@ export function unknownIn(query: string, families: ReadonlyMap<string, MetricDef
   const { errors, selectors, grouping } = parseQuery(query);
   const unknown = [...errors];
   const known = new Set(TARGET_LABELS);
-  for (const { metric, matchers } of selectors.flatMap((selector) => withNames(selector, [...families.keys()]))) {
+  for (const { metric, matchers } of selectors) {
     const labels = families.get(metric);
     if (!labels) unknown.push(`metric ${metric}`);
     for (const label of Object.keys(labels ?? {})) known.add(label);
@@ -59,15 +59,6 @@ export function unknownIn(query: string, families: ReadonlyMap<string, MetricDef
   }
   unknown.push(...grouping.filter((label) => !known.has(label)).map((label) => `label ${label}`));
   return unknown;
-}
-
-/** Replaces a pattern for `__name__` with the metrics that match it. */
-function withNames(selector: Selector, metrics: readonly string[]): readonly Selector[] {
-  const pattern = selector.matchers.find(({ label }) => label === "__name__");
-  if (!pattern) return [selector];
-  const matching = metrics.filter((metric) => new RegExp(`^(?:${pattern.value})$`).test(metric));
-  const matchers = selector.matchers.filter((matcher) => matcher !== pattern);
-  return (matching.length > 0 ? matching : [pattern.value]).map((metric) => ({ metric, matchers }));
 }
 
 /** Returns the labels of each metric that Stalewatch exports. */
@@ -91,7 +82,9 @@ const SERVED = { group: "open", resource: "open" } as const;
 
 /** The metrics that only other programs have, as in Kubernetes 1.37, controller-runtime 0.25 and Cluster API 1.14. */
 export const foreignFamilies: readonly (readonly [string, MetricDefinition["labels"]])[] = [
-  ["job_controller_stale_sync_skips_total", SERVED],
+  ...["daemonset", "horizontal_pod_autoscaler", "job", "replicaset", "statefulset"].map((name) => {
+    return [`${name}_controller_stale_sync_skips_total`, SERVED] as const;
+  }),
   ["capi_reconcile_stale_cache_skips_total", { controller: "open", cached_kind: "open" }],
   ...["", "_sum", "_count"].map((part) => [WAITS + part, { operation: "open", result: "open" }] as const),
   ["apiserver_watch_cache_consistent_read_total", { ...SERVED, fallback: ["true", "false", "skipped"] }],
@@ -101,4 +94,11 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
 /** Replaces the Grafana variables of a query. */
 export function filledIn(query: string, range = "5m"): string {
   return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$\w+"/g, '".*"');
+}
+
+/** Returns the PromQL that selects the values of a Grafana variable. */
+export function variableQuery(definition = ""): string {
+  return filledIn(definition)
+    .replace(/^label_values\((.*), (\w+)\)$/, "group by ($2) ($1)")
+    .replace(/^query_result\((.*)\)$/, "$1");
 }

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn } from "./promql.ts";
+import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";
 
 interface Target {
@@ -139,8 +139,7 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     expect(new Set(json.match(/(?<=\$\{?)[a-z]+/g))).toEqual(new Set(variables.map(({ name }) => name)));
     for (const variable of variables.slice(1)) {
       expect(variable).toMatchObject({ refresh: 2, allValue: ".*", includeAll: true });
-      const query = (variable.definition ?? "").replace(/^label_values\((.*), (\w+)\)$/, "group by ($2) ($1)");
-      expect(unknownIn(filledIn(query), families)).toEqual([]);
+      expect(unknownIn(variableQuery(variable.definition), families)).toEqual([]);
     }
   });
 

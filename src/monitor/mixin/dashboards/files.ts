@@ -85,17 +85,30 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
 
 /** Selects all values by default, also of series without the label, because many users have no cluster label. */
 function variableOf({ name, title, series, label }: Variable, settings: MixinSettings): grafana.QueryVariableBuilder {
-  const query = renameLabels(`label_values(${series}, ${label})`, settings);
+  const { query, regex } = valuesOf(series, label, settings);
   return new grafana.QueryVariableBuilder(name)
     .label(title)
     .datasource(DATASOURCE)
     .query({ query, refId: name })
     .definition(query)
+    .regex(regex)
     .refresh(grafana.VariableRefresh.OnTimeRangeChanged)
     .sort(grafana.VariableSort.AlphabeticalAsc)
     .multi(true)
     .includeAll(true)
     .allValue(".*");
+}
+
+/** `label_values` takes one selector, and Google's managed Prometheus rejects a selector that matches several metrics. */
+function valuesOf(
+  series: Variable["series"],
+  label: string,
+  settings: MixinSettings,
+): { query: string; regex: string } {
+  if (typeof series === "string")
+    return { query: renameLabels(`label_values(${series}, ${label})`, settings), regex: "" };
+  const seen = series.map((selector) => `last_over_time(${selector}[$__range])`).join(" or ");
+  return { query: renameLabels(`query_result(group by (${label}) (${seen}))`, settings), regex: '/"([^"]+)"/' };
 }
 
 function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {

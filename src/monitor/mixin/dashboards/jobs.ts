@@ -27,7 +27,9 @@ export const jobsDashboard: DashboardSpec = {
     {
       name: "namespace",
       title: "Namespace",
-      series: `{__name__=~"stalewatch_(stuck_objects|failed_since_timestamp_seconds|cronjob_runs_total)", ${CLUSTER}}`,
+      series: ["stuck_objects", "failed_since_timestamp_seconds", "cronjob_runs_total"].map((name) => {
+        return `stalewatch_${name}{${CLUSTER}}`;
+      }),
       label: "object_namespace",
     },
   ],

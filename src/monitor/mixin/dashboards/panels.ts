@@ -14,7 +14,8 @@ export interface DashboardSpec {
 export interface Variable {
   readonly name: string;
   readonly title: string;
-  readonly series: string;
+  /** One selector, or one per metric. */
+  readonly series: string | readonly string[];
   readonly label: string;
 }
 

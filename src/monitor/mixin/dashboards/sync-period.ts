@@ -1,3 +1,4 @@
+import { histogramPart } from "../histograms.ts";
 import { CONTROLLER, controllerVariables, type DashboardSpec, queuedObjects, rateOf } from "./panels.ts";
 
 const BY = "cluster, job, controller";
@@ -16,7 +17,7 @@ function reconcileTime(suffix: string): string {
 }
 
 /** Not the number of active workers, which misses short reconciles between scrapes. */
-const BUSY = `(${reconcileTime("_sum")} or histogram_sum(${reconcileTime("")})) / ${WORKERS}`;
+const BUSY = `(${histogramPart("sum", reconcileTime)}) / ${WORKERS}`;
 
 export const syncPeriodDashboard: DashboardSpec = {
   name: "sync-period",

@@ -1,3 +1,5 @@
+import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
+import { histogramPart } from "../histograms.ts";
 import type { RuleGroup } from "./definition.ts";
 import { CONTROLLER, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
 
@@ -20,8 +22,12 @@ function increaseOf(selector: string, range: string = "15m"): string {
 }
 
 function waits(part: "sum" | "count"): string {
-  return `sum by (${PROCESS}) (increase(${WAITS}_${part}[15m]) or histogram_${part}(increase(${WAITS}[15m])))`;
+  return `sum by (${PROCESS}) (${histogramPart(part, (suffix) => `increase(${WAITS}${suffix}[15m])`)})`;
 }
+
+const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) => {
+  return `label_replace(${metric}, "controller", "${queue}", "", "")`;
+});
 
 /**
  * Controllers that use this library, controller-runtime or the work queues of client-go. A rule that reads a histogram reads both of its
@@ -31,16 +37,12 @@ export const controllerRules: RuleGroup = {
   name: "stalewatch.controllers",
   records: {
     // kube-controller-manager has the controller in the name of the metric. `rate` would drop that name, so this records the counters.
-    // The HPA controller spells its queue differently.
     "controller:stale_sync_skips:total": `stale_sync_skips_total
 or
 label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
 or
-label_replace(
-  label_replace({__name__=~".+_controller_stale_sync_skips_total"}, "controller", "$1", "__name__", "(.+)_controller_stale_sync_skips_total"),
-  "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler"
-)`,
-    [FINISHED]: "workqueue_work_duration_seconds_count or histogram_count(workqueue_work_duration_seconds)",
+${MANAGER_SKIPS.join("\nor\n")}`,
+    [FINISHED]: histogramPart("count", (suffix) => `workqueue_work_duration_seconds${suffix}`),
     // A standby may fill its queue and not drain it. Without metrics of its lease, it has finished nothing while another replica has.
     [DEPTH]: `sum by (${CONTROLLER}) (
   ${ofQueues("workqueue_depth")}

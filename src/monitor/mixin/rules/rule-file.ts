@@ -26,6 +26,8 @@ export interface RuleSettings extends MixinSettings {
   readonly severities?: Entries<Severity | "off">;
   readonly thresholds?: Entries<number>;
   readonly durations?: Entries<string>;
+  /** False omits `keep_firing_for`, which some engines reject. Defaults to true. */
+  readonly keepFiringFor?: boolean;
 }
 
 /** An entry of a Prometheus rule file: either an alert or a recording rule. */
@@ -76,7 +78,7 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
     // Findings that differ only in their severity would otherwise be duplicates.
     expr: adaptQuery(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings),
     for: setting(settings.durations) ?? rule.for,
-    keep_firing_for: rule.keepFiringFor ?? "10m",
+    ...(settings.keepFiringFor !== false && { keep_firing_for: rule.keepFiringFor ?? "10m" }),
     labels: { ...Object.fromEntries(settings.labels ?? []), severity: severity ?? "{{ $labels.severity }}" },
     annotations: Object.fromEntries(
       Object.entries(annotationsOf(rule, settings)).map(([name, template]) => {
