@@ -111,6 +111,20 @@ describe("next steps", () => {
     expect(findings.find(({ object }) => object.kind === "Job")?.next[0]?.text).toContain(text);
   });
 
+  it.each([
+    ["cronjob-corrected-job-not", "report-export:1.9.0", "report-export:1.9.O", /^Check that the image exists/],
+    ["deadline-in-init-container", "spec.initContainers{", "spec.containers{", /^Find out why the work took so long/],
+    ["oom-every-three-hours", "OOMKilled", "Error", /^none$/],
+    ["eviction-loop", "Underutilized", "Drifted", /karpenter\.sh\/do-not-disrupt=true$/],
+  ])("%s with %s changed to %s has the step %s", async (name, from, to, step) => {
+    const dump = readFileSync(join(folder, name, "dump.yaml"), "utf8");
+    expect(dump).toContain(from);
+    const terminal = memoryTerminal({}, dump.replaceAll(from, to));
+    await main(["jobs", "-f", "-", "--at", "2026-09-15T12:00:00Z", "-o", "json"], { terminal });
+    const [first] = (JSON.parse(terminal.stdout()) as JobsAnswer).findings[0]?.next ?? [];
+    expect(first ? `${first.text} ${first.command}` : "none").toMatch(step);
+  });
+
   /** The type and the name in a command. Those of the control plane and of Kueue have well-known names. */
   const NAMED =
     /^kubectl (?:-n (?!kube-system|kueue-system)\S+ )?(?:(?:get|describe|delete|patch) [\w.-]+ |logs (?:job\/)?)(\w[\w.-]*)/;
