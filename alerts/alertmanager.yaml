@@ -1,52 +1,150 @@
-# An example for Alertmanager 0.25 or newer. Add your integrations to the receivers, and a route for each team.
+# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
+# For Alertmanager 0.25 or newer. The receivers send nothing until you add your integrations. Replace the routes of the teams.
+# The last 4 inhibitions replace the defaults of kube-prometheus-stack, which would hide alerts about other causes.
 route:
-  receiver: platform # warnings about the cluster, and namespaces without a team
-  group_by: [cluster, namespace, alertname]
+  receiver: platform
+  group_by:
+    - cluster
+    - namespace
+    - alertname
+    - check
+    - cause
+    - program
+    - target
+    - job
+    - controller
   group_wait: 1m
   group_interval: 5m
   repeat_interval: 24h
   routes:
-    - matchers: ['severity="info"']
+    - matchers:
+        - severity="info"
       receiver: nobody
-    - matchers: ['severity="critical"']
+    - matchers:
+        - severity="critical"
       receiver: on-call
       repeat_interval: 4h
-    - matchers: ['namespace=~"shop|shop-.+"']
+      routes:
+        - matchers:
+            - alertname="StalewatchLeaderMissing"
+          group_by:
+            - cluster
+            - namespace
+            - alertname
+            - check
+            - cause
+            - program
+            - target
+            - job
+            - controller
+            - owner_name
+    - matchers:
+        - namespace=~"shop|shop-.+"
       receiver: team-shop
-    - matchers: ['namespace=~"data|data-.+"']
+    - matchers:
+        - namespace=~"data|data-.+"
       receiver: team-data
-
+    - matchers:
+        - alertname="StalewatchLeaderMissing"
+      group_by:
+        - cluster
+        - namespace
+        - alertname
+        - check
+        - cause
+        - program
+        - target
+        - job
+        - controller
+        - owner_name
 inhibit_rules:
-  # Without the sidecar, these alerts end although their problems may not.
-  - source_matchers: ['alertname="StalewatchDown"']
-    target_matchers: ['alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"']
-    equal: [cluster]
-  # A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
-  - source_matchers: ['alertname="StalewatchApiServerStale"']
-    target_matchers: ['alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"']
-    equal: [cluster]
-  - source_matchers: ['alertname="StalewatchApiServerStale"']
-    target_matchers: ['alertname="StalewatchJobsBlocked"', 'cause=~".+ controller|scheduler .+"']
-    equal: [cluster]
-  - source_matchers: ['alertname="StalewatchCacheStalled"']
-    target_matchers: ['alertname="StalewatchCacheLagging"']
-    equal: [cluster, target]
-  # A warning that has become critical must not be sent as resolved.
-  - source_matchers: ['alertname="StalewatchControllerNotAnswering"', 'severity="critical"']
-    target_matchers: ['alertname="StalewatchControllerNotAnswering"', 'severity="warning"']
-    equal: [cluster, program]
-  # A controller skips reconciles or waits while its cache is stale.
-  - source_matchers: ['alertname=~"StalewatchCache(Lagging|Stalled)"']
-    target_matchers: ['alertname=~"StalewatchStale(Skips|Reads)"']
-    equal: [cluster]
-  # A process that has crashed has neither a leader nor metrics.
-  - source_matchers: ['alertname="StalewatchLeaderMissing"']
-    target_matchers: ['alertname="StalewatchTargetDown"']
-    equal: [cluster]
-  - source_matchers: ['alertname="StalewatchControllerStopped"']
-    target_matchers: ['alertname="StalewatchQueueNotDraining"']
-    equal: [cluster, namespace, job, controller]
-
+  - source_matchers:
+      - alertname="StalewatchDown"
+    target_matchers:
+      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerStale"
+    target_matchers:
+      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerStale"
+    target_matchers:
+      - alertname="StalewatchJobsBlocked"
+      - cause=~".+ controller|scheduler .+"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchCacheStalled"
+    target_matchers:
+      - alertname="StalewatchCacheLagging"
+    equal:
+      - cluster
+      - target
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="critical"
+    target_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="warning"
+    equal:
+      - cluster
+      - program
+  - source_matchers:
+      - alertname=~"StalewatchCache(Lagging|Stalled)"
+    target_matchers:
+      - alertname=~"StalewatchStale(Skips|Reads)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchLeaderMissing"
+    target_matchers:
+      - alertname="StalewatchTargetDown"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchControllerStopped"
+    target_matchers:
+      - alertname="StalewatchQueueNotDraining"
+    equal:
+      - cluster
+      - namespace
+      - job
+      - controller
+  - source_matchers:
+      - severity="critical"
+    target_matchers:
+      - severity=~"warning|info"
+      - alertname!~"Stalewatch.+"
+    equal:
+      - cluster
+      - namespace
+      - alertname
+  - source_matchers:
+      - severity="warning"
+    target_matchers:
+      - severity="info"
+      - alertname!~"Stalewatch.+"
+    equal:
+      - cluster
+      - namespace
+      - alertname
+  - source_matchers:
+      - alertname="InfoInhibitor"
+    target_matchers:
+      - severity="info"
+      - alertname!~"Stalewatch.+"
+    equal:
+      - cluster
+      - namespace
+  - source_matchers: []
+    target_matchers:
+      - alertname="InfoInhibitor"
+    equal:
+      - cluster
 receivers:
   - name: on-call
   - name: platform

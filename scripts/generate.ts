@@ -3,7 +3,13 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { renderFlagsPage } from "./generate/flags-doc.ts";
-import { dashboardFiles, operatorRules, ruleFile } from "../src/monitor/mixin/index.ts";
+import {
+  alertmanagerFile,
+  alertmanagerNotes,
+  dashboardFiles,
+  operatorRules,
+  ruleFile,
+} from "../src/monitor/mixin/index.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
@@ -19,6 +25,7 @@ import { checksDoc } from "./generate/checks-doc.ts";
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.rules.yaml": () => yaml(ruleFile()),
   "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
+  "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
   "docs/field-cases.md": fieldCasesDoc,
@@ -49,8 +56,9 @@ for (const path of drifted)
   console.log(check ? `${path} is not what the sources say: npm run generate` : `wrote ${path}`);
 if (check && drifted.length > 0) process.exitCode = 1;
 
-function yaml(value: object): string {
-  return `# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n${stringify(value, { lineWidth: 0 })}`;
+function yaml(value: object, notes: readonly string[] = []): string {
+  const comment = notes.map((line) => `# ${line}\n`).join("");
+  return `# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n${comment}${stringify(value, { lineWidth: 0 })}`;
 }
 
 function read(path: string): string | undefined {

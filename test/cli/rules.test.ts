@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { dashboardFiles, type RuleFile, ruleFile } from "../../src/monitor/mixin/index.ts";
+import { alertmanagerFile, dashboardFiles, type RuleFile, ruleFile } from "../../src/monitor/mixin/index.ts";
 import { promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
@@ -47,6 +47,22 @@ describe("stalewatch rules", () => {
   it("prints a PrometheusRule", async () => {
     const { out } = await run("rules", "--operator", "--cluster-label", "site");
     expect(parse(out)).toMatchObject({ kind: "PrometheusRule", spec: ruleFile({ clusterLabel: "site" }) });
+  });
+
+  it("prints the configuration of Alertmanager with the label of the cluster in every group and inhibition", async () => {
+    const file = await run("rules", "--alertmanager", "--config", fileWith(CONFIG));
+    expect(parse(file.out)).toEqual(alertmanagerFile({ clusterLabel: "site" }));
+    const object = await run("rules", "--alertmanager", "--operator", "--config", fileWith(CONFIG));
+    expect(parse(object.out)).toMatchObject({ kind: "AlertmanagerConfig" });
+    expect(object.out).toMatch(/^# .*OnNamespaceExceptForAlertmanagerNamespace/m);
+    for (const { out } of [file, object]) {
+      expect(new Set(out.match(/(?<=(?:equal|group_by|groupBy): \[ )\w+/g))).toEqual(new Set(["site"]));
+    }
+  });
+
+  it("lists a label once for Alertmanager, and quotes one that YAML 1.1 takes for a boolean", async () => {
+    expect((await run("rules", "--alertmanager", "--cluster-label", "job")).out).not.toMatch(/\[ job,.* job\b/);
+    expect((await run("rules", "--alertmanager", "--cluster-label", "no")).out).toContain('equal: [ "no" ]');
   });
 
   it("applies the settings of a file", async () => {

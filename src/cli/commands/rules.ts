@@ -1,5 +1,12 @@
 import { Document, isScalar, visit } from "yaml";
-import { operatorRules, ruleFile, type RuleSettings } from "../../monitor/mixin/index.ts";
+import {
+  alertmanagerFile,
+  alertmanagerNotes,
+  operatorAlertmanagerConfig,
+  operatorRules,
+  ruleFile,
+  type RuleSettings,
+} from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { toggle } from "../flags/definition.ts";
@@ -8,17 +15,29 @@ import { ruleFlags } from "../flags/mixin.ts";
 /** The Operator copies the rules into a ConfigMap, which cannot be larger. */
 const MAX_OBJECT_BYTES = 1 << 20;
 
-export const command: Command<RuleSettings & { readonly operator: boolean }> = {
+export const command: Command<RuleSettings & { readonly operator: boolean; readonly alertmanager: boolean }> = {
   flags: {
     ...ruleFlags,
-    operator: toggle("--operator", "print a PrometheusRule for the Prometheus Operator", { only: "flag" }),
+    operator: toggle("--operator", "print a PrometheusRule or an AlertmanagerConfig for the Prometheus Operator", {
+      only: "flag",
+    }),
+    alertmanager: toggle("--alertmanager", "print the routes and inhibitions for Alertmanager instead of the rules", {
+      only: "flag",
+    }),
   },
   fileFlags: ruleFlags,
   examples: [
     "stalewatch rules --severity StalewatchJobFailed=info --for StalewatchTargetDown=1h",
     "stalewatch rules --operator --namespace-label exported_namespace",
+    "stalewatch rules --alertmanager --cluster-label site",
   ],
   async run(settings, { terminal }) {
+    if (settings.alertmanager) {
+      const notes = alertmanagerNotes[settings.operator ? "operator" : "file"].map((line) => `# ${line}\n`);
+      const config = settings.operator ? operatorAlertmanagerConfig(settings) : alertmanagerFile(settings);
+      terminal.out(notes.join("") + yamlOf(config));
+      return EXIT.success;
+    }
     const rules = settings.operator ? operatorRules(settings) : ruleFile(settings);
     if (settings.operator && Buffer.byteLength(JSON.stringify(rules)) > MAX_OBJECT_BYTES) {
       throw new UsageError("the PrometheusRule would be larger than 1 MiB", "shorten --label or the selectors");
@@ -36,10 +55,15 @@ const SPECIAL = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
 function yamlOf(rules: object): string {
   const document = new Document(rules);
   visit(document, {
+    Seq(_, list) {
+      if (!list.items.every((item) => isScalar<string>(item))) return;
+      list.flow = true;
+      for (const item of list.items) if (AMBIGUOUS.test(item.value)) item.type = "QUOTE_DOUBLE";
+    },
     Pair(_, { key, value }) {
       if (!isScalar<string>(key) || !isScalar<string>(value)) return;
       if (AMBIGUOUS.test(key.value)) key.type = "QUOTE_DOUBLE";
-      const isAmbiguous = AMBIGUOUS.test(value.value) && !/^\d+[ms]$/.test(value.value);
+      const isAmbiguous = AMBIGUOUS.test(value.value) && !/^\d+[hms]$/.test(value.value);
       if (isAmbiguous || /[\t\n]/.test(value.value) || value.value.search(SPECIAL) >= 0) value.type = "QUOTE_DOUBLE";
     },
   });

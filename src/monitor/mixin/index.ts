@@ -1,4 +1,5 @@
 // mixin/: alert rules and dashboards as data. `npm run generate` writes them to alerts/ and dashboards/. Start with rules/jobs.ts.
+export * from "./alertmanager/config.ts";
 export type { AlertRule } from "./rules/definition.ts";
 export { dashboardFiles } from "./dashboards/files.ts";
 export * from "./rules/rule-file.ts";

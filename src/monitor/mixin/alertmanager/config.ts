@@ -1,0 +1,100 @@
+import type { MixinSettings } from "../settings.ts";
+import { type Inhibition, inhibitions, stackInhibitions } from "./inhibitions.ts";
+import { type Matcher, named } from "./matchers.ts";
+import { receivers, rootRoute, type Route } from "./routes.ts";
+
+interface Settings extends MixinSettings {
+  readonly ownerLabels?: readonly string[];
+}
+
+export interface AlertmanagerFile {
+  readonly route: object;
+  readonly inhibit_rules: readonly object[];
+  readonly receivers: readonly { readonly name: string }[];
+}
+
+const RECEIVERS_NOTE = "The receivers send nothing until you add your integrations. Replace the routes of the teams.";
+
+/** What to do before the output works, as lines of a comment. */
+export const alertmanagerNotes: Readonly<Record<"file" | "operator", readonly string[]>> = {
+  file: [
+    `For Alertmanager 0.25 or newer. ${RECEIVERS_NOTE}`,
+    `The last ${stackInhibitions.length} inhibitions replace the defaults of kube-prometheus-stack, which would hide alerts about other causes.`,
+  ],
+  operator: [
+    RECEIVERS_NOTE,
+    "Create this object in the namespace of the Alertmanager, and set spec.alertmanagerConfigMatcherStrategy.type of the",
+    "Alertmanager to OnNamespaceExceptForAlertmanagerNamespace. Otherwise it applies only to the alerts of one namespace.",
+    "With kube-prometheus-stack, also replace its default inhibitions: see docs/alerts.md.",
+  ],
+};
+
+/** Returns a whole configuration file of Alertmanager. */
+export function alertmanagerFile({ clusterLabel = "cluster", ownerLabels = [] }: Settings = {}): AlertmanagerFile {
+  return {
+    route: fileRoute(rootRoute(clusterLabel, ownerLabels)),
+    inhibit_rules: [...inhibitions, ...stackInhibitions].map((inhibition) => ({
+      source_matchers: inhibition.source.map(matcherText),
+      target_matchers: inhibition.target.map(matcherText),
+      equal: equalLabels(inhibition, clusterLabel),
+    })),
+    receivers: receivers.map((name) => ({ name })),
+  };
+}
+
+/** Returns an object that the Prometheus Operator merges into an existing configuration. It affects only the alerts of Stalewatch. */
+export function operatorAlertmanagerConfig({ clusterLabel = "cluster", ownerLabels = [] }: Settings = {}): object {
+  return {
+    apiVersion: "monitoring.coreos.com/v1alpha1",
+    kind: "AlertmanagerConfig",
+    metadata: { name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch" } },
+    spec: {
+      route: operatorRoute({ matchers: [named(".+")], ...rootRoute(clusterLabel, ownerLabels) }),
+      inhibitRules: inhibitions.map((inhibition) => ({
+        sourceMatch: inhibition.source.map(matcherObject),
+        targetMatch: inhibition.target.map(matcherObject),
+        equal: equalLabels(inhibition, clusterLabel),
+      })),
+      receivers: receivers.map((name) => ({ name })),
+    },
+  };
+}
+
+/** Alertmanager takes a label that both alerts lack for equal, so the name of the cluster's label must be right. */
+function equalLabels({ equal = [] }: Inhibition, clusterLabel: string): string[] {
+  return distinct([clusterLabel, ...equal]);
+}
+
+function fileRoute({ matchers, receiver, groupBy, groupWait, groupInterval, repeatInterval, routes }: Route): object {
+  return {
+    ...(matchers && { matchers: matchers.map(matcherText) }),
+    ...(receiver && { receiver }),
+    ...(groupBy && { group_by: distinct(groupBy) }),
+    ...(groupWait && { group_wait: groupWait }),
+    ...(groupInterval && { group_interval: groupInterval }),
+    ...(repeatInterval && { repeat_interval: repeatInterval }),
+    ...(routes && { routes: routes.map(fileRoute) }),
+  };
+}
+
+function operatorRoute({ matchers, groupBy, routes, ...rest }: Route): object {
+  return {
+    ...(matchers && { matchers: matchers.map(matcherObject) }),
+    ...rest,
+    ...(groupBy && { groupBy: distinct(groupBy) }),
+    ...(routes && { routes: routes.map(operatorRoute) }),
+  };
+}
+
+function matcherText([label, operator, value]: Matcher): string {
+  return `${label}${operator}"${value}"`;
+}
+
+function matcherObject([name, matchType, value]: Matcher): object {
+  return { name, matchType, value };
+}
+
+/** Alertmanager rejects a label that is listed twice. */
+function distinct(labels: readonly string[]): string[] {
+  return [...new Set(labels)];
+}

@@ -1,0 +1,55 @@
+import { type Matcher, named, withSeverity } from "./matchers.ts";
+
+export interface Inhibition {
+  readonly source: readonly Matcher[];
+  readonly target: readonly Matcher[];
+  /** The label of the cluster is added to each. A source has no owner, so it inhibits the alerts of all teams. */
+  readonly equal?: readonly string[];
+}
+
+const FROM_SIDECAR =
+  "Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped";
+const FROM_CACHES =
+  "Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors";
+
+export const inhibitions: readonly Inhibition[] = [
+  // Without the sidecar, these alerts end although their problems may not.
+  { source: [named("Down")], target: [named(`(${FROM_SIDECAR})`)] },
+  // A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
+  { source: [named("ApiServerStale")], target: [named(`(${FROM_CACHES})`)] },
+  { source: [named("ApiServerStale")], target: [named("JobsBlocked"), ["cause", "=~", ".+ controller|scheduler .+"]] },
+  { source: [named("CacheStalled")], target: [named("CacheLagging")], equal: ["target"] },
+  // A warning that has become critical must not be sent as resolved.
+  {
+    source: [named("ControllerNotAnswering"), withSeverity("critical")],
+    target: [named("ControllerNotAnswering"), withSeverity("warning")],
+    equal: ["program"],
+  },
+  // A controller skips reconciles or waits while its cache is stale.
+  { source: [named("Cache(Lagging|Stalled)")], target: [named("Stale(Skips|Reads)")] },
+  // A process that has crashed has neither a leader nor metrics.
+  { source: [named("LeaderMissing")], target: [named("TargetDown")] },
+  {
+    source: [named("ControllerStopped")],
+    target: [named("QueueNotDraining")],
+    equal: ["namespace", "job", "controller"],
+  },
+];
+
+const FOREIGN: Matcher = ["alertname", "!~", "Stalewatch.+"];
+const INFO_INHIBITOR: Matcher = ["alertname", "=", "InfoInhibitor"];
+
+/**
+ * Replaces the defaults of kube-prometheus-stack, which take two alerts with the same name and namespace for one problem. With Stalewatch,
+ * they are about two programs or two Jobs.
+ */
+export const stackInhibitions: readonly Inhibition[] = [
+  {
+    source: [withSeverity("critical")],
+    target: [["severity", "=~", "warning|info"], FOREIGN],
+    equal: ["namespace", "alertname"],
+  },
+  { source: [withSeverity("warning")], target: [withSeverity("info"), FOREIGN], equal: ["namespace", "alertname"] },
+  { source: [INFO_INHIBITOR], target: [withSeverity("info"), FOREIGN], equal: ["namespace"] },
+  { source: [], target: [INFO_INHIBITOR] },
+];

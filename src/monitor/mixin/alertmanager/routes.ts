@@ -1,0 +1,45 @@
+import { type Matcher, named, withSeverity } from "./matchers.ts";
+
+/** A route inherits what it does not set. The first child that matches takes the alert. */
+export interface Route {
+  readonly matchers?: readonly Matcher[];
+  readonly receiver?: string;
+  readonly groupBy?: readonly string[];
+  readonly groupWait?: string;
+  readonly groupInterval?: string;
+  readonly repeatInterval?: string;
+  readonly routes?: readonly Route[];
+}
+
+/** The labels that tell two causes apart. The Jobs of one namespace and team that have the same problem share a notification. */
+const CAUSE = ["namespace", "alertname", "check", "cause", "program", "target", "job", "controller"];
+
+/** Examples, which users replace. */
+const TEAMS = ["shop", "data"];
+
+export const receivers: readonly string[] = ["on-call", "platform", ...TEAMS.map((team) => `team-${team}`), "nobody"];
+
+/** Teams are known by the first of `ownerLabels`, or else by their namespaces. */
+export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]): Route {
+  const groupBy = [clusterLabel, ...CAUSE, ...ownerLabels];
+  // Only the name of its lease tells which program has no leader.
+  const leases: Route = { matchers: [named("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
+  const [teamLabel] = ownerLabels;
+  const teams = TEAMS.map((team): Route => ({
+    matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
+    receiver: `team-${team}`,
+  }));
+  return {
+    receiver: "platform",
+    groupBy,
+    groupWait: "1m",
+    groupInterval: "5m",
+    repeatInterval: "24h",
+    routes: [
+      { matchers: [withSeverity("info")], receiver: "nobody" },
+      { matchers: [withSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases] },
+      ...teams,
+      leases,
+    ],
+  };
+}
