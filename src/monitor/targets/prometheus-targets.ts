@@ -32,6 +32,9 @@ interface PrometheusTargetsOptions {
 const MAX_AGE = "2m";
 /** Prometheus rounds times down to milliseconds, and moves the timestamp of a scrape by up to 2 ms to compress it better. */
 const TOLERANCE_MS = 5;
+/** A query is part of the URL, which proxies limit to 8 kB. */
+const METRICS_PER_QUERY = 8;
+const NAME_LABEL = "stalewatch_metric";
 const CLUSTER_LABELS = ["cluster", "cluster_id", "cluster_name", "k8s_cluster_name"];
 const OTHER_CLOCK =
   "cannot read the clock of the Prometheus that scrapes it: set --prometheus to that server, not to Thanos, Mimir or another store";
@@ -126,9 +129,7 @@ async function lastScrape(
     return new ScrapeError("unreachable", what, "keep this metric, and scrape at least once a minute");
   }
   const [at, duration] = last;
-  // The range holds only this scrape. Without `on`, `or` would ignore the names, and drop metrics that have the same labels.
-  const metrics = WANTED_NAMES.map((name) => `last_over_time(${name}{${matchers}}[1ms])`);
-  const series = await prometheus.query(metrics.join(" or on (__name__) "), at);
+  const series = await wantedSeries(prometheus, matchers, at);
   const samples = series.flatMap(({ labels, samples: values }) =>
     values.map(([, value]) => sampleOf(labels, target, value)),
   );
@@ -139,11 +140,28 @@ async function lastScrape(
   return { samples, types: new Map(), duplicates: 0, malformed: 0, ...timing };
 }
 
+/** Returns the series that have a sample at exactly this time. */
+async function wantedSeries(
+  prometheus: PrometheusConnection,
+  matchers: string,
+  at: number,
+): Promise<readonly Series[]> {
+  // `or` ignores names, so it would drop a metric that has the same labels as another.
+  const metrics = WANTED_NAMES.map((name) => {
+    return `label_replace(last_over_time(${name}{${matchers}}[1ms]),"${NAME_LABEL}","${name}","","")`;
+  });
+  const series: Series[] = [];
+  for (let from = 0; from < metrics.length; from += METRICS_PER_QUERY) {
+    series.push(...(await prometheus.query(metrics.slice(from, from + METRICS_PER_QUERY).join(" or "), at)));
+  }
+  return series;
+}
+
 /** Restores the exported labels. Prometheus drops empty ones, such as the core group, and renames those that the target has too. */
-function sampleOf(stored: Labels, target: Labels, value: number): Sample {
+function sampleOf({ [NAME_LABEL]: name = "", ...stored }: Labels, target: Labels, value: number): Sample {
   const labels = new Map([["group", ""]]);
   for (const [label, text] of Object.entries(stored)) {
     if (text !== target[label]) labels.set(label.replace(/^exported_/, ""), text);
   }
-  return { name: stored["__name__"] ?? "", labels, value };
+  return { name, labels, value };
 }

@@ -82,7 +82,8 @@ function nameOf({ metric, labels }: Series): string {
   return `${metric}{${present.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(",")}}`;
 }
 
-function valuesOf(series: Series, minutes: number): string {
+/** Returns the value of each minute in the notation of promtool. */
+export function valuesOf(series: Series, minutes: number): string {
   const { metric, from = START, until = Infinity, isScraped = () => true } = series;
   let total: number | undefined;
   const values = Array.from({ length: minutes + 1 }, (_, minute) => {

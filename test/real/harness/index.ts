@@ -21,3 +21,4 @@ export { RealCluster } from "./real-cluster.ts";
 export { sampleOf, samplesOf, Sidecar, type SidecarOptions } from "./sidecar.ts";
 export { buildCache, clusterTools, describeReal, requireTool, type Tool } from "./suites.ts";
 export { kubernetesMinor, OLDER_VERSIONS, useKubernetes } from "./versions.ts";
+export { type Point, VictoriaMetrics } from "./victoria-metrics.ts";

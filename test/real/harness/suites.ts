@@ -24,6 +24,8 @@ export type Tool =
   | "prometheus"
   | "prometheus-3"
   | "prometheus-alertmanager"
+  | "victoria-metrics"
+  | "vmalert"
   | "amtool"
   | "chromium"
   | "nginx"

@@ -1,0 +1,57 @@
+import { parser } from "@prometheus-io/lezer-promql";
+import { describe, expect, it } from "vitest";
+import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { parseQuery } from "./promql.ts";
+import { PORTABLE, shippedQueries } from "./shipped-queries.ts";
+
+/** Functions and aggregations from before Prometheus 2.27. Before you add one, check that the engines in docs/alerts.md have it. */
+const SHARED = new Set(
+  `abs absent absent_over_time avg avg_over_time bottomk ceil changes clamp_max clamp_min count count_over_time deriv floor group
+  histogram_quantile increase label_join label_replace last_over_time max max_over_time min min_over_time rate resets round scalar sum
+  sum_over_time time timestamp topk vector`.split(/\s+/),
+);
+
+/** Returns what another engine may reject. */
+function unsharedIn(query: string): string[] {
+  const { errors, selectors } = parseQuery(query);
+  const found = [...errors, ...selectors.filter(({ metric }) => metric === "").map(() => "a selector without a name")];
+  parser.parse(query).iterate({
+    enter({ name, from, to }) {
+      const text = query.slice(from, to);
+      if (/^(?:FunctionIdentifier|AggregateOp)$/.test(name) && !SHARED.has(text)) found.push(text);
+    },
+  });
+  return found;
+}
+
+describe("unsharedIn", () => {
+  it.each([
+    ["sum(rate(a[5m]))", []],
+    ["sum(histogram_avg(a))", ["histogram_avg"]],
+    ["limitk(1, a)", ["limitk"]],
+    ['{__name__=~"a|b"}', ["a selector without a name"]],
+  ])("checks %s", (query, found) => {
+    expect(unsharedIn(query)).toEqual(found);
+  });
+});
+
+describe("rules and dashboards", () => {
+  it("use only the PromQL that engines share if native histograms are off", () => {
+    expect(shippedQueries(PORTABLE).flatMap(unsharedIn)).toEqual([]);
+  });
+
+  it("add only the functions for native histograms by default", () => {
+    expect(new Set(shippedQueries({}).flatMap(unsharedIn))).toEqual(new Set(["histogram_count", "histogram_sum"]));
+  });
+
+  it("still read classic histograms if native ones are off", () => {
+    const classic = (queries: readonly string[]): unknown => queries.join("\n").match(/_seconds_(?:sum|count|bucket)/g);
+    expect(classic(shippedQueries(PORTABLE))).toEqual(classic(shippedQueries({})));
+  });
+});
+
+it("omits keep_firing_for and nothing else if it is off", () => {
+  const without = JSON.stringify(ruleFile(), (key, value: unknown) => (key === "keep_firing_for" ? undefined : value));
+  expect(JSON.stringify(ruleFile({ keepFiringFor: false }))).toBe(without);
+  expect(JSON.stringify(ruleFile())).not.toBe(without);
+});
