@@ -1,4 +1,5 @@
 import type { MetricDefinition } from "../../src/runtime/base/index.ts";
+import { findingLabelsWith } from "../../src/monitor/jobs/index.ts";
 import { catalog } from "../../src/monitor/sidecar/index.ts";
 
 const INTRODUCTION = `# Metrics
@@ -45,7 +46,7 @@ const MAX_VALUES = 20;
 
 /** Writes docs/metrics.md from the catalog. */
 export function metricsDoc(): string {
-  const rows = catalog.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(row);
+  const rows = [...catalog, findingLabelsWith(["label_KEY"])].toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(row);
   return `${INTRODUCTION}${rows.join("\n")}\n`;
 }
 

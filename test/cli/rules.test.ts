@@ -112,6 +112,12 @@ describe("stalewatch rules", () => {
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
   });
 
+  it.skipIf(promtoolMissing)("turns any key of --owner-labels into a label that promtool accepts", async () => {
+    const { out } = await run("rules", "--owner-labels", "team,app.kubernetes.io/name,3scale,group,on,team");
+    for (const name of ["team", "app_kubernetes_io_name", "_3scale"]) expect(out).toContain(`group_left (${name})`);
+    expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
+  });
+
   it.each([
     ["severity: [StalewatchJobStuk=info]", "StalewatchJobStuck"],
     ["threshold: [image-pull=5m]", "unknown alert"],
@@ -131,6 +137,15 @@ describe("stalewatch rules", () => {
     ["label: {team: '{{/* }} */'}", "Go template: {{ has no }}"],
     ["label: {__name__: a}", "Prometheus reserves"],
     ["for: {StalewatchDown: 3000000h}", "below 292 years"],
+    ["owner-labels: [team, severity]", "alerts already have the label severity"],
+    ["owner-labels: [namespace]", "alerts already have the label namespace"],
+    ["owner-labels: [owner-name]", "alerts already have the label owner_name"],
+    ["owner-labels: [team=a]", "use the keys of Kubernetes labels"],
+    ["owner-labels: [inf]", "inf is a keyword of PromQL"],
+    ["owner-labels: [a.b, a-b]", "a.b and a-b both become the label a_b"],
+    ["owner-labels: a,b,c,d,e,f,g,h,i,j,k", "use at most 10 labels"],
+    ["{owner-labels: team, label: {team: a}}", "--owner-labels and --label both use the label team"],
+    ["{owner-labels: site, cluster-label: site}", "--owner-labels and --cluster-label both use the label site"],
     ["cluster-label: k8s.cluster", "use a label name"],
     ["grafana-url: grafana.test", "use an http or https address"],
     ["grafana-url: https://user@grafana.test", "without a user"],

@@ -11,6 +11,7 @@ import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { toggle } from "../flags/definition.ts";
 import { ruleFlags } from "../flags/mixin.ts";
+import { refuseLabelCollisions } from "../flags/owner-labels.ts";
 
 /** The Operator copies the rules into a ConfigMap, which cannot be larger. */
 const MAX_OBJECT_BYTES = 1 << 20;
@@ -32,6 +33,7 @@ export const command: Command<RuleSettings & { readonly operator: boolean; reado
     "stalewatch rules --alertmanager --cluster-label site",
   ],
   async run(settings, { terminal }) {
+    refuseLabelCollisions(settings);
     if (settings.alertmanager) {
       const notes = alertmanagerNotes[settings.operator ? "operator" : "file"].map((line) => `# ${line}\n`);
       const config = settings.operator ? operatorAlertmanagerConfig(settings) : alertmanagerFile(settings);

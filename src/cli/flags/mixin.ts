@@ -10,6 +10,7 @@ import {
 import { unknownName } from "../errors.ts";
 import { duration, flag, type Flags, list, number, oneOf, text, toggle, type ValueType } from "./definition.ts";
 import { splitPairs } from "./lists.ts";
+import { ownerLabelsFlag } from "./owner-labels.ts";
 
 const selector: ValueType<string> = {
   parse(value) {
@@ -130,6 +131,7 @@ export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
     { parse: parseLabel },
     { split: splitPairs },
   ),
+  ownerLabels: ownerLabelsFlag,
   severities: list(
     "--severity ALERT=SEVERITY",
     "severity of an alert: critical, warning or info; off omits the alert",

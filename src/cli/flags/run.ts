@@ -26,6 +26,7 @@ import {
   toggle,
 } from "./definition.ts";
 import { namespacesFlag } from "./names.ts";
+import { ownerLabelsFlag } from "./owner-labels.ts";
 import { prometheusFlags, type PrometheusSettings } from "./prometheus.ts";
 import { targetFlags, type TargetSettings } from "./targets.ts";
 
@@ -125,6 +126,7 @@ export const runFlags: Flags<RunSettings> = {
   maxSeries: flag("--max-series N", "maximum number of per-object series per metric", integer(0, 1_000_000), {
     default: defaults.maxSeries,
   }),
+  ownerLabels: ownerLabelsFlag,
   featureGates: {
     ...flag("--feature-gates NAME=BOOL", "no effect, because the sidecar never writes", text),
     hidden: true,

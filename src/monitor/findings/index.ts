@@ -1,7 +1,7 @@
 // findings/: what a finding is: its age, severity, text and root cause.
 // Start with finding.ts.
 export * from "./finding.ts";
-export { causeLabel, messageLabel } from "./labels.ts";
+export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
 export {
   blamesController,
   explainByKueue,

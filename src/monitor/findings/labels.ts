@@ -17,3 +17,20 @@ export function messageLabel(message: string): string {
 export function causeLabel(cause: string): string {
   return labelText(cause).slice(0, MAX_CAUSE_LENGTH);
 }
+
+/** Returns the name under which alerts carry a label of Kubernetes: `app.kubernetes.io/name` becomes `app_kubernetes_io_name`. */
+export function ownerLabelName(key: string): string {
+  return key.replaceAll(/\W/g, "_").replace(/^\d/, "_$&");
+}
+
+/** Returns its name in metrics. Without the prefix, a label of the scrape target, such as `app`, would pass for one of the owner. */
+export function exportedLabelName(key: string): string {
+  return `label_${ownerLabelName(key)}`;
+}
+
+/** Kubernetes has the same limit for the value of a label. */
+const MAX_VALUE_LENGTH = 63;
+
+export function ownerLabelValue(value: string): string {
+  return labelText(value).slice(0, MAX_VALUE_LENGTH);
+}

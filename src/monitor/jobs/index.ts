@@ -14,6 +14,6 @@ export { evaluateDump, evaluateLeases, evaluateList } from "./evaluation/once.ts
 export { Findings } from "./evaluation/open-findings.ts";
 export { EvaluationControllers } from "./evaluation/reconcilers.ts";
 export { Jobs } from "./jobs.ts";
-export { jobsMetrics, stuckSince } from "./metrics.ts";
+export { findingLabelsWith, jobsMetrics, stuckSince } from "./metrics.ts";
 export { isNarrow } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";

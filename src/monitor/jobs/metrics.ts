@@ -51,6 +51,24 @@ export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
   perObject: true,
 };
 
+/** Not in `jobsMetrics`: the user chooses its last labels, and without them it does not exist. */
+export function findingLabelsWith(names: readonly string[]): MetricDefinition {
+  return {
+    name: "stalewatch_finding_labels_info",
+    type: "gauge",
+    help: "Always 1. Has each label of --owner-labels from the object, or else its owner, or else its namespace. Present for findings that raise an alert, and only with that flag.",
+    labels: {
+      check: ids,
+      namespace: "open",
+      owner_kind: "open",
+      owner_name: "open",
+      ...Object.fromEntries(names.map((name) => [name, "open"] as const)),
+    },
+    stability: "ALPHA",
+    perObject: true,
+  };
+}
+
 export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = {
   name: "stalewatch_stuck_objects",
   type: "gauge",

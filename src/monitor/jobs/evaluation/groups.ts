@@ -15,6 +15,7 @@ import type { CheckOptions } from "./evaluator.ts";
 import type { FindingLog } from "./finding-log.ts";
 import type { LookupReader } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
+import type { OwnerLabels } from "./owner-labels.ts";
 import { EvaluationControllers } from "./reconcilers.ts";
 import type { SavedStates } from "./saved-states.ts";
 
@@ -25,12 +26,15 @@ export interface LiveOptions extends Partial<OwnerOptions>, CheckOptions {
   readonly featureGates?: string;
   /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */
   readonly stateDir?: string;
+  /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
+  readonly ownerLabels?: readonly string[];
 }
 
 export interface EvaluatorParts {
   readonly findings: Findings;
   readonly findingLog: FindingLog;
   readonly lookups: LookupReader;
+  readonly ownerLabels: OwnerLabels | undefined;
   readonly savedStates: SavedStates | undefined;
   readonly env: Env;
 }
@@ -52,7 +56,7 @@ export function jobsEvaluators(
   const { client, discovery, namespaces } = source;
   const { concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
   const { syncPeriodMs, featureGates } = options;
-  const { findings, findingLog, lookups, savedStates, env } = parts;
+  const { findings, findingLog, lookups, ownerLabels, savedStates, env } = parts;
   const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
   const everywhere = eachNamespace(namespaces);
   return everywhere.map((namespace, index) => {
@@ -64,7 +68,10 @@ export function jobsEvaluators(
       ownerRules,
       cronTimeZone: options.cronTimeZone,
       onJob: (job) => owners?.observe(job),
-      onEvaluated: (before, after) => findingLog.evaluated(before, after),
+      onEvaluated(before, after) {
+        findingLog.evaluated(before, after);
+        ownerLabels?.prepare(after);
+      },
       env,
       ...omitUndefined({ namespace, concurrency, thresholds, savedStates }),
     });

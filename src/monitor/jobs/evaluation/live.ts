@@ -14,6 +14,7 @@ import {
 } from "./groups.ts";
 import { LookupReader } from "./lookups.ts";
 import { Findings } from "./open-findings.ts";
+import { OwnerLabels, type OwnerLabelsOptions } from "./owner-labels.ts";
 import { SavedStates } from "./saved-states.ts";
 
 /** Evaluates the objects of a watched cluster when they change or are due. */
@@ -28,13 +29,17 @@ export class LiveEvaluation implements JobsEvaluation {
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(source: WatchedSource, options: LiveOptions, env: Env) {
     const { client, namespaces } = source;
-    const { stateDir: dir } = options;
+    const { stateDir: dir, ownerLabels: keys = [] } = options;
     this.#source = source;
     const findings = (this.findings = new Findings(env, options.thresholds, env.clock.now()));
     const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
     const findingLog = new FindingLog(env);
     const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
-    this.#evaluators = jobsEvaluators(source, options, { findings, findingLog, lookups, savedStates, env });
+    const lineages: OwnerLabelsOptions["lineages"] = (matches) =>
+      this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
+    const ownerLabels = keys.length > 0 ? new OwnerLabels({ keys, lineages, client, namespaces, env }) : undefined;
+    const parts = { findings, findingLog, lookups, ownerLabels, savedStates, env };
+    this.#evaluators = jobsEvaluators(source, options, parts);
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
     const evaluate: Task["run"] = async ({ signal }) => {
       const groups = new Supervisor(signal);
@@ -42,7 +47,7 @@ export class LiveEvaluation implements JobsEvaluation {
         groups.start((stop) => group.run({ signal: stop, client, env: readOnly }));
       await groups.ended().finally(() => findingLog.end());
     };
-    this.tasks = [{ run: evaluate }, ...this.#discoveries(), lookups, ...(savedStates ? [savedStates] : [])];
+    this.tasks = [{ run: evaluate }, ...this.#discoveries(), lookups, ...[savedStates ?? [], ownerLabels ?? []].flat()];
   }
 
   /** Its own work queues. */

@@ -20,12 +20,14 @@ import {
   resources,
   type Scope,
 } from "../../../runtime/kube/index.ts";
+import type { Finding } from "../../findings/index.ts";
 import type { ObjectReader, OwnerRules } from "../../objects/index.ts";
 import { affectsOthers, CachedObjects, cachedScope } from "../../sources/index.ts";
 import { type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
+import type { Lineage } from "./owner-labels.ts";
 import type { SavedStates } from "./saved-states.ts";
 
 /** Time alone can change a finding. Each reconcile sets the actual delay. */
@@ -95,6 +97,21 @@ export class EvaluationControllers {
   /** The evaluator of Jobs. */
   get jobs(): Pick<Evaluator, "heldBack" | "runs"> | undefined {
     return this.#running.find(({ evaluator }) => evaluator.type.resource === resources.jobs)?.evaluator;
+  }
+
+  /** The findings about its own objects that match. A failed Job that its TTL has removed counts with its last state. */
+  *lineages(matches: (finding: Finding) => boolean): Generator<Lineage> {
+    for (const { type, runs } of this.#running.map(({ evaluator }) => evaluator)) {
+      for (const finding of this.#options.findings.of(type.resource).all()) {
+        if (!matches(finding)) continue;
+        const states = [this.#cached.find(type.resource, finding.object), runs.keptJob(keyOf(finding.object))];
+        const objects: DeepReadonly<KubeObject>[] = [];
+        let next = states.find((state) => state?.metadata.uid === finding.object.uid);
+        // Owner references may form a cycle.
+        for (; next && !objects.includes(next); next = this.#cached.ownerOf(next)) objects.push(next);
+        if (objects.length > 0) yield [finding, objects];
+      }
+    }
   }
 
   /** Controller for a type that turned out to control Jobs. */

@@ -3,7 +3,7 @@ import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts"
 import { unlessNotAnswering } from "./programs.ts";
 
 /** Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
-const OWNER = "cluster, namespace, owner_kind, owner_name, check";
+export const OWNER = "cluster, namespace, owner_kind, owner_name, check";
 const SCRAPED_OWNER = OWNER.replace("namespace", "object_namespace");
 
 const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
@@ -36,8 +36,10 @@ function ownersWith(matchers: string): string {
 
 const AFFECTED = "cluster=%q, cause=%q";
 const SCHEDULERS = `${schedulerCause(DEFAULT_SCHEDULER)}|${KUEUE_CAUSE}`;
+/** Causes that raise one alert in each namespace. */
+export const PER_NAMESPACE: string = `cause!="", cause!~"${SCHEDULERS}", severity="warning"`;
 /** Causes that raise one alert for the whole cluster. */
-const CLUSTER_WIDE = ['cause!="", severity="critical"', `cause=~"${SCHEDULERS}"`];
+export const CLUSTER_WIDE: readonly string[] = ['cause!="", severity="critical"', `cause=~"${SCHEDULERS}"`];
 const EFFECTS =
   'stalewatch_stuck_since_timestamp_seconds{cluster=%q, object_namespace=%q, owner_name=%q, caused_by!=""}';
 const WITHOUT_LEADER =
@@ -120,7 +122,7 @@ owner:stalewatch_old_finding:group`,
       expr: unlessNotAnswering(
         "StalewatchJobsBlocked",
         undefined,
-        `count by (cluster, cause, severity, namespace) (${ownersWith(`cause!="", cause!~"${SCHEDULERS}", severity="warning"`)})
+        `count by (cluster, cause, severity, namespace) (${ownersWith(PER_NAMESPACE)})
 or
 count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")})`,
       ),

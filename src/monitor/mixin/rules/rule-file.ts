@@ -5,6 +5,7 @@ import { apiServerRules } from "./api-server.ts";
 import { cacheRules } from "./caches.ts";
 import { controllerRules } from "./controllers.ts";
 import { jobRules } from "./jobs.ts";
+import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
 import { selfRules } from "./self.ts";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 
@@ -22,6 +23,8 @@ export interface RuleSettings extends MixinSettings {
   readonly runbookUrl?: string;
   /** Added to every alert. */
   readonly labels?: Entries<string>;
+  /** Keys of the labels that the sidecar exports with `--owner-labels`. */
+  readonly ownerLabels?: readonly string[];
   /** By alert. */
   readonly severities?: Entries<Severity | "off">;
   readonly thresholds?: Entries<number>;
@@ -51,7 +54,9 @@ export function ruleFile(settings: RuleSettings = {}): RuleFile {
     groups: groups.map((group) => ({
       name: group.name,
       rules: [
-        ...Object.entries(group.records ?? {}).map(([record, expr]) => ({ record, expr: adaptQuery(expr, settings) })),
+        ...Object.entries({ ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) }).map(
+          ([record, expr]) => ({ record, expr: adaptQuery(expr, settings) }),
+        ),
         ...group.alerts.flatMap((alert) => prometheusAlert(alert, settings)),
       ],
     })),
@@ -72,7 +77,10 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
   const setting = <T>(entries: Entries<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
-  const expr = rule.expr.replaceAll("$threshold", String(setting(settings.thresholds) ?? rule.threshold?.value));
+  const expr = withOwnerLabels(rule, settings.ownerLabels).replaceAll(
+    "$threshold",
+    String(setting(settings.thresholds) ?? rule.threshold?.value),
+  );
   return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
