@@ -118,6 +118,12 @@ describe("stalewatch rules", () => {
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
   });
 
+  it("groups and routes by the names that the keys of --owner-labels have in alerts", async () => {
+    const { out } = await run("rules", "--alertmanager", "--owner-labels", "example.com/team");
+    expect(out).toContain('example_com_team="shop"');
+    expect(out).not.toContain("example.com/team");
+  });
+
   it.each([
     ["severity: [StalewatchJobStuk=info]", "StalewatchJobStuck"],
     ["threshold: [image-pull=5m]", "unknown alert"],

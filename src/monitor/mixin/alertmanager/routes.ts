@@ -1,3 +1,4 @@
+import { ownerLabelName } from "../../findings/index.ts";
 import { type Matcher, named, withSeverity } from "./matchers.ts";
 
 /** A route inherits what it does not set. The first child that matches takes the alert. */
@@ -21,10 +22,11 @@ export const receivers: readonly string[] = ["on-call", "platform", ...TEAMS.map
 
 /** Teams are known by the first of `ownerLabels`, or else by their namespaces. */
 export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]): Route {
-  const groupBy = [clusterLabel, ...CAUSE, ...ownerLabels];
+  const names = ownerLabels.map(ownerLabelName);
+  const groupBy = [clusterLabel, ...CAUSE, ...names];
   // Only the name of its lease tells which program has no leader.
   const leases: Route = { matchers: [named("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
-  const [teamLabel] = ownerLabels;
+  const [teamLabel] = names;
   const teams = TEAMS.map((team): Route => ({
     matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
     receiver: `team-${team}`,
