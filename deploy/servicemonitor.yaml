@@ -13,7 +13,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: stalewatch
-      app.kubernetes.io/instance: "stalewatch"
+      stalewatch: "stalewatch"
   endpoints:
     - port: metrics
       # Keeps the namespace of the Job in alerts.

@@ -67,11 +67,7 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list, watch]
-  # Cached only if Kueue is installed.
-  - apiGroups: [kueue.x-k8s.io]
-    resources: [workloads]
-    verbs: [list, watch]
-  # Show whether their controllers answer. Each is watched only if it is installed.
+  # Show whether their controllers answer.
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets, daemonsets]
     verbs: [list, watch]
@@ -81,32 +77,32 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims, namespaces]
     verbs: [list, watch]
-  - apiGroups: [kueue.x-k8s.io]
-    resources: [localqueues, clusterqueues]
-    verbs: [list, watch]
-  - apiGroups: [kustomize.toolkit.fluxcd.io]
-    resources: [kustomizations]
-    verbs: [list, watch]
-  - apiGroups: [helm.toolkit.fluxcd.io]
-    resources: [helmreleases]
-    verbs: [list, watch]
-  - apiGroups: [source.toolkit.fluxcd.io]
-    resources: [gitrepositories, ocirepositories, helmrepositories, helmcharts, buckets]
+  - apiGroups: [argoproj.io]
+    resources: [applications]
     verbs: [list, watch]
   - apiGroups: [cert-manager.io]
     resources: [certificates]
     verbs: [list, watch]
-  - apiGroups: [argoproj.io]
-    resources: [applications]
+  - apiGroups: [cluster.x-k8s.io]
+    resources: [clusters, machinedeployments, machines]
     verbs: [list, watch]
   - apiGroups: [external-secrets.io]
     resources: [externalsecrets]
     verbs: [list, watch]
-  - apiGroups: [cluster.x-k8s.io]
-    resources: [clusters, machinedeployments, machines]
+  - apiGroups: [helm.toolkit.fluxcd.io]
+    resources: [helmreleases]
+    verbs: [list, watch]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [workloads, localqueues, clusterqueues]
+    verbs: [list, watch]
+  - apiGroups: [kustomize.toolkit.fluxcd.io]
+    resources: [kustomizations]
     verbs: [list, watch]
   - apiGroups: [pkg.crossplane.io]
     resources: [providers, configurations, functions]
+    verbs: [list, watch]
+  - apiGroups: [source.toolkit.fluxcd.io]
+    resources: [gitrepositories, ocirepositories, helmrepositories, helmcharts, buckets]
     verbs: [list, watch]
   # Listed only to find the cause of a problem.
   - apiGroups: [""]
@@ -157,11 +153,12 @@ subjects:
 apiVersion: v1
 kind: Service
 metadata:
-  name: stalewatch
-  namespace: "stalewatch"
   labels:
+    app.kubernetes.io/instance: stalewatch
     app.kubernetes.io/name: stalewatch
-    app.kubernetes.io/instance: "stalewatch"
+    stalewatch: stalewatch
+  name: stalewatch
+  namespace: stalewatch
 spec:
   selector:
     app.kubernetes.io/name: stalewatch

@@ -12,7 +12,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$out"
 
-cp -rL charts/stalewatch "$work"
+cp -r charts/stalewatch "$work"
 sed "s|^  repository: stalewatch\$|  repository: $image|" charts/stalewatch/values.yaml >"$work/stalewatch/values.yaml"
 helm package "$work/stalewatch" --version "$version" --app-version "$version" --destination "$work"
 mv "$work/stalewatch-$version.tgz" "$out/stalewatch-chart-$version.tgz"

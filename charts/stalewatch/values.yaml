@@ -33,6 +33,9 @@ monitoring:
   # Disable these in all but one release per cluster.
   rules: true
   dashboards: true
+  # Flags of `stalewatch rules` and `stalewatch dashboards` without the leading dashes, such as `cluster-label: k8s_cluster`.
+  # docs/install.md lists those that the chart takes.
+  config: {}
   # Of the monitor. If empty, Prometheus accepts any certificate, because the default one is self-signed.
   tlsConfig: {}
 
@@ -49,6 +52,9 @@ serviceAccount:
   # Name of a service account to use instead of a new one. In mode sidecar, that of your controller.
   existing: ""
 rbac:
+  # The groups of operator-types.yaml that the role covers, such as [kueue.x-k8s.io], or [] for none.
+  # auto means all of them, but in mode namespace only those that the cluster serves.
+  apiGroups: auto
   # More rules for the role, as `controllers` and the flags `target`, `owners` and `watch-resource` need them.
   # Each type with a status that the role covers is checked. `stalewatch doctor` prints the rules for the rest of your cluster.
   extraRules: []
@@ -66,7 +72,7 @@ resources:
     memory: 128Mi
   limits:
     memory: 512Mi
-# Of the container, so that it also applies in the pod of a controller.
+# Of the container, so that it also applies in the pod of a controller. On OpenShift, the chart leaves out the user and group 65532.
 securityContext:
   runAsNonRoot: true
   runAsUser: 65532

@@ -6,6 +6,8 @@ import { parse, stringify } from "yaml";
 import { version } from "../../src/runtime/base/index.ts";
 import { type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
+import { alerts } from "../../src/monitor/mixin/index.ts";
+import { dashboardsTemplate, rulesTemplate } from "./chart-mixin.ts";
 
 const CHART = "charts/stalewatch";
 const HEADER = "# Generated: npm run generate. Changes made here are lost.\n";
@@ -31,6 +33,8 @@ const namespace = {
 export const chartFiles: Readonly<Record<string, () => string>> = {
   [`${CHART}/Chart.yaml`]: () => HEADER + stringify(chart),
   [`${CHART}/values.schema.json`]: () => `${JSON.stringify(valuesSchema(), undefined, 2)}\n`,
+  [`${CHART}/templates/generated/_rules.tpl`]: rulesTemplate,
+  [`${CHART}/templates/generated/_dashboards.tpl`]: dashboardsTemplate,
   "deploy/stalewatch.yaml": () => HEADER + stringify(namespace) + render(),
   "deploy/servicemonitor.yaml": () =>
     HEADER + render("--set=monitoring.enabled=true,prometheus.lookup=false", "--show-only=templates/monitor.yaml"),
@@ -60,7 +64,25 @@ const TEXT = { type: ["string", "integer", "boolean"], maximum: Number.MAX_SAFE_
 /** `null` removes an entry that another file of values has set. */
 const TEXTS = { type: "object", additionalProperties: { ...TEXT, type: [...TEXT.type, "null"] } };
 const ENTRIES = { type: "array", items: { type: "object", properties: { value: TEXTS.additionalProperties } } };
+const LABEL_NAME = { type: "string", pattern: "^[a-zA-Z_]\\w*$", not: { pattern: "^__" } };
+const ADDRESS = { type: "string", pattern: "^https?://[^\\s@?#{}]+$" };
+const SEVERITY = { enum: ["critical", "warning", "info", "off", false, null] };
+/** The flags of `stalewatch rules` that templates/_mixin.tpl applies. */
+const MIXIN_CONFIG = closed({
+  "cluster-label": LABEL_NAME,
+  "namespace-label": LABEL_NAME,
+  selector: { type: "string" },
+  "controller-selector": { type: "string" },
+  "status-url": ADDRESS,
+  "grafana-url": ADDRESS,
+  "runbook-url": ADDRESS,
+  label: { ...TEXTS, propertyNames: LABEL_NAME, properties: { severity: false } },
+  severity: { type: "object", propertyNames: { enum: alerts.map(({ name }) => name) }, additionalProperties: SEVERITY },
+});
+const OPERATOR_GROUPS = Object.keys(parse(readFileSync(`${CHART}/operator-types.yaml`, "utf8")) as object);
 const SCHEMAS: Readonly<Record<string, object>> = {
+  config: MIXIN_CONFIG,
+  apiGroups: { anyOf: [{ const: "auto" }, { type: "array", items: { enum: OPERATOR_GROUPS } }] },
   labels: TEXTS,
   podLabels: TEXTS,
   podAnnotations: TEXTS,

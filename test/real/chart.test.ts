@@ -1,12 +1,13 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
-import { dashboardFiles, ruleFile } from "../../src/monitor/mixin/index.ts";
+import { MIXIN_CONFIGS, ONLY_OF_RULES } from "./chart/mixin-configs.ts";
+import { namespaceAdmin } from "./chart/namespace-admin.ts";
 import { addPrometheus, readmeArguments, scrape, stackSpec } from "./chart/stack.ts";
-import { CHART, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
+import { CHART, dashboardsOf, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
 import {
   clusterTools,
   describeReal,
@@ -19,6 +20,7 @@ import {
 
 const MODES = ["cluster", "namespace", "sidecar"];
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
+const OPENSHIFT = "--api-versions=security.openshift.io/v1";
 const RELEASED_CHART = "test/real/chart/released";
 const valuesOf = (mode: string): string => `${CHART}/ci/${mode}-values.yaml`;
 const template = (...args: string[]): Promise<string> => helm("template", "stalewatch", CHART, "-n", "shop", ...args);
@@ -53,6 +55,8 @@ function fileWith(text: string): string {
   return path;
 }
 
+const jsonFile = (value: object): string => fileWith(JSON.stringify(value));
+
 describeReal("the templates of the chart", ["helm"], () => {
   test.each(MODES)("pass the linter and match the snapshot in mode %s", async (mode) => {
     await helm("lint", "--strict", CHART, "-f", valuesOf(mode));
@@ -61,11 +65,73 @@ describeReal("the templates of the chart", ["helm"], () => {
     await expect(text.replaceAll(/\n+(?=\n---\n|\n$)/g, "")).toMatchFileSnapshot(`chart/${mode}.snap`);
   });
 
-  test("add the ServiceMonitor, the rules and the dashboards with one value", async () => {
-    const objects = objectsOf(await template("--set=monitoring.enabled=true"));
-    expect(objects.map(({ kind }) => kind as string)).toContain("ServiceMonitor");
-    expect(objects.find(({ kind }) => kind === "PrometheusRule")?.["spec"]).toEqual(ruleFile());
-    expect(objects.find(({ metadata }) => metadata.labels?.["grafana_dashboard"])?.["data"]).toEqual(dashboardFiles());
+  test.each(Object.entries(MIXIN_CONFIGS))("yield what the commands print with %s", async (_, config) => {
+    const objects = objectsOf(await template("-f", jsonFile({ monitoring: { enabled: true, config } })));
+    const rules = await stalewatch("rules", `--config=${jsonFile(config)}`);
+    expect(rules.stderr).toBe("");
+    expect(ofKind(objects, "PrometheusRule")?.["spec"]).toEqual(parse(rules.stdout));
+
+    const shared = Object.fromEntries(Object.entries(config).filter(([flag]) => !ONLY_OF_RULES.has(flag)));
+    const dashboards = await stalewatch("dashboards", `--config=${jsonFile(shared)}`);
+    expect(dashboardsOf(objects)).toEqual(dashboardsOf(objectsOf(dashboards.stdout)));
+  });
+
+  test("omit an alert whose severity is off without quotes", async () => {
+    const values = "monitoring: {enabled: true, config: {severity: {StalewatchEventsLost: off}}}";
+    const text = await template("-f", fileWith(values));
+    expect(text).toContain("alert: StalewatchDown");
+    expect(text).not.toContain("alert: StalewatchEventsLost");
+  });
+
+  test.each([
+    ["namespace", true],
+    ["exported_namespace", false],
+  ])("put the namespace of a Job in the label %s", async (label, honorLabels) => {
+    const text = await template(`--set=monitoring.enabled=true,monitoring.config.namespace-label=${label}`);
+    expect(ofKind(objectsOf(text), "ServiceMonitor")?.["spec"].endpoints).toMatchObject([{ honorLabels }]);
+  });
+
+  test("have no symbolic link, which Flux would leave out", () => {
+    const entries = readdirSync(CHART, { recursive: true, withFileTypes: true });
+    expect(entries.filter((entry) => entry.isSymbolicLink())).toEqual([]);
+  });
+
+  test.each([
+    [[], [65532, 65532]],
+    [[OPENSHIFT], [undefined, undefined]],
+    [
+      [OPENSHIFT, "--set=securityContext.runAsUser=1000680000"],
+      [1000680000, undefined],
+    ],
+  ])("with %j, set the user and the group to %j", async (args, expected) => {
+    const { spec } = ofKind(objectsOf(await template(...args)), "Deployment")?.["spec"].template as Json;
+    const { runAsUser, runAsGroup, runAsNonRoot } = spec.containers[0].securityContext as Json;
+    expect([runAsUser, runAsGroup, runAsNonRoot]).toEqual([...expected, true]);
+  });
+
+  test("select only the Service of their release after Argo CD has set its tracking label", async () => {
+    const objectsOfRelease = async (name: string): Promise<Json[]> =>
+      objectsOf(await helm("template", name, CHART, "--set=monitoring.enabled=true"));
+    const labelsOf = (objects: Json[]): object => ({
+      ...ofKind(objects, "Service")?.metadata.labels,
+      "app.kubernetes.io/instance": "application",
+    });
+    const own = await objectsOfRelease("own");
+    const selector = ofKind(own, "ServiceMonitor")?.["spec"].selector.matchLabels as object;
+    expect(labelsOf(own)).toMatchObject(selector);
+    expect(labelsOf(await objectsOfRelease("other"))).not.toMatchObject(selector);
+  });
+
+  test.each([
+    ["{mode: namespace}", ["cert-manager.io"]],
+    ["{mode: namespace, rbac: {apiGroups: []}}", []],
+    ["{mode: namespace, rbac: {apiGroups: [argoproj.io]}}", ["argoproj.io"]],
+    ["{mode: cluster, rbac: {apiGroups: [argoproj.io]}}", ["argoproj.io"]],
+  ])("with %s and cert-manager, grant the operators %j", async (values, groups) => {
+    const objects = objectsOf(await template("-f", fileWith(values), "--api-versions=cert-manager.io/v1"));
+    const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
+    const granted = rules.flatMap((rule) => (rule["apiGroups"] ?? []) as string[]);
+    expect(granted.filter((group) => /\.(?!k8s\.io$)/.test(group))).toEqual(groups);
   });
 
   test("create nothing outside the namespace in mode namespace", async () => {
@@ -74,7 +140,8 @@ describeReal("the templates of the chart", ["helm"], () => {
   });
 
   test("grant every built-in profile in mode namespace, except those of cluster-scoped types", async () => {
-    const role = objectsOf(await template("-f", valuesOf("namespace"))).find(({ kind }) => kind === "Role");
+    const served = builtInProfiles.map(({ group }) => `--api-versions=${group}/v1`);
+    const role = objectsOf(await template("-f", valuesOf("namespace"), ...served)).find(({ kind }) => kind === "Role");
     const rules = role?.["rules"] as { apiGroups: string[]; resources: string[] }[];
     const missing = builtInProfiles.filter(
       ({ group, resource }) =>
@@ -113,6 +180,11 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["image: {tag: 1.10}", "/image/tag': got number"],
     ["podLabels: {version: 1.10}", "/podLabels/version': got number"],
     ["monitoring: {enabled: true, podMonitor: true}", "set monitoring.tokenSecret"],
+    ["monitoring: {config: {cluster-lable: a}}", "'cluster-lable' not allowed"],
+    ["monitoring: {config: {cluster-label: a-b}}", "/monitoring/config/cluster-label"],
+    ["monitoring: {config: {status-url: example.com}}", "/monitoring/config/status-url"],
+    ["monitoring: {config: {severity: {StalewatchDwon: info}}}", "StalewatchDwon"],
+    ["rbac: {apiGroups: [keda.sh]}", "/rbac/apiGroups"],
     ["mode: sidecar", "set serviceAccount.existing"],
     ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],
   ])("reject %s", async (values, message) => {
@@ -298,6 +370,33 @@ describeReal(
       const notes = await helm("install", "stalewatch", CHART, ...args);
       onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
       expect(notes).toMatch(/did not look.*set monitoring.labels/s);
+    });
+
+    test("can be installed in mode namespace by a user who has only the role admin there", async () => {
+      const where = ["-n", "team", `--kubeconfig=${await namespaceAdmin(cluster, "team")}`];
+      const args = ["stalewatch", CHART, "--set=mode=namespace", ...where];
+      await helm("install", ...args);
+      const token = await cluster.serviceAccountToken("team", "stalewatch", 3_600);
+      const own = `--kubeconfig=${cluster.kubeconfig({ credentials: { token } })}`;
+      const { code, stdout } = await stalewatch("doctor", "--namespace=team", own);
+      expect(stdout).toContain("can list and watch jobs.batch in namespace team");
+      expect(code).toBe(0);
+      await expect(helm("upgrade", ...args, "--set=rbac.apiGroups={argoproj.io}")).rejects.toThrow(
+        "not currently held",
+      );
+      await helm("uninstall", "stalewatch", ...where);
+    });
+
+    test("names the setting for a Prometheus that overwrites the namespace, as doctor does", async () => {
+      await addPrometheus(cluster, "main", { ...stackSpec("stack"), overrideHonorLabels: true });
+      const setting = "monitoring.config.namespace-label=exported_namespace";
+      expect((await dryRun("image.tag=test")).notes).toContain(setting);
+      await install(CHART, "--set=monitoring.enabled=true");
+      const args = ["doctor", `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
+      expect(await stalewatch(...args)).toMatchObject({ code: 1, stdout: expect.stringContaining(setting) as string });
+      const notes = await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", `--set=${setting}`);
+      expect(notes).not.toContain("Left to do");
+      expect((await stalewatch(...args)).code).toBe(0);
     });
 
     test("lets doctor name the labels of a later Prometheus, which an upgrade to a PodMonitor adds", async () => {

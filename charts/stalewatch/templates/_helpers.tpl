@@ -7,6 +7,12 @@ app.kubernetes.io/name: stalewatch
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/* Argo CD may replace app.kubernetes.io/instance on the Service, but not in the selectors or on the pods. */}}
+{{- define "stalewatch.serviceSelector" -}}
+app.kubernetes.io/name: stalewatch
+stalewatch: {{ .Release.Name | quote }}
+{{- end }}
+
 {{- define "stalewatch.metadata" -}}
 name: {{ include "stalewatch.name" . }}
 namespace: {{ .Release.Namespace | quote }}
@@ -76,4 +82,25 @@ stalewatch: {{ .Release.Name | quote }}
 {{/* Empty if /metrics uses plain HTTP without tokens. */}}
 {{- define "stalewatch.secure" -}}
 {{ if get (include "stalewatch.config" . | fromYaml) "metrics-secure" }}true{{ end }}
+{{- end }}
+
+{{/*
+The resources of operators that the role covers, by API group, as JSON. Users can grant only what they hold, and the admin of a namespace
+holds nothing for a type that is not installed.
+*/}}
+{{- define "stalewatch.operatorTypes" -}}
+{{- $clusterWide := ne .Values.mode "namespace" }}
+{{- $all := .Files.Get "operator-types.yaml" | fromYaml }}
+{{- $wanted := .Values.rbac.apiGroups }}
+{{- if not (kindIs "slice" $wanted) }}
+  {{- $wanted = ternary (keys $all) list $clusterWide }}
+  {{- range .Capabilities.APIVersions }}{{ $wanted = append $wanted (splitList "/" . | first) }}{{ end }}
+{{- end }}
+{{- $types := dict }}
+{{- range $group, $scopes := $all }}
+  {{- $resources := $scopes.namespaced | default list }}
+  {{- if $clusterWide }}{{ $resources = concat $resources ($scopes.clusterScoped | default list) }}{{ end }}
+  {{- if and $resources (has $group $wanted) }}{{ $_ := set $types $group $resources }}{{ end }}
+{{- end }}
+{{- toJson $types }}
 {{- end }}

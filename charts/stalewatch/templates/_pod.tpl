@@ -49,7 +49,14 @@ spec:
           port: {{ .Values.ports.health }}
         timeoutSeconds: 5
       {{- end }}
-      {{- pick .Values "resources" "securityContext" | toYaml | nindent 6 }}
+      {{- $container := pick .Values "resources" "securityContext" | deepCopy }}
+      {{- /* OpenShift assigns a user from the range of the namespace, and refuses the default of values.yaml. */}}
+      {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+      {{- range $key, $value := pick ($container.securityContext | default dict) "runAsUser" "runAsGroup" }}
+      {{- if eq (int $value) 65532 }}{{ $_ := unset $container.securityContext $key }}{{ end }}
+      {{- end }}
+      {{- end }}
+      {{- toYaml $container | nindent 6 }}
       volumeMounts:
         - name: stalewatch-config
           mountPath: /etc/stalewatch

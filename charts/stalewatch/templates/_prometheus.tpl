@@ -75,6 +75,10 @@ How Prometheus reaches this release, as JSON: the `monitorLabels` and the `ruleL
     {{- $readers = append $readers (dict "kind" "ServiceAccount" "namespace" .metadata.namespace "name" .account) }}
     {{- $found = append $found (printf "Its service account %s may now read /metrics." .account) }}
   {{- end }}
+  {{- $enforces := eq (.spec.enforcedNamespaceLabel | default "") "namespace" }}
+  {{- if and (or .spec.overrideHonorLabels (and $enforces (not .spec.excludedFromEnforcement))) (eq (include "stalewatch.namespaceLabel" $) "namespace") }}
+    {{- $left = append $left (printf "%s overwrites the namespace of each Job: set monitoring.config.namespace-label=exported_namespace, and run `stalewatch doctor`." .title) }}
+  {{- end }}
   {{- if not $values.rules }}{{ continue }}{{ end }}
   {{- if eq .kind "PrometheusAgent" }}
     {{- $left = append $left (printf "%s evaluates no rules. Install those of `stalewatch rules` where it sends its samples." .title) }}

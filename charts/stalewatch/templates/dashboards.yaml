@@ -8,5 +8,8 @@ metadata:
     {{- include "stalewatch.labels" . | nindent 4 }}
     grafana_dashboard: "1"
 data:
-  {{- (.Files.Glob "generated/*.json").AsConfig | nindent 2 }}
+  {{- range $name, $dashboard := include "stalewatch.mixin" (dict "root" . "name" "dashboards") | fromJson }}
+  {{ $name }}: |
+    {{- toPrettyJson $dashboard | nindent 4 }}
+  {{- end }}
 {{- end }}

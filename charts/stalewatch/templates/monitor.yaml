@@ -23,12 +23,17 @@ spec:
           targetLabel: job
           replacement: {{ $metadata.name }}
   {{- else }}
-      {{- include "stalewatch.labels" . | nindent 6 }}
+      {{- include "stalewatch.serviceSelector" . | nindent 6 }}
   endpoints:
     - port: metrics
   {{- end }}
+      {{- if eq (include "stalewatch.namespaceLabel" .) "exported_namespace" }}
+      # Moves the namespace of the Job to exported_namespace, where the rules expect it.
+      honorLabels: false
+      {{- else }}
       # Keeps the namespace of the Job in alerts.
       honorLabels: true
+      {{- end }}
       {{- if include "stalewatch.secure" . }}
       scheme: https
       {{- if $secret }}

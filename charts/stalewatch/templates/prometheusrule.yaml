@@ -4,5 +4,5 @@ kind: PrometheusRule
 metadata:
   {{- set (include "stalewatch.metadata" . | fromYaml) "labels" (include "stalewatch.monitoring" . | fromJson).ruleLabels | toYaml | nindent 2 }}
 spec:
-  {{- .Files.Get "generated/rules.yaml" | nindent 2 }}
+  {{- include "stalewatch.rules" . | nindent 2 }}
 {{- end }}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "stalewatch.metadata" . | nindent 2 }}
+  {{- merge (include "stalewatch.metadata" . | fromYaml) (dict "labels" (include "stalewatch.serviceSelector" . | fromYaml)) | toYaml | nindent 2 }}
 spec:
   selector:
     {{- include "stalewatch.podSelector" . | nindent 4 }}

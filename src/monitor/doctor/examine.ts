@@ -19,7 +19,7 @@ import {
 import { reviewTypes } from "../../runtime/server/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
-import { examineSelectors, type MonitorOptions } from "../sidecar/index.ts";
+import { examineSelectors, type MonitorOptions, type SelectedObject } from "../sidecar/index.ts";
 import {
   findProfiledTypes,
   lookupTypes,
@@ -39,6 +39,7 @@ import {
 import { examineCoverage } from "./coverage.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
+import { examineNamespaceLabel } from "./namespace-label.ts";
 
 /** Result of one check of `stalewatch doctor`. */
 export interface Diagnosis {
@@ -57,6 +58,7 @@ export interface Diagnosis {
     | "api"
     | "scrape"
     | "rules"
+    | "labels"
     | "target";
   readonly ok: boolean;
   readonly message: string;
@@ -126,7 +128,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   yield* examineTypes(client, discovered, options);
   const limit = await limitOfLag(client, options.namespaces?.[0], signal);
   if (limit !== undefined) yield { check: "lag", ok: true, message: limit };
-  yield* examineScrapes(client, discovered, signal);
+  yield* examineScrapes(client, discovered, options);
   yield* examineAggregatedApis(client, discovered.types, options);
 }
 
@@ -290,12 +292,17 @@ async function examineAccess(client: KubeClient, needed: NeededPermission, signa
 async function* examineScrapes(
   client: KubeClient,
   served: ServedTypes,
-  signal: AbortSignal,
+  { namespaces = [], signal }: DoctorOptions,
 ): AsyncGenerator<Diagnosis> {
+  const objects: Record<"scrape" | "rules", SelectedObject[]> = { scrape: [], rules: [] };
   for (const check of ["scrape", "rules"] as const) {
-    for (const selection of await examineSelectors(client, served, check, signal)) {
+    for (const { found, ...selection } of await examineSelectors(client, served, check, signal)) {
+      if (found) objects[check].push(found);
       yield { ok: selection.remedy === undefined, ...selection };
     }
+  }
+  for (const result of examineNamespaceLabel(objects.scrape, objects.rules, namespaces)) {
+    yield { check: "labels", ok: result.remedy === undefined, ...result };
   }
 }
 

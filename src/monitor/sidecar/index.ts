@@ -1,5 +1,5 @@
 // sidecar/: the process behind `stalewatch run`.
 export { catalog, ClusterMonitor } from "./monitor.ts";
 export { defaults, type MonitorOptions } from "./options.ts";
-export { examineSelectors } from "./service-monitors.ts";
+export { examineSelectors, type SelectedObject } from "./service-monitors.ts";
 export { Sidecar, type SidecarOptions } from "./sidecar.ts";

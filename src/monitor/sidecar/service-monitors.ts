@@ -31,12 +31,29 @@ type Field = "serviceMonitor" | "podMonitor" | "rule";
 interface Reader extends KubeObject {
   readonly spec?: Readonly<Partial<Record<`${Field}Selector` | `${Field}NamespaceSelector`, LabelSelector>>> & {
     readonly arbitraryFSAccessThroughSMs?: { readonly deny?: boolean };
+    readonly overrideHonorLabels?: boolean;
+    readonly enforcedNamespaceLabel?: string;
+    readonly excludedFromEnforcement?: readonly {
+      readonly resource: string;
+      readonly namespace: string;
+      readonly name?: string;
+    }[];
   };
+}
+
+interface Endpoint {
+  readonly bearerTokenFile?: string;
+  readonly honorLabels?: boolean;
+  readonly metricRelabelings?: readonly { readonly targetLabel?: string }[];
 }
 
 /** A ServiceMonitor, a PodMonitor or a PrometheusRule. */
 interface Selected extends KubeObject {
-  readonly spec?: { readonly endpoints?: readonly { readonly bearerTokenFile?: string }[] };
+  readonly spec?: {
+    readonly endpoints?: readonly Endpoint[];
+    readonly podMetricsEndpoints?: readonly Endpoint[];
+    readonly groups?: readonly { readonly rules?: readonly { readonly expr?: string | number }[] }[];
+  };
 }
 
 interface SelectedType {
@@ -51,12 +68,14 @@ const FIELDS: readonly Field[] = ["serviceMonitor", "podMonitor", "rule"];
 
 function readerType(kind: string, resource: string, version = "v1"): Resource<Reader> {
   const selectors = FIELDS.flatMap((field) => [`spec.${field}Selector`, `spec.${field}NamespaceSelector`]);
-  const keep = [...selectors, "spec.arbitraryFSAccessThroughSMs"];
+  const labels = ["spec.overrideHonorLabels", "spec.enforcedNamespaceLabel", "spec.excludedFromEnforcement"];
+  const keep = [...selectors, ...labels, "spec.arbitraryFSAccessThroughSMs"];
   return defineResource<Reader>({ group, version, kind, resource, keep });
 }
 
 function selectedType(kind: string, resource: string): Resource<Selected> {
-  return defineResource<Selected>({ group, version: "v1", kind, resource, keep: ["spec.endpoints"] });
+  const keep = ["spec.endpoints", "spec.podMetricsEndpoints", "spec.groups"];
+  return defineResource<Selected>({ group, version: "v1", kind, resource, keep });
 }
 
 const prometheuses = readerType("Prometheus", "prometheuses");
@@ -87,6 +106,16 @@ interface Selection {
   readonly message: string;
   /** Present if it is certain that no Prometheus selects the object. */
   readonly remedy?: string;
+  /** Present if the object was found. */
+  readonly found?: SelectedObject;
+}
+
+/** A monitor or the rules of Stalewatch, with the first Prometheus that selects it. */
+export interface SelectedObject {
+  readonly title: string;
+  readonly resource: string;
+  readonly object: DeepReadonly<Selected>;
+  readonly reader?: TitledReader;
 }
 
 const SUBJECTS = { scrape: "ServiceMonitor or PodMonitor", rules: "PrometheusRule" } as const;
@@ -152,17 +181,19 @@ function selectionOf(
 ): Selection {
   const { check, type } = selected;
   const title = titleOf(type, object);
+  const found = { title, resource: type.resource, object };
   if (readers.length === 0) {
     const other = check === "rules" ? "program must evaluate" : "collector must read";
-    return { check, message: `no Prometheus object exists, so another ${other} ${title}` };
+    return { check, message: `no Prometheus object exists, so another ${other} ${title}`, found };
   }
   const remedies: string[] = [];
   for (const reader of readers) {
     const changes = [...neededChanges(selected, reader, object, namespace)];
-    if (changes.length === 0) return { check, message: `${reader.title} selects ${title}` };
+    if (changes.length === 0)
+      return { check, message: `${reader.title} selects ${title}`, found: { ...found, reader } };
     remedies.push(`for ${reader.title}, ${changes.join(" and ")}`);
   }
-  return { check, message: `no Prometheus selects ${title}`, remedy: remedies.join("; or ") };
+  return { check, message: `no Prometheus selects ${title}`, remedy: remedies.join("; or "), found };
 }
 
 /** An empty selector matches everything. An unset one matches no object, and only the namespace of the Prometheus. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { defineResource, type KubeObject } from "../../../src/runtime/kube/index.ts";
 import { type Diagnosis, examine } from "../../../src/monitor/doctor/index.ts";
+import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { startSidecar } from "./rig.ts";
 
@@ -37,10 +38,11 @@ async function diagnosis(check = "scrape"): Promise<Diagnosis | undefined> {
   return (await diagnoses(check))[0];
 }
 
-async function diagnoses(check: string): Promise<Diagnosis[]> {
+async function diagnoses(check: string, namespaces: string[] = []): Promise<Diagnosis[]> {
   const options = {
     cluster: cluster.connect(),
     variables: {},
+    namespaces,
     clock: cluster.clock,
     signal: new AbortController().signal,
   };
@@ -117,6 +119,54 @@ it("doctor compares a PodMonitor with its own selectors, and keeps the other res
     expect.stringContaining("selects ServiceMonitor"),
     expect.stringContaining("cannot check whether a Prometheus selects a PodMonitor"),
   ]);
+});
+
+const SETTING = "monitoring.config.namespace-label=exported_namespace";
+const OVERRIDES = { overrideHonorLabels: true };
+const ENFORCES = { enforcedNamespaceLabel: "namespace" };
+const HONORS = { honorLabels: true };
+const excluding = (...resources: string[]): object => ({
+  ...ENFORCES,
+  excludedFromEnforcement: resources.map((resource) => ({ resource, namespace: "shop" })),
+});
+
+function addMonitoring(spec: object, endpoint: object, namespaceLabel: string | undefined): void {
+  cluster.objects.create(podMonitors, { metadata: OWN, spec: { podMetricsEndpoints: [endpoint] } });
+  if (namespaceLabel) cluster.objects.create(rules, { metadata: OWN, spec: ruleFile({ namespaceLabel }) });
+  addPrometheus({ podMonitorSelector: {}, ruleSelector: {}, ...spec }, "shop");
+}
+
+it.each([
+  [{}, HONORS, "namespace", []],
+  [{}, {}, "namespace", [SETTING]],
+  [{}, { metricRelabelings: [{ targetLabel: "namespace" }] }, "namespace", []],
+  [OVERRIDES, HONORS, "namespace", [SETTING]],
+  [OVERRIDES, HONORS, "exported_namespace", []],
+  [{ enforcedNamespaceLabel: "tenant" }, HONORS, "namespace", []],
+  [ENFORCES, HONORS, "namespace", [SETTING, "excludedFromEnforcement"]],
+  [ENFORCES, {}, "exported_namespace", ["excludedFromEnforcement"]],
+  [excluding("prometheusrules"), {}, "exported_namespace", []],
+  [excluding("prometheusrules"), HONORS, "exported_namespace", ["remove honorLabels"]],
+  [excluding("prometheusrules", "podmonitors"), HONORS, "namespace", []],
+])(
+  "for a Prometheus with %j, an endpoint with %j and rules for %s, doctor says %j",
+  async (spec, endpoint, label, remedies) => {
+    addMonitoring(spec, endpoint, label);
+    const failed = (await diagnoses("labels")).filter(({ ok }) => !ok);
+    expect(failed.map(({ remedy }) => remedy)).toEqual(remedies.map((text) => expect.stringContaining(text) as string));
+  },
+);
+
+it("doctor names the flag for an overwritten namespace if it finds no rules", async () => {
+  addMonitoring(OVERRIDES, HONORS, undefined);
+  const message = expect.stringContaining("--namespace-label=exported_namespace") as string;
+  expect(await diagnoses("labels")).toEqual([{ check: "labels", ok: true, message }]);
+});
+
+it("doctor accepts an overwritten namespace if the sidecar watches only its own", async () => {
+  addMonitoring({ ...OVERRIDES, ...ENFORCES }, HONORS, "namespace");
+  expect(await diagnoses("labels", ["shop"])).toEqual([]);
+  expect(await diagnoses("labels", ["data"])).toMatchObject([{ ok: false }, { ok: false }]);
 });
 
 it("the page shows why nothing scrapes the sidecar, until something does", async () => {

@@ -35,3 +35,11 @@ export async function installOperatorCrds(cluster: ClusterAccess): Promise<void>
   await kubectl(cluster, "create", "--validate=false", "-f", join(buildCache, "bin/operator-crds"));
   await kubectl(cluster, "wait", "--for=condition=Established", "crd", "--all", "--timeout=90s");
 }
+
+/** The parsed files of the ConfigMap for Grafana. Helm sorts their keys. */
+export function dashboardsOf(objects: readonly Json[]): object {
+  const found = objects.find(({ metadata }) => metadata.labels?.["grafana_dashboard"]);
+  if (!found) throw new Error("no ConfigMap has the label grafana_dashboard");
+  const files = Object.entries(found["data"] as Record<string, string>);
+  return Object.fromEntries(files.map(([name, text]) => [name, JSON.parse(text)]));
+}

@@ -1,0 +1,51 @@
+{{/* monitoring.config for the generated templates, as JSON. Its texts are escaped for use between double quotes. */}}
+{{- define "stalewatch.mixinSettings" -}}
+{{- $config := .Values.monitoring.config | default dict }}
+{{- $texts := dict "clusterLabel" (get $config "cluster-label" | default "cluster") "namespaceLabel" (include "stalewatch.namespaceLabel" .) }}
+{{- range $key, $flag := dict "selector" "selector" "controllerSelector" "controller-selector" }}
+  {{- $_ := set $texts $key (regexReplaceAll `(?s)^\{(.*)\}$` (get $config $flag | default "" | trim) "${1}") }}
+{{- end }}
+{{- range $key, $flag := dict "statusUrl" "status-url" "grafanaUrl" "grafana-url" "runbookUrl" "runbook-url" }}
+  {{- $_ := set $texts $key (regexReplaceAll "/+$" (get $config $flag | default "") "") }}
+{{- end }}
+{{- $settings := dict }}
+{{- range $key, $text := $texts }}{{ $_ := set $settings $key (toJson $text | trimPrefix `"` | trimSuffix `"`) }}{{ end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{- define "stalewatch.namespaceLabel" -}}
+{{ get (.Values.monitoring.config | default dict) "namespace-label" | default "namespace" }}
+{{- end }}
+
+{{/* Takes `root` and the `name` of a generated template. Returns its result as JSON. */}}
+{{- define "stalewatch.mixin" -}}
+{{- $result := include (print "stalewatch.generated." .name) (include "stalewatch.mixinSettings" .root | fromJson) | fromYaml }}
+{{- required (printf "cannot apply monitoring.config to the %s: %v" .name $result.Error) $result.generated | toJson }}
+{{- end }}
+
+{{/* The rule file, with the labels and severities of monitoring.config. */}}
+{{- define "stalewatch.rules" -}}
+{{- $config := .Values.monitoring.config | default dict }}
+{{- $labels := include "stalewatch.texts" $config.label | fromJson }}
+{{- $severities := include "stalewatch.texts" $config.severity | fromJson }}
+{{- $file := include "stalewatch.mixin" (dict "root" . "name" "rules") | fromJson }}
+{{- range $group := $file.groups }}
+  {{- $rules := list }}
+  {{- range $rule := $group.rules }}
+    {{- if $rule.alert }}
+      {{- $severity := get $severities $rule.alert }}
+      {{- /* Without quotes, Helm reads `off` as false. */}}
+      {{- if has $severity (list "off" "false") }}{{ continue }}{{ end }}
+      {{- if $severity }}
+        {{- /* Findings that differ only in their severity would otherwise be duplicates. */}}
+        {{- if contains "$labels" $rule.labels.severity }}{{ $_ := set $rule "expr" (printf "max without (severity) (%s)" $rule.expr) }}{{ end }}
+        {{- $_ := set $rule.labels "severity" $severity }}
+      {{- end }}
+      {{- range $name, $value := $labels }}{{ $_ := set $rule.labels $name $value }}{{ end }}
+    {{- end }}
+    {{- $rules = append $rules $rule }}
+  {{- end }}
+  {{- $_ := set $group "rules" $rules }}
+{{- end }}
+{{- toYaml $file }}
+{{- end }}

@@ -1,0 +1,89 @@
+// Helm cannot run `stalewatch rules`. So this runs it for each combination of the settings that change the structure, with placeholders
+// for the texts, and merges the results into one template. test/real/chart.test.ts compares the chart with the commands.
+import { isDeepStrictEqual } from "node:util";
+import { dashboardFiles, ruleFile, type RuleSettings } from "../../src/monitor/mixin/index.ts";
+
+/** Stands for this key of the template `stalewatch.mixinSettings`, and is also a valid name of a label. */
+const placeholder = (key: string): string => `HELM_${key}_VALUE`;
+const PLACEHOLDER = String.raw`HELM_([a-zA-Z]+)_VALUE`;
+
+const ALWAYS: RuleSettings = {
+  clusterLabel: placeholder("clusterLabel"),
+  namespaceLabel: placeholder("namespaceLabel"),
+  selector: placeholder("selector"),
+  controllerSelector: placeholder("controllerSelector"),
+};
+
+/** By the key of `stalewatch.mixinSettings` that turns them on. */
+type Switches = Readonly<Record<string, RuleSettings>>;
+
+const SHARED: Switches = {
+  statusUrl: { statusUrl: placeholder("statusUrl") },
+};
+const OF_RULES: Switches = {
+  grafanaUrl: { grafanaUrl: placeholder("grafanaUrl") },
+  runbookUrl: { runbookUrl: placeholder("runbookUrl") },
+};
+
+export function rulesTemplate(): string {
+  return template("rules", { ...SHARED, ...OF_RULES }, ruleFile);
+}
+
+export function dashboardsTemplate(): string {
+  return template("dashboards", SHARED, (settings) =>
+    Object.fromEntries(Object.entries(dashboardFiles(settings)).map(([name, text]) => [name, JSON.parse(text)])),
+  );
+}
+
+/** The template yields YAML that looks like JSON, but has a comma after each entry, so that any entry can be left out. */
+function template(name: string, switches: Switches, make: (settings: RuleSettings) => unknown): string {
+  const combinations = Object.values(switches).reduceRight(
+    (others, on) => [...others, ...others.map((settings) => ({ ...settings, ...on }))],
+    [ALWAYS],
+  );
+  const variants = combinations.map((settings) => JSON.parse(JSON.stringify(make(settings))) as unknown);
+  return [
+    "{{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}",
+    `{{- define "stalewatch.generated.${name}" -}}`,
+    ...merge("generated: ", variants, Object.keys(switches), ""),
+    "{{- end }}\n",
+  ].join("\n");
+}
+
+/** Returns the lines of one entry. In the first half of the variants the first switch is off, and so on within each half. */
+function merge(key: string, variants: readonly unknown[], switches: readonly string[], end = ","): readonly string[] {
+  const [first] = variants;
+  if (variants.every((variant) => isDeepStrictEqual(variant, first)) && !isLarge(first)) {
+    return first === undefined ? [] : [escape(`${key}${JSON.stringify(first)}${end}`)];
+  }
+  if (variants.every((variant) => variant instanceof Object)) {
+    const isList = Array.isArray(first);
+    const entries = [...new Set(variants.flatMap((variant) => Object.keys(variant)))].flatMap((name) => {
+      const values = variants.map((variant) => (variant as Record<string, unknown>)[name]);
+      return merge(isList ? "" : `${JSON.stringify(name)}: `, values, switches);
+    });
+    return [escape(key) + (isList ? "[" : "{"), ...entries.map((line) => `  ${line}`), (isList ? "]" : "}") + end];
+  }
+  const [name, ...others] = switches;
+  const off = merge(key, variants.slice(0, variants.length / 2), others);
+  const on = merge(key, variants.slice(variants.length / 2), others);
+  if (isDeepStrictEqual(off, on)) return on;
+  if (on.length === 0) return [`{{- if not $.${name} }}`, ...off, "{{- end }}"];
+  return [`{{- if $.${name} }}`, ...on, ...(off.length > 0 ? ["{{- else }}", ...off] : []), "{{- end }}"];
+}
+
+function isLarge(value: unknown): boolean {
+  return value instanceof Object && JSON.stringify(value).length > 200;
+}
+
+const SELECTOR = String.raw`HELM_(selector|controllerSelector)_VALUE`;
+const SPECIAL = new RegExp(String.raw`\{${SELECTOR}\}|, ${SELECTOR}|${PLACEHOLDER}|\{+(?=HELM_)|\{\{+`, "g");
+
+/** Replaces the placeholders, and keeps Helm from reading the templates of Prometheus and Grafana. */
+function escape(text: string): string {
+  return text.replaceAll(SPECIAL, (braces, alone?: string, last?: string, key?: string) => {
+    if (alone) return `{{ with $.${alone} }}{{ printf "{%s}" . }}{{ end }}`;
+    if (last) return `{{ with $.${last} }}, {{ . }}{{ end }}`;
+    return key ? `{{ $.${key} }}` : `{{ "${braces}" }}`;
+  });
+}
