@@ -18,9 +18,11 @@ const ALWAYS: RuleSettings = {
 type Switches = Readonly<Record<string, RuleSettings>>;
 
 const SHARED: Switches = {
+  noNativeHistograms: { nativeHistograms: false },
   statusUrl: { statusUrl: placeholder("statusUrl") },
 };
 const OF_RULES: Switches = {
+  noKeepFiringFor: { keepFiringFor: false },
   grafanaUrl: { grafanaUrl: placeholder("grafanaUrl") },
   runbookUrl: { runbookUrl: placeholder("runbookUrl") },
 };
@@ -37,10 +39,10 @@ export function dashboardsTemplate(): string {
 
 /** The template yields YAML that looks like JSON, but has a comma after each entry, so that any entry can be left out. */
 function template(name: string, switches: Switches, make: (settings: RuleSettings) => unknown): string {
-  const combinations = Object.values(switches).reduceRight(
-    (others, on) => [...others, ...others.map((settings) => ({ ...settings, ...on }))],
-    [ALWAYS],
-  );
+  const combinations = [ALWAYS];
+  for (const on of Object.values(switches).toReversed()) {
+    combinations.push(...combinations.map((settings) => ({ ...settings, ...on })));
+  }
   const variants = combinations.map((settings) => JSON.parse(JSON.stringify(make(settings))) as unknown);
   return [
     "{{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}",

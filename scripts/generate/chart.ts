@@ -73,6 +73,8 @@ const MIXIN_CONFIG = closed({
   "namespace-label": LABEL_NAME,
   selector: { type: "string" },
   "controller-selector": { type: "string" },
+  "native-histograms": { type: "boolean" },
+  "keep-firing-for": { type: "boolean" },
   "status-url": ADDRESS,
   "grafana-url": ADDRESS,
   "runbook-url": ADDRESS,

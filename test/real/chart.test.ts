@@ -25,6 +25,9 @@ const RELEASED_CHART = "test/real/chart/released";
 const valuesOf = (mode: string): string => `${CHART}/ci/${mode}-values.yaml`;
 const template = (...args: string[]): Promise<string> => helm("template", "stalewatch", CHART, "-n", "shop", ...args);
 
+const objectsOfRelease = async (name: string): Promise<Json[]> =>
+  objectsOf(await helm("template", name, CHART, "--set=monitoring.enabled=true"));
+
 const ofKind = (objects: readonly Json[], kind: string): Json | undefined =>
   objects.findLast((each) => each["kind"] === kind);
 
@@ -104,14 +107,12 @@ describeReal("the templates of the chart", ["helm"], () => {
       [1000680000, undefined],
     ],
   ])("with %j, set the user and the group to %j", async (args, expected) => {
-    const { spec } = ofKind(objectsOf(await template(...args)), "Deployment")?.["spec"].template as Json;
-    const { runAsUser, runAsGroup, runAsNonRoot } = spec.containers[0].securityContext as Json;
+    const { spec } = ofKind(objectsOf(await template(...args)), "Deployment") as Json;
+    const { runAsUser, runAsGroup, runAsNonRoot } = spec.template.spec.containers[0].securityContext as Json;
     expect([runAsUser, runAsGroup, runAsNonRoot]).toEqual([...expected, true]);
   });
 
   test("select only the Service of their release after Argo CD has set its tracking label", async () => {
-    const objectsOfRelease = async (name: string): Promise<Json[]> =>
-      objectsOf(await helm("template", name, CHART, "--set=monitoring.enabled=true"));
     const labelsOf = (objects: Json[]): object => ({
       ...ofKind(objects, "Service")?.metadata.labels,
       "app.kubernetes.io/instance": "application",
@@ -131,7 +132,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     const objects = objectsOf(await template("-f", fileWith(values), "--api-versions=cert-manager.io/v1"));
     const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
     const granted = rules.flatMap((rule) => (rule["apiGroups"] ?? []) as string[]);
-    expect(granted.filter((group) => /\.(?!k8s\.io$)/.test(group))).toEqual(groups);
+    expect(granted.filter((group) => group.includes(".") && !group.endsWith(".k8s.io"))).toEqual(groups);
   });
 
   test("create nothing outside the namespace in mode namespace", async () => {

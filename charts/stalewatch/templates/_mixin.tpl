@@ -8,7 +8,7 @@
 {{- range $key, $flag := dict "statusUrl" "status-url" "grafanaUrl" "grafana-url" "runbookUrl" "runbook-url" }}
   {{- $_ := set $texts $key (regexReplaceAll "/+$" (get $config $flag | default "") "") }}
 {{- end }}
-{{- $settings := dict }}
+{{- $settings := dict "noNativeHistograms" (not (dig "native-histograms" true $config)) "noKeepFiringFor" (not (dig "keep-firing-for" true $config)) }}
 {{- range $key, $text := $texts }}{{ $_ := set $settings $key (toJson $text | trimPrefix `"` | trimSuffix `"`) }}{{ end }}
 {{- toJson $settings }}
 {{- end }}

@@ -16,7 +16,7 @@ export function* examineNamespaceLabel(
 ): Generator<Result> {
   const matters = ({ object }: SelectedObject): boolean =>
     watched.length === 0 || watched.some((namespace) => namespace !== object.metadata.namespace);
-  for (const monitor of monitors.filter(matters)) yield* examineMonitor(monitor, rules);
+  yield* monitors.filter(matters).flatMap((monitor) => examineMonitor(monitor, rules) ?? []);
   for (const { title, reader } of rules.filter((each) => matters(each) && isEnforced(each))) {
     yield {
       message: `${reader?.title} overwrites the namespace in the alerts of ${title} (enforcedNamespaceLabel)`,
@@ -26,26 +26,26 @@ export function* examineNamespaceLabel(
   }
 }
 
-function* examineMonitor(monitor: SelectedObject, rules: readonly SelectedObject[]): Generator<Result> {
+function examineMonitor(monitor: SelectedObject, rules: readonly SelectedObject[]): Result | undefined {
   const { title, reader, object } = monitor;
-  if (!reader) return;
+  if (!reader) return undefined;
   const endpoints = object.spec?.endpoints ?? object.spec?.podMetricsEndpoints ?? [];
   const overrides = reader.spec?.overrideHonorLabels === true;
   const honors = !overrides && endpoints.every(({ honorLabels }) => honorLabels);
   const overwrites = `${reader.title} overwrites the namespace of each Job from ${title}`;
   if (isEnforced(monitor)) {
     // Only a conflict of labels creates exported_namespace, so nothing keeps the value.
-    const remedy = `${SETTING} and remove honorLabels from the monitor`;
-    if (honors) return yield { message: `${overwrites} (enforcedNamespaceLabel)`, remedy };
+    const remedy = `${SETTING}; without the chart, also remove honorLabels from the monitor`;
+    if (honors) return { message: `${overwrites} (enforcedNamespaceLabel)`, remedy };
   } else {
     const relabelings = endpoints.flatMap(({ metricRelabelings = [] }) => metricRelabelings);
-    if (honors || relabelings.some(({ targetLabel }) => targetLabel === "namespace")) return;
+    if (honors || relabelings.some(({ targetLabel }) => targetLabel === "namespace")) return undefined;
   }
   const message = `${overwrites} (${overrides ? "overrideHonorLabels" : "no honorLabels"})`;
   const unadapted = rules.find((each) => !readsExported(each));
-  if (unadapted) yield { message: `${message}, but ${unadapted.title} does not read ${EXPORTED}`, remedy: SETTING };
-  else if (rules.length > 0) yield { message: `${message}, and the rules read ${EXPORTED}` };
-  else yield { message: `${message}, so check that your rules were made with --namespace-label=${EXPORTED}` };
+  if (unadapted) return { message: `${message}, but ${unadapted.title} does not read ${EXPORTED}`, remedy: SETTING };
+  if (rules.length > 0) return { message: `${message}, and the rules read ${EXPORTED}` };
+  return { message: `${message}, so check that your rules were made with --namespace-label=${EXPORTED}` };
 }
 
 function isEnforced({ reader, resource, object: { metadata } }: SelectedObject): boolean {

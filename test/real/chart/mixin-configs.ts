@@ -1,5 +1,11 @@
 /** Flags that `stalewatch dashboards` does not have. */
-export const ONLY_OF_RULES: ReadonlySet<string> = new Set(["grafana-url", "runbook-url", "label", "severity"]);
+export const ONLY_OF_RULES: ReadonlySet<string> = new Set([
+  "keep-firing-for",
+  "grafana-url",
+  "runbook-url",
+  "label",
+  "severity",
+]);
 
 /** Each is both the value monitoring.config and a file for --config. */
 export const MIXIN_CONFIGS: Readonly<Record<string, object>> = {
@@ -9,11 +15,13 @@ export const MIXIN_CONFIGS: Readonly<Record<string, object>> = {
     "namespace-label": "exported_namespace",
     selector: String.raw` {job="stalewatch", env=~"a\\.b|<c>&'$1'"} `,
     "controller-selector": 'job!="stalewatch"',
+    "native-histograms": false,
+    "keep-firing-for": false,
     "status-url": "https://status.example.com/",
     "grafana-url": "https://grafana.example.com/a&b",
     "runbook-url": "https://git.example.com/runbooks//",
     label: { page: "yes", tier: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' },
     severity: { StalewatchJobFailed: "info", StalewatchDown: "warning", StalewatchEventsLost: "off" },
   },
-  "some settings": { selector: 'job="stalewatch"', "grafana-url": "http://grafana" },
+  "some settings": { selector: 'job="stalewatch"', "grafana-url": "http://grafana", "native-histograms": false },
 };

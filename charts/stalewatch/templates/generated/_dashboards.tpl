@@ -36,6 +36,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(stalewatch_build_info, {{ $.clusterLabel }})","refId":"cluster"},
           "definition": "label_values(stalewatch_build_info, {{ $.clusterLabel }})",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -53,10 +54,11 @@ generated: {
           "label": "Namespace",
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {
-            "query": "label_values({__name__=~\"stalewatch_(stuck_objects|failed_since_timestamp_seconds|cronjob_runs_total)\", {{ $.clusterLabel }}=~\"$cluster\"}, {{ $.namespaceLabel }})",
+            "query": "query_result(group by ({{ $.namespaceLabel }}) (last_over_time(stalewatch_stuck_objects{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}[$__range]) or last_over_time(stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}[$__range]) or last_over_time(stalewatch_cronjob_runs_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}[$__range])))",
             "refId": "namespace",
           },
-          "definition": "label_values({__name__=~\"stalewatch_(stuck_objects|failed_since_timestamp_seconds|cronjob_runs_total)\", {{ $.clusterLabel }}=~\"$cluster\"}, {{ $.namespaceLabel }})",
+          "definition": "query_result(group by ({{ $.namespaceLabel }}) (last_over_time(stalewatch_stuck_objects{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}[$__range]) or last_over_time(stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}[$__range]) or last_over_time(stalewatch_cronjob_runs_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}[$__range])))",
+          "regex": "/\"([^\"]+)\"/",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -589,6 +591,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(stalewatch_build_info, {{ $.clusterLabel }})","refId":"cluster"},
           "definition": "label_values(stalewatch_build_info, {{ $.clusterLabel }})",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -607,6 +610,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}, job)","refId":"job"},
           "definition": "label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}, job)",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -625,6 +629,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"}, name)","refId":"controller"},
           "definition": "label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"}, name)",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -1522,6 +1527,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(stalewatch_build_info, {{ $.clusterLabel }})","refId":"cluster"},
           "definition": "label_values(stalewatch_build_info, {{ $.clusterLabel }})",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -1540,6 +1546,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}, job)","refId":"job"},
           "definition": "label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"}, job)",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -1558,6 +1565,7 @@ generated: {
           "datasource": {"type":"prometheus","uid":"${datasource}"},
           "query": {"query":"label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"}, name)","refId":"controller"},
           "definition": "label_values(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"}, name)",
+          "regex": "",
           "refresh": 2,
           "sort": 1,
           "allValue": ".*",
@@ -1631,7 +1639,11 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
+            {{- if $.noNativeHistograms }}
+            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval]))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
+            {{- else }}
             "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])) or histogram_sum(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
+            {{- end }}
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "instant": true,
@@ -1725,7 +1737,11 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
+            {{- if $.noNativeHistograms }}
+            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval]))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
+            {{- else }}
             "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])) or histogram_sum(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
+            {{- end }}
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "range": true,

@@ -25,7 +25,9 @@ generated: {
           "alert": "StalewatchJobStuck",
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource=~\"jobs|pods\", check!=\"job-failed\", cause=\"\"})",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} is stuck: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
@@ -45,7 +47,9 @@ generated: {
           "alert": "StalewatchJobFailed",
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{check=\"job-failed\"})",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} has failed: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
@@ -65,7 +69,9 @@ generated: {
           "alert": "StalewatchJobOwnerStuck",
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource!~\"jobs|pods\", cause=\"\"})",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} is stuck: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
@@ -85,7 +91,9 @@ generated: {
           "alert": "StalewatchJobsBlocked",
           "expr": "max without (program) (\nlabel_replace(label_replace(label_replace(label_replace(count by ({{ $.clusterLabel }}, cause, severity, namespace) (group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!=\"\", cause!~\"scheduler default-scheduler|manager Kueue\", severity=\"warning\"}))\nor\ncount by ({{ $.clusterLabel }}, cause, severity) (group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!=\"\", severity=\"critical\"}) or group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause=~\"scheduler default-scheduler|manager Kueue\"})), \"program\", \"$1\", \"cause\", \"scheduler (.+)\"), \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"), \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"), \"program\", \"kueue\", \"cause\", \"manager Kueue\")\nunless on ({{ $.clusterLabel }}, program, severity)\n((ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"} or label_replace(min by ({{ $.clusterLabel }}, program) (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}), \"severity\", \"warning\", \"\", \"\")) unless on ({{ $.clusterLabel }}, program) label_replace(label_replace(label_replace(label_replace(ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\"}, \"program\", \"$1\", \"cause\", \"scheduler (.+)\"), \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"), \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"), \"program\", \"kueue\", \"cause\", \"manager Kueue\"))\n)",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs are blocked by {{ "{{" }} $labels.cause }}: {{ "{{" }} if $labels.namespace }}{{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, {{ $.namespaceLabel }}=%q}` $labels.{{ $.clusterLabel }} $labels.cause $labels.namespace | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}see the description{{ "{{" }} end }}{{ "{{" }} else }}{{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q}` $labels.{{ $.clusterLabel }} $labels.cause | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}see the description{{ "{{" }} end }}{{ "{{" }} end }}",
@@ -105,7 +113,9 @@ generated: {
           "alert": "StalewatchLeaderMissing",
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"})",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.owner_name }} has no leader",
@@ -125,7 +135,9 @@ generated: {
           "alert": "StalewatchOldFindings",
           "expr": "count by ({{ $.clusterLabel }}) (group without (check) (owner:stalewatch_old_finding:group))",
           "for": "5m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ "{{" }} $value }}",
@@ -154,7 +166,9 @@ generated: {
           "alert": "StalewatchApiServerStale",
           "expr": "group by ({{ $.clusterLabel }}) (resource:apiserver_stale_cache:group)",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "20m",
+          {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}The API server has a stale cache of {{ "{{" }} range $i, $s := printf `group by (resource) (resource:apiserver_stale_cache:group{{ "{" }}{{ $.clusterLabel }}=%q})` $labels.{{ $.clusterLabel }} | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
@@ -180,7 +194,9 @@ generated: {
           "alert": "StalewatchCacheLagging",
           "expr": "max without (program) (\nlabel_replace(max by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} and ignoring (state) stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or\n  max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])\n  and on ({{ $.clusterLabel }}, target)\n  (max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1 and resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 0)\n  unless on ({{ $.clusterLabel }}, target)\n  ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}\n), \"program\", \"$1\", \"target\", \"(.+)\")\nunless on ({{ $.clusterLabel }}, program)\n((ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"warning\"} or ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}) unless on ({{ $.clusterLabel }}, program) label_replace(ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}, \"program\", \"$1\", \"target\", \"(.+)\"))\n)",
           "for": "10m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} if eq $labels.target \"self\" }}Stalewatch{{ "{{" }} else }}{{ "{{" }} $labels.target }}{{ "{{" }} end }} has a stale cache of {{ "{{" }} range $i, $s := printf `group by (resource) (max_over_time(stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"lagging|stalled\"}[5m]) == 1)` $labels.{{ $.clusterLabel }} $labels.target | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
@@ -200,7 +216,9 @@ generated: {
           "alert": "StalewatchCacheStalled",
           "expr": "max without (program) (\nlabel_replace(max by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} > 300 unless on ({{ $.clusterLabel }}) stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or\n  stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} and ignoring (state) stalewatch_cache_state{state=\"stalled\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or\n  stalewatch_cache_state{target!=\"self\", state=\"rewind\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n), \"program\", \"$1\", \"target\", \"(.+)\")\nunless on ({{ $.clusterLabel }}, program)\n(ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"} unless on ({{ $.clusterLabel }}, program) label_replace(ALERTS{alertname=\"StalewatchCacheStalled\", alertstate=\"firing\"}, \"program\", \"$1\", \"target\", \"(.+)\"))\n)",
           "for": "1m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "15m",
+          {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} if eq $labels.target \"self\" }}Stalewatch{{ "{{" }} else }}{{ "{{" }} $labels.target }}{{ "{{" }} end }} has a stalled cache of {{ "{{" }} range $i, $s := printf `group by (resource) (stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"lagging|stalled|rewind\"} == 1)` $labels.{{ $.clusterLabel }} $labels.target | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
@@ -220,7 +238,9 @@ generated: {
           "alert": "StalewatchCacheNeverSynced",
           "expr": "group by ({{ $.clusterLabel }}, target) (stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1)",
           "for": "5m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.target }} has never synced its cache of {{ "{{" }} range $i, $s := printf `group by (resource) (stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"never_synced\"} == 1)` $labels.{{ $.clusterLabel }} $labels.target | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
@@ -240,7 +260,9 @@ generated: {
           "alert": "StalewatchWatchFailing",
           "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n  or\n  sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n)",
           "for": "15m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.job }} cannot list or watch its resources",
@@ -257,7 +279,9 @@ generated: {
           "alert": "StalewatchEventsLost",
           "expr": "sum by ({{ $.clusterLabel }}, namespace, job) (\n  increase(stalewatch_missed_watch_events_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h]) > 0\n  and ignoring (change, reason)\n  increase(stalewatch_relists_total{reason=\"verification\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[1h]) > 0\n)",
           "for": "1m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Watches of {{ "{{" }} $labels.job }} have lost events",
@@ -295,7 +319,9 @@ generated: {
           "alert": "StalewatchControllerNotAnswering",
           "expr": "time() - min by ({{ $.clusterLabel }}, program, severity) (\n  (program:stalewatch_no_answer_since:min{severity=\"critical\"} or on ({{ $.clusterLabel }}, program) program:stalewatch_no_answer_since:min)\n  unless on ({{ $.clusterLabel }}, program, severity)\n  (\n    (program:stalewatch_other_alerts:group or label_replace(min by ({{ $.clusterLabel }}, program) (program:stalewatch_other_alerts:group{severity=\"critical\"}), \"severity\", \"warning\", \"\", \"\"))\n    unless on ({{ $.clusterLabel }}, program, severity) ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"}\n  )\n)",
           "for": "1m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }} does not answer",
@@ -315,7 +341,9 @@ generated: {
           "alert": "StalewatchWriteLoop",
           "expr": "time() - min by ({{ $.clusterLabel }}, program) (stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}})",
           "for": "2m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}An object of {{ "{{" }} $labels.program }} is rewritten in a loop",
@@ -338,11 +366,15 @@ generated: {
       "rules": [
         {
           "record": "controller:stale_sync_skips:total",
-          "expr": "stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\nor\nlabel_replace(capi_reconcile_stale_cache_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"resource\", \"$1\", \"cached_kind\", \"(.+)\")\nor\nlabel_replace(\n  label_replace({__name__=~\".+_controller_stale_sync_skips_total\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}, \"controller\", \"$1\", \"__name__\", \"(.+)_controller_stale_sync_skips_total\"),\n  \"controller\", \"horizontalpodautoscaler\", \"controller\", \"horizontal_pod_autoscaler\"\n)",
+          "expr": "stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\nor\nlabel_replace(capi_reconcile_stale_cache_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"resource\", \"$1\", \"cached_kind\", \"(.+)\")\nor\nlabel_replace(daemonset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"daemonset\", \"\", \"\")\nor\nlabel_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"horizontalpodautoscaler\", \"\", \"\")\nor\nlabel_replace(job_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"job\", \"\", \"\")\nor\nlabel_replace(replicaset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"replicaset\", \"\", \"\")\nor\nlabel_replace(statefulset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"statefulset\", \"\", \"\")",
         },
         {
           "record": "queue:workqueue_finished:total",
+          {{- if $.noNativeHistograms }}
+          "expr": "workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}",
+          {{- else }}
           "expr": "workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} or histogram_count(workqueue_work_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})",
+          {{- end }}
         },
         {
           "record": "controller:workqueue_depth:sum",
@@ -364,7 +396,9 @@ generated: {
           "alert": "StalewatchControllerStopped",
           "expr": "(controller:workqueue_depth:sum > 0\nand\n(\n  sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m]))\n  or\n  sum by ({{ $.clusterLabel }}, namespace, job, controller) (label_replace(increase(queue:workqueue_finished:total[10m]) and queue:workqueue_finished:total > 0, \"controller\", \"$1\", \"name\", \"(.+)\"))\n) == 0)\nunless on ({{ $.clusterLabel }}, namespace, job, controller)\n(controller:stalewatch_reported:group{severity=\"critical\"} unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchControllerStopped\", alertstate=\"firing\"})",
           "for": "10m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} $labels.controller }} of {{ "{{" }} $labels.job }} has stopped working",
@@ -381,7 +415,9 @@ generated: {
           "alert": "StalewatchWorkerHung",
           "expr": "(max by ({{ $.clusterLabel }}, namespace, job, controller) (label_replace(workqueue_longest_running_processor_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 900, \"controller\", \"$1\", \"name\", \"(.+)\")))\nunless on ({{ $.clusterLabel }}, namespace, job, controller)\n(controller:stalewatch_reported:group unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchWorkerHung\", alertstate=\"firing\"})",
           "for": "10m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} $labels.controller }} of {{ "{{" }} $labels.job }} has a hung worker",
@@ -398,7 +434,9 @@ generated: {
           "alert": "StalewatchQueueNotDraining",
           "expr": "count_over_time(((controller:workqueue_depth:sum > 20)\nunless on ({{ $.clusterLabel }}, namespace, job, controller)\n(controller:stalewatch_reported:group unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchQueueNotDraining\", alertstate=\"firing\"}))[2h:1m]) / 120 > 0.5",
           "for": "5m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} $labels.controller }} of {{ "{{" }} $labels.job }} cannot drain its queue",
@@ -415,7 +453,9 @@ generated: {
           "alert": "StalewatchStaleSkips",
           "expr": "((sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)\n/\n(sum by ({{ $.clusterLabel }}, namespace, job, controller) (label_replace(increase(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]), \"controller\", \"$1\", \"name\", \"(.+)\")) or sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])))\n> 0.2)\nunless on ({{ $.clusterLabel }}, namespace, job, controller)\n(controller:stalewatch_reported:group unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchStaleSkips\", alertstate=\"firing\"})",
           "for": "20m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} $labels.controller }} of {{ "{{" }} $labels.job }} keeps waiting for a stale cache",
@@ -430,9 +470,15 @@ generated: {
         },
         {
           "alert": "StalewatchStaleReads",
+          {{- if $.noNativeHistograms }}
+          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n/\n(sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 10)\n> 0.25)\nunless on ({{ $.clusterLabel }}, namespace, job)\n(controller:stalewatch_reported:group unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchStaleReads\", alertstate=\"firing\"})",
+          {{- else }}
           "expr": "(sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]) or histogram_sum(increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])))\n/\n(sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]) or histogram_count(increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))) > 10)\n> 0.25)\nunless on ({{ $.clusterLabel }}, namespace, job)\n(controller:stalewatch_reported:group unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchStaleReads\", alertstate=\"firing\"})",
+          {{- end }}
           "for": "16m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Reads of {{ "{{" }} $labels.job }} keep waiting for a stale cache",
@@ -449,7 +495,9 @@ generated: {
           "alert": "StalewatchReconcileErrors",
           "expr": "((\n  (\n    sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~\"error|terminal_error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n    or\n    (controller:reconcile_errors:increase15m - on ({{ $.clusterLabel }}, namespace, job) group_left () job:rest_client_conflicts:increase15m or controller:reconcile_errors:increase15m)\n  ) > 5\n)\n/\n(sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])) or sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])))\n> 0.1\nor\nsum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{result=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[18m])) / sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[18m])) == 1\nunless on ({{ $.clusterLabel }}, namespace, job) job:rest_client_conflicts:increase15m)\nunless on ({{ $.clusterLabel }}, namespace, job, controller)\n(controller:stalewatch_reported:group unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchReconcileErrors\", alertstate=\"firing\"})",
           "for": "20m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} $labels.controller }} of {{ "{{" }} $labels.job }} keeps failing",
@@ -471,7 +519,9 @@ generated: {
           "alert": "StalewatchDown",
           "expr": "(\n  group by ({{ $.clusterLabel }}) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))\n  unless on ({{ $.clusterLabel }})\n  cluster:stalewatch_installed:timestamp\n)\nor\nabsent_over_time(cluster:stalewatch_installed:timestamp[1d])",
           "for": "5m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
+          {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Stalewatch is not running or not scraped",
@@ -488,7 +538,9 @@ generated: {
           "alert": "StalewatchTargetDown",
           "expr": "(\n  max by ({{ $.clusterLabel }}, target) (stalewatch_target_up{{ with $.selector }}{{ printf "{%s}" . }}{{ end }})\n  or\n  max by ({{ $.clusterLabel }}, target) (last_over_time(stalewatch_target_up{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n) == 0",
           "for": "15m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "5m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Stalewatch cannot scrape {{ "{{" }} $labels.target }}",
@@ -508,7 +560,9 @@ generated: {
           "alert": "StalewatchSeriesDropped",
           "expr": "sum by ({{ $.clusterLabel }}) (increase(stalewatch_series_dropped_total{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 0",
           "for": "5m",
+          {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
+          {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Stalewatch exports only some objects",
