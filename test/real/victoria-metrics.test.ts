@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { connectPrometheus } from "../../src/cli/clients/prometheus.ts";
+import { ruleFile } from "../../src/monitor/mixin/index.ts";
 import { prometheusTargets } from "../../src/monitor/targets/index.ts";
 import { measureWithPrometheus } from "../../src/monitor/tune/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
@@ -21,6 +22,8 @@ async function scrapedNames(address: string): Promise<string[][]> {
   const scrapes = await Promise.all(targets.map(({ source }) => source.read({ wanted: () => true, signal })));
   return scrapes.map(({ samples }) => samples.map(({ name }) => name).toSorted());
 }
+
+const owner = (name: string) => ({ namespace: "shop", owner_kind: "Job", owner_name: name, check: "no-pods" });
 
 describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "prometheus-alertmanager"], () => {
   let server: VictoriaMetrics;
@@ -46,6 +49,54 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     expect(queries.length).toBeGreaterThan(100);
     for (const query of queries)
       await expect.soft(server.query(query, Date.now() / 1_000), query).resolves.toBeDefined();
+  });
+
+  it("joins the labels of owners to their alerts", async () => {
+    const start = Math.floor(Date.now() / 60_000) * 60 - 600;
+    const FINDING = "owner:stalewatch_new_finding_since:min";
+    const finding = (name: string, cause = "") => ({
+      __name__: FINDING,
+      ...owner(name),
+      resource: "jobs",
+      severity: "warning",
+      cause,
+    });
+    const info = (name: string, team: string, instance = "a") => ({
+      __name__: "stalewatch_finding_labels_info",
+      ...owner(name),
+      label_team: team,
+      instance,
+    });
+    const firing = { __name__: "ALERTS", alertname: "StalewatchJobStuck", alertstate: "firing" };
+    const series = [
+      [finding("replicas"), info("replicas", "a"), info("replicas", "a", "b")],
+      [finding("missing")],
+      [finding("late"), info("late", "a"), { ...firing, ...owner("late") }],
+      [finding("one", "same"), info("one", "a"), finding("two", "same"), info("two", "a")],
+      [finding("three", "mixed"), info("three", "a"), finding("four", "mixed"), info("four", "b")],
+    ].flat();
+    const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
+    for (const atSeconds of [start, start + 60]) {
+      await server.write(series.map((labels) => ({ labels, atSeconds, value: 1 })));
+      for (const { record = "", expr } of rules.filter((rule) => rule.record?.includes(":stalewatch_labels:"))) {
+        const samples = await server.query(expr, atSeconds);
+        await server.write(
+          samples.map(({ metric, value }) => ({
+            labels: { ...metric, __name__: record },
+            atSeconds,
+            value: Number(value[1]),
+          })),
+        );
+      }
+    }
+    const teamsOf = async (name: string): Promise<string[]> => {
+      const samples = await server.query(rules.find(({ alert }) => alert === name)?.expr ?? "", start + 60);
+      return samples
+        .map(({ metric }) => `${metric["owner_name"] ?? metric["cause"]} ${metric["team"] ?? "-"}`)
+        .toSorted();
+    };
+    expect(await teamsOf("StalewatchJobStuck")).toEqual(["late -", "missing -", "replicas a"]);
+    expect(await teamsOf("StalewatchJobsBlocked")).toEqual(["mixed -", "same a"]);
   });
 
   it("has a vmalert that loads the rules with the documented flags, and not without them", async () => {

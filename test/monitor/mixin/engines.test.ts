@@ -40,6 +40,11 @@ describe("rules and dashboards", () => {
     expect(shippedQueries(PORTABLE).flatMap(unsharedIn)).toEqual([]);
   });
 
+  it("join the labels of owners with the same PromQL", () => {
+    const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
+    expect(rules.flatMap(({ expr }) => unsharedIn(expr))).toEqual([]);
+  });
+
   it("add only the functions for native histograms by default", () => {
     expect(new Set(shippedQueries({}).flatMap(unsharedIn))).toEqual(new Set(["histogram_count", "histogram_sum"]));
   });
