@@ -248,7 +248,7 @@ groups:
       - alert: StalewatchControllerNotAnswering
         expr: |-
           time() - min by (cluster, program, severity) (
-            (program:stalewatch_no_answer_since:min{severity="critical"} or on (cluster, program) program:stalewatch_no_answer_since:min)
+            (program:stalewatch_no_answer_since:min{severity="critical"} or (program:stalewatch_no_answer_since:min unless on (cluster, program) program:stalewatch_no_answer_since:min{severity="critical"}))
             unless on (cluster, program, severity)
             (
               (program:stalewatch_other_alerts:group or label_replace(min by (cluster, program) (program:stalewatch_other_alerts:group{severity="critical"}), "severity", "warning", "", ""))

@@ -15,6 +15,8 @@ const SHARED = new Set(
 function unsharedIn(query: string): string[] {
   const { errors, selectors } = parseQuery(query);
   const found = [...errors, ...selectors.filter(({ metric }) => metric === "").map(() => "a selector without a name")];
+  // VictoriaMetrics continues a series on the left that has ended with the values from the right, under the labels of the left.
+  found.push(...(query.match(/\bor\s+(?:on|ignoring)\b/g) ?? []));
   parser.parse(query).iterate({
     enter({ name, from, to }) {
       const text = query.slice(from, to);
@@ -28,6 +30,7 @@ describe("unsharedIn", () => {
   it.each([
     ["sum(rate(a[5m]))", []],
     ["sum(histogram_avg(a))", ["histogram_avg"]],
+    ["a or on (job) b", ["or on"]],
     ["limitk(1, a)", ["limitk"]],
     ['{__name__=~"a|b"}', ["a selector without a name"]],
   ])("checks %s", (query, found) => {

@@ -47,7 +47,7 @@ export const answerPanels: readonly PanelSpec[] = [
       {
         name: "Waiting",
         unit: "short",
-        expr: `max by (${ROW}, status, message) ((${WITH_STATUS}) * on (${ROW}) group_left (message) ${MESSAGE} or on (${ROW}) ${WITH_STATUS})`,
+        expr: `max by (${ROW}, status, message) ((${WITH_STATUS}) * on (${ROW}) group_left (message) ${MESSAGE} or ((${WITH_STATUS}) unless on (${ROW}) ${MESSAGE}))`,
       },
       {
         name: "Oldest",

@@ -15,7 +15,7 @@ const DURATION = `max by (${CRONJOB}) (stalewatch_cronjob_last_duration_seconds{
 /** Ages by owner, with the message if there is one. */
 function withMessages(findings: string): string {
   const messages = `topk by (${OBJECT}) (1, stalewatch_finding_info{${OBJECTS}})`;
-  const joined = `${findings} * on (${OBJECT}) group_left (message) ${messages} or on (${OBJECT}) ${findings}`;
+  const joined = `${findings} * on (${OBJECT}) group_left (message) ${messages} or (${findings} unless on (${OBJECT}) ${messages})`;
   return `time() - min by (cluster, object_namespace, owner_kind, owner_name, severity, check, message) (${joined})`;
 }
 

@@ -38,7 +38,7 @@ export const answerRules: RuleGroup = {
     {
       name: NOT_ANSWERING,
       expr: `time() - min by (cluster, program, severity) (
-  (${SINCE}{severity="critical"} or on (cluster, program) ${SINCE})
+  (${SINCE}{severity="critical"} or (${SINCE} unless on (cluster, program) ${SINCE}{severity="critical"}))
   unless on (cluster, program, severity)
   (
     (${OTHERS} or ${withSeverity("warning", `${OTHERS}{severity="critical"}`)})
