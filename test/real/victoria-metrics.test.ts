@@ -45,7 +45,9 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
   afterAll(() => server[Symbol.asyncDispose]());
 
   it("runs every query of the rules and dashboards", async () => {
-    const queries = shippedQueries(PORTABLE);
+    const queries = [
+      ...new Set([...shippedQueries(PORTABLE), ...shippedQueries({ ...PORTABLE, ownerLabels: ["team"] })]),
+    ];
     expect(queries.length).toBeGreaterThan(100);
     for (const query of queries)
       await expect.soft(server.query(query, Date.now() / 1_000), query).resolves.toBeDefined();

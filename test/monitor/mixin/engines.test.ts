@@ -40,7 +40,7 @@ describe("unsharedIn", () => {
 
 describe("rules and dashboards", () => {
   it("use only the PromQL that engines share if native histograms are off", () => {
-    expect(shippedQueries(PORTABLE).flatMap(unsharedIn)).toEqual([]);
+    expect(shippedQueries({ ...PORTABLE, ownerLabels: ["team"] }).flatMap(unsharedIn)).toEqual([]);
   });
 
   it("join the labels of owners with the same PromQL", () => {
@@ -53,8 +53,10 @@ describe("rules and dashboards", () => {
   });
 
   it("still read classic histograms if native ones are off", () => {
-    const classic = (queries: readonly string[]): unknown => queries.join("\n").match(/_seconds_(?:sum|count|bucket)/g);
-    expect(classic(shippedQueries(PORTABLE))).toEqual(classic(shippedQueries({})));
+    const [without, usual] = [PORTABLE, {}].map((settings) => {
+      return shippedQueries(settings).flatMap((query) => query.match(/_seconds_(?:sum|count|bucket)/g) ?? []);
+    });
+    expect(without).toEqual(usual);
   });
 });
 

@@ -317,7 +317,7 @@ generated: {
         },
         {
           "alert": "StalewatchControllerNotAnswering",
-          "expr": "time() - min by ({{ $.clusterLabel }}, program, severity) (\n  (program:stalewatch_no_answer_since:min{severity=\"critical\"} or on ({{ $.clusterLabel }}, program) program:stalewatch_no_answer_since:min)\n  unless on ({{ $.clusterLabel }}, program, severity)\n  (\n    (program:stalewatch_other_alerts:group or label_replace(min by ({{ $.clusterLabel }}, program) (program:stalewatch_other_alerts:group{severity=\"critical\"}), \"severity\", \"warning\", \"\", \"\"))\n    unless on ({{ $.clusterLabel }}, program, severity) ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"}\n  )\n)",
+          "expr": "time() - min by ({{ $.clusterLabel }}, program, severity) (\n  (program:stalewatch_no_answer_since:min{severity=\"critical\"} or (program:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, program) program:stalewatch_no_answer_since:min{severity=\"critical\"}))\n  unless on ({{ $.clusterLabel }}, program, severity)\n  (\n    (program:stalewatch_other_alerts:group or label_replace(min by ({{ $.clusterLabel }}, program) (program:stalewatch_other_alerts:group{severity=\"critical\"}), \"severity\", \"warning\", \"\", \"\"))\n    unless on ({{ $.clusterLabel }}, program, severity) ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"}\n  )\n)",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",

@@ -31,12 +31,12 @@ export function ownerLabelRecords(keys: readonly string[] = []): Readonly<Record
     // exports them, and while none exports others.
     [OF_OWNERS]: `topk by (${OWNER}) (1,
   ${exported} and ${previous}
-  or on (${OWNER})
-  ${exported}
-  or on (${OWNER})
-  ${previous}
-  or on (${OWNER})
-  0 * ${owners}
+  or
+  ${exported} unless on (${OWNER}) (${exported} and ${previous})
+  or
+  ${previous} unless on (${OWNER}) ${exported}
+  or
+  0 * ${owners} unless on (${OWNER}) (${exported} or ${previous})
 )
 and on (${OWNER})
 ${owners}`,
@@ -82,12 +82,13 @@ export function withOwnerLabels({ name: alert, expr }: AlertRule, keys: readonly
   const { identity, on, record } = join;
   const factors = keys.map((key) => {
     const [name, exported] = [ownerLabelName(key), exportedLabelName(key)];
-    return `* on (${on}) group_left (${name}) (
-  group by (${on}, ${name}) (label_replace(${join.valuesOf(exported)}, "${name}", "$1", "${exported}", "(.*)"))
+    const labelled = `group by (${on}, ${name}) (label_replace(${join.valuesOf(exported)}, "${name}", "$1", "${exported}", "(.*)"))
   unless on (${identity})
-  ALERTS{alertname="${alert}", alertstate="firing", ${name}=""}
-  or on (${on})
-  group by (${on}) (${record})
+  ALERTS{alertname="${alert}", alertstate="firing", ${name}=""}`;
+    return `* on (${on}) group_left (${name}) (
+  ${labelled}
+  or
+  group by (${on}) (${record}) unless on (${on}) (${labelled})
 )`;
   });
   return [`(${expr})`, ...factors].join("\n");
