@@ -9,7 +9,7 @@ image:
   tag: ""
 imagePullSecrets: []
 
-# Flags of `stalewatch run` without the leading dashes, such as `lag-budget: 1m`.
+# Flags of `stalewatch run` without the leading dashes, such as `lag-budget: 1m`. `owner-labels` also applies to the rules.
 config: {}
 # Texts by file name, mounted in /etc/stalewatch. For the flags `thresholds` and `owners`.
 files: {}

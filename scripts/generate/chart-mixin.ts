@@ -6,6 +6,7 @@ import { dashboardFiles, ruleFile, type RuleSettings } from "../../src/monitor/m
 /** Stands for this key of the template `stalewatch.mixinSettings`, and is also a valid name of a label. */
 const placeholder = (key: string): string => `HELM_${key}_VALUE`;
 const PLACEHOLDER = String.raw`HELM_([a-zA-Z]+)_VALUE`;
+const OWNER_LABEL = "OWNER_LABEL";
 
 const ALWAYS: RuleSettings = {
   clusterLabel: placeholder("clusterLabel"),
@@ -22,13 +23,14 @@ const SHARED: Switches = {
   statusUrl: { statusUrl: placeholder("statusUrl") },
 };
 const OF_RULES: Switches = {
+  ownerLabels: { ownerLabels: [OWNER_LABEL] },
   noKeepFiringFor: { keepFiringFor: false },
   grafanaUrl: { grafanaUrl: placeholder("grafanaUrl") },
   runbookUrl: { runbookUrl: placeholder("runbookUrl") },
 };
 
 export function rulesTemplate(): string {
-  return template("rules", { ...SHARED, ...OF_RULES }, ruleFile);
+  return template("rules", { ...OF_RULES, ...SHARED }, ruleFile);
 }
 
 export function dashboardsTemplate(): string {
@@ -56,9 +58,9 @@ function template(name: string, switches: Switches, make: (settings: RuleSetting
 function merge(key: string, variants: readonly unknown[], switches: readonly string[], end = ","): readonly string[] {
   const [first] = variants;
   if (variants.every((variant) => isDeepStrictEqual(variant, first)) && !isLarge(first)) {
-    return first === undefined ? [] : [escape(`${key}${JSON.stringify(first)}${end}`)];
+    return first === undefined ? [] : [repeatOwnerLabel(escape(`${key}${JSON.stringify(first)}${end}`))];
   }
-  if (variants.every((variant) => variant instanceof Object)) {
+  if (variants.every((variant) => variant instanceof Object) && new Set(variants.map(lengthOf)).size === 1) {
     const isList = Array.isArray(first);
     const entries = [...new Set(variants.flatMap((variant) => Object.keys(variant)))].flatMap((name) => {
       const values = variants.map((variant) => (variant as Record<string, unknown>)[name]);
@@ -72,6 +74,10 @@ function merge(key: string, variants: readonly unknown[], switches: readonly str
   if (isDeepStrictEqual(off, on)) return on;
   if (on.length === 0) return [`{{- if not $.${name} }}`, ...off, "{{- end }}"];
   return [`{{- if $.${name} }}`, ...on, ...(off.length > 0 ? ["{{- else }}", ...off] : []), "{{- end }}"];
+}
+
+function lengthOf(value: unknown): number | undefined {
+  return Array.isArray(value) ? value.length : undefined;
 }
 
 function isLarge(value: unknown): boolean {
@@ -88,4 +94,15 @@ function escape(text: string): string {
     if (last) return `{{ with $.${last} }}, {{ . }}{{ end }}`;
     return key ? `{{ $.${key} }}` : `{{ "${braces}" }}`;
   });
+}
+
+/** Extends a query from one owner label to all. An alert ends with a join for each label, and a recording rule lists them. */
+function repeatOwnerLabel(line: string): string {
+  const join = new RegExp(String.raw`\\n\* on \([^)]*\) group_left \(${OWNER_LABEL}\).*(?=",$)`);
+  return line
+    .replace(
+      join,
+      (text) => `{{ range $name := $.ownerLabels }}${text.replaceAll(OWNER_LABEL, "{{ $name }}")}{{ end }}`,
+    )
+    .replaceAll(OWNER_LABEL, '{{ join ", label_" $.ownerLabels }}');
 }

@@ -69,7 +69,12 @@ describeReal("the templates of the chart", ["helm"], () => {
   });
 
   test.each(Object.entries(MIXIN_CONFIGS))("yield what the commands print with %s", async (_, config) => {
-    const objects = objectsOf(await template("-f", jsonFile({ monitoring: { enabled: true, config } })));
+    const { "owner-labels": owners, ...others } = config;
+    const values = { config: { "owner-labels": owners }, monitoring: { enabled: true, config: others } };
+    const objects = objectsOf(await template("-f", jsonFile(values)));
+    expect(parse(objects.find(({ data }) => data?.["config.yaml"])?.["data"]["config.yaml"])["owner-labels"]).toEqual(
+      owners,
+    );
     const rules = await stalewatch("rules", `--config=${jsonFile(config)}`);
     expect(rules.stderr).toBe("");
     expect(ofKind(objects, "PrometheusRule")?.["spec"]).toEqual(parse(rules.stdout));
@@ -185,6 +190,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["monitoring: {config: {cluster-label: a-b}}", "/monitoring/config/cluster-label"],
     ["monitoring: {config: {status-url: example.com}}", "/monitoring/config/status-url"],
     ["monitoring: {config: {severity: {StalewatchDwon: info}}}", "StalewatchDwon"],
+    ["{config: {owner-labels: a}, monitoring: {enabled: true, config: {label: {a: b}}}}", "both use the label a"],
     ["rbac: {apiGroups: [keda.sh]}", "/rbac/apiGroups"],
     ["mode: sidecar", "set serviceAccount.existing"],
     ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],

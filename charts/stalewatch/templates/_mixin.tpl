@@ -10,7 +10,20 @@
 {{- end }}
 {{- $settings := dict "noNativeHistograms" (not (dig "native-histograms" true $config)) "noKeepFiringFor" (not (dig "keep-firing-for" true $config)) }}
 {{- range $key, $text := $texts }}{{ $_ := set $settings $key (toJson $text | trimPrefix `"` | trimSuffix `"`) }}{{ end }}
-{{- toJson $settings }}
+{{- set $settings "ownerLabels" (include "stalewatch.ownerLabels" . | fromJsonArray) | toJson }}
+{{- end }}
+
+{{/* The names that alerts have for the keys in the sidecar's flag owner-labels, as a JSON list. */}}
+{{- define "stalewatch.ownerLabels" -}}
+{{- $config := .Values.monitoring.config | default dict }}
+{{- $taken := concat (keys ($config.label | default dict)) (values (pick $config "cluster-label" "namespace-label")) }}
+{{- $names := list }}
+{{- range get (.Values.config | default dict) "owner-labels" | join "," | splitList "," }}
+  {{- $name := regexReplaceAll `^\d` (regexReplaceAll `\W` (trim .) "_") "_${0}" }}
+  {{- if has $name $taken }}{{ fail (printf "config.owner-labels and monitoring.config both use the label %s: remove it from one" $name) }}{{ end }}
+  {{- $names = append $names $name }}
+{{- end }}
+{{- compact $names | uniq | toJson }}
 {{- end }}
 
 {{- define "stalewatch.namespaceLabel" -}}

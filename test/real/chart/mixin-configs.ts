@@ -1,5 +1,6 @@
 /** Flags that `stalewatch dashboards` does not have. */
 export const ONLY_OF_RULES: ReadonlySet<string> = new Set([
+  "owner-labels",
   "keep-firing-for",
   "grafana-url",
   "runbook-url",
@@ -7,8 +8,8 @@ export const ONLY_OF_RULES: ReadonlySet<string> = new Set([
   "severity",
 ]);
 
-/** Each is both the value monitoring.config and a file for --config. */
-export const MIXIN_CONFIGS: Readonly<Record<string, object>> = {
+/** Each is a file for --config. The chart takes owner-labels in config, and the others in monitoring.config. */
+export const MIXIN_CONFIGS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   "no setting": {},
   "every setting": {
     "cluster-label": "k8s_cluster",
@@ -17,11 +18,17 @@ export const MIXIN_CONFIGS: Readonly<Record<string, object>> = {
     "controller-selector": 'job!="stalewatch"',
     "native-histograms": false,
     "keep-firing-for": false,
+    "owner-labels": ["team", "app.kubernetes.io/name", "3d"],
     "status-url": "https://status.example.com/",
     "grafana-url": "https://grafana.example.com/a&b",
     "runbook-url": "https://git.example.com/runbooks//",
     label: { page: "yes", tier: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' },
     severity: { StalewatchJobFailed: "info", StalewatchDown: "warning", StalewatchEventsLost: "off" },
   },
-  "some settings": { selector: 'job="stalewatch"', "grafana-url": "http://grafana", "native-histograms": false },
+  "some settings": {
+    selector: 'job="stalewatch"',
+    "grafana-url": "http://grafana",
+    "owner-labels": "team,app,team",
+    "native-histograms": false,
+  },
 };

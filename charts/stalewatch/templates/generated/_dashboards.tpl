@@ -87,12 +87,14 @@ generated: {
     "tags": ["stalewatch","kubernetes"],
     "refresh": "30s",
     "time": {"from":"now-3h","to":"now"},
+    {{- if $.statusUrl }}
     "links": [
       {"title":"Stalewatch","type":"dashboards","icon":"","tooltip":"","tags":["stalewatch"],"asDropdown":false,"targetBlank":false,"includeVars":true,"keepTime":true},
-      {{- if $.statusUrl }}
       {"title":"Status page","type":"link","icon":"","tooltip":"","tags":[],"asDropdown":false,"targetBlank":false,"includeVars":false,"keepTime":false,"url":"{{ $.statusUrl }}/"},
-      {{- end }}
     ],
+    {{- else }}
+    "links": [{"title":"Stalewatch","type":"dashboards","icon":"","tooltip":"","tags":["stalewatch"],"asDropdown":false,"targetBlank":false,"includeVars":true,"keepTime":true}],
+    {{- end }}
     "panels": [
       {"type":"row","collapsed":false,"id":1,"panels":[],"title":"Is anything wrong?","gridPos":{"x":0,"y":0,"h":1,"w":24}},
       {
@@ -264,9 +266,9 @@ generated: {
         },
         "fieldConfig": {
           "defaults": {"custom":{"align":"auto","inspect":false},"min":0},
+          {{- if $.statusUrl }}
           "overrides": [
             {"matcher":{"id":"byName","options":"Stuck for"},"properties":[{"id":"unit","value":"s"},{"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]}]},
-            {{- if $.statusUrl }}
             {
               "matcher": {"id":"byName","options":"owner_name"},
               "properties": [
@@ -282,8 +284,10 @@ generated: {
                 },
               ],
             },
-            {{- end }}
           ],
+          {{- else }}
+          "overrides": [{"matcher":{"id":"byName","options":"Stuck for"},"properties":[{"id":"unit","value":"s"},{"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]}]}],
+          {{- end }}
         },
         "gridPos": {"h":8,"w":24,"x":0,"y":5},
         "transformations": [
@@ -326,9 +330,9 @@ generated: {
         },
         "fieldConfig": {
           "defaults": {"custom":{"align":"auto","inspect":false},"min":0},
+          {{- if $.statusUrl }}
           "overrides": [
             {"matcher":{"id":"byName","options":"Since the failure"},"properties":[{"id":"unit","value":"s"},{"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]}]},
-            {{- if $.statusUrl }}
             {
               "matcher": {"id":"byName","options":"owner_name"},
               "properties": [
@@ -344,8 +348,10 @@ generated: {
                 },
               ],
             },
-            {{- end }}
           ],
+          {{- else }}
+          "overrides": [{"matcher":{"id":"byName","options":"Since the failure"},"properties":[{"id":"unit","value":"s"},{"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]}]}],
+          {{- end }}
         },
         "gridPos": {"h":8,"w":24,"x":0,"y":13},
         "transformations": [
@@ -658,12 +664,14 @@ generated: {
     "tags": ["stalewatch","kubernetes"],
     "refresh": "30s",
     "time": {"from":"now-3h","to":"now"},
+    {{- if $.statusUrl }}
     "links": [
       {"title":"Stalewatch","type":"dashboards","icon":"","tooltip":"","tags":["stalewatch"],"asDropdown":false,"targetBlank":false,"includeVars":true,"keepTime":true},
-      {{- if $.statusUrl }}
       {"title":"Status page","type":"link","icon":"","tooltip":"","tags":[],"asDropdown":false,"targetBlank":false,"includeVars":false,"keepTime":false,"url":"{{ $.statusUrl }}/"},
-      {{- end }}
     ],
+    {{- else }}
+    "links": [{"title":"Stalewatch","type":"dashboards","icon":"","tooltip":"","tags":["stalewatch"],"asDropdown":false,"targetBlank":false,"includeVars":true,"keepTime":true}],
+    {{- end }}
     "panels": [
       {"type":"row","collapsed":false,"id":1,"panels":[],"title":"Is anything wrong?","gridPos":{"x":0,"y":0,"h":1,"w":24}},
       {
@@ -1594,12 +1602,14 @@ generated: {
     "tags": ["stalewatch","kubernetes"],
     "refresh": "30s",
     "time": {"from":"now-3h","to":"now"},
+    {{- if $.statusUrl }}
     "links": [
       {"title":"Stalewatch","type":"dashboards","icon":"","tooltip":"","tags":["stalewatch"],"asDropdown":false,"targetBlank":false,"includeVars":true,"keepTime":true},
-      {{- if $.statusUrl }}
       {"title":"Status page","type":"link","icon":"","tooltip":"","tags":[],"asDropdown":false,"targetBlank":false,"includeVars":false,"keepTime":false,"url":"{{ $.statusUrl }}/"},
-      {{- end }}
     ],
+    {{- else }}
+    "links": [{"title":"Stalewatch","type":"dashboards","icon":"","tooltip":"","tags":["stalewatch"],"asDropdown":false,"targetBlank":false,"includeVars":true,"keepTime":true}],
+    {{- end }}
     "panels": [
       {"type":"row","collapsed":false,"id":1,"panels":[],"title":"Which period is too short?","gridPos":{"x":0,"y":0,"h":1,"w":24}},
       {

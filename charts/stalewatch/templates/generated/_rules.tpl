@@ -4,6 +4,166 @@ generated: {
   "groups": [
     {
       "name": "stalewatch.jobs",
+      {{- if $.ownerLabels }}
+      "rules": [
+        {
+          "record": "cluster:stalewatch_installed:timestamp",
+          "expr": "min by ({{ $.clusterLabel }}) (\n  last_over_time(cluster:stalewatch_installed:timestamp[7d])\n  or\n  stalewatch_check_start_timestamp_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  or\n  group by ({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}) * (time() + 60)\n)\nand on ({{ $.clusterLabel }})\nlast_over_time(stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[3m])",
+        },
+        {
+          "record": "owner:stalewatch_finding_since:min",
+          "expr": "min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, resource, reason, severity, cause) (\n  label_replace(\n    (stalewatch_stuck_since_timestamp_seconds{severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}} or stalewatch_failed_since_timestamp_seconds{severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}})\n    unless on ({{ $.clusterLabel }}, {{ $.namespaceLabel }}, owner_kind, owner_name, check)\n    last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=\"\"{{ with $.selector }}, {{ . }}{{ end }}}[10m])\n    unless (\n      stalewatch_stuck_since_timestamp_seconds{cause=~\".+ controller\"{{ with $.selector }}, {{ . }}{{ end }}}\n      and on ({{ $.clusterLabel }})\n      max_over_time(stalewatch_cache_state{name=\"kube-controller-manager\", resource=~\"jobs|pods|cronjobs\", state=~\"lagging|stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[10m]) == 1\n    )\n    unless (\n      stalewatch_stuck_since_timestamp_seconds{check=~\"kueue-suspended|kueue-quota-leak\"{{ with $.selector }}, {{ . }}{{ end }}}\n      and on ({{ $.clusterLabel }})\n      last_over_time(stalewatch_controller_finding_since_timestamp_seconds{program=\"kueue\", check=\"no-answer\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[10m])\n    ),\n    \"namespace\", \"$1\", \"{{ $.namespaceLabel }}\", \"(.*)\"\n  )\n)",
+        },
+        {
+          "record": "owner:stalewatch_old_finding:group",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (\n  owner:stalewatch_finding_since:min{reason!=\"LeaseNotRenewed\"} < on ({{ $.clusterLabel }}) group_left () cluster:stalewatch_installed:timestamp\n  unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  last_over_time(owner:stalewatch_new_finding_since:min[1h])\n  or\n  owner:stalewatch_finding_since:min and on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_old_finding:group[1h])\n)",
+        },
+        {
+          "record": "owner:stalewatch_new_finding_since:min",
+          "expr": "owner:stalewatch_finding_since:min{reason!=\"LeaseNotRenewed\"}\nand on ({{ $.clusterLabel }})\ncluster:stalewatch_installed:timestamp\nunless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\nowner:stalewatch_old_finding:group",
+        },
+        {
+          "record": "owner:stalewatch_labels:timestamp",
+          "expr": "topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1,\n  time() * group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, label_{{ join ", label_" $.ownerLabels }}) (label_replace(stalewatch_finding_labels_info{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}, \"namespace\", \"$1\", \"{{ $.namespaceLabel }}\", \"(.*)\")) and topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, max by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, label_{{ join ", label_" $.ownerLabels }}) (last_over_time(owner:stalewatch_labels:timestamp[15m])))\n  or on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  time() * group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, label_{{ join ", label_" $.ownerLabels }}) (label_replace(stalewatch_finding_labels_info{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}, \"namespace\", \"$1\", \"{{ $.namespaceLabel }}\", \"(.*)\"))\n  or on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, max by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, label_{{ join ", label_" $.ownerLabels }}) (last_over_time(owner:stalewatch_labels:timestamp[15m])))\n  or on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  0 * group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (last_over_time(owner:stalewatch_new_finding_since:min{check!=\"\"}[5m]))\n)\nand on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\ngroup by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (last_over_time(owner:stalewatch_new_finding_since:min{check!=\"\"}[5m]))",
+        },
+        {
+          "record": "cause:stalewatch_labels:group",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) ((last_over_time(owner:stalewatch_new_finding_since:min{cause!=\"\", cause!~\"scheduler default-scheduler|manager Kueue\", severity=\"warning\"}[5m])) * on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left (label_{{ join ", label_" $.ownerLabels }}) topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp))\nor\ngroup by ({{ $.clusterLabel }}, cause, severity, label_{{ join ", label_" $.ownerLabels }}) ((last_over_time(owner:stalewatch_new_finding_since:min{cause!=\"\", severity=\"critical\"}[5m]) or last_over_time(owner:stalewatch_new_finding_since:min{cause=~\"scheduler default-scheduler|manager Kueue\"}[5m])) * on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left (label_{{ join ", label_" $.ownerLabels }}) topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp))",
+        },
+        {
+          "alert": "StalewatchJobStuck",
+          "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource=~\"jobs|pods\", check!=\"job-failed\", cause=\"\"})){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left ({{ $name }}) (\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, {{ $name }}) (label_replace(topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp), \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\"))\n  unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  ALERTS{alertname=\"StalewatchJobStuck\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (owner:stalewatch_labels:timestamp)\n){{ end }}",
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} is stuck: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
+            "description": "It has made no progress for {{ "{{" }} $value | humanizeDuration }}, and does not recover without help.{{ "{{" }} if printf `stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_name=%q, caused_by!=\"\"}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_name | query }} Later runs are blocked or stuck too.{{ "{{" }} end }} Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchJobStuck.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchJobFailed",
+          "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{check=\"job-failed\"})){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left ({{ $name }}) (\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, {{ $name }}) (label_replace(topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp), \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\"))\n  unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  ALERTS{alertname=\"StalewatchJobFailed\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (owner:stalewatch_labels:timestamp)\n){{ end }}",
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} has failed: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
+            "description": "It failed {{ "{{" }} $value | humanizeDuration }} ago, and no later run has succeeded. Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }} --logs",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchJobFailed.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchJobOwnerStuck",
+          "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource!~\"jobs|pods\", cause=\"\"})){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left ({{ $name }}) (\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, {{ $name }}) (label_replace(topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp), \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\"))\n  unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  ALERTS{alertname=\"StalewatchJobOwnerStuck\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check)\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (owner:stalewatch_labels:timestamp)\n){{ end }}",
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} is stuck: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
+            "description": "This began {{ "{{" }} $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchJobOwnerStuck.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchJobsBlocked",
+          "expr": "(max without (program) (\nlabel_replace(label_replace(label_replace(label_replace(count by ({{ $.clusterLabel }}, cause, severity, namespace) (group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!=\"\", cause!~\"scheduler default-scheduler|manager Kueue\", severity=\"warning\"}))\nor\ncount by ({{ $.clusterLabel }}, cause, severity) (group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause!=\"\", severity=\"critical\"}) or group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cause=~\"scheduler default-scheduler|manager Kueue\"})), \"program\", \"$1\", \"cause\", \"scheduler (.+)\"), \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"), \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"), \"program\", \"kueue\", \"cause\", \"manager Kueue\")\nunless on ({{ $.clusterLabel }}, program, severity)\n((ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"} or label_replace(min by ({{ $.clusterLabel }}, program) (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}), \"severity\", \"warning\", \"\", \"\")) unless on ({{ $.clusterLabel }}, program) label_replace(label_replace(label_replace(label_replace(ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\"}, \"program\", \"$1\", \"cause\", \"scheduler (.+)\"), \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"), \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"), \"program\", \"kueue\", \"cause\", \"manager Kueue\"))\n)){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, cause, severity) group_left ({{ $name }}) (\n  group by ({{ $.clusterLabel }}, namespace, cause, severity, {{ $name }}) (label_replace(group by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ $name }}) (cause:stalewatch_labels:group) and on ({{ $.clusterLabel }}, namespace, cause, severity) count by ({{ $.clusterLabel }}, namespace, cause, severity) (group by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ $name }}) (cause:stalewatch_labels:group)) == 1, \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\"))\n  unless on ({{ $.clusterLabel }}, namespace, cause)\n  ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or on ({{ $.clusterLabel }}, namespace, cause, severity)\n  group by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group)\n){{ end }}",
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs are blocked by {{ "{{" }} $labels.cause }}: {{ "{{" }} if $labels.namespace }}{{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, {{ $.namespaceLabel }}=%q}` $labels.{{ $.clusterLabel }} $labels.cause $labels.namespace | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}see the description{{ "{{" }} end }}{{ "{{" }} else }}{{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q}` $labels.{{ $.clusterLabel }} $labels.cause | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}see the description{{ "{{" }} end }}{{ "{{" }} end }}",
+            "description": "Affected ({{ "{{" }} $value }}): {{ "{{" }} if $labels.namespace }}{{ "{{" }} range $i, $s := printf `group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, severity=\"warning\", namespace=%q})` $labels.{{ $.clusterLabel }} $labels.cause $labels.namespace | query | sortByLabel \"owner_name\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.owner_kind }} {{ "{{" }} $s.Labels.namespace }}/{{ "{{" }} $s.Labels.owner_name }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} else }}{{ "{{" }} range $i, $s := printf `group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, cause!=\"\", severity=\"critical\"}) or group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, cause=~\"scheduler default-scheduler|manager Kueue\"})` $labels.{{ $.clusterLabel }} $labels.cause $labels.{{ $.clusterLabel }} $labels.cause | query | sortByLabel \"owner_name\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.owner_kind }} {{ "{{" }} $s.Labels.namespace }}/{{ "{{" }} $s.Labels.owner_name }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}. They raise no alerts of their own. Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding=cause/{{ "{{" }} $labels.cause | urlquery }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchJobsBlocked.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchLeaderMissing",
+          "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"})",
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.owner_name }} has no leader",
+            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. The controllers of this program do nothing until a replica acquires the lease.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} with printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` $labels.{{ $.clusterLabel }} | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} . | first | value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchLeaderMissing.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchOldFindings",
+          "expr": "count by ({{ $.clusterLabel }}) (group without (check) (owner:stalewatch_old_finding:group))",
+          "for": "5m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"warning"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ "{{" }} $value }}",
+            "description": "By check: {{ "{{" }} range $i, $s := printf `count by (check) (owner:stalewatch_old_finding:group{{ "{" }}{{ $.clusterLabel }}=%q})` $labels.{{ $.clusterLabel }} | query | sortByLabel \"check\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Value }} {{ "{{" }} $s.Labels.check }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. They raise no alerts of their own. Next: stalewatch jobs",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=stuck",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchOldFindings.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+      ],
+      {{- else }}
       "rules": [
         {
           "record": "cluster:stalewatch_installed:timestamp",
@@ -32,14 +192,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} is stuck: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
             "description": "It has made no progress for {{ "{{" }} $value | humanizeDuration }}, and does not recover without help.{{ "{{" }} if printf `stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_name=%q, caused_by!=\"\"}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_name | query }} Later runs are blocked or stuck too.{{ "{{" }} end }} Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchJobStuck.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
             {{- end }}
           },
         },
@@ -54,14 +214,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} has failed: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
             "description": "It failed {{ "{{" }} $value | humanizeDuration }} ago, and no later run has succeeded. Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }} --logs",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchJobFailed.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
             {{- end }}
           },
         },
@@ -76,14 +236,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.owner_kind }} {{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.owner_name }} is stuck: {{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, {{ $.namespaceLabel }}=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.{{ $.clusterLabel }} $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}{{ "{{" }} $labels.check }}{{ "{{" }} end }}",
             "description": "This began {{ "{{" }} $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchJobOwnerStuck.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace | urlquery }}/{{ "{{" }} $labels.owner_kind | urlquery }}/{{ "{{" }} $labels.owner_name | urlquery }}/{{ "{{" }} $labels.check | urlquery }}",
             {{- end }}
           },
         },
@@ -98,14 +258,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs are blocked by {{ "{{" }} $labels.cause }}: {{ "{{" }} if $labels.namespace }}{{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, {{ $.namespaceLabel }}=%q}` $labels.{{ $.clusterLabel }} $labels.cause $labels.namespace | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}see the description{{ "{{" }} end }}{{ "{{" }} else }}{{ "{{" }} with printf `stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q}` $labels.{{ $.clusterLabel }} $labels.cause | query }}{{ "{{" }} . | sortByLabel \"name\" | first | label \"message\" }}{{ "{{" }} else }}see the description{{ "{{" }} end }}{{ "{{" }} end }}",
             "description": "Affected ({{ "{{" }} $value }}): {{ "{{" }} if $labels.namespace }}{{ "{{" }} range $i, $s := printf `group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, severity=\"warning\", namespace=%q})` $labels.{{ $.clusterLabel }} $labels.cause $labels.namespace | query | sortByLabel \"owner_name\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.owner_kind }} {{ "{{" }} $s.Labels.namespace }}/{{ "{{" }} $s.Labels.owner_name }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} else }}{{ "{{" }} range $i, $s := printf `group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, cause!=\"\", severity=\"critical\"}) or group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{{ "{" }}{{ $.clusterLabel }}=%q, cause=%q, cause=~\"scheduler default-scheduler|manager Kueue\"})` $labels.{{ $.clusterLabel }} $labels.cause $labels.{{ $.clusterLabel }} $labels.cause | query | sortByLabel \"owner_name\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.owner_kind }} {{ "{{" }} $s.Labels.namespace }}/{{ "{{" }} $s.Labels.owner_name }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}. They raise no alerts of their own. Next: stalewatch jobs{{ "{{" }} with $labels.namespace }} -n {{ "{{" }} . }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding=cause/{{ "{{" }} $labels.cause | urlquery }}",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchJobsBlocked.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?finding=cause/{{ "{{" }} $labels.cause | urlquery }}",
             {{- end }}
           },
         },
@@ -120,14 +280,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.owner_name }} has no leader",
             "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. The controllers of this program do nothing until a replica acquires the lease.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} with printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` $labels.{{ $.clusterLabel }} | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} . | first | value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchLeaderMissing.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock",
             {{- end }}
           },
         },
@@ -142,18 +302,19 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ "{{" }} $value }}",
             "description": "By check: {{ "{{" }} range $i, $s := printf `count by (check) (owner:stalewatch_old_finding:group{{ "{" }}{{ $.clusterLabel }}=%q})` $labels.{{ $.clusterLabel }} | query | sortByLabel \"check\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Value }} {{ "{{" }} $s.Labels.check }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. They raise no alerts of their own. Next: stalewatch jobs",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=stuck",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchOldFindings.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-jobs?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
             {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=stuck",
-            {{- end }}
           },
         },
       ],
+      {{- end }}
     },
     {
       "name": "stalewatch.apiserver",
@@ -173,14 +334,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}The API server has a stale cache of {{ "{{" }} range $i, $s := printf `group by (resource) (resource:apiserver_stale_cache:group{{ "{" }}{{ $.clusterLabel }}=%q})` $labels.{{ $.clusterLabel }} | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
             "description": "Its cache of {{ "{{" }} range $i, $s := printf `resource:apiserver_stale_cache:group{{ "{" }}{{ $.clusterLabel }}=%q}` $labels.{{ $.clusterLabel }} | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }} {{ "{{" }} $s.Labels.problem }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}.{{ "{{" }} with printf `max(stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=%q, name=\"watch-cache\"})` $labels.{{ $.clusterLabel }} | query }} Changes arrive at least {{ "{{" }} . | first | value | humanizeDuration }} late.{{ "{{" }} end }} All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=caches",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchApiServerStale.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=caches",
             {{- end }}
           },
         },
@@ -201,14 +362,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} if eq $labels.target \"self\" }}Stalewatch{{ "{{" }} else }}{{ "{{" }} $labels.target }}{{ "{{" }} end }} has a stale cache of {{ "{{" }} range $i, $s := printf `group by (resource) (max_over_time(stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"lagging|stalled\"}[5m]) == 1)` $labels.{{ $.clusterLabel }} $labels.target | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
             "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. The controllers of this process act on old objects, so they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=caches",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchCacheLagging.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=caches",
             {{- end }}
           },
         },
@@ -223,14 +384,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} if eq $labels.target \"self\" }}Stalewatch{{ "{{" }} else }}{{ "{{" }} $labels.target }}{{ "{{" }} end }} has a stalled cache of {{ "{{" }} range $i, $s := printf `group by (resource) (stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"lagging|stalled|rewind\"} == 1)` $labels.{{ $.clusterLabel }} $labels.target | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
             "description": "{{ "{{" }} if printf `stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=\"rewind\"} == 1` $labels.{{ $.clusterLabel }} $labels.target | query }}The cache may still contain changes that a restore of etcd has removed.{{ "{{" }} else if gt $value 0.0 }}The cache has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}.{{ "{{" }} else }}The version of the cache has stopped moving, although objects of this type have changed.{{ "{{" }} end }} The controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=caches",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchCacheStalled.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=caches",
             {{- end }}
           },
         },
@@ -245,14 +406,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.target }} has never synced its cache of {{ "{{" }} range $i, $s := printf `group by (resource) (stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"never_synced\"} == 1)` $labels.{{ $.clusterLabel }} $labels.target | query | sortByLabel \"resource\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}",
             "description": "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=caches",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchCacheNeverSynced.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=caches",
             {{- end }}
           },
         },
@@ -326,14 +487,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }} does not answer",
             "description": "{{ "{{" }} if printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"no-answer\"})` $labels.{{ $.clusterLabel }} $labels.program | query }}{{ "{{" }} range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"no-answer\"})` $labels.{{ $.clusterLabel }} $labels.program | query | sortByLabel \"controller\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.controller }}: {{ "{{" }} $s.Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This has lasted for {{ "{{" }} $value | humanizeDuration }} or more. Next: stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:_0-9A-Za-z]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=controllers",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchControllerNotAnswering.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=controllers",
             {{- end }}
           },
         },
@@ -348,14 +509,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}An object of {{ "{{" }} $labels.program }} is rewritten in a loop",
             "description": "{{ "{{" }} if printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` $labels.{{ $.clusterLabel }} $labels.program | query }}{{ "{{" }} range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` $labels.{{ $.clusterLabel }} $labels.program | query | sortByLabel \"controller\" }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} $s.Labels.controller }}: {{ "{{" }} $s.Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:_0-9A-Za-z]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=controllers",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchWriteLoop.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=controllers",
             {{- end }}
           },
         },
@@ -545,14 +706,14 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Stalewatch cannot scrape {{ "{{" }} $labels.target }}",
             "description": "You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown",
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=targets",
+            {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchTargetDown.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=targets",
             {{- end }}
           },
         },
