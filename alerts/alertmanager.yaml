@@ -61,7 +61,19 @@ inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"
     target_matchers:
+      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerUnreachable"
+    target_matchers:
       - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerUnreachable"
+    target_matchers:
+      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
     equal:
       - cluster
   - source_matchers:

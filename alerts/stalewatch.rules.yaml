@@ -56,8 +56,8 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
-          description: 'It has made no progress for {{ $value | humanizeDuration }}, and does not recover without help.{{ if printf `stalewatch_stuck_since_timestamp_seconds{cluster=%q, namespace=%q, owner_name=%q, caused_by!=""}` $labels.cluster $labels.namespace $labels.owner_name | query }} Later runs are blocked or stuck too.{{ end }} Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'It has made no progress for {{ $value | humanizeDuration }}, and does not recover without help.{{ if printf `stalewatch_stuck_since_timestamp_seconds{cluster=%q, namespace=%q, owner_name=%q, caused_by!=""}` $labels.cluster $labels.namespace $labels.owner_name | query }} Later runs are blocked or stuck too.{{ end }}{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchJobStuck", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
       - alert: StalewatchJobFailed
         expr: time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{check="job-failed"})
         for: 2m
@@ -65,8 +65,8 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} has failed: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
-          description: "It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} has failed: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchJobFailed", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs'
       - alert: StalewatchJobOwnerStuck
         expr: time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (owner:stalewatch_new_finding_since:min{resource!~"jobs|pods", cause=""})
         for: 2m
@@ -74,8 +74,8 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}'
-          description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck: {{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}{{ $labels.check }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchJobOwnerStuck", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
       - alert: StalewatchJobsBlocked
         expr: |-
           max without (program) (
@@ -90,8 +90,8 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q, namespace=%q}` $labels.cluster $labels.cause $labels.namespace | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ else }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q}` $labels.cluster $labels.cause | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ end }}'
-          description: 'Affected ({{ $value }}): {{ if $labels.namespace }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, severity="warning", namespace=%q})` $labels.cluster $labels.cause $labels.namespace | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ else }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause=~"scheduler default-scheduler|manager Kueue"})` $labels.cluster $labels.cause $labels.cluster $labels.cause | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q, namespace=%q}` $labels.cluster $labels.cause $labels.namespace | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ else }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q}` $labels.cluster $labels.cause | query }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}see the description{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'Affected ({{ $value }}): {{ if $labels.namespace }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, severity="warning", namespace=%q})` $labels.cluster $labels.cause $labels.namespace | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ else }}{{ range $i, $s := printf `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause!="", severity="critical"}) or group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{cluster=%q, cause=%q, cause=~"scheduler default-scheduler|manager Kueue"})` $labels.cluster $labels.cause $labels.cluster $labels.cause | query | sortByLabel "owner_name" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}. They raise no alerts of their own.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchJobsBlocked", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}'
       - alert: StalewatchLeaderMissing
         expr: time() - min by (cluster, namespace, owner_name, severity) (owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"})
         for: 2m
@@ -99,8 +99,8 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader"
-          description: 'Its lease expired {{ $value | humanizeDuration }} ago. The controllers of this program do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` $labels.cluster | query }} Jobs and CronJobs that are waiting for a leader: {{ . | first | value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'Its lease expired {{ $value | humanizeDuration }} ago. The controllers of this program do nothing until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ with printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` $labels.cluster | query }} Jobs and CronJobs that are waiting for a leader: {{ . | first | value }}.{{ end }}{{ end }}{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchLeaderMissing", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods'
       - alert: StalewatchOldFindings
         expr: count by (cluster) (group without (check) (owner:stalewatch_old_finding:group))
         for: 5m
@@ -108,8 +108,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}"
-          description: 'By check: {{ range $i, $s := printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` $labels.cluster | query | sortByLabel "check" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Value }} {{ $s.Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. They raise no alerts of their own. Next: stalewatch jobs'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'By check: {{ range $i, $s := printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` $labels.cluster | query | sortByLabel "check" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Value }} {{ $s.Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. They raise no alerts of their own.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchOldFindings", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch jobs'
   - name: stalewatch.apiserver
     rules:
       - record: resource:apiserver_stale_cache:group
@@ -130,8 +130,17 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache of {{ range $i, $s := printf `group by (resource) (resource:apiserver_stale_cache:group{cluster=%q})` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-          description: 'Its cache of {{ range $i, $s := printf `resource:apiserver_stale_cache:group{cluster=%q}` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }} {{ $s.Labels.problem }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}.{{ with printf `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="watch-cache"})` $labels.cluster | query }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache of {{ range $i, $s := printf `group by (resource) (resource:apiserver_stale_cache:group{cluster=%q})` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'Its cache of {{ range $i, $s := printf `resource:apiserver_stale_cache:group{cluster=%q}` $labels.cluster | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }} {{ $s.Labels.problem }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}.{{ with printf `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="watch-cache"})` $labels.cluster | query }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchApiServerStale", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchApiServerStale'
+      - alert: StalewatchApiServerUnreachable
+        expr: min by (cluster) (stalewatch_api_server_unreachable_seconds) > 0
+        for: 5m
+        keep_firing_for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}The API server does not answer Stalewatch{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers.{{ with query \"vector(time())\" }} {{ with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchApiServerUnreachable\", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ end }} Next: kubectl get --raw '/readyz?verbose'"
   - name: stalewatch.caches
     rules:
       - record: target:stalewatch_cache_lagging:max
@@ -156,8 +165,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stale cache of {{ range $i, $s := printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-          description: "Changes arrive at least {{ $value | humanizeDuration }} late. The controllers of this process act on old objects, so they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stale cache of {{ range $i, $s := printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'Changes arrive at least {{ $value | humanizeDuration }} late. The controllers of this process act on old objects, so they may create a Job twice or do nothing.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchCacheLagging", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchCacheLagging'
       - alert: StalewatchCacheStalled
         expr: |-
           max without (program) (
@@ -176,8 +185,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stalled cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled|rewind"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-          description: '{{ if printf `stalewatch_cache_state{cluster=%q, target=%q, state="rewind"} == 1` $labels.cluster $labels.target | query }}The cache may still contain changes that a restore of etcd has removed.{{ else if gt $value 0.0 }}The cache has missed all changes for at least {{ $value | humanizeDuration }}.{{ else }}The version of the cache has stopped moving, although objects of this type have changed.{{ end }} The controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }} has a stalled cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled|rewind"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ if printf `stalewatch_cache_state{cluster=%q, target=%q, state="rewind"} == 1` $labels.cluster $labels.target | query }}The cache may still contain changes that a restore of etcd has removed.{{ else if gt $value 0.0 }}The cache has missed all changes for at least {{ $value | humanizeDuration }}.{{ else }}The version of the cache has stopped moving, although objects of this type have changed.{{ end }} The controllers act on old objects, usually until the process restarts.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchCacheStalled", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchCacheStalled'
       - alert: StalewatchCacheNeverSynced
         expr: group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
         for: 5m
@@ -185,8 +194,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.target }} has never synced its cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"never_synced"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}'
-          description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.target }} has never synced its cache of {{ range $i, $s := printf `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"never_synced"} == 1)` $labels.cluster $labels.target | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'Controllers that need the cache do nothing, often without an error.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchCacheNeverSynced", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch doctor'
       - alert: StalewatchWatchFailing
         expr: |-
           max by (cluster, namespace, job) (
@@ -194,13 +203,15 @@ groups:
             or
             sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
           )
+          unless on (cluster)
+          ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
         for: 15m
         keep_firing_for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources"
-          description: '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchWatchFailing", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchWatchFailing'
       - alert: StalewatchEventsLost
         expr: |-
           sum by (cluster, namespace, job) (
@@ -213,8 +224,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events"
-          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain StalewatchEventsLost'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchEventsLost", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchEventsLost'
   - name: stalewatch.answers
     rules:
       - record: controller:stalewatch_no_answer_since:min
@@ -260,8 +271,8 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer"
-          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value | humanizeDuration }} or more. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value | humanizeDuration }} or more.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchControllerNotAnswering", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}'
       - alert: StalewatchWriteLoop
         expr: time() - min by (cluster, program) (stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"})
         for: 2m
@@ -269,8 +280,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop"
-          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ if printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query }}{{ range $i, $s := printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` $labels.cluster $labels.program | query | sortByLabel "controller" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.controller }}: {{ $s.Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchWriteLoop", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}'
   - name: stalewatch.controllers
     rules:
       - record: controller:stale_sync_skips:total
@@ -330,8 +341,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has stopped working"
-          description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: stalewatch explain StalewatchControllerStopped"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has stopped working{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchControllerStopped", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchControllerStopped'
       - alert: StalewatchWorkerHung
         expr: |-
           (max by (cluster, namespace, job, controller) (label_replace(workqueue_longest_running_processor_seconds > 900, "controller", "$1", "name", "(.+)")))
@@ -342,8 +353,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has a hung worker"
-          description: "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has a hung worker{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchWorkerHung", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchWorkerHung'
       - alert: StalewatchQueueNotDraining
         expr: |-
           count_over_time(((controller:workqueue_depth:sum > 20)
@@ -354,8 +365,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue"
-          description: 'The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers. Next: stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }} --prometheus URL'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchQueueNotDraining", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }} --prometheus URL'
       - alert: StalewatchStaleSkips
         expr: |-
           ((sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
@@ -369,8 +380,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps waiting for a stale cache"
-          description: "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleSkips"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps waiting for a stale cache{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed.{{ with query \"vector(time())\" }} {{ with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchStaleSkips\", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleSkips"
       - alert: StalewatchStaleReads
         expr: |-
           (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]) or histogram_sum(increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
@@ -384,8 +395,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache"
-          description: "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.{{ with query \"vector(time())\" }} {{ with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchStaleReads\", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleReads"
       - alert: StalewatchReconcileErrors
         expr: |-
           ((
@@ -408,8 +419,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps failing"
-          description: "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps failing{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchReconcileErrors", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchReconcileErrors'
   - name: stalewatch.self
     rules:
       - alert: StalewatchDown
@@ -426,8 +437,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped"
-          description: "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchDown", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch'
       - alert: StalewatchTargetDown
         expr: |-
           (
@@ -440,8 +451,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}"
-          description: "You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'You get no alerts about stale caches of this target until the scrape works again.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchTargetDown", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchTargetDown'
       - alert: StalewatchSeriesDropped
         expr: sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
         for: 5m
@@ -449,5 +460,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects"
-          description: "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out. Next: stalewatch jobs"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: 'Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchSeriesDropped", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` $labels.cluster $labels.namespace $labels.owner_kind $labels.owner_name $labels.check $labels.cause $labels.program $labels.target $labels.job $labels.controller | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch jobs'

@@ -55,6 +55,11 @@ async function outageOf(sidecar: Rig): Promise<JobsAnswer["outage"]> {
   return (await sidecar.json<JobsAnswer>("/api/v1/jobs")).outage;
 }
 
+async function unreachableSeconds(sidecar: Rig): Promise<number> {
+  const { body } = await sidecar.get("metrics", "/metrics");
+  return Number(/^stalewatch_api_server_unreachable_seconds (.+)/m.exec(body)?.[1]);
+}
+
 describe("an outage of the API server under a sidecar", () => {
   it.each([
     ["refuses connections", refuse, "ECONNREFUSED"],
@@ -64,8 +69,10 @@ describe("an outage of the API server under a sidecar", () => {
     await using cluster = await EmbeddedCluster.start();
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: MINUTE });
+    expect(await unreachableSeconds(sidecar)).toBe(0);
     const end = fault(cluster.faults);
     await cluster.settle({ advance: 4 * MINUTE });
+    expect(await unreachableSeconds(sidecar)).toBeGreaterThan(120);
     const warning = new RegExp(`^warning: the API server embedded has been unavailable since \\S+Z: .*${error}.*\\n$`);
     for (const command of COMMANDS) {
       const { code, out, err } = await ask(sidecar, command);
@@ -83,6 +90,7 @@ describe("an outage of the API server under a sidecar", () => {
     end();
     await cluster.settle({ advance: 3 * MINUTE });
     expect(await outageOf(sidecar)).toBeUndefined();
+    expect(await unreachableSeconds(sidecar)).toBe(0);
     for (const command of COMMANDS) expect(await ask(sidecar, command), command).toMatchObject({ code: 0 });
     expect(await pageOf(sidecar)).not.toContain("unavailable");
   });

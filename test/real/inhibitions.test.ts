@@ -1,40 +1,229 @@
-import { expect, test } from "vitest";
-import { parse } from "yaml";
-import { alerts } from "../../src/monitor/mixin/index.ts";
-import { read } from "../docs/markdown.ts";
-import { Alertmanager, describeReal, eventually } from "./harness/index.ts";
+// promtool evaluates the rules in virtual time, and a real Alertmanager gets the alerts in the order in which they fire.
+import { describe, expect, test } from "vitest";
+import {
+  type AlertmanagerFile,
+  alertmanagerFile,
+  alerts,
+  operatorAlertmanagerConfig,
+  ruleFile,
+  type RuleSettings,
+} from "../../src/monitor/mixin/index.ts";
+import { stuck } from "../monitor/mixin/cases/jobs.ts";
+import { firedAlerts, type Labels, type Series } from "../monitor/mixin/evaluate.ts";
+import { series, sidecar } from "../monitor/mixin/rule-case.ts";
+import { withLabels } from "../monitor/mixin/scenarios.ts";
+import { shortened } from "./alerts/monitoring.ts";
+import { type Receivers, startReceivers } from "./alerts/receivers.ts";
+import { describeReal, eventually, type Json } from "./harness/index.ts";
 
-type Labels = Readonly<Record<string, string>>;
+const SETTINGS: RuleSettings = { clusterLabel: "site", ownerLabels: ["team"] };
+const SPEED = 300;
 
-describeReal("the inhibitions of the Alertmanager example", ["prometheus-alertmanager"], () => {
+/** As in the values of kube-prometheus-stack. */
+const STACK_DEFAULTS = [
+  {
+    source_matchers: ["severity = critical"],
+    target_matchers: ["severity =~ warning|info"],
+    equal: ["namespace", "alertname"],
+  },
+  { source_matchers: ["severity = warning"], target_matchers: ["severity = info"], equal: ["namespace", "alertname"] },
+  { source_matchers: ["alertname = InfoInhibitor"], target_matchers: ["severity = info"], equal: ["namespace"] },
+  { target_matchers: ["alertname = InfoInhibitor"] },
+];
+
+function withStackDefaults(config: AlertmanagerFile): AlertmanagerFile {
+  return { ...config, inhibit_rules: [...config.inhibit_rules, ...STACK_DEFAULTS] };
+}
+
+/** Merges the AlertmanagerConfig into an empty configuration, as the operator does when it adds no matcher for the namespace. */
+function merged(settings: RuleSettings): AlertmanagerFile {
+  const { spec } = operatorAlertmanagerConfig(settings) as Json;
+  const texts = (matchers: Json[]): string[] => matchers.map((m) => `${m["name"]}${m["matchType"]}"${m["value"]}"`);
+  const routeOf = (route: Json): object => ({
+    matchers: texts(route["matchers"]),
+    receiver: route["receiver"],
+    group_by: route["groupBy"],
+    group_wait: route["groupWait"],
+    group_interval: route["groupInterval"],
+    repeat_interval: route["repeatInterval"],
+    routes: (route["routes"] as Json[] | undefined)?.map(routeOf),
+  });
+  return {
+    route: { receiver: "nobody", routes: [{ ...routeOf(spec.route), continue: true }] },
+    inhibit_rules: (spec.inhibitRules as Json[]).map((rule) => ({
+      source_matchers: texts(rule["sourceMatch"]),
+      target_matchers: texts(rule["targetMatch"]),
+      equal: rule["equal"],
+    })),
+    receivers: spec.receivers,
+  };
+}
+
+/** Keeps `repeat_interval`, so that a slow machine sees no repetitions. */
+function start(config: AlertmanagerFile): Promise<Receivers> {
+  const text = JSON.stringify(config).replaceAll(/"group_\w+":"\w+"/g, (setting) => shortened(setting, SPEED));
+  return startReceivers(JSON.parse(text) as AlertmanagerFile);
+}
+
+async function send({ alertmanager }: Receivers, all: readonly Labels[]): Promise<void> {
+  const endsAt = new Date(Date.now() + 3_600_000);
+  const response = await fetch(`${alertmanager.url}/api/v2/alerts`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify(all.map((labels) => ({ labels, endsAt }))),
+  });
+  expect(response.status).toBe(200);
+}
+
+/** Waits until exactly these alerts are not inhibited. */
+async function expectActive({ alertmanager }: Receivers, names: string, expected: readonly string[]): Promise<void> {
+  await eventually("only independent alerts remain", async () => {
+    const response = await fetch(`${alertmanager.url}/api/v2/alerts?inhibited=false`);
+    const active = (await response.json()) as { labels: Labels }[];
+    expect(active.map(({ labels }) => valuesOf(labels, names)).toSorted()).toEqual(expected);
+    return true;
+  });
+}
+
+function valuesOf(labels: Labels, names: string): string {
+  return names
+    .split(" ")
+    .flatMap((name) => labels[name] ?? [])
+    .join(" ");
+}
+
+/** Returns the labels of the alerts for these series of each cluster, by the minute in which they begin to fire. */
+function fired(bySite: Readonly<Record<string, readonly Series[]>>): Map<number, Labels[]> {
+  const all = Object.entries(bySite).flatMap(([site, own]) => withLabels([sidecar, ...own], { site }));
+  const inOrder = firedAlerts(ruleFile(SETTINGS), all, 15).toSorted((a, b) => a.from - b.from);
+  const byMinute = Map.groupBy(inOrder, ({ from }) => from);
+  return new Map(Array.from(byMinute, ([minute, group]) => [minute, group.map(({ labels }) => labels)]));
+}
+
+/** Sends the alerts of each minute after all earlier ones have been delivered. Returns each notification with its alerts. */
+async function deliver(config: AlertmanagerFile, byMinute: Map<number, Labels[]>, names: string): Promise<string[]> {
+  await using receivers = await start(config);
+  const { notifications } = receivers;
+  for (const batch of byMinute.values()) {
+    await send(receivers, batch);
+    await eventually("all alerts are delivered", () => {
+      const delivered = notifications.flatMap((sent) => sent.alerts.map(({ labels }) => labels));
+      expect(delivered).toEqual(expect.arrayContaining(batch));
+      return true;
+    });
+  }
+  return notifications
+    .map((sent) => `${sent.receiver}: ${sent.alerts.map(({ labels }) => valuesOf(labels, names)).join(", ")}`)
+    .toSorted();
+}
+
+function silent(program: string, from: number, severity: string = "critical"): Series {
+  const labels = { controller: program, program, check: "no-answer", severity };
+  return { ...series("stalewatch_controller_finding_since_timestamp_seconds", labels, from * 60), from };
+}
+
+function leaderless(program: string, from: number): Series {
+  const lease = { namespace: "kube-system", owner_kind: "Lease", owner_name: program, name: program };
+  return { ...stuck({ ...lease, check: "stale-lock", reason: "LeaseNotRenewed", severity: "critical" }), from };
+}
+
+function stuckJobOf(team: string): Series[] {
+  const job = stuck({ namespace: "batch", owner_name: `${team}-export`, name: `${team}-export-1` });
+  return [job, series("stalewatch_finding_labels_info", { ...job.labels, label_team: team }, 1)];
+}
+
+describeReal("the generated configuration of Alertmanager", ["prometheus-alertmanager", "promtool"], () => {
+  describe.each([
+    ["as a file", alertmanagerFile(SETTINGS)],
+    ["as an AlertmanagerConfig", merged(SETTINGS)],
+  ])("%s", (_, config) => {
+    test.each([
+      ["stop answering", silent, "site program"],
+      ["lose their leader", leaderless, "site owner_name"],
+    ])("two controllers that %s five minutes apart are two pages in each cluster", async (_how, fault, names) => {
+      const both = [fault("kube-controller-manager", 5), fault("kube-scheduler", 10)];
+      const byMinute = fired({ dev: both, prod: both });
+      const [first = 0, second] = byMinute.keys();
+      expect(second).toBe(first + 5);
+      expect(await deliver(withStackDefaults(config), byMinute, names)).toEqual([
+        "on-call: dev kube-controller-manager",
+        "on-call: dev kube-scheduler",
+        "on-call: prod kube-controller-manager",
+        "on-call: prod kube-scheduler",
+      ]);
+    });
+
+    test("two teams in one namespace each get only their own Job", async () => {
+      const jobs = ["shop", "data", "mail", "search"].flatMap(stuckJobOf);
+      const byMinute = fired({ dev: stuckJobOf("shop"), prod: jobs });
+      expect(await deliver(withStackDefaults(config), byMinute, "site owner_name")).toEqual([
+        // Teams without a route share a receiver, but not a notification.
+        "platform: prod mail-export",
+        "platform: prod search-export",
+        "team-data: prod data-export",
+        "team-shop: dev shop-export",
+        "team-shop: prod shop-export",
+      ]);
+    });
+
+    test.each(["StalewatchDown", "StalewatchApiServerUnreachable"])(
+      "%s inhibits the alerts of all teams, in its own cluster only",
+      async (alertname) => {
+        await using receivers = await start(config);
+        const faults = [silent("kube-scheduler", 5), ...stuckJobOf("shop")];
+        const effects = [...fired({ dev: faults, prod: faults }).values()].flat();
+        await send(receivers, [{ alertname, severity: "critical", site: "dev" }, ...effects]);
+        await expectActive(receivers, "site alertname", [
+          `dev ${alertname}`,
+          "prod StalewatchControllerNotAnswering",
+          "prod StalewatchJobStuck",
+        ]);
+      },
+    );
+  });
+
+  test("a critical alert hides no warning of another cause, unlike with the defaults that it replaces", async () => {
+    const critical = stuck({ owner_name: "backup", name: "backup-1", severity: "critical" });
+    const own = fired({
+      dev: [silent("cert-manager", 5, "warning")],
+      prod: [silent("kueue", 5), silent("cert-manager", 5, "warning"), critical, stuck({ owner_name: "report" })],
+    });
+    const foreign = ["critical", "warning"].map((severity) => ({ alertname: "DiskFull", severity, site: "prod" }));
+    const names = "site severity program owner_name";
+    const criticals = ["prod critical", "prod critical backup", "prod critical kueue"];
+    const all = ["dev warning cert-manager", ...criticals, "prod warning cert-manager", "prod warning report"];
+    const config = alertmanagerFile(SETTINGS);
+    for (const [one, expected] of [
+      [config, all],
+      [withStackDefaults(config), criticals],
+    ] as const) {
+      await using receivers = await start(one);
+      await send(receivers, [...foreign, ...[...own.values()].flat()]);
+      await expectActive(receivers, names, expected);
+    }
+  });
+
   test("a stale API server inhibits its effects, in its own cluster only", async () => {
-    await using alertmanager = await Alertmanager.start(parse(read("alerts/alertmanager.yaml")) as object);
-    const url = `${alertmanager.url}/api/v2/alerts`;
+    await using receivers = await start(alertmanagerFile());
     const causes = ["Job controller", "scheduler default-scheduler", "quota shop/compute"];
-    // StalewatchDown would inhibit alerts itself.
+    // StalewatchDown and StalewatchApiServerUnreachable would inhibit alerts themselves.
     const sent = [
       ...alerts
-        .filter(({ name }) => !/StalewatchDown|JobsBlocked/.test(name))
+        .filter(({ name }) => !/StalewatchDown|Unreachable|JobsBlocked/.test(name))
         .map(({ name }): Labels => ({ alertname: name })),
       ...causes.map((cause) => ({ alertname: "StalewatchJobsBlocked", cause })),
     ].map((labels): Labels => ({ ...labels, cluster: "eu" }));
-    const body = [...sent, { alertname: "StalewatchCacheStalled", cluster: "us" }].map((labels) => ({ labels }));
-    await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) });
-
-    await eventually("only independent alerts remain", async () => {
-      const active = (await (await fetch(`${url}?inhibited=false`)).json()) as { labels: Labels }[];
-      expect(active.map(({ labels }) => Object.values(labels).join(", ")).toSorted()).toEqual([
-        "StalewatchApiServerStale, eu",
-        "StalewatchCacheStalled, us",
-        "StalewatchJobFailed, eu",
-        "StalewatchJobOwnerStuck, eu",
-        "StalewatchJobStuck, eu",
-        "StalewatchJobsBlocked, quota shop/compute, eu",
-        "StalewatchOldFindings, eu",
-        "StalewatchSeriesDropped, eu",
-        "StalewatchWriteLoop, eu",
-      ]);
-      return true;
-    });
+    await send(receivers, [...sent, { alertname: "StalewatchCacheStalled", cluster: "us" }]);
+    await expectActive(receivers, "alertname cause cluster", [
+      "StalewatchApiServerStale eu",
+      "StalewatchCacheStalled us",
+      "StalewatchJobFailed eu",
+      "StalewatchJobOwnerStuck eu",
+      "StalewatchJobStuck eu",
+      "StalewatchJobsBlocked quota shop/compute eu",
+      "StalewatchOldFindings eu",
+      "StalewatchSeriesDropped eu",
+      "StalewatchWriteLoop eu",
+    ]);
   });
 });

@@ -18,7 +18,7 @@ export interface MixinSettings {
 }
 
 const SIDECAR_METRIC =
-  /^stalewatch_(?:stuck|failed|finding|silenced|check|controller|cronjob|job|cache|head|target|series)_/;
+  /^stalewatch_(?:api_server|stuck|failed|finding|silenced|check|controller|cronjob|job|cache|head|target|series)_/;
 
 /**
  * Adapts PromQL to the settings. Rules and dashboards are written without selectors, with the label `cluster`, and with

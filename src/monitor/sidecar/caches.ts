@@ -8,6 +8,7 @@ import type { LiveEvaluation } from "../jobs/index.ts";
 import type { Task, WatchedSource } from "../sources/index.ts";
 import { lagView, targetCacheView } from "../targets/index.ts";
 import { LagHistory } from "./lag-history.ts";
+import { publishOutage } from "./outage-metric.ts";
 
 /** Reports the caches of this process, the API server and the targets, and the queues of this process. */
 export class CacheReport implements ControllerSources {
@@ -17,14 +18,16 @@ export class CacheReport implements ControllerSources {
   readonly #features: Features;
   readonly #history: LagHistory;
 
-  constructor(source: WatchedSource, evaluation: LiveEvaluation, features: Features, { clock, meter }: Env) {
+  constructor(source: WatchedSource, evaluation: LiveEvaluation, features: Features, env: Env) {
+    const { clock, meter } = env;
     this.#source = source;
     this.#evaluation = evaluation;
     this.#features = features;
     this.#history = new LagHistory(() => currentCaches(source), clock);
     const publish: Task["run"] = ({ signal }) =>
       whenAborted(signal).then(publishSyncPeriods(meter, () => this.controllers()));
-    this.tasks = [this.#history, { run: publish }];
+    const reportOutage: Task["run"] = ({ signal }) => whenAborted(signal).then(publishOutage(env, () => this.outage()));
+    this.tasks = [this.#history, { run: publish }, { run: reportOutage }];
   }
 
   caches(): readonly CacheView[] {

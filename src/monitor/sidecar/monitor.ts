@@ -9,6 +9,7 @@ import { type Task, WatchedSource } from "../sources/index.ts";
 import { targetMetrics } from "../targets/index.ts";
 import { CacheReport } from "./caches.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
+import { apiServerUnreachable } from "./outage-metric.ts";
 
 /** All metric families. */
 export const catalog: readonly MetricDefinition[] = [
@@ -19,6 +20,7 @@ export const catalog: readonly MetricDefinition[] = [
   ...jobsMetrics,
   ...cronJobMetrics,
   ...controllerMetrics,
+  apiServerUnreachable,
 ];
 
 /** Runs the features on a watched cluster. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while. */

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ControllersAnswer, hasProblem } from "../../../src/monitor/controllers/index.ts";
+import { withoutTimes } from "../../monitor/mixin/evaluate.ts";
 import { type Monitoring, scrapeJobs, startMonitoring } from "../../real/alerts/monitoring.ts";
 import { Sidecar } from "../../real/harness/index.ts";
 import { INADMISSIBLE } from "./kueue.ts";
@@ -66,7 +67,7 @@ export class Observer implements AsyncDisposable {
     );
     return [...distinct.values()].map(({ labels, annotations, status, startsAt }) => {
       const { alertname = "", severity } = labels;
-      const head = JSON.stringify([labels, annotations["summary"]]);
+      const head = JSON.stringify([labels, withoutTimes(annotations["summary"] ?? "")]);
       const subject = names.find((name) => head.includes(name)) ?? labels["program"] ?? alertname;
       const seconds = Math.round((Date.parse(startsAt) - this.#from) / 1_000);
       return {

@@ -52,8 +52,20 @@ export function firedAlerts(file: RuleFile, series: readonly Series[], minutes: 
   });
 }
 
+/** Removes the times that every summary and description has. */
+export function withoutTimes(text: string): string {
+  return text.replaceAll(/ \(as of [-\d :]+ UTC\)| (?:First seen [-\d :]+, l|L)ast seen [-\d :]+ UTC\./g, "");
+}
+
+/** Like `datedAlerts`, without the times. */
+export function renderedAlerts(...args: Parameters<typeof datedAlerts>): Labels[] {
+  return datedAlerts(...args).map((alert) => {
+    return Object.fromEntries(Object.entries(alert).map(([name, text]) => [name, withoutTimes(text)]));
+  });
+}
+
 /** Returns the labels and annotations of the named alerts, each at its minute. */
-export function renderedAlerts(
+export function datedAlerts(
   file: RuleFile,
   series: readonly Series[],
   minuteByAlert: Readonly<Record<string, number>>,

@@ -57,6 +57,8 @@ describe("rules", () => {
       program: "open",
       controller: "open",
     });
+    const identity = ["alertname", "owner_kind", "owner_name", "check", "cause", "program", "target", "controller"];
+    known.set("ALERTS_FOR_STATE", Object.fromEntries(identity.map((label) => [label, "open"])));
     // The rule about the API server adds this label.
     known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open" });
     for (const { record, expr } of rules) {

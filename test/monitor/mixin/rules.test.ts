@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
 import { stuck, withMessage } from "./cases/jobs.ts";
-import { firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
+import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { series as seriesNamed, sidecar } from "./rule-case.ts";
 import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
@@ -13,6 +13,7 @@ const allAt = (minute: number) => Object.fromEntries(alerts.map(({ name }) => [n
 it("keeps the names of the alerts, because routes and silences depend on them", () => {
   expect(alerts.map(({ name }) => name).toSorted()).toEqual([
     "StalewatchApiServerStale",
+    "StalewatchApiServerUnreachable",
     "StalewatchCacheLagging",
     "StalewatchCacheNeverSynced",
     "StalewatchCacheStalled",
@@ -96,6 +97,28 @@ describe.skipIf(promtoolMissing)("notifications", () => {
       severities: alerts.map(({ name }) => [name, "info"]),
     };
     expectAll(settings, [...selected, ...others], { severity: "info", team: "platform" });
+  });
+
+  it("say when their problem was first and last seen", () => {
+    const rendered = datedAlerts(ruleFile(), inClusters("cluster"), minutes);
+    expect(rendered).toHaveLength(cases.length);
+    for (const { alertname = "", summary, description } of rendered) {
+      const now = new Date((minutes[alertname] ?? 0) * 60_000).toISOString().slice(0, 16).replace("T", " ");
+      expect.soft(summary).toContain(` (as of ${now} UTC)`);
+      expect.soft(description).toMatch(new RegExp(` First seen 1970-01-01 \\S+, last seen ${now} UTC\\. Next: `));
+    }
+  });
+
+  it("keep the time of the fault while they linger after the repair, and end with their links", () => {
+    const file = ruleFile({ statusUrl: "https://status.test", runbookUrl: "https://wiki.test" });
+    const outage = { ...seriesNamed("stalewatch_api_server_unreachable_seconds", {}, 310, 0), until: 12 };
+    const [{ summary, description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 20 });
+    expect(summary).toBe("The API server does not answer Stalewatch (as of 1970-01-01 00:11 UTC)");
+    expect(description.slice(description.indexOf("First")).split("\n")).toEqual([
+      "First seen 1970-01-01 00:05, last seen 1970-01-01 00:11 UTC. Next: kubectl get --raw '/readyz?verbose'",
+      "Status: https://status.test/?show=caches",
+      "Runbook: https://wiki.test/StalewatchApiServerUnreachable.md",
+    ]);
   });
 
   it("link to the runbook, and to the dashboard with their cluster and namespace or controller", () => {

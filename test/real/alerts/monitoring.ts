@@ -1,11 +1,11 @@
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { json } from "node:stream/consumers";
 import { parse } from "yaml";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { Alertmanager, Prometheus, type PrometheusOptions } from "../harness/index.ts";
+import { withoutTimes } from "../../monitor/mixin/evaluate.ts";
+import { Prometheus, type PrometheusOptions } from "../harness/index.ts";
+import { type Notification, startReceivers } from "./receivers.ts";
+
+export type { Notification };
 
 /** All durations of the rules, the sidecar and Alertmanager are divided by this. */
 export const SPEED = 20;
@@ -22,33 +22,18 @@ export function shortened(text: string, speed: number = SPEED): string {
     .replaceAll(/(?<=time\(\) \+ |_seconds > )\d+/g, (seconds) => String(Number(seconds) / speed));
 }
 
-/** The body of a webhook request from Alertmanager. */
-export interface Notification {
-  readonly receiver: string;
-  readonly status: "firing" | "resolved";
-  readonly alerts: readonly (Record<"labels" | "annotations", Readonly<Record<string, string>>> &
-    Record<"status" | "startsAt", string>)[];
-}
-
 export interface Monitoring extends AsyncDisposable {
   readonly prometheus: Prometheus;
   /** Everything that any receiver got, in order. */
   readonly notifications: Notification[];
 }
 
-/** Starts a Prometheus with the shipped rules, an Alertmanager with the shipped example, and a webhook for all its receivers. */
+/** Starts a Prometheus with the shipped rules, an Alertmanager with the shipped configuration, and a webhook for all its receivers. */
 export async function startMonitoring(options: PrometheusOptions, speed: number = SPEED): Promise<Monitoring> {
   const scaled = (text: string): string => shortened(text, speed);
   const stack = new AsyncDisposableStack();
-  const notifications: Notification[] = [];
-  const webhook = createServer((request, response) => {
-    void json(request).then((body) => response.end(void notifications.push(body as Notification)));
-  });
-  await once(stack.use(webhook).listen(0, "127.0.0.1"), "listening");
-  const url = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`;
   const example = parse(scaled(readFileSync("alerts/alertmanager.yaml", "utf8"))) as { receivers: object[] };
-  const receivers = example.receivers.map((receiver) => ({ ...receiver, webhook_configs: [{ url }] }));
-  const alertmanager = stack.use(await Alertmanager.start({ ...example, receivers }));
+  const { alertmanager, notifications } = stack.use(await startReceivers(example));
   const alerting = { alertmanagers: [{ static_configs: [{ targets: [new URL(alertmanager.url).host] }] }] };
   const prometheus = await Prometheus.start({
     ...options,
@@ -79,5 +64,6 @@ export function headOf({ status, receiver, alerts }: Notification): string {
 }
 
 export function textOf({ alerts }: Notification): string {
-  return alerts.map(({ annotations }) => `${annotations["summary"]}\n${annotations["description"]}`).join("\n");
+  const texts = alerts.map(({ annotations }) => `${annotations["summary"]}\n${annotations["description"]}`);
+  return withoutTimes(texts.join("\n"));
 }

@@ -38,7 +38,7 @@ function expectTrueAges({ at, controllers }: ControllersAnswer, fault: Fault): v
   }
 }
 
-/** Alertmanager groups the alerts of all programs, and repeats the first ones if another comes later. */
+/** Returns each alert once, however often Alertmanager has sent it. */
 function alertsOf(notifications: readonly Notification[], status: string, fault: Fault): Notification["alerts"] {
   const alerts = notifications.flatMap((sent) => sent.alerts).filter((alert) => alert.status === status);
   // Prometheus repeats the end of an earlier alert.

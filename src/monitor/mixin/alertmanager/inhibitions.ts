@@ -14,7 +14,10 @@ const FROM_CACHES =
 
 export const inhibitions: readonly Inhibition[] = [
   // Without the sidecar, these alerts end although their problems may not.
-  { source: [named("Down")], target: [named(`(${FROM_SIDECAR})`)] },
+  { source: [named("Down")], target: [named(`(${FROM_SIDECAR}|ApiServerUnreachable)`)] },
+  // Without the API server, the sidecar sees nothing and every controller fails.
+  { source: [named("ApiServerUnreachable")], target: [named(`(${FROM_SIDECAR})`)] },
+  { source: [named("ApiServerUnreachable")], target: [named(`(${FROM_CACHES})`)] },
   // A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
   { source: [named("ApiServerStale")], target: [named(`(${FROM_CACHES})`)] },
   { source: [named("ApiServerStale")], target: [named("JobsBlocked"), ["cause", "=~", ".+ controller|scheduler .+"]] },

@@ -2,6 +2,7 @@ import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";
+export const API_SERVER_UNREACHABLE = "StalewatchApiServerUnreachable";
 
 /** The resource types in which the sidecar sees the API server lag. */
 export const LAGGING_API_SERVER: string = `stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"} == 1`;
@@ -21,7 +22,7 @@ function readsOf(selector: string): string {
   return `sum by (cluster, instance, resource) (increase(${selector}[2m]))`;
 }
 
-/** The watch cache of the API server, which feeds all other caches. */
+/** The API server and its watch cache, which feeds all other caches. */
 export const apiServerRules: RuleGroup = {
   name: "stalewatch.apiserver",
   records: {
@@ -51,6 +52,20 @@ export const apiServerRules: RuleGroup = {
       when: "the watch cache of the API server lags, or differs from etcd",
       summary: `The API server has a stale cache of ${listOf(`group by (resource) (${STALE}{cluster=%q})`, "resource")}`,
       description: `Its cache of ${listOf(`${STALE}{cluster=%q}`, "resource", "{{ $s.Labels.resource }} {{ $s.Labels.problem }}")}.{{ with ${lookUp(LAG)} }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help.`,
+      dashboard: "controllers",
+      page: "show=caches",
+    },
+    {
+      name: API_SERVER_UNREACHABLE,
+      severity: "critical",
+      // One replica of the sidecar that gets answers is enough.
+      expr: "min by (cluster) (stalewatch_api_server_unreachable_seconds) > 0",
+      for: "5m",
+      when: "the sidecar gets no answers from the API server, or only server errors",
+      summary: "The API server does not answer Stalewatch",
+      description:
+        "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers.",
+      next: "kubectl get --raw '/readyz?verbose'",
       dashboard: "controllers",
       page: "show=caches",
     },

@@ -1,5 +1,5 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
-import { LAGGING_API_SERVER } from "./api-server.ts";
+import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
 import { firing, unlessNotAnswering } from "./programs.ts";
 
@@ -99,7 +99,9 @@ export const cacheRules: RuleGroup = {
   sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
   or
   sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
-)`,
+)
+unless on (cluster)
+${firing(API_SERVER_UNREACHABLE, "critical")}`,
       threshold: { value: 5, unit: "count" },
       // Longer than the range, so that one restart of the API server raises no alert.
       for: "15m",

@@ -1,5 +1,6 @@
 import type { Severity } from "../../findings/index.ts";
 import type { AlertRule, RuleGroup } from "./definition.ts";
+import { annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
 import { cacheRules } from "./caches.ts";
@@ -93,24 +94,5 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
         return [name, template.replaceAll(/\{\{.*?\}\}/g, (action) => renameLabels(action, settings))];
       }),
     ),
-  };
-}
-
-function annotationsOf(
-  rule: AlertRule,
-  { grafanaUrl, runbookUrl, statusUrl }: RuleSettings,
-): Readonly<Record<string, string>> {
-  const { name, summary, description, dashboard, next = `stalewatch explain ${name}` } = rule;
-  const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
-    return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
-  });
-  return {
-    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}`,
-    description: `${description} Next: ${next}`,
-    ...(statusUrl && rule.page && { status_url: `${statusUrl}/?${rule.page}` }),
-    ...(runbookUrl && { runbook_url: `${runbookUrl}/${name}.md` }),
-    ...(grafanaUrl && {
-      dashboard_url: `${grafanaUrl}/d/stalewatch-${dashboard}?from=now-3h&to=now${variables.join("")}`,
-    }),
   };
 }

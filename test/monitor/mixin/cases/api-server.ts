@@ -30,6 +30,8 @@ function checks(status: string, changes: Partial<Series>): Changes {
   };
 }
 
+const UNREACHABLE = "stalewatch_api_server_unreachable_seconds";
+
 const APPEARS = { from: 12, until: Infinity, healthy: undefined };
 
 export const apiServerCases: readonly RuleCase[] = [
@@ -59,6 +61,24 @@ export const apiServerCases: readonly RuleCase[] = [
       "another replica answers most reads": reads(11, 100, "true", { instance: "b" }),
       "one more check fails": checks("failure", { value: 1, from: 12, until: 13 }),
       "the first check fails": checks("failure", APPEARS),
+    },
+  },
+  {
+    alert: "StalewatchApiServerUnreachable",
+    series: { outage: series(UNREACHABLE, {}, 310, 0) },
+    minutes: [10, 30, 40],
+    labels: { severity: "critical" },
+    summary: "The API server does not answer Stalewatch",
+    description:
+      "Requests have failed for 5m 10s. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers. Next: kubectl get --raw '/readyz?verbose'",
+    silent: {
+      "it answers again after 4 minutes": { outage: { until: 9 } },
+      "it answers another replica": { replica: series(UNREACHABLE, { instance: "b" }, 0, 0) },
+    },
+    firing: {
+      "the lists of the sidecar fail meanwhile": {
+        lists: series("stalewatch_list_failures_total", { purpose: "cache", reason: "unreachable" }, 10, 0),
+      },
     },
   },
 ];

@@ -1,0 +1,48 @@
+import { type AlertRule, lookUp } from "./definition.ts";
+
+/** Addresses without a final slash. Without one, its links are absent. */
+interface Addresses {
+  readonly grafanaUrl?: string;
+  readonly runbookUrl?: string;
+  readonly statusUrl?: string;
+}
+
+/** The labels that tell the alerts of one rule apart. Those that an alert lacks match as empty. */
+const IDENTITY = "cluster namespace owner_kind owner_name check cause program target job controller".split(" ");
+
+/** Turns the result of a query into a text such as 2030-01-31 09:05. */
+const MINUTE = '{{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}';
+
+/**
+ * Prometheus renders the texts only while the expression is true. An alert that `keep_firing_for` holds after the repair keeps its last
+ * texts, so each says when it was true.
+ */
+const NOW = '{{ with query "vector(time())" }}';
+
+/** Returns the templates of an alert's annotations. */
+export function annotationsOf(
+  rule: AlertRule,
+  { grafanaUrl, runbookUrl, statusUrl }: Addresses,
+): Readonly<Record<string, string>> {
+  const { name, summary, description, dashboard, next = `stalewatch explain ${name}` } = rule;
+  const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
+    return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
+  });
+  const start = lookUp(
+    `min(ALERTS_FOR_STATE{alertname="${name}", ${IDENTITY.map((label) => `${label}=%q`).join(", ")}})`,
+  );
+  const seen = `${NOW} {{ with ${start} }}First seen ${MINUTE}, last{{ else }}Last{{ end }} seen ${MINUTE} UTC.{{ end }}`;
+  const status = statusUrl && rule.page && `${statusUrl}/?${rule.page}`;
+  const runbook = runbookUrl && `${runbookUrl}/${name}.md`;
+  // Many receivers show only the summary and the description.
+  const links = (status ? `\nStatus: ${status}` : "") + (runbook ? `\nRunbook: ${runbook}` : "");
+  return {
+    summary: `{{ with $labels.cluster }}[{{ . }}] {{ end }}${summary}${NOW} (as of ${MINUTE} UTC){{ end }}`,
+    description: `${description}${seen} Next: ${next}${links}`,
+    ...(status && { status_url: status }),
+    ...(runbook && { runbook_url: runbook }),
+    ...(grafanaUrl && {
+      dashboard_url: `${grafanaUrl}/d/stalewatch-${dashboard}?from=now-3h&to=now${variables.join("")}`,
+    }),
+  };
+}
