@@ -35,10 +35,13 @@ function withStackDefaults(config: AlertmanagerFile): AlertmanagerFile {
   return { ...config, inhibit_rules: [...config.inhibit_rules, ...STACK_DEFAULTS] };
 }
 
+function texts(matchers: Json[]): string[] {
+  return matchers.map((matcher) => `${matcher["name"]}${matcher["matchType"]}"${matcher["value"]}"`);
+}
+
 /** Merges the AlertmanagerConfig into an empty configuration, as the operator does when it adds no matcher for the namespace. */
 function merged(settings: RuleSettings): AlertmanagerFile {
   const { spec } = operatorAlertmanagerConfig(settings) as Json;
-  const texts = (matchers: Json[]): string[] => matchers.map((m) => `${m["name"]}${m["matchType"]}"${m["value"]}"`);
   const routeOf = (route: Json): object => ({
     matchers: texts(route["matchers"]),
     receiver: route["receiver"],

@@ -60,6 +60,13 @@ describe("rules and dashboards", () => {
   });
 });
 
+it("passes no label to a query without a default, because vmalert has nil for a label that an alert lacks", () => {
+  const rules = ruleFile().groups.flatMap((group) => group.rules);
+  const templates = rules.flatMap(({ annotations = {} }) => Object.values(annotations)).join("");
+  const values = templates.match(/(?<=printf `[^`]*`).*?(?=\| query)/g) ?? [];
+  expect(new Set(values.map((text) => text.replaceAll(/\(or \$labels\.\w+ ""\)/g, "").trim()))).toEqual(new Set([""]));
+});
+
 it("omits keep_firing_for and nothing else if it is off", () => {
   const without = JSON.stringify(ruleFile(), (key, value: unknown) => (key === "keep_firing_for" ? undefined : value));
   expect(JSON.stringify(ruleFile({ keepFiringFor: false }))).toBe(without);
