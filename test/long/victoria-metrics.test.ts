@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { ruleFile } from "../../src/monitor/mixin/index.ts";
-import type { FiredAlert, Labels } from "../monitor/mixin/evaluate.ts";
+import { type FiredAlert, type Labels, withoutTimes } from "../monitor/mixin/evaluate.ts";
 import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "../monitor/mixin/scenarios.ts";
 import { PORTABLE } from "../monitor/mixin/shipped-queries.ts";
 import { Alertmanager, describeReal, eventually, VictoriaMetrics } from "../real/harness/index.ts";
@@ -99,24 +99,25 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
       const response = await fetch(`${alertmanager.url}/api/v2/alerts`);
       const alerts = (await response.json()) as Record<"labels" | "annotations", Labels>[];
       return alerts
-        .map(({ labels, annotations }) => ({ ...labels, ...annotations }))
+        .map(({ labels, annotations }): Labels => {
+          const texts = Object.entries(annotations).map(([name, text]) => [name, withoutTimes(text)] as const);
+          return { ...labels, ...Object.fromEntries(texts) };
+        })
         .filter((one) => one["cluster"] === one["alertname"]);
     };
     await eventually("all alerts", async () => (await received()).length >= cases.length, { timeoutMs: 120_000 });
     const alerts = await received();
     for (const { alert, labels, summary, description } of cases) {
-      expect
-        .soft(alerts.filter(({ alertname }) => alertname === alert))
-        .toEqual([
-          {
-            alertname: alert,
-            alertgroup: alert,
-            cluster: alert,
-            ...labels,
-            summary: `[${alert}] ${summary}`,
-            description,
-          },
-        ]);
+      expect.soft(alerts.filter(({ alertname }) => alertname === alert)).toEqual([
+        {
+          alertname: alert,
+          alertgroup: alert,
+          cluster: alert,
+          ...labels,
+          summary: `[${alert}] ${summary}`,
+          description,
+        },
+      ]);
     }
   });
 });
