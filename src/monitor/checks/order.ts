@@ -160,7 +160,7 @@ export const jobOrder: readonly Stage<Job>[] = [
   },
   {
     stage: "is a running Job of a CronJob",
-    applies: (job) => isRunOfCronJob(job) && (job.status.ready ?? 0) > 0 && !isFinishedJob(job) && !isDeleting(job),
+    applies: (job) => isRunOfCronJob(job) && (job.status.active ?? 0) > 0 && !isFinishedJob(job) && !isDeleting(job),
     checks: [runBlockedJob],
     final: true,
     general: true,
