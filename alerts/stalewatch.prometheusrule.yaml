@@ -307,7 +307,7 @@ spec:
             or
             label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
         - record: queue:workqueue_finished:total
-          expr: workqueue_work_duration_seconds_count or histogram_count(workqueue_work_duration_seconds)
+          expr: workqueue_work_duration_seconds_count or (histogram_quantile(1, workqueue_work_duration_seconds) * 0 + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0) or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
         - record: controller:workqueue_depth:sum
           expr: |-
             sum by (cluster, namespace, job, controller) (
@@ -391,9 +391,9 @@ spec:
             description: "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed.{{ with query \"vector(time())\" }} {{ with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchStaleSkips\", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.owner_kind \"\") (or $labels.owner_name \"\") (or $labels.check \"\") (or $labels.cause \"\") (or $labels.program \"\") (or $labels.target \"\") (or $labels.job \"\") (or $labels.controller \"\") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleSkips"
         - alert: StalewatchStaleReads
           expr: |-
-            (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]) or histogram_sum(increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+            ((sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
             /
-            (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m]) or histogram_count(increase(controller_runtime_client_consistency_wait_duration_seconds[15m]))) > 10)
+            (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10) or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m]))) and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10))
             > 0.25)
             unless on (cluster, namespace, job)
             (controller:stalewatch_reported:group unless on (cluster, namespace, job) ALERTS{alertname="StalewatchStaleReads", alertstate="firing"})

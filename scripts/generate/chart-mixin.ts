@@ -19,11 +19,11 @@ const ALWAYS: RuleSettings = {
 type Switches = Readonly<Record<string, RuleSettings>>;
 
 const SHARED: Switches = {
-  noNativeHistograms: { nativeHistograms: false },
   statusUrl: { statusUrl: placeholder("statusUrl") },
 };
 const OF_RULES: Switches = {
   ownerLabels: { ownerLabels: [OWNER_LABEL] },
+  noNativeHistograms: { nativeHistograms: false },
   noKeepFiringFor: { keepFiringFor: false },
   grafanaUrl: { grafanaUrl: placeholder("grafanaUrl") },
   runbookUrl: { runbookUrl: placeholder("runbookUrl") },

@@ -45,9 +45,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
   afterAll(() => server[Symbol.asyncDispose]());
 
   it("runs every query of the rules and dashboards", async () => {
-    const queries = [
-      ...new Set([...shippedQueries(PORTABLE), ...shippedQueries({ ...PORTABLE, ownerLabels: ["team"] })]),
-    ];
+    const queries = [...new Set([...shippedQueries({}), ...shippedQueries({ ...PORTABLE, ownerLabels: ["team"] })])];
     expect(queries.length).toBeGreaterThan(100);
     for (const query of queries)
       await expect.soft(server.query(query, Date.now() / 1_000), query).resolves.toBeDefined();
@@ -108,8 +106,8 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       await using vmalert = await server.startVmalert(parse(stdout) as object, alertmanager.url);
       return vmalert.running;
     };
-    expect(await load("--native-histograms=false", "--keep-firing-for=false")).toBe(true);
-    await expect(load("--native-histograms=false")).rejects.toThrow("keep_firing_for");
+    expect(await load("--keep-firing-for=false")).toBe(true);
+    await expect(load()).rejects.toThrow("keep_firing_for");
   });
 
   it("returns the same last scrape as Prometheus, without a series that has ended", async () => {

@@ -111,9 +111,6 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
     labelName,
     { defaultHelp: "namespace" },
   ),
-  nativeHistograms: toggle("--native-histograms", "also read native histograms; set to false for VictoriaMetrics", {
-    default: true,
-  }),
   statusUrl: flag(
     "--status-url URL",
     "address of the status page, such as http://127.0.0.1:8083, for links to findings",
@@ -143,6 +140,13 @@ export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
     perAlert(parseThreshold),
   ),
   durations: list("--for ALERT=DURATION", "how long a problem must last before the alert fires", perAlert(parseFor)),
+  nativeHistograms: toggle(
+    "--native-histograms",
+    "let rules fall back on native histograms where classic ones are missing",
+    {
+      default: true,
+    },
+  ),
   keepFiringFor: toggle(
     "--keep-firing-for",
     "keep alerts firing during a restart; set to false if your engine rejects keep_firing_for",

@@ -1,5 +1,4 @@
 import { parser } from "@prometheus-io/lezer-promql";
-import { withoutNative } from "./histograms.ts";
 
 /** Describes the user's Prometheus. Rules and dashboards need the same values. */
 export interface MixinSettings {
@@ -13,8 +12,6 @@ export interface MixinSettings {
   readonly namespaceLabel?: string;
   /** Address of the status page, without a final slash. Without it, there are no links to the page. */
   readonly statusUrl?: string;
-  /** False omits the functions for native histograms, which VictoriaMetrics lacks. Defaults to true. */
-  readonly nativeHistograms?: boolean;
 }
 
 const SIDECAR_METRIC =
@@ -25,7 +22,7 @@ const SIDECAR_METRIC =
  * `object_namespace` for the namespace of a Job.
  */
 export function adaptQuery(query: string, settings: MixinSettings): string {
-  let adapted = renameLabels(settings.nativeHistograms === false ? withoutNative(query) : query, settings);
+  let adapted = renameLabels(query, settings);
   // A duration of the same length keeps the positions.
   const parsable = adapted.replaceAll(/\$__\w+/g, ({ length }) => "5m".padStart(length));
   for (const { from, to } of nodesOf(parsable, "VectorSelector").toReversed()) {

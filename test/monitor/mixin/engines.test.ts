@@ -48,8 +48,9 @@ describe("rules and dashboards", () => {
     expect(rules.flatMap(({ expr }) => unsharedIn(expr))).toEqual([]);
   });
 
-  it("add only the functions for native histograms by default", () => {
-    expect(new Set(shippedQueries({}).flatMap(unsharedIn))).toEqual(new Set(["histogram_count", "histogram_sum"]));
+  it("use no other PromQL by default", () => {
+    expect(shippedQueries({}).flatMap(unsharedIn)).toEqual([]);
+    expect(shippedQueries({})).not.toEqual(shippedQueries(PORTABLE));
   });
 
   it("still read classic histograms if native ones are off", () => {

@@ -1649,11 +1649,7 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            {{- if $.noNativeHistograms }}
-            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval]))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
-            {{- else }}
-            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])) or histogram_sum(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
-            {{- end }}
+            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])) or sum by ({{ $.clusterLabel }}, job, controller) (avg_over_time(controller_runtime_active_workers{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval]))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "instant": true,
@@ -1747,11 +1743,7 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            {{- if $.noNativeHistograms }}
-            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval]))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
-            {{- else }}
-            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])) or histogram_sum(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
-            {{- end }}
+            "expr": "(sum by ({{ $.clusterLabel }}, job, controller) (rate(controller_runtime_reconcile_time_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval])) or sum by ({{ $.clusterLabel }}, job, controller) (avg_over_time(controller_runtime_active_workers{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__rate_interval]))) / max by ({{ $.clusterLabel }}, job, controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}})",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "range": true,

@@ -1,4 +1,3 @@
-import { histogramPart } from "../histograms.ts";
 import { CONTROLLER, controllerVariables, type DashboardSpec, queuedObjects, rateOf } from "./panels.ts";
 
 const BY = "cluster, job, controller";
@@ -12,12 +11,11 @@ const WORKERS = gauge("controller_runtime_max_concurrent_reconciles");
 const OBJECTS = gauge("stalewatch_sync_period_objects");
 const WORK = `${OBJECTS} * ${gauge("stalewatch_sync_period_reconcile_seconds")} / ${WORKERS}`;
 
-function reconcileTime(suffix: string): string {
-  return rateOf(`controller_runtime_reconcile_time_seconds${suffix}`, CONTROLLER, "job, controller");
-}
+const RECONCILING = rateOf("controller_runtime_reconcile_time_seconds_sum", CONTROLLER, "job, controller");
+const ACTIVE = `sum by (${BY}) (avg_over_time(controller_runtime_active_workers{${CONTROLLER}}[$__rate_interval]))`;
 
-/** Not the number of active workers, which misses short reconciles between scrapes. */
-const BUSY = `(${histogramPart("sum", reconcileTime)}) / ${WORKERS}`;
+/** The number of active workers misses short reconciles between scrapes, so it is only for a Prometheus without the classic histogram. */
+const BUSY = `(${RECONCILING} or ${ACTIVE}) / ${WORKERS}`;
 
 export const syncPeriodDashboard: DashboardSpec = {
   name: "sync-period",

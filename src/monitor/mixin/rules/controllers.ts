@@ -1,6 +1,6 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
-import { histogramPart } from "../histograms.ts";
 import type { RuleGroup } from "./definition.ts";
+import { orNative } from "./histograms.ts";
 import { CONTROLLER, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
 
 const NAME = "Controller {{ $labels.controller }} of {{ $labels.job }}";
@@ -10,6 +10,7 @@ const FINISHED = "queue:workqueue_finished:total";
 const CONFLICTS = "job:rest_client_conflicts:increase15m";
 const ERRORS = "controller:reconcile_errors:increase15m";
 const RECONCILES = "controller_runtime_reconcile_total";
+const WORK = "workqueue_work_duration_seconds";
 const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
 
 /** A work queue has the name of its controller. The queues of client-go have no other label. */
@@ -22,8 +23,23 @@ function increaseOf(selector: string, range: string = "15m"): string {
 }
 
 function waits(part: "sum" | "count"): string {
-  return `sum by (${PROCESS}) (${histogramPart(part, (suffix) => `increase(${WAITS}${suffix}[15m])`)})`;
+  return `sum by (${PROCESS}) (increase(${WAITS}_${part}[15m]))`;
 }
+
+/** Of a native histogram, the median stands in for the mean, and the reconciles for the reads. */
+const USUAL_WAIT = orNative(
+  `${waits("sum")}\n/\n(${waits("count")} > 10)`,
+  `histogram_quantile(0.5, sum by (${PROCESS}) (increase(${WAITS}[15m]))) and sum by (${PROCESS}) (increase(${RECONCILES}[15m])) > 10`,
+);
+
+/** Of a native histogram, it counts the objects that workers have taken, if they have finished any. A quantile of nothing is NaN. */
+const FINISHED_COUNT = orNative(
+  orNative(
+    `${WORK}_count`,
+    `histogram_quantile(1, ${WORK}) * 0 + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0`,
+  ),
+  `histogram_quantile(1, ${WORK}) < bool 0`,
+);
 
 const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) => {
   return `label_replace(${metric}, "controller", "${queue}", "", "")`;
@@ -42,7 +58,7 @@ or
 label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
 or
 ${MANAGER_SKIPS.join("\nor\n")}`,
-    [FINISHED]: histogramPart("count", (suffix) => `workqueue_work_duration_seconds${suffix}`),
+    [FINISHED]: FINISHED_COUNT,
     // A standby may fill its queue and not drain it. Without metrics of its lease, it has finished nothing while another replica has.
     [DEPTH]: `sum by (${CONTROLLER}) (
   ${ofQueues("workqueue_depth")}
@@ -132,12 +148,7 @@ and
     {
       name: "StalewatchStaleReads",
       severity: "warning",
-      expr: unlessReported(
-        "StalewatchStaleReads",
-        "warning",
-        `${waits("sum")}\n/\n(${waits("count")} > 10)\n> $threshold`,
-        PROCESS,
-      ),
+      expr: unlessReported("StalewatchStaleReads", "warning", `(${USUAL_WAIT})\n> $threshold`, PROCESS),
       threshold: { value: 0.25, unit: "seconds" },
       // Longer than the range, so that one slow moment raises no alert. Shorter than reads that time out need for StalewatchReconcileErrors.
       for: "16m",

@@ -1,14 +1,15 @@
 import type { Severity } from "../../findings/index.ts";
-import type { AlertRule, RuleGroup } from "./definition.ts";
+import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
 import { cacheRules } from "./caches.ts";
 import { controllerRules } from "./controllers.ts";
+import type { AlertRule, RuleGroup } from "./definition.ts";
+import { withoutNative } from "./histograms.ts";
 import { jobRules } from "./jobs.ts";
 import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
 import { selfRules } from "./self.ts";
-import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 
 const groups: readonly RuleGroup[] = [jobRules, apiServerRules, cacheRules, answerRules, controllerRules, selfRules];
 
@@ -32,6 +33,8 @@ export interface RuleSettings extends MixinSettings {
   readonly durations?: Entries<string>;
   /** False omits `keep_firing_for`, which some engines reject. Defaults to true. */
   readonly keepFiringFor?: boolean;
+  /** False omits what rules read from native histograms. Defaults to true. */
+  readonly nativeHistograms?: boolean;
 }
 
 /** An entry of a Prometheus rule file: either an alert or a recording rule. */
@@ -56,7 +59,7 @@ export function ruleFile(settings: RuleSettings = {}): RuleFile {
       name: group.name,
       rules: [
         ...Object.entries({ ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) }).map(
-          ([record, expr]) => ({ record, expr: adaptQuery(expr, settings) }),
+          ([record, expr]) => ({ record, expr: adaptRule(expr, settings) }),
         ),
         ...group.alerts.flatMap((alert) => prometheusAlert(alert, settings)),
       ],
@@ -85,7 +88,7 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
   return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
-    expr: adaptQuery(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings),
+    expr: adaptRule(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings),
     for: setting(settings.durations) ?? rule.for,
     ...(settings.keepFiringFor !== false && { keep_firing_for: rule.keepFiringFor ?? "10m" }),
     labels: { ...Object.fromEntries(settings.labels ?? []), severity: severity ?? "{{ $labels.severity }}" },
@@ -95,4 +98,8 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
       }),
     ),
   };
+}
+
+function adaptRule(expr: string, settings: RuleSettings): string {
+  return adaptQuery(settings.nativeHistograms === false ? withoutNative(expr) : expr, settings);
 }

@@ -1,0 +1,21 @@
+/**
+ * Adds what a Prometheus that stores only native histograms can tell instead. `native` begins with `histogram_quantile`, and must
+ * not call `histogram_count` or `histogram_sum`: an engine that lacks them rejects the whole file.
+ */
+export function orNative(classic: string, native: string): string {
+  return `${classic} or (${native})`;
+}
+
+const NATIVE = " or (histogram_quantile(";
+
+/** Removes the second part of each `orNative` in a query. */
+export function withoutNative(query: string): string {
+  const start = query.indexOf(NATIVE);
+  if (start < 0) return query;
+  let end = start + NATIVE.length;
+  for (let depth = 2; depth > 0 && end < query.length; end++) {
+    if (query[end] === "(") depth++;
+    if (query[end] === ")") depth--;
+  }
+  return query.slice(0, start) + withoutNative(query.slice(end));
+}
