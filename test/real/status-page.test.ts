@@ -239,7 +239,9 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     await press("j Escape c");
     expect(await focusedText(page)).toBe(third);
     await shows(page, "#announcement", "Command copied");
-    expect(await clipboardOf(page)).toContain(third);
+    expect(await clipboardOf(page)).toBe(
+      await page.locator(".row", { hasText: third }).locator(".command code").innerText(),
+    );
     await press("k");
     expect(await focusedText(page)).toBe(second);
     await press("/ g p u Enter");
@@ -340,7 +342,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     const page = await newTab(browser, { javaScriptEnabled: false });
     await page.goto(urls.shop);
     expect(await page.innerText("h1")).toContain("is stuck");
-    expect(await page.locator("code:visible", { hasText: "kubectl -n shop" }).count()).toBe(3);
+    expect(await page.locator("code:visible", { hasText: /^kubectl / }).count()).toBe(3);
   });
 
   test("counts ages by the server's clock, and copies without a permission", async () => {

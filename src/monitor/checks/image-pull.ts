@@ -84,7 +84,7 @@ export const imagePull: Check<Job> = {
       next: [
         ...stepsIfCorrected(job, first.image, cluster),
         ...steps,
-        describeObject("pod", pod, "Read the pull error."),
+        ...(pullProblem(words) ? [] : [describeObject("pod", pod, "Read the pull error.")]),
       ],
       ...(first.image && { cause: `image ${first.image}` }),
     };

@@ -9,13 +9,31 @@ import {
   type Pod,
   resources,
 } from "../../runtime/kube/index.ts";
-import { noAnswer, writeLoop } from "./controller-checks.ts";
-import type { CheckInfo, Stage } from "./definition.ts";
+import {
+  captfOwners,
+  type ClusterView,
+  hasAdmissionGate,
+  hasUnfinishedPods,
+  hasUnreadPods,
+  isDeleting,
+  isFinishing,
+  isManagedElsewhere,
+  isRemovedByTtl,
+  isRunningNormally,
+  isRunOfCronJob,
+  isSuspended,
+  isTracked,
+  type OwnerObject,
+  type OwnerRules,
+  type Workload,
+} from "../objects/index.ts";
 import { admissionDenied } from "./admission-denied.ts";
 import { containerConfig } from "./container-config.ts";
+import { noAnswer, writeLoop } from "./controller-checks.ts";
 import { crashLoop } from "./crash-loop.ts";
 import { cronJobSuspended } from "./cronjob-suspended.ts";
 import { deadlineIgnored } from "./deadline-ignored.ts";
+import type { CheckInfo, Stage } from "./definition.ts";
 import { evictionLoop } from "./eviction-loop.ts";
 import { failureNotRecorded } from "./failure-not-recorded.ts";
 import { imagePull } from "./image-pull.ts";
@@ -61,24 +79,6 @@ import { uncountedPods } from "./uncounted-pods.ts";
 import { unkillableProcessOrphanPod, unkillableProcess } from "./unkillable-process.ts";
 import { unschedulable } from "./unschedulable.ts";
 import { volumeMount } from "./volume-mount.ts";
-import {
-  captfOwners,
-  type ClusterView,
-  hasAdmissionGate,
-  hasUnfinishedPods,
-  hasUnreadPods,
-  isDeleting,
-  isFinishing,
-  isManagedElsewhere,
-  isRemovedByTtl,
-  isRunningNormally,
-  isRunOfCronJob,
-  isSuspended,
-  isTracked,
-  type OwnerObject,
-  type OwnerRules,
-  type Workload,
-} from "../objects/index.ts";
 
 const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
   stage: "has pods that do not run normally",

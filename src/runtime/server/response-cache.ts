@@ -3,7 +3,7 @@ import { pipeline } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { brotliCompress, type BrotliOptions, constants, gzip } from "node:zlib";
-import { sleep } from "../base/index.ts";
+import { getOrCreate, sleep } from "../base/index.ts";
 import type { AppEnv, Page } from "./api.ts";
 import { ClosedConnections } from "./closed-connections.ts";
 import { sendError } from "./express.ts";
@@ -24,6 +24,9 @@ const PAGE_COMPRESSION_LEVEL = 6;
 const PAGE_BROTLI: BrotliOptions = {
   params: { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 17 },
 };
+/** The script and the styles never change, so they are compressed once, as well as possible. */
+const ASSET_TYPES = /^text\/(css|javascript)/;
+const compressedAssets: Map<string, Promise<Buffer>> = new Map();
 const PAGE_TYPES = /^text\/(html|css|javascript)/;
 /** Maximum number of different pages that wait to be rendered. */
 const MAX_RENDERING = 16;
@@ -131,6 +134,10 @@ function bestEncodingOf(request: Request): EncodedPage["encoding"] {
 /** Only the status page uses Brotli. */
 async function encode({ contentType, body }: Page, accepted: EncodedPage["encoding"]): Promise<EncodedPage> {
   if (!accepted || body.length < MIN_COMPRESSED) return { contentType, body, encoding: undefined };
+  if (ASSET_TYPES.test(contentType) && accepted === "br") {
+    const compressed = getOrCreate(compressedAssets, body.toString(), () => compressBrotli(body, {}));
+    return { contentType, body: await compressed, encoding: "br" };
+  }
   const isPage = PAGE_TYPES.test(contentType);
   if (isPage && accepted === "br")
     return { contentType, body: await compressBrotli(body, PAGE_BROTLI), encoding: "br" };
