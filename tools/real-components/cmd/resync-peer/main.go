@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	ctrlmanager "sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -30,8 +31,11 @@ import (
 
 func main() {
 	period := flag.Duration("sync-period", 10*time.Hour, "time between resyncs")
-	work := flag.Duration("reconcile-time", time.Second, "duration of each reconcile")
+	work := flag.Duration("reconcile-time", time.Second, "duration of each reconcile, without its requests")
 	workers := flag.Int("workers", 1, "concurrent reconciles")
+	calls := flag.Int("api-calls", 0, "requests to the API server in each reconcile")
+	qps := flag.Float64("kube-api-qps", -1, "requests per second; negative for no limit")
+	burst := flag.Int("kube-api-burst", 10, "requests that may exceed the limit")
 	address := flag.String("metrics-bind-address", "127.0.0.1:8080", "address of /metrics")
 	namespaces := flag.String("namespaces", "orders", "namespaces to cache, separated by commas; empty for all")
 	selector := flag.String("selector", "", "labels of the objects to cache")
@@ -49,7 +53,10 @@ func main() {
 	for namespace := range strings.SplitSeq(*namespaces, ",") {
 		cached[namespace] = cache.Config{}
 	}
-	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
+	metrics.RegisterRESTClientMetrics(metrics.MetricRateLimiterLatency, metrics.MetricRequestLatency)
+	config := ctrl.GetConfigOrDie()
+	config.QPS, config.Burst = float32(*qps), *burst
+	manager, err := ctrl.NewManager(config, ctrl.Options{
 		Cache: cache.Options{
 			SyncPeriod:           period,
 			DefaultNamespaces:    cached,
@@ -59,12 +66,17 @@ func main() {
 		Metrics: server.Options{BindAddress: *address},
 	})
 	must(err)
-	sleep := reconcile.Func(func(context.Context, ctrl.Request) (ctrl.Result, error) {
+	reconciler := reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+		for range *calls {
+			if err := manager.GetAPIReader().Get(ctx, request.NamespacedName, &corev1.ConfigMap{}); err != nil {
+				return ctrl.Result{}, client.IgnoreNotFound(err)
+			}
+		}
 		time.Sleep(*work)
 		return ctrl.Result{}, nil
 	})
 	options := controller.Options{MaxConcurrentReconciles: *workers}
-	must(ctrl.NewControllerManagedBy(manager).Named("orders").For(&corev1.ConfigMap{}).WithOptions(options).Complete(sleep))
+	must(ctrl.NewControllerManagedBy(manager).Named("orders").For(&corev1.ConfigMap{}).WithOptions(options).Complete(reconciler))
 	if *moreInformers {
 		must(manager.Add(ctrlmanager.RunnableFunc(func(ctx context.Context) error { return addInformers(ctx, manager.GetCache()) })))
 	}
