@@ -52,6 +52,18 @@ export function firedAlerts(file: RuleFile, series: readonly Series[], minutes: 
   });
 }
 
+/** Returns the values of each query at a minute, rounded to three decimals. */
+export function queryResults(queries: readonly string[], series: readonly Series[], minute: number): number[][] {
+  const tests = queries.map((query) => ({
+    expr: `label_replace(round(${query}, 0.001), "is", "result", "", "") or vector(0)`,
+    eval_time: `${minute}m`,
+  }));
+  return results({ groups: [] }, series, minute, { promql_expr_test: tests }).map((got) => {
+    const [line = ""] = got.split("\n");
+    return Array.from(line.matchAll(/is="result".*?\} ([^\s,]+)/g), ([, value]) => Number(value));
+  });
+}
+
 /** Removes the times that every summary and description has. */
 export function withoutTimes(text: string): string {
   return text.replaceAll(/ \(as of [-\d :]+ UTC\)| (?:First seen [-\d :]+, l|L)ast seen [-\d :]+ UTC\./g, "");

@@ -23,12 +23,13 @@ export function queriesOf(title: RegExp): readonly string[] {
 
 export const panelQueries: readonly string[] = queriesOf(/./);
 
-/** Selects all values of each variable, or one cluster. All ranges are a minute. */
-function filledIn(expr: string, cluster = ".*"): string {
+/** Selects all values of each variable, or one cluster or job. All ranges are a minute. */
+function filledIn(expr: string, cluster = ".*", job = ".*"): string {
   return expr
     .replaceAll(/\$__\w+/g, "1m")
     .replaceAll("$cluster", cluster)
-    .replaceAll(/\$\w+/g, ".*");
+    .replaceAll("$job", job)
+    .replaceAll(/\$[a-z]+/g, ".*");
 }
 
 /** Runs a query of a panel. */
@@ -44,12 +45,25 @@ async function get<T>({ url }: Prometheus, path: string, parameters: Record<stri
 }
 
 /** Answers all queries for the same time, as for one refresh of a dashboard. A graph covers the 10 seconds before it. */
-export function answersOf(prometheus: Prometheus, at: number = Date.now(), cluster?: string): Ask {
+export function answersOf(prometheus: Prometheus, at: number = Date.now(), cluster?: string, job?: string): Ask {
   return async (expr, isRange) => {
     const [start, end] = [String((at - (isRange ? 10_000 : 0)) / 1_000), String(at / 1_000)];
-    const parameters = { query: filledIn(expr, cluster), start, end, step: "2" };
+    const parameters = { query: filledIn(expr, cluster, job), start, end, step: "2" };
     return (await get<{ result: Series[] }>(prometheus, "query_range", parameters)).result;
   };
+}
+
+/** Returns the titles of the panels of Sync period that show no number for a scrape job. Call `loadGrafana` before anything is timed. */
+export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string): Promise<readonly string[]> {
+  const dashboard = dashboards.find(({ title }) => title.endsWith("Sync period"));
+  if (!dashboard) throw new Error("there is no dashboard Sync period");
+  const ask = answersOf(prometheus, Date.now(), undefined, job);
+  const titles: string[] = [];
+  for (const panel of dashboard.panels.filter(({ type }) => type !== "row")) {
+    const cells = (await computePanel(panel, ask)).flat();
+    if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);
+  }
+  return titles;
 }
 
 /** Returns the titles of the graphs that have dots with the ID of a trace. */

@@ -46,7 +46,7 @@ const ROWS: Patterns = {
   "Lateness per interval": "WORD | WORD | p99: (TIME|none) | p50: (TIME|none)",
   "Caches that are stale now": "WORD( | WORD)? | WORD | WORD | Lag at least: TIME",
   Controllers:
-    "WORD | WORD( | Busy workers: SHARE)?( | Queued: COUNT)?( | Period: TIME)?( | Work per resync: TIME)?( | Recommended: TIME)?( | Objects: COUNT)?( | Workers: COUNT)?",
+    "WORD | WORD( | Busy workers: SHARE)?( | Queued: COUNT)?( | Period: TIME)?( | Work per resync: TIME)?( | Recommended: TIME)?( | Objects: COUNT)?( | Workers: COUNT)?( | Active workers: COUNT)?",
   ...each("LEGEND p(99|50): TIME", [
     "Delay of scheduled runs",
     "Delay of the Job controller",
@@ -62,12 +62,15 @@ const ROWS: Patterns = {
     "Requested delay",
     "Longest reconcile in progress",
     "Event loop delay",
+    "Time to drain the queue",
   ]),
   ...each("LEGEND: COUNT", [
     "Stuck objects",
     "Cache versions behind the head",
     "Increase of resourceVersion",
     "Queued objects",
+    "Time of the workers",
+    "Active workers",
   ]),
   ...each("LEGEND: RATE", [
     "Skipped reconciles",
@@ -76,10 +79,9 @@ const ROWS: Patterns = {
     "Requeues by result",
     "Reconciles by result",
     "Triggers of reconciles",
-    "Recovered triggers",
+    "Errors and retries",
   ]),
-  ...each("LEGEND: SHARE", ["Busy workers", "Duration of a resync, as a share of the period"]),
-  Requests: `LEGEND: ${NUMBER} req/s`,
+  ...each(`LEGEND: ${NUMBER} req/s`, ["Requests", "Failed requests"]),
 };
 
 /** One of the rows. */
@@ -93,7 +95,7 @@ function findings(count: number, owner: string, finding: string): string {
 }
 
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Busy workers: ${busy} | Queued: COUNT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 1`;
+  return `shop-operator | orders | Busy workers: ${busy} | Queued: COUNT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 1 | Active workers: COUNT`;
 }
 
 /** The whole text of each table and stat, and of the graphs in the first row. */

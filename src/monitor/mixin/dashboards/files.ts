@@ -155,12 +155,16 @@ function table({ width = 24, queries, unit }: PanelSpec, settings: MixinSettings
   const renameByName = { Value: first.name, ...Object.fromEntries(values) };
   const labels = labelsOf(first, settings);
   const indexByName = Object.fromEntries([...labels, ...Object.keys(renameByName)].map((name, index) => [name, index]));
+  const sorted = [first, ...queries.filter(({ breaksTies }) => breaksTies)];
   const builder = new TableBuilder()
     .span(width)
     .height(8)
     .withTransformation({ id: "merge", options: {} })
     .withTransformation({ id: "organize", options: { excludeByName: { Time: true }, indexByName, renameByName } })
-    .sortBy([...(labels.includes("severity") ? [order("severity").desc(false)] : []), order(first.name).desc(true)]);
+    .sortBy([
+      ...(labels.includes("severity") ? [order("severity").desc(false)] : []),
+      ...sorted.map(({ name }) => order(name).desc(true)),
+    ]);
   // A unit for the whole table would also format labels, and show the namespace 2024 as a duration.
   for (const query of queries) {
     builder.overrideByName(query.name ?? "", [

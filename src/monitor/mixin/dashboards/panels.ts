@@ -40,6 +40,8 @@ export interface Query {
   readonly name?: string;
   /** Overrides the unit for a column. */
   readonly unit?: string;
+  /** Orders the rows of a table that the first column does not tell apart. */
+  readonly breaksTies?: boolean;
   /** Shows the exemplars of the series in a graph, as dots that link to traces. */
   readonly exemplars?: boolean;
 }

@@ -1,7 +1,7 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import type { RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { CONTROLLER, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
+import { CONTROLLER, ofQueues, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
 
 const NAME = "Controller {{ $labels.controller }} of {{ $labels.job }}";
 
@@ -12,11 +12,6 @@ const ERRORS = "controller:reconcile_errors:increase15m";
 const RECONCILES = "controller_runtime_reconcile_total";
 const WORK = "workqueue_work_duration_seconds";
 const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
-
-/** A work queue has the name of its controller. The queues of client-go have no other label. */
-function ofQueues(expr: string): string {
-  return `label_replace(${expr}, "controller", "$1", "name", "(.+)")`;
-}
 
 function increaseOf(selector: string, range: string = "15m"): string {
   return `sum by (${CONTROLLER}) (increase(${selector}[${range}]))`;

@@ -46,6 +46,11 @@ const CAUSES =
 export const PROCESS = "cluster, namespace, job";
 export const CONTROLLER: string = `${PROCESS}, controller`;
 
+/** A work queue has the name of its controller. The queues of client-go have no other label. */
+export function ofQueues(expr: string): string {
+  return `label_replace(${expr}, "controller", "$1", "name", "(.+)")`;
+}
+
 /** Recorded series: the alerts about a whole program, and the alerts that cover each controller. */
 export const PROGRAM_ALERTS = "program:stalewatch_alerts:group";
 export const REPORTED = "controller:stalewatch_reported:group";
