@@ -61,7 +61,7 @@ describe("rules and dashboards", () => {
   });
 });
 
-it("passes no label to a query without a default, because vmalert has nil for a label that an alert lacks", () => {
+it("gives no label to a query without a default, because vmalert has nil for a label that an alert lacks", () => {
   const rules = ruleFile().groups.flatMap((group) => group.rules);
   const templates = rules.flatMap(({ annotations = {} }) => Object.values(annotations)).join("");
   const values = templates.match(/(?<=printf `[^`]*`).*?(?=\| query)/g) ?? [];

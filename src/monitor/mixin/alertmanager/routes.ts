@@ -24,7 +24,7 @@ export const receivers: readonly string[] = ["on-call", "platform", ...TEAMS.map
 export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]): Route {
   const names = ownerLabels.map(ownerLabelName);
   const groupBy = [clusterLabel, ...CAUSE, ...names];
-  // Only the name of its lease tells which program has no leader.
+  // Only the name of its lease shows which program has no leader.
   const leases: Route = { matchers: [named("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
   const [teamLabel] = names;
   const teams = TEAMS.map((team): Route => ({

@@ -1,14 +1,14 @@
-import { controllersDashboard } from "./controllers.ts";
-import { jobsDashboard } from "./jobs.ts";
-import { CLUSTER, type DashboardSpec, type PanelSpec, type Query, type Variable } from "./panels.ts";
-import { syncPeriodDashboard } from "./sync-period.ts";
-import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import * as common from "@grafana/grafana-foundation-sdk/common";
 import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
 import { DataqueryBuilder, PromQueryFormat } from "@grafana/grafana-foundation-sdk/prometheus";
 import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/stat";
 import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
+import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
+import { controllersDashboard } from "./controllers.ts";
+import { jobsDashboard } from "./jobs.ts";
+import { CLUSTER, type DashboardSpec, type PanelSpec, type Query, type Variable } from "./panels.ts";
+import { syncPeriodDashboard } from "./sync-period.ts";
 
 /** The data source that the user selects. */
 const DATASOURCE = { type: "prometheus", uid: "${datasource}" };

@@ -21,7 +21,7 @@ function waits(part: "sum" | "count"): string {
   return `sum by (${PROCESS}) (increase(${WAITS}_${part}[15m]))`;
 }
 
-/** Of a native histogram, the median stands in for the mean, and the reconciles for the reads. */
+/** Of a native histogram, the median replaces the mean, and the number of reconciles that of the reads. */
 const USUAL_WAIT = orNative(
   `${waits("sum")}\n/\n(${waits("count")} > 10)`,
   `histogram_quantile(0.5, sum by (${PROCESS}) (increase(${WAITS}[15m]))) and sum by (${PROCESS}) (increase(${RECONCILES}[15m])) > 10`,

@@ -41,7 +41,7 @@ export interface RuleGroup {
  * such queries: as labels, they would end the alert and raise a new one.
  */
 export function lookUp(query: string): string {
-  // In vmalert, a label that the alert lacks is nil, which is no string. A failed query would drop the alert.
+  // In vmalert, a label that the alert lacks is nil, which is not a string. A failed query would drop the alert.
   const labels = Array.from(query.matchAll(/(?:object_)?(\w+)=%q/g), ([, label]) => `(or $labels.${label} "")`);
   return `printf \`${query}\` ${labels.join(" ")} | query`;
 }

@@ -69,7 +69,7 @@ function quotaStep(subject: Subject, namespace: string, quota: string, words: st
 /** As Pod Security and a quota name them: `containers "a", "b" must set`, and `must specify limits.cpu for: a,b`. */
 const CONTAINERS = /containers? ((?:"[\w-]+"(?:, )?)+)| for: ([\w,-]+)/g;
 
-/** Both judge the pod after webhooks have added their containers. */
+/** Both see the pod after webhooks have added their containers. */
 function changeContainers(subject: Subject, change: string, words: string): NextStep {
   const names = [
     ...new Set([...words.matchAll(CONTAINERS)].flatMap(([, a, b]) => (a ?? b ?? "").match(/[\w-]+/g) ?? [])),
