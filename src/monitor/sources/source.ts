@@ -68,6 +68,8 @@ export interface Leases {
 export interface ScrapedProcess {
   readonly name: string;
   readonly queues: readonly { readonly name: string; readonly depth: number; readonly longestRunningSeconds: number }[];
+  /** Its workers are known to wait for the client's rate limiter. */
+  readonly isThrottled: boolean;
   readonly caches: readonly {
     readonly name: string;
     readonly group: string;

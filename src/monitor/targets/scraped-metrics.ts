@@ -71,6 +71,8 @@ export interface TargetMetrics {
   readonly skips: readonly StaleSyncSkips[];
   readonly queues: readonly TargetQueue[];
   readonly reconciles: readonly TargetReconciles[];
+  /** How long all requests have waited for the client's rate limiter. 0 if not exported. */
+  readonly rateLimiterSeconds: number;
   /** Describes what was ignored. */
   readonly notes: readonly string[];
 }
@@ -118,6 +120,7 @@ export const STORE_VERSIONS: ReadonlySet<string> = new Set([
 const SKIPS = /^(?:(\w+?)(?:_controller)?_)?stale_sync_skips_total$/;
 const START_TIME = "process_start_time_seconds";
 const LEADER = "leader_election_master_status";
+const RATE_LIMITER = "rest_client_rate_limiter_duration_seconds_sum";
 
 const QUEUE: Readonly<Record<string, string>> = {
   workqueue_depth: "depth",
@@ -140,6 +143,7 @@ const NAMES: ReadonlySet<string> = new Set([
   ...STORE_VERSIONS,
   START_TIME,
   LEADER,
+  RATE_LIMITER,
   ...Object.keys(QUEUE),
   ...Object.keys(RECONCILES),
 ]);
@@ -182,6 +186,10 @@ export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
     skips: limit(MAX_OTHERS, "counters of stale sync skips", skipsOf(named((name) => SKIPS.test(name)))),
     queues: limit(MAX_OTHERS, "work queues", queuesOf(scrape.samples)),
     reconciles: limit(MAX_OTHERS, "controllers", reconcilesOf(scrape.samples)),
+    rateLimiterSeconds: named((name) => name === RATE_LIMITER).reduce(
+      (sum, { value }) => sum + (isCount(value) ? value : 0),
+      0,
+    ),
     notes,
   };
 }

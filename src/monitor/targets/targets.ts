@@ -15,6 +15,7 @@ import {
   type TargetMetrics,
 } from "./scraped-metrics.ts";
 import { TargetProcess } from "./target-process.ts";
+import { Throttling } from "./throttling.ts";
 
 export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
   readonly discovery: Discovery;
@@ -106,6 +107,8 @@ export interface TargetStatus {
   readonly skips: readonly StaleSyncSkips[];
   /** From the last successful scrape. */
   readonly metrics: TargetMetrics | undefined;
+  /** Whether its workers were last seen waiting for the client's rate limiter. */
+  readonly isThrottled: boolean;
   /** Describes what was ignored in the metrics. */
   readonly notes: readonly string[];
   readonly caches: number;
@@ -133,6 +136,7 @@ class TargetWatch {
   readonly address: string;
   readonly #options: TargetWatchOptions;
   readonly #process: TargetProcess = new TargetProcess();
+  readonly #throttling: Throttling = new Throttling();
   readonly #skips: StaleSyncSkipsCounter;
   readonly #caches: TargetCaches;
   readonly #unpublish: () => void;
@@ -189,6 +193,7 @@ class TargetWatch {
       restarts: this.#process.restarts,
       skips: this.#skips.totals,
       metrics: this.#metrics,
+      isThrottled: this.#throttling.isThrottled,
       notes: [...(this.#metrics?.notes ?? []), ...this.#skips.notes, ...this.#caches.notes(this.#commonState())],
       caches: this.#caches.size,
     };
@@ -247,6 +252,7 @@ class TargetWatch {
     if (!isShared && this.#isShared) env.log.info("Target is a single process again", { target: target.name });
     this.#isShared = isShared;
     this.#metrics = metrics;
+    this.#throttling.observe(metrics);
     this.#skips.add(metrics, process);
     const isStandby = metrics.isLeader === false;
     await this.#caches.observe(metrics.caches, { ...times, isNewProcess, isStandby }, signal);

@@ -3,7 +3,7 @@ import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/
 import { stuck, withMessage } from "./cases/jobs.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
-import { series as seriesNamed, sidecar } from "./rule-case.ts";
+import { OPERATOR, series as seriesNamed, sidecar } from "./rule-case.ts";
 import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
 
 const inClusters = (label: string): Series[] =>
@@ -76,6 +76,32 @@ describe.skipIf(promtoolMissing)("notifications", () => {
         ]);
     }
   }
+
+  it("name the client's rate limiter if the workers of the same program wait for it", () => {
+    const alert = "StalewatchQueueNotDraining";
+    const deep = cases.find((one) => one.alert === alert) ?? expect.unreachable();
+    const variants = { a: [270, "operator"], b: [60, "operator"], c: [270, "other"] } as const;
+    const all = Object.entries(variants).flatMap(([cluster, [seconds, job]]) => {
+      const waits = seriesNamed(
+        "rest_client_rate_limiter_duration_seconds_sum",
+        { ...OPERATOR, job },
+        seconds,
+        seconds,
+      );
+      const work = seriesNamed("workqueue_work_duration_seconds_sum", OPERATOR, 300, 300);
+      return withLabels(seriesOf(deep, { waits, work }), { cluster });
+    });
+    const rendered = renderedAlerts(ruleFile(), all, { [alert]: 70 });
+    const causes = rendered.map(({ cluster, description = "" }) => [
+      cluster,
+      /late\. (.*) Next/.exec(description)?.[1],
+    ]);
+    expect(Object.fromEntries(causes)).toEqual({
+      a: "The program is throttled: its workers waited for the client's rate limiter for 90% of their time. Raise that limit, because more workers would only wait.",
+      b: "The sync period is too short, there are too few workers, or the API server is slow.",
+      c: "The sync period is too short, there are too few workers, or requests are throttled or slow.",
+    });
+  });
 
   it("have the labels and texts of their cases", () => {
     expectAll({}, inClusters("cluster"));

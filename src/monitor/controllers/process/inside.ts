@@ -17,7 +17,7 @@ export function causeInside(
   { program, queue: queueName, group, resource }: QueueNames,
   processes: readonly ScrapedProcess[],
 ): Diagnosis | undefined {
-  for (const { name, queues, caches } of processes) {
+  for (const { name, queues, caches, isThrottled } of processes) {
     const queue = queues.find((other) => other.name === queueName);
     const cache = caches.find((other) => other.group === group && other.resource === resource);
     if (!queue && name !== program && cache?.name !== program) continue;
@@ -25,12 +25,15 @@ export function causeInside(
       const next = [{ text: "Read how to fix a stale cache.", command: "stalewatch explain StalewatchCacheStalled" }];
       return { cause: "stale-cache", remark: `: its cache of ${resource} is ${cache.state}`, next };
     }
-    if (queue) return causeOfQueue(queue);
+    if (queue) return causeOfQueue(queue, isThrottled);
   }
   return undefined;
 }
 
-function causeOfQueue({ name, depth, longestRunningSeconds }: ScrapedProcess["queues"][number]): Diagnosis | undefined {
+function causeOfQueue(
+  { name, depth, longestRunningSeconds }: ScrapedProcess["queues"][number],
+  isThrottled: boolean,
+): Diagnosis | undefined {
   if (longestRunningSeconds >= HUNG_SECONDS) {
     return {
       cause: "hung-worker",
@@ -39,13 +42,12 @@ function causeOfQueue({ name, depth, longestRunningSeconds }: ScrapedProcess["qu
     };
   }
   if (depth >= DEEP_QUEUE) {
-    const next = [
-      {
-        text: "Find out how many workers it needs.",
-        command: shell`stalewatch tune ${identifier(name)} --prometheus URL`,
-      },
-    ];
-    return { cause: "deep-queue", remark: ": its work queue is deep", next };
+    const command = shell`stalewatch tune ${identifier(name)} --prometheus URL`;
+    const text = isThrottled
+      ? "Raise the client's rate limit, because more workers would only wait. Find out by how much."
+      : "Find out what limits its workers.";
+    const reason = isThrottled ? ", and its program waits for the client's rate limiter" : "";
+    return { cause: "deep-queue", remark: `: its work queue is deep${reason}`, next: [{ text, command }] };
   }
   if (depth > 0) return undefined;
   return {

@@ -1,5 +1,5 @@
-import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
-import type { RuleGroup } from "./definition.ts";
+import { SKIPPING_CONTROLLERS, THROTTLED_SHARE } from "../../targets/index.ts";
+import { lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import { CONTROLLER, ofQueues, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
 
@@ -35,6 +35,20 @@ const FINISHED_COUNT = orNative(
   ),
   `histogram_quantile(1, ${WORK}) < bool 0`,
 );
+
+function ofAlertedProcess(counter: string): string {
+  return `sum(increase(${counter}{cluster=%q, namespace=%q, job=%q}[2h]))`;
+}
+
+/** The waits of a rate limiter have no label for the controller, so this is the share of all workers of the program. */
+const THROTTLED = `clamp_max(${ofAlertedProcess("rest_client_rate_limiter_duration_seconds_sum")} / (${ofAlertedProcess(`${WORK}_sum`)} > 0), 1)`;
+
+const WHY_DEEP = [
+  `{{ with ${lookUp(THROTTLED)} }}{{ if ge (. | first | value) ${THROTTLED_SHARE} }}`,
+  "The program is throttled: its workers waited for the client's rate limiter for {{ . | first | value | humanizePercentage }} of their time. Raise that limit, because more workers would only wait.",
+  "{{ else }}The sync period is too short, there are too few workers, or the API server is slow.{{ end }}",
+  "{{ else }}The sync period is too short, there are too few workers, or requests are throttled or slow.{{ end }}",
+].join("");
 
 const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) => {
   return `label_replace(${metric}, "controller", "${queue}", "", "")`;
@@ -115,8 +129,7 @@ and
       for: "5m",
       when: "more objects than the threshold were waiting in over half of the last 2 hours",
       summary: `${NAME} cannot drain its queue`,
-      description:
-        "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. The sync period is too short, or there are too few workers.",
+      description: `The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. ${WHY_DEEP}`,
       next: 'stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }} --prometheus URL',
       dashboard: "sync-period",
     },

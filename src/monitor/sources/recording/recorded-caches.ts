@@ -1,7 +1,7 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import { CacheLag, HeadTable } from "../../lag/index.ts";
-import { knownScope, parseTargetMetrics, type TargetCacheStatus } from "../../targets/index.ts";
+import { knownScope, parseTargetMetrics, type TargetCacheStatus, Throttling } from "../../targets/index.ts";
 import { itemTypeOf } from "../dump/format.ts";
 import type { ScrapedProcess } from "../source.ts";
 import type { RecordedLine, RecordedSample } from "./format.ts";
@@ -28,6 +28,7 @@ interface Scrape extends Pick<ScrapedProcess, "queues"> {
   /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
   readonly validUntil: number;
   readonly isLeader: boolean | undefined;
+  readonly throttling: Throttling;
 }
 
 /** The assumed interval until the second scrape of a target. */
@@ -66,10 +67,15 @@ export class RecordedCaches {
 
   /** The targets that respond, without those on standby. */
   processes(now: number): readonly ScrapedProcess[] {
-    return [...this.#scrapes].flatMap(([name, { validUntil, isLeader, queues }]) => {
+    return [...this.#scrapes].flatMap(([name, { validUntil, isLeader, queues, throttling }]) => {
       if (now > validUntil || isLeader === false) return [];
       const own = [...this.#caches.values()].filter(({ labels }) => labels.target === name);
-      return { name, queues, caches: own.map(({ labels, lag }) => ({ ...labels, state: lag.status().state })) };
+      return {
+        name,
+        queues,
+        isThrottled: throttling.isThrottled,
+        caches: own.map(({ labels, lag }) => ({ ...labels, state: lag.status().state })),
+      };
     });
   }
 
@@ -98,7 +104,10 @@ export class RecordedCaches {
     const metrics = parseTargetMetrics({ samples: page, types: new Map(), duplicates: 0, malformed: 0 });
     const at = this.#now;
     const intervalMs = at - (this.#scrapes.get(target)?.at ?? at - FIRST_INTERVAL_MS);
+    const throttling = this.#scrapes.get(target)?.throttling ?? new Throttling();
+    throttling.observe(metrics);
     this.#scrapes.set(target, {
+      throttling,
       at,
       validUntil: at + 2 * intervalMs,
       isLeader: metrics.isLeader,

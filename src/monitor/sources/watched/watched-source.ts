@@ -18,7 +18,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
 import { isBuiltIn, lookupResources, type OwnerOptions } from "../../objects/index.ts";
-import { type Target, targetCacheView, type TargetGroup, Targets, targetView } from "../../targets/index.ts";
+import { type Target, targetCacheView, type TargetGroup, Targets } from "../../targets/index.ts";
 import { skipUndecodable } from "../changes.ts";
 import { cachedScope } from "../scopes.ts";
 import type { Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "../source.ts";
@@ -179,9 +179,13 @@ export class WatchedSource implements Source {
     const caches = this.targets.caches().map(targetCacheView);
     return this.targets
       .status()
-      .map(targetView)
-      .filter(({ up, leader }) => up === true && leader !== false)
-      .map(({ name, queues }) => ({ name, queues, caches: caches.filter(({ target }) => target === name) }));
+      .filter(({ up, metrics }) => up === true && metrics?.isLeader !== false)
+      .map(({ name, metrics, isThrottled }) => ({
+        name,
+        queues: metrics?.queues ?? [],
+        isThrottled,
+        caches: caches.filter(({ target }) => target === name),
+      }));
   }
 
   serverLag(): ServerLag {

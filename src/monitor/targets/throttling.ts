@@ -1,0 +1,30 @@
+import type { TargetMetrics } from "./scraped-metrics.ts";
+
+/** A program is throttled if its requests wait for the client's rate limiter during this share of its workers' time. */
+export const THROTTLED_SHARE = 0.25;
+
+/** In less work, one burst of requests would decide. */
+const MIN_WORK_SECONDS = 10;
+
+const START = { work: 0, waits: 0 };
+
+/** Tells from the scrapes of one process whether it is throttled. A single scrape covers the time since the process started. */
+export class Throttling {
+  #before = START;
+  #isThrottled = false;
+
+  /** False also if the process does not export its waits. */
+  get isThrottled(): boolean {
+    return this.#isThrottled;
+  }
+
+  observe({ queues, rateLimiterSeconds: waits }: Pick<TargetMetrics, "queues" | "rateLimiterSeconds">): void {
+    const work = queues.reduce((sum, { workDuration }) => sum + workDuration.seconds, 0);
+    const hasRestarted = work < this.#before.work || waits < this.#before.waits;
+    if (hasRestarted) [this.#before, this.#isThrottled] = [START, false];
+    const worked = work - this.#before.work;
+    if (worked < MIN_WORK_SECONDS) return;
+    this.#isThrottled = (waits - this.#before.waits) / worked >= THROTTLED_SHARE;
+    this.#before = { work, waits };
+  }
+}
