@@ -38,7 +38,7 @@ function samplesOf(query: string, at: number, history: readonly Scrape[]): reado
   if (/^(timestamp|count)/.test(query)) return at - last < 300 ? [[at, last]] : [];
   if (query.includes("max_concurrent_reconciles")) return [[at, 1]];
   const counter = METRICS[/^sum .*\((\w+)\{/.exec(query)?.[1] ?? ""];
-  return counter ? history.map((scrape) => [scrape.atSeconds, scrape[counter]]) : [];
+  return counter ? history.map((scrape) => [scrape.atSeconds, scrape[counter] ?? 0]) : [];
 }
 
 const prometheus: RequestListener = ({ url = "" }, response) => {
@@ -62,15 +62,18 @@ async function tune(...args: string[]): Promise<{ code: number; text: string }> 
   return { code, text: terminal.stdout() + terminal.stderr() };
 }
 
-it("ranks all controllers by headroom, with one line each", async () => {
+it("starts with the verdict, and has a row only for the controllers that need a change", async () => {
   const { code, text } = await tune();
-  expect(text.split("\n", 5).map((line) => line.split(/ {2,}/))).toEqual([
-    ["CONTROLLER", "JOB", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
-    ["orders", "shop", expect.stringMatching(/^-\d\d%$/), "0%", "resyncs", "2m", "-", "period: 2m -> 15m"],
-    ["orders", "new", "80%", "0%", "changes", "-", "-", "ask again in 55m"],
-    ["mail", "shop", "90%", "67%", "retries", "-", "-", "fix the errors"],
-    ["gone", "shop", "-", "-", "-", "-", "-", "not scraped for 25m"],
+  expect(text.split("\n", 6).map((line) => line.split(/ {2,}/))).toEqual([
+    ["2 of 4 controllers need a change, and 1 could not be judged."],
+    [""],
+    ["CONTROLLER", "JOB", "LIMIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
+    ["orders", "shop", "period", expect.stringMatching(/^-\d\d%$/), "0%", "resyncs", "2m", "-", "period: 2m -> 15m"],
+    ["mail", "shop", "errors", "90%", "67%", "retries", "-", "-", "fix the errors"],
+    [""],
   ]);
+  expect(text).toMatch(/Set:\n {2}orders \(shop\):\n {4}SyncPeriod: .*15 \* time.Minute/);
+  expect(text).toMatch(/gone: not scraped for 25m[^]*1 controller keeps up, with a headroom of 80%/);
   expect(code).toBe(0);
 });
 

@@ -61,7 +61,9 @@ export const command: Command<TuneSettings> = {
       }
       const answer = recommend(argument ?? "", await measure(settings, context, options), predictOrSimulate);
       await print(terminal, settings, answer, () => renderRecommendation(answer));
-      return answer.decision === "not-enough-data" ? EXIT.failure : EXIT.success;
+      const isAnswered =
+        answer.decision !== "not-enough-data" || answer.limit === "api-server" || answer.limit === "cpu";
+      return isAnswered ? EXIT.success : EXIT.failure;
     } finally {
       // Also after an error, and never in the middle of JSON.
       if (settings.explain)

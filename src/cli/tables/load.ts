@@ -1,5 +1,30 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import type { Cause, Load } from "../../runtime/tuning/index.ts";
+import type { Cause, Limit, Load, WorkerTime } from "../../runtime/tuning/index.ts";
+
+export const LIMITS: Readonly<Record<Limit, string>> = {
+  "rate-limiter": "rate limiter",
+  "api-server": "API server",
+  cpu: "CPU",
+  errors: "errors",
+  workers: "workers",
+  period: "period",
+};
+
+/** No sentence if nothing is known. */
+export function describeWorkerTime(time: WorkerTime | null): readonly string[] {
+  const shares = Object.entries({ "rate limiter": time?.rateLimiter, "API server": time?.apiServer, CPU: time?.cpu });
+  const known = shares.flatMap(([name, share]) => (typeof share === "number" ? [{ name, share }] : []));
+  if (known.length === 0) return [];
+  const rest = Math.max(
+    0,
+    known.reduce((left, { share }) => left - share, 1),
+  );
+  const parts = [
+    ...known,
+    { name: known.length < shares.length ? "not measured" : "other", share: Number(rest.toFixed(3)) },
+  ];
+  return [`Time in reconciles: ${parts.map(({ name, share }) => `${percent(share)} ${name}`).join("; ")}.`];
+}
 
 /** Sentences about how busy a controller is, and why. */
 export function describeLoad(load: Load): readonly string[] {
@@ -8,7 +33,11 @@ export function describeLoad(load: Load): readonly string[] {
     workers === null || utilization === null
       ? `On average, ${Number(busyWorkers.toFixed(2))} of an unknown number of workers are busy (--workers).`
       : `${pluralize(workers, "worker")} ${workers === 1 ? "is" : "are"} busy ${percent(utilization)} of the time.`;
-  const headroom = `${busy} ${isBacklogged ? "The queue is hardly ever empty. " : ""}Headroom: ${headroomOf(load)}.`;
+  const hanging =
+    load.hangingWorkers > 0
+      ? `At least ${pluralize(load.hangingWorkers, "reconcile")} ${load.hangingWorkers === 1 ? "hangs" : "hang"}. `
+      : "";
+  const headroom = `${busy} ${hanging}${isBacklogged ? "The queue is hardly ever empty. " : ""}Headroom: ${headroomOf(load)}.`;
   if (parts.length === 0) return [headroom, "No reconcile has ended."];
   const split = parts.map(({ causes, share }) => `${percent(share)} ${either(causes)}`).join("; ");
   const isUnclear = parts.some(({ causes }) => causes.length > 1);

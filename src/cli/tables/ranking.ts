@@ -1,23 +1,24 @@
 import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
-import { exactDuration, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Load, MAX_ERROR_SHARE, usualPeriod } from "../../runtime/tuning/index.ts";
+import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
+import { type Inputs, type Load, usualPeriod } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";
-import { either, headroomOf, percent } from "./load.ts";
+import { either, headroomOf, LIMITS, percent } from "./load.ts";
 import { renderMissing, wrapped } from "./tune.ts";
 
-/** Renders one line per controller, and the notes below. */
-export function renderRanking({ controllers, missing }: Ranking): string {
+/** Renders the verdict, a row for each controller that needs a change, their settings, and the rest in a few words. */
+export function renderRanking({ controllers: all, missing, leftOut }: Ranking): string {
   if (missing.length > 0) return renderMissing(missing);
+  const controllers = all.filter(needsChange);
+  const rest = all.filter((one) => !needsChange(one));
   // A label that all have in common distinguishes nothing.
-  const labels = ["cluster", "namespace", "job"].filter(
-    (name) => new Set(controllers.map((one) => one.labels[name])).size > 1,
-  );
+  const labels = ["cluster", "namespace", "job"].filter((name) => new Set(all.map((one) => one.labels[name])).size > 1);
   const rows = controllers.map((one) => {
     const { controller, inputs } = one;
     const load = one.load?.endedSecondsAgo === null ? one.load : undefined;
     return [
       controller,
       ...labels.map((name) => one.labels[name] ?? "-"),
+      one.limit ? LIMITS[one.limit] : "-",
       load ? headroomOf(load) : "-",
       typeof load?.errorShare === "number" ? percent(load.errorShare) : "-",
       load ? largestOf(load) : "-",
@@ -29,6 +30,7 @@ export function renderRanking({ controllers, missing }: Ranking): string {
   const header = [
     "CONTROLLER",
     ...labels.map((name) => name.toUpperCase()),
+    "LIMIT",
     "HEADROOM",
     "ERRORS",
     "LOAD",
@@ -37,16 +39,75 @@ export function renderRanking({ controllers, missing }: Ranking): string {
     "ADVICE",
   ];
   const nameOf = (one: RankedController): string =>
-    controllers.some((other) => other !== one && other.controller === one.controller)
+    all.some((other) => other !== one && other.controller === one.controller)
       ? `${one.controller} (${labels.map((name) => one.labels[name] ?? "-").join(", ")})`
       : one.controller;
-  const notes = controllers.flatMap((one) =>
+  const notes = all.flatMap((one) =>
     one.load?.endedSecondsAgo === null ? one.notes.map((note) => wrapped(`${nameOf(one)}: ${note}`, "  - ")) : [],
   );
   const next = wrapped(
     "Add the name of a controller to see the reasons, the setting and what is not known. Do that before you change a period.",
   );
-  return `${renderTable(header, rows)}${notes.length > 0 ? `\nNote:\n${notes.join("")}` : ""}\n${next}`;
+  const settings = controllers.flatMap((one) =>
+    one.limit && one.apply
+      ? [`  ${oneLine(nameOf(one))}:\n`, ...one.apply.split("\n").map((line) => `    ${oneLine(line)}\n`)]
+      : [],
+  );
+  const doubts = controllers.flatMap((one) =>
+    one.notRuledOut.map((text) => wrapped(`${nameOf(one)}: ${text}`, "  - ")),
+  );
+  const unseen = rest.filter((one) => !isSeen(one));
+  return [
+    verdictOf(controllers.length, all.length, unseen.length),
+    rows.length > 0 && renderTable(header, rows),
+    section("Set", settings),
+    section("Not ruled out", doubts),
+    section(
+      "Not judged",
+      unseen.map((one) => wrapped(`${nameOf(one)}: ${adviceOf(one)}`, "  - ")),
+    ),
+    section("Note", notes),
+    describeRest(rest.filter(isSeen), leftOut.length) + next,
+  ]
+    .filter(Boolean)
+    .join("\n");
+}
+
+function section(title: string, lines: readonly string[]): string {
+  return lines.length > 0 ? `${title}:\n${lines.join("")}` : "";
+}
+
+function verdictOf(changes: number, all: number, unseen: number): string {
+  const count = `${changes} of ${pluralize(all, "controller")} ${changes === 1 ? "needs" : "need"} a change`;
+  return `${count}${unseen > 0 ? `, and ${unseen} could not be judged` : ""}.\n`;
+}
+
+function describeRest(rest: readonly RankedController[], leftOut: number): string {
+  const waiting = rest.filter(({ decision }) => decision === "not-enough-data").length;
+  const least = rest[0]?.load;
+  const sentences = [
+    least &&
+      `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${headroomOf(least).replace("≥", "")} or more.`,
+    waiting > 0 && `For ${waiting}, there is not enough data to judge the period.`,
+    leftOut > 0 &&
+      `${pluralize(leftOut, "queue")} of Kubernetes' libraries or of Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
+  ].filter(Boolean);
+  return sentences.length > 0 ? wrapped(sentences.join(" ")) : "";
+}
+
+function isSeen({ load }: RankedController): boolean {
+  return load?.endedSecondsAgo === null;
+}
+
+function isBusy(load: Load): boolean {
+  return load.headroom < MIN_HEADROOM && (load.workers !== null || load.isBacklogged);
+}
+
+function needsChange({ load, limit, decision, syncPeriodSeconds }: RankedController): boolean {
+  if (load?.endedSecondsAgo !== null) return false;
+  return (
+    limit !== null || load.hangingWorkers > 0 || isBusy(load) || (decision === "change" && syncPeriodSeconds !== null)
+  );
 }
 
 function durationOf(input: Inputs["syncPeriodSeconds"]): string {
@@ -66,12 +127,14 @@ function adviceOf(answer: RankedController): string {
   const { load } = answer;
   if (load === null) return `needs: ${firstMissing(answer)}`;
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
-  if ((load.errorShare ?? 0) > MAX_ERROR_SHARE) return "fix the errors";
+  if (answer.limit === "errors") return "fix the errors";
+  if (answer.limit === "api-server") return "check the API server";
+  if (answer.limit === "cpu") return "more CPU, or less work";
+  if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "hanging worker")}: set a timeout`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1)) return "keys wait: check for hanging workers";
-  const isBusy = load.headroom < MIN_HEADROOM && (load.workers !== null || load.isBacklogged);
   const advice = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
   const isRemedy = answer.apply !== null && (answer.syncPeriodSeconds !== null || answer.recommendedSeconds === null);
-  return isBusy && !isRemedy ? `very busy; ${advice}` : advice;
+  return isBusy(load) && !isRemedy ? `very busy; ${advice}` : advice;
 }
 
 function nextStep(answer: RankedController, { reconcilesPerSecond, seconds }: Load): string {

@@ -3,14 +3,17 @@ import { type Inputs, type Recommendation, ROUND_OF_REQUEUES, usualPeriod } from
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable } from "../output.ts";
-import { describeLoad } from "./load.ts";
+import { describeLoad, describeWorkerTime, LIMITS } from "./load.ts";
 
 const WIDTH = 80;
 
 /** Renders the answer first, then its reasons, the setting to paste and the inputs, for a terminal of 80 columns. */
 export function renderRecommendation(answer: Recommendation): string {
   const measured = `${answer.notes.length > 0 ? `\nNote:\n${bullets(answer.notes)}` : ""}${renderLoad(answer)}`;
-  if (answer.decision === "not-enough-data") return `${renderMissing(answer.missing)}${measured}`;
+  if (answer.reasons.length === 0) return `${renderMissing(answer.missing)}${measured}`;
+  // The model has had no part in this advice.
+  if (answer.rangeSeconds === null && answer.workersNeeded === null && answer.workerTime !== null)
+    return `${renderAdvice(answer)}${measured}`;
   return `${renderAdvice(answer)}${renderCapacity(answer)}${measured}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
 }
 
@@ -18,9 +21,9 @@ export function renderMissing(missing: readonly string[]): string {
   return `No recommendation. This is missing:\n${bullets(missing)}`;
 }
 
-function renderLoad({ load }: Recommendation): string {
+function renderLoad({ load, workerTime }: Recommendation): string {
   return load
-    ? `\nLoad in ${load.endedSecondsAgo === null ? "the" : "its"} last ${roundedDuration(load.seconds)}:\n${bullets(describeLoad(load))}`
+    ? `\nLoad in ${load.endedSecondsAgo === null ? "the" : "its"} last ${roundedDuration(load.seconds)}:\n${bullets([...describeLoad(load), ...describeWorkerTime(workerTime)])}`
     : "";
 }
 
@@ -29,7 +32,8 @@ export function renderAdvice(answer: Recommendation): string {
     ?.split("\n")
     .map((line) => `  ${oneLine(line)}\n`)
     .join("");
-  return `${headline(answer)}\n${bullets(answer.reasons)}${apply ? `\nSet:\n${apply}` : ""}`;
+  const doubts = answer.notRuledOut.length > 0 ? `\nNot ruled out:\n${bullets(answer.notRuledOut)}` : "";
+  return `${headline(answer)}\n${bullets(answer.reasons)}${apply ? `\nSet:\n${apply}` : ""}${doubts}`;
 }
 
 function headline(answer: Recommendation): string {
@@ -43,8 +47,14 @@ function headline(answer: Recommendation): string {
     inputs,
   } = answer;
   if (recommendedSeconds === null || rangeSeconds === null) {
+    if (decision === "not-enough-data" && answer.limit)
+      return `Limit: ${LIMITS[answer.limit]}    (more workers do not help)`;
     const before = inputs.workers?.value;
-    return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (no sync period alone helps)`;
+    const why =
+      answer.shortestSafeSeconds === null && answer.load?.isBacklogged
+        ? "the queue does not drain"
+        : "no sync period alone helps";
+    return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (${why})`;
   }
   const [shortest, longest] = rangeSeconds;
   const roundedUp = (seconds: number): string =>

@@ -11,6 +11,7 @@ import {
   type Values,
 } from "../../runtime/tuning/index.ts";
 import { loadOf } from "./load.ts";
+import { pressureOf } from "./pressure.ts";
 import type { Batch } from "./resyncs.ts";
 import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import {
@@ -22,6 +23,7 @@ import {
   livesOf,
   MIN_BATCH,
   MIN_SCRAPES,
+  OVERLOAD_SCRAPES,
   quantile,
   type Scrape,
   type Step,
@@ -50,7 +52,10 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
     .filter(({ length }) => length > 0)
     .toSorted(([a], [b]) => (a?.atSeconds ?? 0) - (b?.atSeconds ?? 0));
   const rhythm = findRhythm(lives, processes, known);
-  const { inputs, ...measurement } = measureInputs(processes, lives, rhythm, known);
+  const pressure = pressureOf(processes, known);
+  const isOverloaded = pressure?.isOverloaded ?? false;
+  const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
+  const { inputs, ...measurement } = measureInputs(processes, lives, rhythm, known, least);
   const { resyncs, requeues } = rhythm;
   return {
     ...measurement,
@@ -60,8 +65,11 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
         requeueAfterSeconds: requeues?.ofAll ? requeues.seconds : undefined,
       }),
       ...inputs,
+      // Earlier processes may have had another number.
+      ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
     },
-    load: loadOf(lives, processes, rhythm, known),
+    load: loadOf(lives, processes, rhythm, known, isOverloaded),
+    pressure,
     notes: contradictions(rhythm, known, intervalOf(lives.flat())),
   };
 }
@@ -71,6 +79,7 @@ function measureInputs(
   lives: readonly Life[],
   rhythm: Rhythm,
   given: Partial<Values>,
+  leastScrapes: number,
 ): Measurement {
   const steps = lives.flat();
   const { requeues } = rhythm;
@@ -93,7 +102,7 @@ function measureInputs(
   // Requeues show the objects and their reconciles, as a resync does.
   const period = reconciles > 0 && !requeues?.ofAll ? known.syncPeriodSeconds : 0;
   const tooShort = missingHistory(historySeconds, reconciles, period);
-  if (scrapes < MIN_SCRAPES) return tooFewScrapes(scrapes, interval, tooShort);
+  if (scrapes < leastScrapes) return tooFewScrapes(scrapes, interval, tooShort);
   if (tooShort.missing.length > 0) return { inputs: {}, ...tooShort };
 
   const errorShare = total(steps, "errors") / reconciles;

@@ -26,6 +26,7 @@ export function loadOf(
   processes: readonly (readonly Scrape[])[],
   rhythm: Rhythm,
   known: Partial<Values>,
+  isOverloaded: boolean,
 ): MeasuredLoad | undefined {
   const end = endOf(lives.flat());
   const working = processes.filter((life) => (life.at(-1)?.adds ?? 0) > 0);
@@ -37,7 +38,7 @@ export function loadOf(
   if (all.every(({ length }) => length === 0)) return undefined;
   const latest = ofBusiest(recent(all, rhythm.resyncs.syncPeriodSeconds));
   const stuck = sinceStuck(latest);
-  const steps = stuck ?? sinceFailing(latest);
+  const steps = stuck ?? sinceFailing(isOverloaded ? sinceBacklog(latest) : latest);
   const seconds = total(steps, "seconds");
   const reconciles = total(steps, "reconciles");
   const parts =
@@ -53,9 +54,10 @@ export function loadOf(
     endedSecondsAgo: null,
     reconcilesPerSecond: rounded(reconciles / seconds),
     busyWorkers: rounded(busyWorkersOf(steps)),
-    workers: known.workers ?? workersOf(all.flat()) ?? null,
+    hangingWorkers: 0,
+    workers: known.workers ?? workersOf(steps) ?? workersOf(all.flat()) ?? null,
     errorShare: reconciles > 0 ? rounded(Math.min(1, total(steps, "errors") / reconciles)) : null,
-    isBacklogged: stuck !== undefined || isAlwaysDeep(steps),
+    isBacklogged: stuck !== undefined || isOverloaded || isAlwaysDeep(steps),
     parts: reconciles > 0 ? sharesOf(parts) : [],
   };
 }
@@ -97,6 +99,18 @@ function sinceStuck(steps: readonly Step[]): readonly Step[] | undefined {
   const stuck = steps.slice(moved + 1);
   const usualSeconds = total(steps, "workSeconds") / total(steps, "reconciles") || 0;
   return total(stuck, "seconds") > Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds) ? stuck : undefined;
+}
+
+/** A reconcile that has not ended is in no histogram. `unfinishedSeconds` is the sum of all that run, so this is the least number. */
+export function hangingWorkersOf(load: MeasuredLoad, longestSeconds = 0, unfinishedSeconds = 0): number {
+  const usualSeconds = load.busyWorkers / load.reconcilesPerSecond || 0;
+  if (longestSeconds <= Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds)) return 0;
+  return Math.max(1, Math.ceil(unfinishedSeconds / longestSeconds - 0.1));
+}
+
+/** The calm time before an overload says nothing about today's load. */
+function sinceBacklog(steps: readonly Step[]): readonly Step[] {
+  return steps.slice(steps.slice(0, -1).findLastIndex(({ depthBefore }) => depthBefore <= 0) + 1);
 }
 
 /** Fewer say little about the workers. */

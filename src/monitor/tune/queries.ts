@@ -3,6 +3,7 @@ import {
   type Inputs,
   inputsFrom,
   type Measurement,
+  type ProcessUse,
   resyncObjects,
   resyncReconcileSeconds,
   syncPeriod,
@@ -10,7 +11,8 @@ import {
 } from "../../runtime/tuning/index.ts";
 import type { Series } from "../targets/index.ts";
 import { measureHistory } from "./history.ts";
-import type { Scrape } from "./steps.ts";
+import { hangingWorkersOf } from "./load.ts";
+import { MIN_SCRAPES, type ProcessCounter, type Scrape } from "./steps.ts";
 
 /** Evaluates PromQL at a Unix time, which defaults to now. */
 export type Query = (promql: string, atSeconds?: number) => Promise<readonly Series[]>;
@@ -26,6 +28,10 @@ export interface QueryOptions {
 const IDENTITY = ["cluster", "namespace", "job"];
 /** A week at 15 s. */
 const MAX_SCRAPES = 40_320;
+/** Per series and query. VictoriaMetrics refuses more than 30,000. */
+const MAX_POINTS = MAX_SCRAPES / 2;
+/** The labels of the metrics themselves. Series that differ only in others are copies, as from two replicas of Prometheus. */
+const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host";
 
 export interface Queue {
   readonly name: string;
@@ -91,24 +97,38 @@ export async function measureWithPrometheus(
     return refusal("A second scrape of workqueue_adds_total in a row. Try again after the next one.");
 
   const now = latest[0]?.samples[0]?.[0];
-  const window = `[${Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES)) * interval}s:${interval}s]`;
-  const history = async (promql: string): Promise<readonly Series[]> => {
-    const series = await query(`sum by (${IDENTITY.join(", ")}, instance) (${promql})${window}`, now);
-    return series.filter((one) => identities.has(identityOf(one)));
-  };
-  const exported = await readGauges(controller, { ...options, query: (promql) => query(promql, now) });
+  const points = Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES));
+  const last =
+    (count: number): History =>
+    async (promql) =>
+      (await readHistory(query, promql, count, interval, now)).filter((one) => identities.has(identityOf(one)));
+  const history = last(points);
+  const gauge: Gauge = async (promql) => (await query(`max(${promql})`, now))[0]?.samples[0]?.[1];
+  const { ofProcess } = selectorsOf(controller, {
+    ...options,
+    selector: [...identities, options.selector].filter(Boolean).join(","),
+  });
+  const exported = await readGauges(gauge, selectorsOf(controller, options));
   const known = { ...exported, ...given };
   const series = await readSeries(history, selectorsOf(controller, options), exported.resync !== undefined);
+  const hasWorked = series.reconciles.some(
+    ({ samples }) => new Set(samples.slice(-MIN_SCRAPES).map(([, count]) => count)).size > 1,
+  );
+  if (!hasWorked && (await gauge(ofProcess("leader_election_master_status"))) === 0)
+    return refusal("The leader: only a standby is scraped. Check that a leader runs, and that its target is up.");
   const absent = absentMetric(series);
   if (absent)
     return refusal(
       `${absent}. Check that the controller has reconciled something, and that no metric_relabel_configs drop the metric.`,
     );
 
+  const shared = hasWorked ? await readProcess(last(Math.min(points, MIN_SCRAPES)), ofProcess) : {};
   const measured = measureHistory(
-    series.adds.map((adds) => scrapesOf(adds, series)),
+    series.adds.map((adds) => scrapesOf(adds, series, shared)),
     valuesOf(known),
   );
+  const { pressure } = measured;
+  const cpu = pressure && (await readCpu(gauge, ofProcess, latest, pressure.seconds, exported.resync !== undefined));
   // A counter that does not exist has measured nothing.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
     Record<string, readonly Series[]>
@@ -117,8 +137,14 @@ export async function measureWithPrometheus(
   return {
     ...measured,
     inputs: { ...Object.fromEntries(inputs), ...known },
+    pressure: pressure && { ...pressure, process: { ...pressure.process, ...cpu } },
     load: measured.load && {
       ...measured.load,
+      hangingWorkers: hangingWorkersOf(
+        measured.load,
+        await gauge(ofQueue("workqueue_longest_running_processor_seconds")),
+        await gauge(ofQueue("workqueue_unfinished_work_seconds")),
+      ),
       // --workers can be a plan.
       ...(exported.workers && { workers: exported.workers.value }),
       endedSecondsAgo: ended ? Math.round(ended.agoSeconds) : null,
@@ -128,7 +154,35 @@ export async function measureWithPrometheus(
   };
 }
 
+type History = (promql: string) => Promise<readonly Series[]>;
+type Gauge = (promql: string) => Promise<number | undefined>;
+
+/** One series per process, with the last `count` points. */
+async function readHistory(
+  query: Query,
+  promql: string,
+  count: number,
+  interval: number,
+  now: number | undefined,
+): Promise<readonly Series[]> {
+  const process = `${IDENTITY.join(", ")}, instance`;
+  const sum = `sum by (${process}) (max by (${process}, ${OWN_LABELS}) (${promql}))`;
+  const joined = new Map<string, Series>();
+  for (let done = 0; done < count; done += MAX_POINTS) {
+    const window = `[${Math.min(MAX_POINTS, count - done) * interval}s:${interval}s]`;
+    for (const one of await query(`${sum}${window}`, now && now - done * interval)) {
+      const key = matchersOf([...IDENTITY, "instance"], one.labels);
+      const later = joined.get(key)?.samples ?? [];
+      // Some engines include both ends of a window.
+      const earlier = one.samples.filter(([atSeconds]) => atSeconds < (later[0]?.[0] ?? Infinity));
+      joined.set(key, { ...one, samples: [...earlier, ...later] });
+    }
+  }
+  return [...joined.values()];
+}
+
 interface Selectors {
+  readonly ofProcess: (metric: string, more?: string) => string;
   readonly ofQueue: (metric: string, more?: string) => string;
   readonly ofController: (metric: string, more?: string) => string;
 }
@@ -138,14 +192,14 @@ function selectorsOf(controller: string, { selector }: QueryOptions): Selectors 
     (label: string) =>
     (metric: string, more = ""): string =>
       `${metric}{${[`${label}=${JSON.stringify(controller)}`, more, selector].filter(Boolean).join(",")}}`;
-  return { ofQueue: matching("name"), ofController: matching("controller") };
+  return {
+    ofProcess: (metric, more = "") => `${metric}{${[more, selector].filter(Boolean).join(",")}}`,
+    ofQueue: matching("name"),
+    ofController: matching("controller"),
+  };
 }
 
-async function readGauges(controller: string, options: QueryOptions): Promise<Inputs> {
-  const { query } = options;
-  const { ofQueue, ofController } = selectorsOf(controller, options);
-  const gauge = async (promql: string): Promise<number | undefined> =>
-    (await query(`max(${promql})`))[0]?.samples[0]?.[1];
+async function readGauges(gauge: Gauge, { ofQueue, ofController }: Selectors): Promise<Inputs> {
   const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
     inputsFrom(metric, { [name]: await gauge(ofController(metric)) });
 
@@ -165,10 +219,62 @@ async function readGauges(controller: string, options: QueryOptions): Promise<In
   };
 }
 
-type Columns = Readonly<Record<Exclude<keyof Scrape, "atSeconds">, readonly Series[]>>;
+type Columns = Readonly<Record<Exclude<keyof Scrape, "atSeconds" | ProcessCounter>, readonly Series[]>>;
+type ProcessColumns = Readonly<Partial<Record<ProcessCounter, readonly Series[]>>>;
+
+/** The `part` of a native histogram. An engine without them would reject the function. */
+async function nativePart(history: History, part: "sum" | "count", metric: string): Promise<readonly Series[]> {
+  const isStored = (await history(`count without () (${metric})`)).length > 0;
+  return isStored ? await history(`histogram_${part}(${metric})`) : [];
+}
+
+async function readProcess(history: History, ofProcess: Selectors["ofProcess"]): Promise<ProcessColumns> {
+  const seconds = async (metric: string): Promise<readonly Series[]> => {
+    const classic = await history(ofProcess(`${metric}_sum`));
+    return classic.length > 0 ? classic : await nativePart(history, "sum", ofProcess(metric));
+  };
+  return {
+    processWorkSeconds: await seconds("workqueue_work_duration_seconds"),
+    limiterSeconds: await seconds("rest_client_rate_limiter_duration_seconds"),
+    requestSeconds: await seconds("rest_client_request_duration_seconds"),
+    requests: await history(ofProcess("rest_client_requests_total")),
+    rejections: await history(ofProcess("rest_client_requests_total", 'code="429"')),
+    conflicts: await history(ofProcess("rest_client_requests_total", 'code="409"')),
+    cpuSeconds: await history(ofProcess("process_cpu_seconds_total")),
+  };
+}
+
+/** The kubelet knows the limit of a container. Its series have the pod in common with the controller's. */
+async function readCpu(
+  gauge: Gauge,
+  ofProcess: Selectors["ofProcess"],
+  replicas: readonly Series[],
+  seconds: number,
+  isLibrary: boolean,
+): Promise<ProcessUse> {
+  const shares: number[] = [];
+  const pods = replicas
+    .filter(({ labels }) => labels["pod"])
+    .map(({ labels }) =>
+      matchersOf(
+        ["cluster", "namespace", "pod", "container"].filter((name) => name in labels),
+        labels,
+      ),
+    );
+  for (const pod of new Set(pods)) {
+    const rate = (name: string): string => `rate(container_cpu_cfs_${name}_total{${pod}}[${Math.ceil(seconds)}s])`;
+    const share = await gauge(`${rate("throttled_periods")} / (${rate("periods")} > 0)`);
+    if (share !== undefined) shares.push(share);
+  }
+  return {
+    // JavaScript runs on one thread.
+    cores: isLibrary ? 1 : await gauge(ofProcess("go_sched_gomaxprocs_threads")),
+    throttledShare: shares.length > 0 ? Math.max(...shares) : undefined,
+  };
+}
 
 async function readSeries(
-  history: (promql: string) => Promise<readonly Series[]>,
+  history: History,
   { ofQueue, ofController }: Selectors,
   isLibrary: boolean,
 ): Promise<Columns> {
@@ -181,11 +287,7 @@ async function readSeries(
   };
   const work = async (part: "sum" | "count"): Promise<readonly Series[]> => {
     const classic = await current(ofQueue(`workqueue_work_duration_seconds_${part}`));
-    if (classic.length > 0) return classic;
-    const native = ofQueue("workqueue_work_duration_seconds");
-    // An engine without native histograms would reject the function.
-    const isStored = (await history(`count without () (${native})`)).length > 0;
-    return isStored ? await current(`histogram_${part}(${native})`) : [];
+    return classic.length > 0 ? classic : await nativePart(current, part, ofQueue("workqueue_work_duration_seconds"));
   };
   const errors = await current(ofController("controller_runtime_reconcile_errors_total"));
   const triggers = async (matcher: string): Promise<readonly Series[]> =>
@@ -243,7 +345,7 @@ async function lastScrape(
   { query, historySeconds }: QueryOptions,
 ): Promise<{ readonly atSeconds: number; readonly agoSeconds: number } | undefined> {
   for (const seconds of new Set([3_600, 86_400, Infinity].map((most) => Math.ceil(Math.min(most, historySeconds))))) {
-    const step = Math.min(Math.ceil(seconds / 3_600), 60);
+    const step = Math.max(Math.min(Math.ceil(seconds / 3_600), 60), Math.ceil(seconds / MAX_POINTS));
     const [last] = (await query(`max(max_over_time(${timestamps}[${seconds}s:${step}s]))`))[0]?.samples ?? [];
     if (last) return { atSeconds: last[1], agoSeconds: last[0] - last[1] };
   }
@@ -278,16 +380,19 @@ function sameInstance(series: readonly Series[], other: Series | undefined): Ser
 }
 
 /** Joins the series of one process by time. Omits scrapes that have not measured the work. */
-function scrapesOf(adds: Series, series: Columns): readonly Scrape[] {
-  const columns = Object.entries(series).map(
-    ([name, all]) => [name, new Map(sameInstance(all, adds)?.samples)] as const,
-  );
+function scrapesOf(adds: Series, series: Columns, shared: ProcessColumns): readonly Scrape[] {
+  const byTime = (all: Columns | ProcessColumns): (readonly [string, ReadonlyMap<number, number>])[] =>
+    Object.entries(all).map(([name, column]) => [name, new Map(sameInstance(column, adds)?.samples)]);
+  const [columns, optional] = [byTime(series), byTime(shared)];
   const worked = new Map(sameInstance(series.workSeconds, adds)?.samples);
   const measured = adds.samples.filter(([atSeconds]) => worked.has(atSeconds));
   return measured.map(([atSeconds]) => {
     return {
       atSeconds,
       ...Object.fromEntries(columns.map(([name, values]) => [name, values.get(atSeconds) ?? 0])),
+      ...Object.fromEntries(
+        optional.filter(([, values]) => values.has(atSeconds)).map(([name, values]) => [name, values.get(atSeconds)]),
+      ),
     } as Scrape;
   });
 }

@@ -9,6 +9,8 @@ export interface RankedController extends Recommendation {
 export interface Ranking {
   /** The least headroom first. Those whose headroom today is not known are last. */
   readonly controllers: readonly RankedController[];
+  /** Names of the queues that nobody tunes. `stalewatch tune NAME` still describes them. */
+  readonly leftOut: readonly string[];
   /** Why there are none. */
   readonly missing: readonly string[];
 }
@@ -16,10 +18,22 @@ export interface Ranking {
 /** Each query reads up to a week of one controller, from a server that others need too. */
 const CONCURRENT_QUERIES = 4;
 
+/** Queues that reload certificates or renew leases in every program that is built on Kubernetes' libraries, and the sidecar's own. */
+const INTERNAL =
+  /^(DynamicServingCertificateController|Dynamic(ConfigMap)?CABundle-.*|RequestHeaderAuthRequestController|leasecandidate|stalewatch[-_].*)$/;
+
 /** Recommends for every controller that Prometheus knows. `given` inputs apply to all. */
 export async function rankControllers(given: Inputs, options: QueryOptions): Promise<Ranking> {
-  const queues = [...(await findQueues(options))];
-  if (queues.length === 0) return { controllers: [], missing: [missingQueues(options)] };
+  const found = await findQueues(options);
+  const queues = found.filter(({ name }) => !INTERNAL.test(name));
+  const leftOut = found
+    .map(({ name }) => name)
+    .filter((name) => INTERNAL.test(name))
+    .toSorted();
+  if (queues.length === 0) {
+    const only = `A controller: the only queues are internal ones, such as ${leftOut[0]}. Let Prometheus scrape /metrics of yours.`;
+    return { controllers: [], leftOut, missing: [found.length > 0 ? only : missingQueues(options)] };
+  }
   const controllers: RankedController[] = [];
   const work = async (): Promise<void> => {
     for (let queue = queues.pop(); queue; queue = queues.pop()) {
@@ -32,7 +46,7 @@ export async function rankControllers(given: Inputs, options: QueryOptions): Pro
     }
   };
   await Promise.all(Array.from({ length: CONCURRENT_QUERIES }, work));
-  return { controllers: controllers.toSorted(byHeadroom), missing: [] };
+  return { controllers: controllers.toSorted(byHeadroom), leftOut, missing: [] };
 }
 
 function byHeadroom(a: RankedController, b: RankedController): number {

@@ -18,7 +18,19 @@ const counters = [
 ] as const;
 type Counters = Readonly<Record<(typeof counters)[number], number>>;
 
-export interface Scrape extends Counters {
+/** Counters of all controllers in the process. They are read for the latest scrapes only, and absent if it does not export them. */
+const processCounters = [
+  "processWorkSeconds",
+  "limiterSeconds",
+  "requestSeconds",
+  "requests",
+  "rejections",
+  "conflicts",
+  "cpuSeconds",
+] as const;
+export type ProcessCounter = (typeof processCounters)[number];
+
+export interface Scrape extends Counters, Readonly<Partial<Record<ProcessCounter, number>>> {
   readonly atSeconds: number;
   readonly depth: number;
 }
@@ -33,6 +45,8 @@ export interface Step extends Scrape {
 export type Life = readonly Step[];
 
 export const MIN_SCRAPES = 120;
+/** Enough to call a controller overloaded: ten minutes at 30 s. */
+export const OVERLOAD_SCRAPES = 20;
 /** Fewer keys look like changes. */
 export const MIN_BATCH = 10;
 
@@ -64,6 +78,10 @@ export function allStepsOf(life: readonly Scrape[]): Life {
     const before = life[at - 1];
     if (!before) return [];
     const increases = Object.fromEntries(counters.map((name) => [name, scrape[name] - before[name]]));
+    for (const name of processCounters) {
+      const now = scrape[name];
+      if (now !== undefined) increases[name] = Math.max(0, now - (before[name] ?? now));
+    }
     return { ...scrape, ...increases, seconds: scrape.atSeconds - before.atSeconds, depthBefore: before.depth };
   });
 }
@@ -102,7 +120,7 @@ export function gapsOf(events: readonly { readonly atSeconds: number }[]): reado
 }
 
 export function total(steps: readonly Step[], name: keyof Step): number {
-  return steps.reduce((sum, step) => sum + step[name], 0);
+  return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 
 /** NaN without values. */

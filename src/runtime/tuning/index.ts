@@ -1,5 +1,5 @@
 // tuning/: what the sync period of a controller should be (docs/sync-period.md).
-// Start with model.ts, then recommendation.ts.
+// Start with model.ts, then recommendation.ts and limit.ts.
 export {
   type Inputs,
   inputsFrom,
@@ -9,6 +9,7 @@ export {
   type Values,
   valuesOf,
 } from "./inputs.ts";
+export type { Limit, Pressure, ProcessUse, WorkerTime } from "./limit.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";

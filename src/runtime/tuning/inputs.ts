@@ -1,4 +1,5 @@
 import { roundedDuration } from "../base/index.ts";
+import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
 import type { Workload } from "./model.ts";
 
@@ -36,6 +37,7 @@ export interface Measurement {
   /** Until there is enough history, if that can be foreseen. */
   readonly waitSeconds?: number | undefined;
   readonly load?: MeasuredLoad | undefined;
+  readonly pressure?: Pressure | undefined;
   /** What the user must know about the inputs, such as a flag that the history contradicts. */
   readonly notes?: readonly string[];
 }

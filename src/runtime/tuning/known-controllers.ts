@@ -6,7 +6,7 @@ export interface Settings {
   readonly period: (duration: string) => string;
   readonly workers: (count: number) => string;
   /** The rate limit of its client. */
-  readonly qps: (rate: number) => string;
+  readonly qps: (rate: number, burst?: number) => string;
   /** What holds unless a flag or a measurement says otherwise. */
   readonly defaults?: Partial<Values>;
   /** Each requeue ends with a write to the object, which causes a second reconcile. */
@@ -24,7 +24,7 @@ function goDuration(duration: string): string {
 const CONTROLLER_RUNTIME: Settings = {
   period: (duration) => `SyncPeriod: ptr.To(${goDuration(duration)})  // controller-runtime's cache.Options`,
   workers: (count) => `MaxConcurrentReconciles: ${count}  // controller-runtime's controller.Options`,
-  qps: (rate) => `QPS: ${rate}  // client-go's rest.Config`,
+  qps: (rate, burst) => `QPS: ${rate}${burst ? `, Burst: ${burst}` : ""}  // client-go's rest.Config`,
 };
 
 const CLIENT_GO: Settings = {
@@ -49,18 +49,33 @@ const BUILT_IN: ReadonlyMap<string, string> = new Map([
   ["statefulset", "statefulset"],
 ]);
 
+/** Further queues of kube-controller-manager, for which only the flags of workers and client are known. */
+const OTHER_BUILT_IN: ReadonlyMap<string, string> = new Map([
+  ["endpoint", "endpoint"],
+  ["endpoint_slice", "service-endpoint"],
+  ["garbage_collector_attempt_to_delete", "gc"],
+  ["horizontalpodautoscaler", "horizontal-pod-autoscaler"],
+  ["namespace", "namespace"],
+  ["resourcequota_primary", "resource-quota"],
+  ["ttl_jobs_to_delete", "ttl-after-finished"],
+]);
+
+function kubeApiFlags(rate: number, burst: number | undefined): string {
+  return `--kube-api-qps=${rate}${burst ? ` --kube-api-burst=${burst}` : ""}`;
+}
+
 function controllerManager(name: string): Settings {
   return {
     period: (duration) => `--min-resync-period=${duration}  # all controllers of kube-controller-manager`,
     workers: (count) => `--concurrent-${name}-syncs=${count}  # kube-controller-manager`,
-    qps: (rate) => `--kube-api-qps=${rate}  # each controller of kube-controller-manager`,
+    qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # each controller of kube-controller-manager`,
     defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
   };
 }
 
 const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
   workers: (count) => `--concurrent=${count}  # external-secrets`,
-  qps: (rate) => `--client-qps=${rate}  # external-secrets`,
+  qps: (rate, burst) => `--client-qps=${rate}${burst ? ` --client-burst=${burst}` : ""}  # external-secrets`,
   defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
 };
 
@@ -71,7 +86,7 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
     (name) => ({
       period: (duration) => `--sync-period=${duration}  # Cluster API`,
       workers: (count) => `--${name}-concurrency=${count}  # Cluster API`,
-      qps: (rate) => `--kube-api-qps=${rate}  # Cluster API`,
+      qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # Cluster API`,
       // Recent versions allow 100 and 200.
       defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
     }),
@@ -146,8 +161,11 @@ function crossplaneQps(rate: number): string {
 export function settingsOf(controller: string, { resync, workers }: Inputs): Settings {
   if (resync?.value === "spread") return LIBRARY;
   // Operators also name their queues after built-in kinds, but kube-controller-manager does not use controller-runtime.
-  const builtIn = workers?.source.startsWith("controller_runtime_") ? undefined : BUILT_IN.get(controller);
-  if (builtIn !== undefined) return controllerManager(builtIn);
+  const builtIn = BUILT_IN.get(controller) ?? OTHER_BUILT_IN.get(controller);
+  if (builtIn !== undefined && !workers?.source.startsWith("controller_runtime_")) {
+    const settings = controllerManager(builtIn);
+    return BUILT_IN.has(controller) ? settings : { ...CLIENT_GO, workers: settings.workers, qps: settings.qps };
+  }
   const other = workers?.source.startsWith("workqueue_") ? CLIENT_GO : CONTROLLER_RUNTIME;
   return KNOWN.find(([pattern]) => pattern.test(controller))?.[1](controller) ?? other;
 }

@@ -13,6 +13,8 @@ export interface MeasuredLoad {
   readonly reconcilesPerSecond: number;
   /** On average. */
   readonly busyWorkers: number;
+  /** Workers in a reconcile that has run far longer than usual. `busyWorkers` does not count them. */
+  readonly hangingWorkers: number;
   /** Null if the controller does not export the number, and its queue does not show it. */
   readonly workers: number | null;
   readonly errorShare: number | null;
@@ -36,10 +38,10 @@ const SATURATED = 0.9;
 /** `demand` is the share of the workers' time that the model needs. Metrics end at 100%, because a key waits only once. */
 export function withHeadroom(load: MeasuredLoad | undefined, workersLimitRate = false, demand = 0): Load | null {
   if (!load) return null;
-  const { busyWorkers, workers, isBacklogged } = load;
+  const { workers, isBacklogged } = load;
+  const busyWorkers = load.busyWorkers + load.hangingWorkers;
   const busy = Math.min(1, busyWorkers / (workers ?? Math.max(1, Math.ceil(busyWorkers))));
   const used = Math.max(busy, workersLimitRate && workers ? Math.min(1, load.reconcilesPerSecond / workers) : 0);
-  // A reconcile that hangs is in no metric of durations.
   const needed = isBacklogged || used > SATURATED ? Math.max(isBacklogged ? 1 : used, demand) : used;
   return {
     ...load,

@@ -1,6 +1,7 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
 import { limitReasons, perObject, type Settings, settingsOf } from "./known-controllers.ts";
+import { type Limit, type WorkerTime, workerTimeOf } from "./limit.ts";
 import { type Load, MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
 import {
   baseLoad,
@@ -12,11 +13,17 @@ import {
   shortestSafeRequeueSeconds,
   shortestSafeSeconds,
 } from "./model.ts";
+import { withRemedy } from "./remedy.ts";
 
 /** `stalewatch tune -o json`, and an entry of `/api/v1/sync-period`. Unknown values are null. It is advice for today's load only. */
 export interface Recommendation {
   readonly controller: string;
   readonly decision: "change" | "keep" | "add-workers" | "not-enough-data";
+  /** What keeps the queue from draining. Null if nothing does, or if that is not known. */
+  readonly limit: Limit | null;
+  /** Other limits that the metrics cannot exclude. */
+  readonly notRuledOut: readonly string[];
+  readonly workerTime: WorkerTime | null;
   readonly syncPeriodSeconds: number | null;
   readonly recommendedSeconds: number | null;
   readonly rangeSeconds: readonly [number, number] | null;
@@ -63,20 +70,32 @@ export function usualPeriod(seconds: number, most: number): number {
   return Math.min(USUAL_PERIODS.find((usual) => usual >= seconds) ?? seconds, Math.max(most, seconds));
 }
 
-/** Decides about the sync period of a controller. `behaviorOf` can replace the formulas with a simulation. */
+/** Decides about the sync period of a controller, and about what limits it. `behaviorOf` can replace the formulas with a simulation. */
 export function recommend(
   controller: string,
   measurement: Measurement,
   behaviorOf: typeof predict = predict,
 ): Recommendation {
-  const { load, notes = [] } = measurement;
   const settings = settingsOf(controller, measurement.inputs);
+  return withRemedy(byModel(controller, measurement, settings, behaviorOf), measurement.pressure, settings);
+}
+
+function byModel(
+  controller: string,
+  measurement: Measurement,
+  settings: Settings,
+  behaviorOf: typeof predict,
+): Recommendation {
+  const { load, pressure, notes = [] } = measurement;
   const known = perObject(measurement.inputs, settings);
   const inputs = { ...known, ...assumptions(known, settings), ...known };
   const missing = measurement.missing.length > 0 ? measurement.missing : missingValues(valuesOf(inputs));
   const unknown: Recommendation = {
     controller,
     decision: "not-enough-data",
+    limit: null,
+    notRuledOut: [],
+    workerTime: pressure ? workerTimeOf(pressure) : null,
     syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
     recommendedSeconds: null,
     rangeSeconds: null,
@@ -240,6 +259,7 @@ function bestPeriod({ values, settings, today, safe, longest, behavior }: Situat
       wholeUnits(longest, Math.max(safe, budgetSeconds(values))));
   return {
     decision: period === today ? "keep" : "change",
+    limit: today !== undefined && period > today && (today < safe || !behavior.drains) ? "period" : null,
     recommendedSeconds: period,
     rangeSeconds: [rounded(shortest) ?? 0, rounded(longest) ?? 0],
     mostObjects: mostObjects(values, period),
@@ -276,6 +296,7 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
   return {
     decision: "add-workers",
+    limit: capacity.qps ? "rate-limiter" : "workers",
     workers: workers ?? values.workers,
     requeueAfterSeconds: helpsToRequeue ? rounded(requeue) : null,
     apply: lines.filter(Boolean).join("\n"),

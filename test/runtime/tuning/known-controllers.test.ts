@@ -101,7 +101,7 @@ test.each([
   ["orders", 0.98],
 ])("with 8 reconciles per second and 10 nearly idle workers, %s has a headroom of %d", (controller, headroom) => {
   const rest = { seconds: 120, endedSecondsAgo: null, errorShare: 0, isBacklogged: false, parts: [] };
-  const load = { ...rest, workers: 10, busyWorkers: 0.2, reconcilesPerSecond: 8 };
+  const load = { ...rest, workers: 10, busyWorkers: 0.2, hangingWorkers: 0, reconcilesPerSecond: 8 };
   for (const inputs of [{}, inputsFrom("flag", { ...POLLS, workers: 10 })])
     expect(recommend(controller, { inputs, missing: [], load }).load?.headroom).toBe(headroom);
 });

@@ -1,0 +1,87 @@
+// Measures whether a controller is overloaded now, and what its workers spend their time on.
+import type { Pressure, Values } from "../../runtime/tuning/index.ts";
+import {
+  allStepsOf,
+  endOf,
+  isAlwaysDeep,
+  MIN_BATCH,
+  MIN_SCRAPES,
+  OVERLOAD_SCRAPES,
+  type ProcessCounter,
+  quantile,
+  type Scrape,
+  type Step,
+  total,
+} from "./steps.ts";
+
+/** Describes the busiest process that still runs. What an earlier one waited for may have been fixed. */
+export function pressureOf(processes: readonly (readonly Scrape[])[], known: Partial<Values>): Pressure | undefined {
+  const end = endOf(processes.flat());
+  const [busiest] = processes
+    .filter((life) => endOf(life.slice(-1)) >= end - 2 * gapOf(life))
+    .map((life) => ({ life, last: allStepsOf(life.slice(-OVERLOAD_SCRAPES)) }))
+    .toSorted((a, b) => total(b.last, "workSeconds") - total(a.last, "workSeconds"));
+  if (!busiest) return undefined;
+  const { life, last } = busiest;
+  const longer = allStepsOf(life.slice(-MIN_SCRAPES));
+  const isStanding = life.length >= OVERLOAD_SCRAPES && keysWait(last, known.workers);
+  // Between two resyncs, even a queue that never becomes empty gets shorter.
+  const steps = isStanding && !isDraining(last) ? last : longer;
+  const [seconds, reconciles, work] = [
+    total(steps, "seconds"),
+    total(steps, "reconciles"),
+    total(steps, "workSeconds"),
+  ];
+  if (reconciles === 0 || work === 0) return undefined;
+  const perSecond = (name: ProcessCounter): number | undefined => {
+    const measured = steps.filter((step) => step[name] !== undefined);
+    return measured.length > 0 ? total(measured, name) / total(measured, "seconds") : undefined;
+  };
+  const adds = steps.map((step) => step.adds);
+  return {
+    isOverloaded: isStanding && keysWait(steps, known.workers) && !isDraining(steps),
+    awaitsResyncs: life.length < MIN_SCRAPES && quantile(adds, 0.5) < (0.25 * total(steps, "adds")) / steps.length,
+    seconds,
+    depth: total(steps, "depth") / steps.length,
+    firstList: firstListOf(life),
+    busyWorkers: work / seconds,
+    addsPerSecond: total(steps, "adds") / seconds,
+    reconcilesPerSecond: reconciles / seconds,
+    process: {
+      busyWorkers: perSecond("processWorkSeconds"),
+      inLimiter: perSecond("limiterSeconds"),
+      inRequests: perSecond("requestSeconds"),
+      requestsPerSecond: perSecond("requests"),
+      rejectionsPerSecond: perSecond("rejections"),
+      conflictsPerSecond: perSecond("conflicts"),
+      usedCores: perSecond("cpuSeconds"),
+    },
+  };
+}
+
+function gapOf([first, second]: readonly Scrape[]): number {
+  return first && second ? second.atSeconds - first.atSeconds : 0;
+}
+
+/** With slow reconciles, a few keys are a long queue. */
+function keysWait(steps: readonly Step[], workers = Infinity): boolean {
+  const isSaturated = total(steps, "workSeconds") >= 0.95 * workers * total(steps, "seconds");
+  return (
+    steps.every(({ depthBefore, depth }) => Math.min(depthBefore, depth) > 0) && (isAlwaysDeep(steps) || isSaturated)
+  );
+}
+
+/** A first list or a resync can take long, and still end. */
+function isDraining(steps: readonly Step[]): boolean {
+  const hasFallen = (steps.at(-1)?.depth ?? 0) < 0.8 * (steps[0]?.depthBefore ?? 0);
+  return (
+    total(steps, "adds") < 0.5 * total(steps, "reconciles") ||
+    (hasFallen && steps.every(({ depth, depthBefore }) => depth - depthBefore <= MIN_BATCH))
+  );
+}
+
+/** Undefined if the history begins after it. */
+function firstListOf(life: readonly Scrape[]): number | undefined {
+  const first = life.find(({ reconciles }) => reconciles > 0);
+  return first && first.reconciles < first.adds / 2 ? first.adds : undefined;
+}

@@ -1,0 +1,210 @@
+// Names what holds a controller back. Workers that wait for something else look busy, and more of them would only wait too.
+import { pluralize, roundedDuration } from "../base/index.ts";
+import type { Values } from "./inputs.ts";
+
+export type Limit = "rate-limiter" | "api-server" | "cpu" | "errors" | "workers" | "period";
+
+/** What a whole process uses, on average. The metrics of the client name no controller. Undefined if it is not exported. */
+export interface ProcessUse {
+  /** Of all its queues. */
+  readonly busyWorkers?: number | undefined;
+  /** Calls that wait for the client's rate limiter. */
+  readonly inLimiter?: number | undefined;
+  /** Calls in progress. As in client-go, this includes `inLimiter`. */
+  readonly inRequests?: number | undefined;
+  readonly requestsPerSecond?: number | undefined;
+  /** Answers with 429. */
+  readonly rejectionsPerSecond?: number | undefined;
+  /** Answers with 409. */
+  readonly conflictsPerSecond?: number | undefined;
+  readonly usedCores?: number | undefined;
+  /** The most that it can use. */
+  readonly cores?: number | undefined;
+  /** Share of the scheduler's periods in which its container reached the CPU limit. */
+  readonly throttledShare?: number | undefined;
+}
+
+/** The latest work of a controller. */
+export interface Pressure {
+  /** Keys have waited all the time, and the queue is not on its way to empty. */
+  readonly isOverloaded: boolean;
+  /** Keys come in bursts, and more history will show whether those are resyncs. */
+  readonly awaitsResyncs: boolean;
+  readonly seconds: number;
+  readonly depth: number;
+  /** The keys that the process added at its start. */
+  readonly firstList: number | undefined;
+  readonly busyWorkers: number;
+  readonly addsPerSecond: number;
+  readonly reconcilesPerSecond: number;
+  readonly process: ProcessUse;
+}
+
+/** Shares of the time in reconciles. Null if the metric is missing. The rest is other waiting, such as for an external system. */
+export interface WorkerTime {
+  readonly rateLimiter: number | null;
+  readonly apiServer: number | null;
+  readonly cpu: number | null;
+}
+
+/** Assumes that all queues of the process divide their time alike. */
+export function workerTimeOf({ busyWorkers, process }: Pressure): WorkerTime {
+  const { inLimiter, inRequests, usedCores } = process;
+  let left = 1;
+  const take = (used: number | undefined): number | null => {
+    if (used === undefined) return null;
+    const share = Math.max(0, Math.min(left, used / Math.max(busyWorkers, process.busyWorkers ?? 0)));
+    left -= share;
+    return Number(share.toFixed(3));
+  };
+  return {
+    rateLimiter: take(inLimiter),
+    apiServer: take(inRequests === undefined ? undefined : inRequests - (inLimiter ?? 0)),
+    cpu: take(usedCores),
+  };
+}
+
+/** A limit that more workers do not remove. */
+export interface Obstacle {
+  readonly limit: Exclude<Limit, "workers" | "period">;
+  readonly evidence: string;
+  readonly remedy: string;
+  /** The rate limit to set. */
+  readonly qps?: number;
+}
+
+/** Calls wait only while the limiter has no tokens, so it sets the pace long before they wait most of the time. */
+const THROTTLED_SHARE = 0.2;
+const REJECTED_SHARE = 0.05;
+const CONFLICT_SHARE = 0.2;
+const FULL_CPU_SHARE = 0.85;
+/** A healthy API server answers a write within tens of milliseconds. */
+const SLOW_CALL_SECONDS = 0.1;
+/** With fewer calls per reconcile, reconciles read only the cache. */
+const FEW_CALLS = 0.1;
+
+/** The order matters: a higher rate limit makes rejections worse, and a process without CPU measures slow calls. */
+export function obstacleOf(pressure: Pressure, values: Partial<Values>): Obstacle | undefined {
+  return (
+    rejected(pressure) ?? throttled(pressure, values) ?? starved(pressure) ?? slow(pressure) ?? conflicting(pressure)
+  );
+}
+
+function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } }: Pressure): Obstacle | undefined {
+  const share = rejectionsPerSecond / requestsPerSecond;
+  if (!(share >= REJECTED_SHARE)) return undefined;
+  return {
+    limit: "api-server",
+    evidence: `The API server rejects ${percent(share)} of the calls with 429.`,
+    remedy:
+      "Find its priority level in apiserver_flowcontrol_rejected_requests_total, and give that more shares. More workers or a higher rate limit would add rejections.",
+  };
+}
+
+function throttled(pressure: Pressure, { kubeApiQps }: Partial<Values>): Obstacle | undefined {
+  const { requestsPerSecond: calls } = pressure.process;
+  const share = workerTimeOf(pressure).rateLimiter;
+  // The defaults of client-go and of controller-runtime before 0.21. Leader election has a client of its own.
+  const reached = (kubeApiQps === undefined ? [5, 20] : [kubeApiQps]).find(
+    (qps) => calls !== undefined && calls >= 0.98 * qps && calls <= 1.02 * qps + 0.5,
+  );
+  if (share === null ? reached === undefined || !pressure.isOverloaded : share < THROTTLED_SHARE) return undefined;
+  // A key waits only once, so the queue does not show how many calls are wanted.
+  const wanted = (calls ?? kubeApiQps ?? 0) * Math.min(5, Math.max(2, 1 / (1 - (share ?? 1))));
+  const qps = Math.max(100, 50 * Math.round(wanted / 50));
+  return {
+    limit: "rate-limiter",
+    evidence:
+      share === null
+        ? `The process makes ${reached} calls per second, which is probably its client's rate limit.`
+        : `Workers wait for the client's rate limiter ${percent(share)} of their time${calls === undefined ? "" : `, at ${amount(calls)} calls per second`}.`,
+    remedy: `Allow ${qps} calls per second, if the API server has room for them. More workers would only wait too.`,
+    qps,
+  };
+}
+
+function starved({ process: { usedCores = 0, cores = Infinity, throttledShare = 0 } }: Pressure): Obstacle | undefined {
+  if (throttledShare >= 0.5) {
+    return {
+      limit: "cpu",
+      evidence: `Its container reaches the CPU limit ${percent(throttledShare)} of the time.`,
+      remedy: "Raise resources.limits.cpu, or remove it. More workers would share the same CPU.",
+    };
+  }
+  if (usedCores < FULL_CPU_SHARE * cores) return undefined;
+  return {
+    limit: "cpu",
+    evidence: `The process uses ${amount(usedCores)} of the ${pluralize(cores, "core")} that it can use.`,
+    remedy: "Make reconciles cheaper or rarer, or give a Go program more cores. More workers would share the same CPU.",
+  };
+}
+
+function slow(pressure: Pressure): Obstacle | undefined {
+  const { inRequests = 0, inLimiter = 0, requestsPerSecond = 0 } = pressure.process;
+  const share = workerTimeOf(pressure).apiServer ?? 0;
+  const seconds = (inRequests - inLimiter) / requestsPerSecond;
+  if (share < 0.5 || !Number.isFinite(seconds) || seconds < SLOW_CALL_SECONDS) return undefined;
+  return {
+    limit: "api-server",
+    evidence: `Workers wait for the API server ${percent(share)} of their time, and a call takes ${roundedDuration(seconds)}.`,
+    remedy:
+      "Check its admission webhooks, etcd and priority levels, or make fewer calls. More workers would add to its load.",
+  };
+}
+
+function conflicting({
+  process: { conflictsPerSecond = 0, requestsPerSecond = 0 },
+  reconcilesPerSecond,
+}: Pressure): Obstacle | undefined {
+  const share = conflictsPerSecond / Math.max(requestsPerSecond, reconcilesPerSecond);
+  if (share < CONFLICT_SHARE) return undefined;
+  return {
+    limit: "errors",
+    evidence: `${percent(conflictsPerSecond / requestsPerSecond)} of the calls end in a conflict (409).`,
+    remedy:
+      "Look for a stale cache or a second writer, and patch instead of updating. More workers would add conflicts.",
+  };
+}
+
+/** The limits that the metrics neither show nor exclude, each with the metric that would. */
+export function notRuledOut(pressure: Pressure): readonly string[] {
+  const { inLimiter, inRequests, requestsPerSecond: calls, usedCores, cores, throttledShare } = pressure.process;
+  const makesCalls = calls === undefined || calls >= FEW_CALLS * pressure.reconcilesPerSecond;
+  const isShared =
+    (inLimiter ?? 0) >= THROTTLED_SHARE * pressure.busyWorkers &&
+    (workerTimeOf(pressure).rateLimiter ?? 0) < THROTTLED_SHARE;
+  return [
+    makesCalls &&
+      inLimiter === undefined &&
+      `The client's rate limiter: rest_client_rate_limiter_duration_seconds is missing.${calls === undefined ? "" : ` If its QPS is about ${amount(calls)}, more workers would only wait.`}`,
+    isShared &&
+      "The client's rate limiter: calls wait for it, but they may be those of other controllers in the process.",
+    makesCalls && inRequests === undefined && "A slow API server: rest_client_request_duration_seconds is missing.",
+    calls === undefined && "Rejections and conflicts: rest_client_requests_total is missing.",
+    usedCores === undefined && "The CPU: process_cpu_seconds_total is missing.",
+    (usedCores ?? 0) >= 0.1 &&
+      throttledShare === undefined &&
+      `A CPU limit: the process uses ${amount(usedCores ?? 0)} cores, and container_cpu_cfs_throttled_periods_total is missing.`,
+    (usedCores ?? 0) >= FULL_CPU_SHARE && cores === undefined && "The CPU: go_sched_gomaxprocs_threads is missing.",
+  ].filter((text) => text !== false);
+}
+
+/** Without the number of objects, the work that arrives is taken to be this multiple of the adds. */
+const UNSEEN_DEMAND = 3;
+const MAX_DEMAND = 10;
+
+/** The workers that would be 70 % busy. Only an object that is not in the queue can add its key, so the adds understate the demand. */
+export function workersToDrain(pressure: Pressure, workers: number, objects: number = pressure.firstList ?? 0): number {
+  const { depth, addsPerSecond, reconcilesPerSecond } = pressure;
+  const unseen = objects >= depth ? objects / Math.max(1, objects - depth - workers) : UNSEEN_DEMAND;
+  const demand = Math.min(MAX_DEMAND, unseen * Math.max(1, addsPerSecond / reconcilesPerSecond));
+  return Math.ceil((workers * demand) / 0.7);
+}
+
+function percent(share: number): string {
+  return `${Math.round(share * 100)}%`;
+}
+
+function amount(value: number): number {
+  return Number(value.toPrecision(value < 10 ? 2 : 3));
+}
