@@ -80,7 +80,7 @@ describe.skipIf(promtoolMissing)("notifications", () => {
   it("name the client's rate limiter if the workers of the same program wait for it", () => {
     const alert = "StalewatchQueueNotDraining";
     const deep = cases.find((one) => one.alert === alert) ?? expect.unreachable();
-    const variants = { a: [270, "operator"], b: [60, "operator"], c: [270, "other"] } as const;
+    const variants = { a: [270, "operator"], b: [57, "operator"], c: [270, "other"] } as const;
     const all = Object.entries(variants).flatMap(([cluster, [seconds, job]]) => {
       const waits = seriesNamed(
         "rest_client_rate_limiter_duration_seconds_sum",

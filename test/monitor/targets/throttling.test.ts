@@ -29,8 +29,8 @@ function diagnosisAfter(scrapes: readonly Totals[]) {
 }
 
 it.each<[string, string, ...Totals[]]>([
-  ["a quarter of the work is waiting", "Raise", [100, 25]],
-  ["less is waiting", "Find", [100, 24]],
+  ["a fifth of the work is waiting", "Raise", [100, 20]],
+  ["less is waiting", "Find", [100, 19]],
   ["there is too little work to tell", "Find", [9, 9]],
   ["the waits begin after a long life", "Raise", [9_000, 0], [9_010, 9]],
   ["the waits have ended", "Find", [100, 90], [110, 90]],
