@@ -13,6 +13,7 @@ const idle = filesOf([
   "scheduler",
   "secure-metrics",
   "tune",
+  "tune-limits",
 ]);
 
 /** Wait for the default thresholds, in clusters of their own. They all run at the same time. */

@@ -17,6 +17,8 @@ export interface ControllerManagerOptions {
   newest?: boolean;
   /** Port of the metrics. Defaults to a free one. */
   port?: number;
+  /** More flags. They override the others. */
+  args?: readonly string[];
 }
 
 /** A kube-controller-manager with admin permissions and a certificate of the cluster's authority. */
@@ -57,6 +59,7 @@ export class ControllerManager implements AsyncDisposable {
         "--kube-api-burst=1000",
         `--root-ca-file=${access.authority.ca.certFile}`,
         `--service-account-private-key-file=${access.authority.tokenKey().keyFile}`,
+        ...(options.args ?? []),
       ],
     });
     const client = new RawClient(`https://127.0.0.1:${port}`, access.authority.ca.cert, access.admin);

@@ -11,10 +11,12 @@ export interface DelayingProxyOptions {
   delayMs: number;
 }
 
-/** An HTTPS proxy for the API server with admin permissions. It can delay, block or break the watches of some resource types. */
+/** An HTTPS proxy for the API server with admin permissions. It can delay, block or break the watches of some resource types, and delay all other answers. */
 export class DelayingProxy implements AsyncDisposable {
   /** Delay of current and future watches. Chunks that are already waiting keep their time. */
   delayMs: number;
+  /** Delay of the answers to all requests except watches. */
+  answerDelayMs = 0;
   readonly #held: readonly string[];
   readonly #server: HttpsServer;
   readonly #upstream: URL;
@@ -88,12 +90,16 @@ export class DelayingProxy implements AsyncDisposable {
     const upstream = request(new URL(url, this.#upstream), { method: method ?? "GET", headers, agent: this.#agent });
     incoming.pipe(upstream);
     upstream.on("error", () => outgoing.destroy());
-    upstream.on("response", (answer) => {
+    const respond = (answer: IncomingMessage): void => {
       outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
       // A client of a quiet watch waits for them.
       outgoing.flushHeaders();
       if (this.#holdsBack(url)) this.#delay(answer, outgoing);
       else answer.pipe(outgoing);
+    };
+    upstream.on("response", (answer) => {
+      if (this.answerDelayMs === 0 || isWatch(new URL(url, this.#upstream))) respond(answer);
+      else setTimeout(respond, this.answerDelayMs, answer);
     });
     outgoing.on("close", () => upstream.destroy());
   }
@@ -115,10 +121,13 @@ export class DelayingProxy implements AsyncDisposable {
   }
 
   #holdsBack(url: string): boolean {
-    const { pathname, searchParams } = new URL(url, this.#upstream);
-    const watch = ["true", "1"].includes(searchParams.get("watch") ?? "");
-    return watch && pathname.split("/").some((part) => this.#held.includes(part));
+    const parsed = new URL(url, this.#upstream);
+    return isWatch(parsed) && parsed.pathname.split("/").some((part) => this.#held.includes(part));
   }
+}
+
+function isWatch({ searchParams }: URL): boolean {
+  return ["true", "1"].includes(searchParams.get("watch") ?? "");
 }
 
 /**
