@@ -18,14 +18,14 @@ import { externalSecret, externalSecrets, SECRETS } from "../real/silent-control
 const OBJECTS = 60;
 const REFRESH_SECONDS = 30;
 
-/** Prints what a user reads. Returns the first line of the ranking, and its answer. */
-async function tune({ url }: Prometheus): Promise<{ row: string | undefined; answer: Recommendation | undefined }> {
+/** Prints what a user reads. Returns the ranking, and its first answer. */
+async function tune({ url }: Prometheus): Promise<{ table: string; answer: Recommendation | undefined }> {
   const run = async (...args: string[]): Promise<string> =>
     (await stalewatch("tune", `--prometheus=${url}`, ...args)).stdout;
   const [table, details, json] = await Promise.all([run(), run("externalsecret"), run("--output=json")]);
   console.log(`${table}\n${details}`);
   const { controllers } = JSON.parse(json) as { controllers: Recommendation[] };
-  return { row: table.split("\n")[1], answer: controllers[0] };
+  return { table, answer: controllers[0] };
 }
 
 function deviation(measured: { readonly value: number } | undefined, truth: number): number {
@@ -59,7 +59,7 @@ describeReal("stalewatch tune on external-secrets", [...clusterTools, "prometheu
     await eventually("all are synced", () => ready("True"), { timeoutMs: 120_000, everyMs: 1_000 });
     await pause(6 * REFRESH_SECONDS * 1_000);
     const healthy = await tune(prometheus);
-    expect(healthy.row).toMatch(/^externalsecret .* requeues /);
+    expect(healthy.answer).toMatchObject({ controller: "externalsecret", limit: null });
     expect(healthy.answer).toMatchObject({ missing: [], syncPeriodSeconds: 36_000, load: { largest: "requeues" } });
     expect(deviation(healthy.answer?.inputs.requeueAfterSeconds, REFRESH_SECONDS)).toBeLessThan(0.15);
     expect(deviation(healthy.answer?.inputs.objects, OBJECTS)).toBeLessThan(0.15);
@@ -71,7 +71,7 @@ describeReal("stalewatch tune on external-secrets", [...clusterTools, "prometheu
     // The load describes the last 120 scrapes.
     await pause(70_000);
     const failing = await tune(prometheus);
-    expect(failing.row).toMatch(/^externalsecret .* retries .* fix the errors$/);
+    expect(failing.table).toMatch(/^CONTROLLER .*\nexternalsecret +errors .* retries .* fix the errors$/m);
     expect(failing.answer).toMatchObject({ apply: null, load: { largest: "retries" } });
   }, 480_000);
 });
