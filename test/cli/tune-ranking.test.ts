@@ -34,6 +34,7 @@ const METRICS: Readonly<Record<string, keyof Scrape>> = {
 /** The samples of one queue in the answer to a query. */
 function samplesOf(query: string, at: number, history: readonly Scrape[]): readonly (readonly [number, number])[] {
   const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
+  if (query.includes("stalewatch_")) return [];
   if (query.includes("_over_time")) return [[at, last]];
   if (/^(timestamp|count)/.test(query)) return at - last < 300 ? [[at, last]] : [];
   if (query.includes("max_concurrent_reconciles")) return [[at, 1]];

@@ -78,7 +78,7 @@ function section(title: string, lines: readonly string[]): string {
 }
 
 function verdictOf(changes: number, all: number, unseen: number): string {
-  const count = `${changes} of ${pluralize(all, "controller")} ${changes === 1 ? "needs" : "need"} a change`;
+  const count = `${changes} of ${pluralize(all, "controller")} ${changes === 1 || all === 1 ? "needs" : "need"} a change`;
   return `${count}${unseen > 0 ? `, and ${unseen} could not be judged` : ""}.\n`;
 }
 
@@ -87,7 +87,7 @@ function describeRest(rest: readonly RankedController[], leftOut: number): strin
   const least = rest[0]?.load;
   const sentences = [
     least &&
-      `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${headroomOf(least).replace("≥", "")} or more.`,
+      `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${rest.length > 1 && least.headroom < 1 ? "at least " : ""}${headroomOf(least).replace("≥", "")}.`,
     waiting > 0 && `For ${waiting}, there is not enough data to judge the period.`,
     leftOut > 0 &&
       `${pluralize(leftOut, "queue")} of Kubernetes' libraries or of Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
@@ -117,7 +117,7 @@ function durationOf(input: Inputs["syncPeriodSeconds"]): string {
 
 function largestOf({ largest, parts }: Load): string {
   const causes = parts[0]?.causes ?? [];
-  return largest ?? (causes.length > 1 ? either(causes) : causes.length === 0 ? "-" : "unclear");
+  return largest ?? (causes.length === 2 ? either(causes) : causes.length === 0 ? "-" : "unclear");
 }
 
 /** With less, a controller needs attention even without a recommendation. */

@@ -41,9 +41,13 @@ export interface Queue {
   readonly selector: string;
 }
 
-/** The queues that Prometheus has scraped within the history. */
-export async function findQueues({ query, selector, historySeconds }: QueryOptions): Promise<readonly Queue[]> {
-  const seen = `last_over_time(workqueue_adds_total{${selector}}[${Math.ceil(historySeconds)}s])`;
+/** The queues that Prometheus has scraped within the history. With `marker`, only those of processes that export this metric. */
+export async function findQueues(
+  { query, selector, historySeconds }: QueryOptions,
+  marker?: string,
+): Promise<readonly Queue[]> {
+  const ever = (metric: string): string => `last_over_time(${metric}{${selector}}[${Math.ceil(historySeconds)}s])`;
+  const seen = `${ever("workqueue_adds_total")}${marker ? ` and on (${IDENTITY.join(", ")}, instance) ${ever(marker)}` : ""}`;
   const series = await query(`count by (${IDENTITY.join(", ")}, name) (${seen})`);
   return series.flatMap(({ labels: { name, ...labels } }) => {
     const matchers = matchersOf(IDENTITY, labels);

@@ -18,17 +18,22 @@ export interface Ranking {
 /** Each query reads up to a week of one controller, from a server that others need too. */
 const CONCURRENT_QUERIES = 4;
 
-/** Queues that reload certificates or renew leases in every program that is built on Kubernetes' libraries, and the sidecar's own. */
+/** Queues that reload certificates or renew leases in every program that is built on Kubernetes' libraries. */
 const INTERNAL =
-  /^(DynamicServingCertificateController|Dynamic(ConfigMap)?CABundle-.*|RequestHeaderAuthRequestController|leasecandidate|stalewatch[-_].*)$/;
+  /^(DynamicServingCertificateController|Dynamic(ConfigMap)?CABundle-.*|RequestHeaderAuthRequestController|leasecandidate)$/;
+/** Only the sidecar exports this. Its queues are named after resources, as those of other controllers are. */
+const SIDECAR_METRIC = "stalewatch_check_threshold_seconds";
 
 /** Recommends for every controller that Prometheus knows. `given` inputs apply to all. */
 export async function rankControllers(given: Inputs, options: QueryOptions): Promise<Ranking> {
   const found = await findQueues(options);
-  const queues = found.filter(({ name }) => !INTERNAL.test(name));
+  const own = await findQueues(options, SIDECAR_METRIC);
+  const isLeftOut = ({ name, selector }: Queue): boolean =>
+    INTERNAL.test(name) || own.some((queue) => queue.name === name && queue.selector === selector);
+  const queues = found.filter((queue) => !isLeftOut(queue));
   const leftOut = found
+    .filter(isLeftOut)
     .map(({ name }) => name)
-    .filter((name) => INTERNAL.test(name))
     .toSorted();
   if (queues.length === 0) {
     const only = `A controller: the only queues are internal ones, such as ${leftOut[0]}. Let Prometheus scrape /metrics of yours.`;

@@ -11,7 +11,7 @@ import {
   withTimeout,
 } from "../base/index.ts";
 import { type Informer, InformerSet, type InformerStatus } from "../cache/index.ts";
-import { type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
+import { KubeClient, type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
 import type { ManagedController } from "./controller.ts";
 import { type LeaderElectionOptions, Leadership } from "./election/leadership.ts";
@@ -220,6 +220,7 @@ export class ControllerGroup {
     this.#informers = informers;
     const host: ControllerHost = {
       client: leadership?.client ?? client,
+      clientUsage: () => (client instanceof KubeClient ? client.usage() : undefined),
       env,
       syncPeriodMs: this.#syncPeriodMs,
       writeSpans: new WriteSpans(),

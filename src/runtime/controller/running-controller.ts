@@ -1,6 +1,7 @@
 import { type Env, errorFields, formatDuration, type SpanContext, spanFields } from "../base/index.ts";
 import type { Informer } from "../cache/index.ts";
 import {
+  type ClientUsage,
   isConflict,
   type KubeObject,
   type LiveReader,
@@ -29,6 +30,8 @@ import { type IntervalAccount, RequeueTracker } from "./requeue/tracker.ts";
 /** Services that a Manager provides to its controllers. */
 export interface ControllerHost {
   readonly client: LiveReader & Writer;
+  /** Undefined for a client that is not a `KubeClient`. */
+  readonly clientUsage: () => ClientUsage | undefined;
   /** Returns the shared cache of a resource type and scope. */
   cacheOf(resource: Resource, scope: Scope): Informer;
   /** Whether controllers of this kind wait until the caches contain their own writes. */
@@ -86,6 +89,8 @@ interface ControllerLoad extends Readonly<Record<WorkType, { readonly count: num
   readonly syncPeriodMs: number;
   /** Number of objects that a resync enqueues. An estimate if the controller has `select`. */
   readonly objects: number;
+  /** Of all controllers that share the client. */
+  readonly client?: Readonly<ClientUsage> | undefined;
 }
 
 /** Workers yield to the event loop after this time, in case no reconcile ever waits for anything. The slices of all workers add up. */
@@ -97,6 +102,7 @@ export class RunningController {
   readonly #name: string;
   readonly #resource: Resource;
   readonly #concurrency: number;
+  readonly #clientUsage: ControllerHost["clientUsage"];
   readonly #env: Env;
   /** The only partition of a controller without `namespaces`. */
   readonly #whole: Partition | undefined;
@@ -124,6 +130,7 @@ export class RunningController {
     const resource = resourceOf(options.for);
     this.everyReplica = options.everyReplica === true;
     this.#name = name;
+    this.#clientUsage = host.clientUsage;
     this.#resource = resource;
     this.#concurrency = concurrency;
     this.#env = env;
@@ -236,6 +243,7 @@ export class RunningController {
         ...structuredClone(this.#load),
         runningMs: this.#startedAt === undefined ? 0 : this.#env.clock.monotonic() - this.#startedAt,
         syncPeriodMs: this.#syncPeriodMs,
+        client: this.#clientUsage(),
         objects: partitions.reduce((sum, { sources }) => sum + sources.selectedObjects, 0),
       },
       lastError: this.#metrics.lastError,

@@ -33,7 +33,7 @@ import { readServed } from "./fallback.ts";
 import { listPages } from "./list.ts";
 import type { KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Access } from "./permissions.ts";
-import { RequestExecutor } from "./request-executor.ts";
+import { type ClientUsage, RequestExecutor } from "./request-executor.ts";
 import {
   type ApiRequest,
   collectionPath,
@@ -127,6 +127,11 @@ export class KubeClient implements LiveReader, Writer {
     return readServed(resource, (served) =>
       watchEvents(this.#executor, this.#decoderFor(served), { ...options, readIntervalMs }),
     );
+  }
+
+  /** @internal */
+  usage(): ClientUsage {
+    return { ...this.#executor.usage };
   }
 
   /** @internal For hundreds of types: shares the rate limit and the metrics of requests, but logs nothing and has no metrics per type. */

@@ -104,3 +104,4 @@ export { DecodeError } from "./wire/frames.ts";
 export { project } from "./wire/json-reader.ts";
 export { readBody } from "./responses.ts";
 export { TransportFailure } from "./transport-failure.ts";
+export type { ClientUsage } from "./request-executor.ts";

@@ -33,12 +33,23 @@ export interface RequestExecutorOptions {
   readonly codec: Codec;
 }
 
+/** The totals of a client's metrics, for advice within the process. */
+export interface ClientUsage {
+  requests: number;
+  rejections: number;
+  conflicts: number;
+  limiterSeconds: number;
+  /** Includes `limiterSeconds`. */
+  requestSeconds: number;
+}
+
 /** The limit of client-go. */
 const MAX_ATTEMPTS = 10;
 const MAX_RETRY_DELAY_MS = 60_000;
 
 /** Sends requests to the API server: throttles and retries them, records metrics and converts failures into `ApiError`s. */
 export class RequestExecutor {
+  readonly usage: ClientUsage = { requests: 0, rejections: 0, conflicts: 0, limiterSeconds: 0, requestSeconds: 0 };
   readonly #options: RequestExecutorOptions;
   readonly #host: string;
   readonly #warnings: WarningLog;
@@ -86,6 +97,7 @@ export class RequestExecutor {
     } finally {
       const seconds = (this.#options.env.clock.monotonic() - startedAt) / 1_000;
       this.#durations.labels({ verb: request.method, host: this.#host }).observe(seconds);
+      this.usage.requestSeconds += seconds;
     }
   }
 
@@ -123,6 +135,7 @@ export class RequestExecutor {
     const delayMs = this.#options.throttle?.reserve(clock.monotonic()) ?? 0;
     if (delayMs > 0) await sleep(clock, delayMs, signal);
     this.#waits.labels({ verb: method, host: this.#host }).observe(delayMs / 1_000);
+    this.usage.limiterSeconds += delayMs / 1_000;
   }
 
   async #read<R>(
@@ -165,6 +178,9 @@ export class RequestExecutor {
       throw requestError(thrown, request.subject, signal);
     } finally {
       this.#requests.labels({ code, method, host: this.#host }).inc();
+      this.usage.requests += 1;
+      if (code === "429") this.usage.rejections += 1;
+      if (code === "409") this.usage.conflicts += 1;
     }
   }
 }

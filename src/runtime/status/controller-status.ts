@@ -37,13 +37,13 @@ export function controllerStatus(sources: ControllerSources, clock: Clock): Requ
         lateRequeues: lateRequeues(),
       }),
       [DEPRECATED_REQUEUES_PATH]: ({ limit }) => ({ controllers: requeues(limit).map(deprecatedRequeuesView) }),
-      "sync-period": (): Undated<SyncPeriodAnswer> => ({ controllers: sources.controllers().map(recommendLive) }),
+      "sync-period": (): Undated<SyncPeriodAnswer> => ({ controllers: recommendLive(sources.controllers()) }),
     },
     pageState: (): Omit<PageState, "at" | "process"> => ({
       ...cachesState(sources),
       queues: sources.controllers().map((status) => pageQueue(queueView(status, clock, 1, 0))),
       lateRequeues: lateRequeues(),
-      syncPeriods: sources.controllers().map(recommendLive),
+      syncPeriods: recommendLive(sources.controllers()),
     }),
   };
 }

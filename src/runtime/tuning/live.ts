@@ -1,17 +1,17 @@
 import type { Meter } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import { inputsFrom, missingHistory } from "./inputs.ts";
+import type { Pressure } from "./limit.ts";
 import { recommendedPeriod, resyncDrain, resyncObjects, resyncReconcileSeconds, syncPeriod } from "./metrics.ts";
 import { recommend, type Recommendation } from "./recommendation.ts";
 
-/** Recommends a period for a controller of this process, from everything that it has done since its start. */
-export function recommendLive({
-  name,
-  concurrency,
-  load,
-  reconciles,
-  recoveredTriggers,
-}: ControllerStatus): Recommendation {
+/** Recommends for the controllers of this process, from everything that they have done since their start. */
+export function recommendLive(controllers: readonly ControllerStatus[]): readonly Recommendation[] {
+  return controllers.map((status) => recommendOne(status, controllers));
+}
+
+function recommendOne(status: ControllerStatus, all: readonly ControllerStatus[]): Recommendation {
+  const { name, concurrency, load, reconciles, recoveredTriggers } = status;
   const { resyncs, changes } = load;
   const historySeconds = load.runningMs / 1_000;
   const syncPeriodSeconds = load.syncPeriodMs / 1_000;
@@ -34,7 +34,41 @@ export function recommendLive({
       recoveredTriggers: syncPeriodSeconds > 0 ? recoveredTriggers.resync : undefined,
     }),
   };
-  return recommend(name, { inputs, ...missingHistory(historySeconds, count, syncPeriodSeconds) });
+  const pressure = pressureOf(status, all, count);
+  return recommend(name, { inputs, pressure, ...missingHistory(historySeconds, count, syncPeriodSeconds) });
+}
+
+function workSecondsOf({ load: { resyncs, changes, firstList } }: ControllerStatus): number {
+  return (resyncs.ms + changes.ms + firstList.ms) / 1_000;
+}
+
+/** Totals do not show whether the queue stands now, so only the model calls a controller overloaded. */
+function pressureOf(
+  status: ControllerStatus,
+  all: readonly ControllerStatus[],
+  reconciles: number,
+): Pressure | undefined {
+  const { client, runningMs, objects } = status.load;
+  const seconds = runningMs / 1_000;
+  if (!client || workSecondsOf(status) === 0) return undefined;
+  return {
+    isOverloaded: false,
+    awaitsResyncs: false,
+    seconds,
+    depth: status.queue.depth,
+    firstList: objects,
+    busyWorkers: workSecondsOf(status) / seconds,
+    addsPerSecond: reconciles / seconds,
+    reconcilesPerSecond: reconciles / seconds,
+    process: {
+      busyWorkers: all.reduce((sum, one) => sum + workSecondsOf(one), 0) / seconds,
+      inLimiter: client.limiterSeconds / seconds,
+      inRequests: client.requestSeconds / seconds,
+      requestsPerSecond: client.requests / seconds,
+      rejectionsPerSecond: client.rejections / seconds,
+      conflictsPerSecond: client.conflicts / seconds,
+    },
+  };
 }
 
 const MEASURED = "controller";
@@ -42,7 +76,7 @@ const MEASURED = "controller";
 /** Updates the metrics about sync periods before each scrape. Returns a function that ends this. */
 export function publishSyncPeriods(meter: Meter, controllers: () => readonly ControllerStatus[]): () => void {
   return meter.onCollect(() => {
-    for (const { controller, inputs, ...answer } of controllers().map(recommendLive)) {
+    for (const { controller, inputs, ...answer } of recommendLive(controllers())) {
       for (const [metric, value] of [
         [syncPeriod, answer.syncPeriodSeconds],
         [recommendedPeriod, answer.recommendedSeconds],

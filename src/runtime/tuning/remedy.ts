@@ -40,7 +40,12 @@ export function withRemedy(answer: Recommendation, pressure: Pressure | undefine
     reasons: [...backlog, evidence, remedy],
     ...(qps === undefined
       ? { decision: "not-enough-data", workers: null, apply: null, missing: [`Normal reconciles. ${evidence}`] }
-      : { decision: "add-workers", workers, apply: settings.qps(qps, 2 * qps), notRuledOut: notRuledOut(pressure) }),
+      : {
+          decision: "add-workers",
+          workers,
+          apply: settings.qps(qps, 2 * qps),
+          notRuledOut: pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [],
+        }),
   });
   const obstacle = obstacleOf(pressure, values);
   // An API server that rejects calls or lets them time out also makes reconciles fail.
@@ -55,7 +60,8 @@ export function withRemedy(answer: Recommendation, pressure: Pressure | undefine
   const doubts = notRuledOut(pressure);
   const knowsDemand =
     load?.largest === "resyncs" || values.requeueAfterSeconds !== undefined || values.workersLimitRate === true;
-  if (!isOverloaded || (modeled.limit !== null && knowsDemand)) return { ...modeled, notRuledOut: doubts };
+  if (!isOverloaded || (modeled.limit !== null && knowsDemand))
+    return modeled.limit === "workers" ? { ...modeled, notRuledOut: doubts } : modeled;
   // Workers that hang, or that something else holds back, are not too few.
   if (pressure.awaitsResyncs || pressure.busyWorkers < 0.8 * workers) return modeled;
 

@@ -29,10 +29,14 @@ function advice(answer: Recommendation): Html {
   const headline = {
     change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(answer.recommendedSeconds)}</b>`,
     keep: html`Keep <b>${today}</b>`,
-    "add-workers": html`Use <b>${answer.workers ?? "more"} workers</b>`,
-    "not-enough-data": html`<span class="soft">No advice yet</span>`,
+    "add-workers":
+      answer.limit === "rate-limiter"
+        ? html`Raise the <b>rate limit</b>`
+        : html`Use <b>${answer.workers ?? "more"} workers</b>`,
+    "not-enough-data":
+      answer.reasons.length > 0 ? html`More workers <b>do not help</b>` : html`<span class="soft">No advice yet</span>`,
   }[answer.decision];
-  const lines = [...answer.reasons, ...answer.missing.map((text) => `Missing: ${text}`)];
+  const lines = answer.reasons.length > 0 ? answer.reasons : answer.missing.map((text) => `Missing: ${text}`);
   return html`<div class="advice"><h3>${answer.controller}</h3><p class="pair">${headline}</p>${periodScale(answer)}
     <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(answer.apply, "line")}</div>`;
 }

@@ -1,0 +1,205 @@
+import { describe, expect, it } from "vitest";
+import { renderRanking } from "../../../src/cli/tables/ranking.ts";
+import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
+import { measureWithPrometheus, type Query, rankControllers } from "../../../src/monitor/tune/index.ts";
+import { recommend, type Recommendation } from "../../../src/runtime/tuning/index.ts";
+
+/** By metric: the increase per second of a counter, or the value of a gauge. A function gets the number of the scrape. */
+type Metrics = Readonly<Record<string, number | ((at: number) => number) | undefined>>;
+
+const LIMITER = "rest_client_rate_limiter_duration_seconds_sum";
+const CALLS = "rest_client_request_duration_seconds_sum";
+const WORKERS = "controller_runtime_max_concurrent_reconciles";
+const WORK = "workqueue_work_duration_seconds_sum";
+const ERRORS = "controller_runtime_reconcile_errors_total";
+
+/** Five workers that wait for an external system, and a queue that stands. */
+const OVERLOADED: Metrics = {
+  workqueue_adds_total: 12,
+  workqueue_depth: 274,
+  workqueue_work_duration_seconds_count: 12,
+  [WORK]: 5,
+  [WORKERS]: 5,
+  [ERRORS]: 0,
+  [LIMITER]: 0,
+  [CALLS]: 0.3,
+  rest_client_requests_total: 20,
+  process_cpu_seconds_total: 0.05,
+  go_sched_gomaxprocs_threads: 2,
+};
+const THROTTLED: Metrics = { [LIMITER]: 4.46, [CALLS]: 4.76 };
+
+/** Scrapes 30 s apart. `"process METRIC"` is a sum over all queues, and a status code selects among the requests. */
+function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): Query {
+  const metrics = { ...OVERLOADED, ...changes };
+  const now = (scrapes - 1) * 30;
+  return (promql, time = now) => {
+    const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<Query>>[number] => ({
+      labels: { name, job: "shop", pod: "shop-0" },
+      samples,
+    });
+    if (promql.includes("stalewatch_check"))
+      return Promise.resolve(names.includes("jobs") ? [one([[time, 1]], "jobs")] : []);
+    if (promql.startsWith("count")) return Promise.resolve(names.map((name) => one([[time, 1]], name)));
+    if (promql.startsWith("timestamp")) return Promise.resolve([one([[time, time - (time % 30)]])]);
+    const name = /code="(\d+)"/.exec(promql)?.[1] ?? /(\w+)\{/.exec(promql)?.[1] ?? "";
+    const metric = (promql.includes("name=") ? undefined : metrics[`process ${name}`]) ?? metrics[name];
+    if (metric === undefined || promql.includes("priority!=")) return Promise.resolve([]);
+    const valueAt = (at: number): number => (typeof metric === "number" ? metric : metric(at));
+    const window = Number(/\[(\d+)s:30s\]/.exec(promql)?.[1]);
+    if (!window) return Promise.resolve([one([[time, valueAt(scrapes - 1)]])]);
+    if (window / 30 > 30_000) return Promise.reject(new Error("too many points"));
+    let sum = 0;
+    const samples = Array.from({ length: scrapes }, (_, at): [number, number] => {
+      sum += 30 * valueAt(at);
+      return [at * 30, name === "workqueue_depth" ? valueAt(at) : sum];
+    }).filter(([at]) => at <= time && at >= time - window);
+    return Promise.resolve(samples.length > 0 ? [one(samples)] : []);
+  };
+}
+
+async function tune(changes: Metrics, scrapes = 20, name = "orders"): Promise<Recommendation> {
+  const options = { query: prometheus(changes, scrapes), selector: "", historySeconds: 30 * 86_400 };
+  const answer = recommend(name, await measureWithPrometheus(name, {}, options));
+  expect(renderRecommendation(answer)).not.toMatch(/NaN|undefined|null|Infinity/);
+  return answer;
+}
+
+/** A resync adds nothing to a full queue. */
+const PERIOD: unknown = expect.stringContaining("A sync period that is too short");
+
+describe("an overloaded controller", () => {
+  it.each<[string, string, Metrics, Metrics]>([
+    ["waits for tokens", "rate-limiter", THROTTLED, { [LIMITER]: 0.4, [CALLS]: 0.7 }],
+    [
+      "has no metric of waits, and makes 20 calls per second",
+      "rate-limiter",
+      { [LIMITER]: undefined },
+      { rest_client_requests_total: 17 },
+    ],
+    ["waits for slow calls", "api-server", { [CALLS]: 4.8 }, { rest_client_requests_total: 200 }],
+    ["is rejected", "api-server", { 429: 2 }, { 429: 0.2 }],
+    ["uses its cores", "cpu", { process_cpu_seconds_total: 1.9 }, { go_sched_gomaxprocs_threads: 8 }],
+    [
+      "reaches its CPU limit",
+      "cpu",
+      { container_cpu_cfs_throttled_periods_total: 0.9 },
+      { container_cpu_cfs_throttled_periods_total: 0.1 },
+    ],
+    ["fails", "errors", { [ERRORS]: 6 }, { [ERRORS]: 1 }],
+    ["has conflicts", "errors", { 409: 8 }, { 409: 1 }],
+  ])("that %s is limited by %s, and its twin by its workers", async (_, limit, metrics, twin) => {
+    const answer = await tune(metrics);
+    expect(answer.limit).toBe(limit);
+    expect(answer.apply).toEqual(
+      limit === "rate-limiter" ? expect.stringMatching(/^QPS: 100, Burst: 200 [^\n]*$/) : null,
+    );
+    expect(answer.workers ?? 5).toBe(5);
+    expect(await tune({ ...metrics, ...twin })).toMatchObject({
+      limit: "workers",
+      decision: "add-workers",
+      apply: expect.stringMatching(/^MaxConcurrentReconciles: 22 /),
+    });
+  });
+
+  it("gets the flags of kube-controller-manager, which exports neither workers nor errors", async () => {
+    const answer = await tune({ ...THROTTLED, [WORKERS]: undefined, [ERRORS]: undefined, 409: 8 }, 20, "deployment");
+    expect(answer).toMatchObject({ workers: 5, workerTime: { rateLimiter: 0.892, apiServer: 0.06, cpu: 0.01 } });
+    expect(renderRecommendation(answer)).toMatch(
+      /^Raise the client's rate limit[^]*\n {2}--kube-api-qps=100 --kube-api-burst=200 /,
+    );
+  });
+
+  it("gets no higher rate limit if the API server rejects calls", async () => {
+    expect(await tune({ ...THROTTLED, 429: 2 })).toMatchObject({ limit: "api-server", apply: null });
+  });
+
+  it("is not blamed for the waits of a busier controller in its process", async () => {
+    expect(await tune({ ...THROTTLED, [`process ${WORK}`]: 50 })).toMatchObject({
+      limit: "workers",
+      notRuledOut: [expect.stringContaining("other controllers in the process"), PERIOD],
+    });
+  });
+
+  it.each([
+    [
+      17,
+      [
+        expect.stringContaining("rate_limiter_duration_seconds is missing"),
+        expect.stringContaining("A slow API server"),
+      ],
+    ],
+    [0.5, []],
+  ])(
+    "without the client's durations and with %d calls per second says what it cannot rule out",
+    async (calls, notRuledOut) => {
+      const metrics = { [LIMITER]: undefined, [CALLS]: undefined, rest_client_requests_total: calls };
+      expect(await tune(metrics)).toMatchObject({ limit: "workers", notRuledOut: [...notRuledOut, PERIOD] });
+    },
+  );
+
+  it("needs 20 scrapes", async () => {
+    expect(await tune(THROTTLED, 19)).toMatchObject({ limit: null, decision: "not-enough-data" });
+  });
+
+  it("gets advice after a long calm, and none once the queue is empty", async () => {
+    const since = { ...THROTTLED, workqueue_depth: (at: number) => (at < 180 ? 0 : 274) };
+    expect(await tune(since, 200)).toMatchObject({ limit: "rate-limiter", load: { headroom: 0, isBacklogged: true } });
+    expect((await tune({ ...THROTTLED, workqueue_depth: (at) => (at < 195 ? 274 : 0) }, 200)).limit).toBeNull();
+  });
+
+  it("is not one that works off its first list", async () => {
+    const listing = {
+      workqueue_adds_total: (at: number) => (at ? 0 : 300),
+      workqueue_depth: (at: number) => 8_640 - 360 * at,
+    };
+    expect((await tune(listing)).limit).toBeNull();
+  });
+
+  it.each([
+    [true, "period", /^SyncPeriod: /],
+    [false, "workers", /^MaxConcurrentReconciles: /],
+  ])("with jumps of the adds (%s) is limited by its %s", async (jumps, limit, apply) => {
+    const answer = await tune(
+      {
+        workqueue_adds_total: (at) => (at === 0 ? 54 : !jumps ? 12 : at % 4 ? 0 : 48),
+        workqueue_depth: (at) => 1_260 - (jumps ? 360 * (at % 4) : 0),
+      },
+      24,
+    );
+    expect(answer).toMatchObject({ limit, apply: expect.stringMatching(apply) });
+  });
+});
+
+const CALM: Metrics = { workqueue_depth: 0, [WORK]: 1 };
+
+it.each([
+  [900, 0.2],
+  [9, 0.8],
+])("with three reconciles that have run for %i s, the headroom is %d", async (seconds, headroom) => {
+  const running = {
+    workqueue_longest_running_processor_seconds: seconds,
+    workqueue_unfinished_work_seconds: 3 * seconds,
+  };
+  expect((await tune({ ...CALM, ...running })).load?.headroom).toBe(headroom);
+});
+
+it("does not take a standby for an idle controller", async () => {
+  const idle = { workqueue_adds_total: 0, workqueue_depth: 0, workqueue_work_duration_seconds_count: 0, [WORK]: 0 };
+  expect(await tune({ ...idle, leader_election_master_status: 0 })).toMatchObject({
+    load: null,
+    missing: [expect.stringContaining("only a standby")],
+  });
+  expect((await tune({ ...idle, leader_election_master_status: 1 })).load?.headroom).toBe(1);
+});
+
+it("joins a history of more points than VictoriaMetrics allows in one query", async () => {
+  expect((await tune(CALM, 30_100)).inputs.historySeconds?.value).toBe(30_100 * 30);
+});
+
+it("leaves out internal queues and those of the sidecar", async () => {
+  const query = prometheus(CALM, 20, ["orders", "jobs", "DynamicCABundle-client-ca-bundle"]);
+  const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
+  expect(ranking.leftOut).toEqual(["DynamicCABundle-client-ca-bundle", "jobs"]);
+  expect(renderRanking(ranking)).toMatch(/^0 of 1 controller needs a change\.\n\n1 controller keeps up/);
+});

@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import { Controller, defineInterval, Manager, resources } from "../../../src/index.ts";
+import { sleep } from "../../../src/runtime/base/index.ts";
+import { KubeClient } from "../../../src/runtime/kube/index.ts";
+import { recommendLive } from "../../../src/runtime/tuning/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+
+const Poll = defineInterval({ name: "Poll", type: "schedule", duration: "1s" });
+
+it.each([
+  [1, "rate-limiter"],
+  [0, "workers"],
+])("the live advice for a client with a limit of %i calls per second names the %s", async (qps, limit) => {
+  await using cluster = await EmbeddedCluster.start();
+  const { clock, objects } = cluster;
+  for (let at = 0; at < 50; at += 1) objects.create(resources.configMaps, { metadata: { name: `order-${at}` } });
+  const env = { clock, random: () => 0.5 };
+  const client = new KubeClient({ transport: cluster.connect().transport, env, qps });
+  const orders = new Controller("orders", {
+    for: resources.configMaps,
+    intervals: [Poll],
+    async reconcile({ requeue }) {
+      await client.serverVersion();
+      await sleep(clock, 300);
+      return requeue.after(Poll);
+    },
+  });
+  const manager = new Manager({ controllers: [orders], client, syncPeriod: "1m", env });
+  const stop = new AbortController();
+  const running = manager.run({ signal: stop.signal });
+  await cluster.settle({ advance: 130_000 });
+  expect(recommendLive(manager.status().controllers)).toMatchObject([{ limit, decision: "add-workers" }]);
+  stop.abort();
+  await cluster.settle({ advance: 5_000 });
+  await running;
+});
