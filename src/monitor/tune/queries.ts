@@ -77,7 +77,7 @@ export async function measureWithPrometheus(
   given: Inputs,
   options: QueryOptions,
 ): Promise<Measurement> {
-  const { query, historySeconds } = options;
+  const { query } = options;
   const { ofQueue } = selectorsOf(controller, options);
   const refusal = (text: string): Measurement => ({ inputs: given, missing: [text] });
 
@@ -100,6 +100,27 @@ export async function measureWithPrometheus(
   if (interval === undefined)
     return refusal("A second scrape of workqueue_adds_total in a row. Try again after the next one.");
 
+  return await measureTarget({ controller, latest, interval, endedSecondsAgo: ended?.agoSeconds }, given, options);
+}
+
+/** The only controller of its name. */
+interface Target {
+  readonly controller: string;
+  /** One series per replica, from the time of the last scrape. */
+  readonly latest: readonly Series[];
+  readonly interval: number;
+  readonly endedSecondsAgo: number | undefined;
+}
+
+async function measureTarget(
+  { controller, latest, interval, endedSecondsAgo }: Target,
+  given: Inputs,
+  options: QueryOptions,
+): Promise<Measurement> {
+  const { query, historySeconds } = options;
+  const { ofQueue } = selectorsOf(controller, options);
+  const refusal = (text: string): Measurement => ({ inputs: given, missing: [text] });
+  const identities = new Set(latest.map(identityOf));
   const now = latest[0]?.samples[0]?.[0];
   const points = Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES));
   const last =
@@ -151,10 +172,10 @@ export async function measureWithPrometheus(
       ),
       // --workers can be a plan.
       ...(exported.workers && { workers: exported.workers.value }),
-      endedSecondsAgo: ended ? Math.round(ended.agoSeconds) : null,
+      endedSecondsAgo: endedSecondsAgo === undefined ? null : Math.round(endedSecondsAgo),
       ...(series.errors.length === 0 && { errorShare: null }),
     },
-    notes: [...notesOn(ended?.agoSeconds, exported, given), ...(measured.notes ?? [])],
+    notes: [...notesOn(endedSecondsAgo, exported, given), ...(measured.notes ?? [])],
   };
 }
 

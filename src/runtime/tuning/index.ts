@@ -1,5 +1,6 @@
 // tuning/: what the sync period of a controller should be (docs/sync-period.md).
 // Start with model.ts, then recommendation.ts and limit.ts.
+export type { Recommendation } from "./answer.ts";
 export {
   type Inputs,
   inputsFrom,
@@ -11,8 +12,8 @@ export {
 } from "./inputs.ts";
 export type { Limit, Pressure, ProcessUse, WorkerTime } from "./limit.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
-export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
+export { type Cause, type Load, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
 export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
-export { recommend, type Recommendation, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
+export { recommend, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";

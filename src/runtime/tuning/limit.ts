@@ -1,6 +1,5 @@
 // Names what holds a controller back. Workers that wait for something else look busy, and more of them would only wait too.
 import { pluralize, roundedDuration } from "../base/index.ts";
-import type { Values } from "./inputs.ts";
 
 export type Limit = "rate-limiter" | "api-server" | "cpu" | "errors" | "workers" | "period";
 
@@ -84,9 +83,13 @@ const SLOW_CALL_SECONDS = 0.1;
 const FEW_CALLS = 0.1;
 
 /** The order matters: a higher rate limit makes rejections worse, and a process without CPU measures slow calls. */
-export function obstacleOf(pressure: Pressure, values: Partial<Values>): Obstacle | undefined {
+export function obstacleOf(pressure: Pressure, kubeApiQps: number | undefined): Obstacle | undefined {
   return (
-    rejected(pressure) ?? throttled(pressure, values) ?? starved(pressure) ?? slow(pressure) ?? conflicting(pressure)
+    rejected(pressure) ??
+    throttled(pressure, kubeApiQps) ??
+    starved(pressure) ??
+    slow(pressure) ??
+    conflicting(pressure)
   );
 }
 
@@ -101,7 +104,7 @@ function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } 
   };
 }
 
-function throttled(pressure: Pressure, { kubeApiQps }: Partial<Values>): Obstacle | undefined {
+function throttled(pressure: Pressure, kubeApiQps: number | undefined): Obstacle | undefined {
   const { requestsPerSecond: calls } = pressure.process;
   const share = workerTimeOf(pressure).rateLimiter;
   // The defaults of client-go and of controller-runtime before 0.21. Leader election has a client of its own.
@@ -168,7 +171,7 @@ function conflicting({
 
 /** The limits that the metrics neither show nor exclude, each with the metric that would. */
 export function notRuledOut(pressure: Pressure): readonly string[] {
-  const { inLimiter, inRequests, requestsPerSecond: calls, usedCores, cores, throttledShare } = pressure.process;
+  const { inLimiter, inRequests, requestsPerSecond: calls } = pressure.process;
   const makesCalls = calls === undefined || calls >= FEW_CALLS * pressure.reconcilesPerSecond;
   const isShared =
     (inLimiter ?? 0) >= THROTTLED_SHARE * pressure.busyWorkers &&
@@ -181,11 +184,17 @@ export function notRuledOut(pressure: Pressure): readonly string[] {
       "The client's rate limiter: calls wait for it, but they may be those of other controllers in the process.",
     makesCalls && inRequests === undefined && "A slow API server: rest_client_request_duration_seconds is missing.",
     calls === undefined && "Rejections and conflicts: rest_client_requests_total is missing.",
-    usedCores === undefined && "The CPU: process_cpu_seconds_total is missing.",
-    (usedCores ?? 0) >= 0.1 &&
+    ...doubtsAboutCpu(pressure.process),
+  ].filter((text) => text !== false);
+}
+
+function doubtsAboutCpu({ usedCores, cores, throttledShare }: ProcessUse): readonly string[] {
+  if (usedCores === undefined) return ["The CPU: process_cpu_seconds_total is missing."];
+  return [
+    usedCores >= 0.1 &&
       throttledShare === undefined &&
-      `A CPU limit: the process uses ${amount(usedCores ?? 0)} cores, and container_cpu_cfs_throttled_periods_total is missing.`,
-    (usedCores ?? 0) >= FULL_CPU_SHARE && cores === undefined && "The CPU: go_sched_gomaxprocs_threads is missing.",
+      `A CPU limit: the process uses ${amount(usedCores)} cores, and container_cpu_cfs_throttled_periods_total is missing.`,
+    usedCores >= FULL_CPU_SHARE && cores === undefined && "The CPU: go_sched_gomaxprocs_threads is missing.",
   ].filter((text) => text !== false);
 }
 

@@ -1,9 +1,10 @@
 import type { Meter } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
+import type { Recommendation } from "./answer.ts";
 import { inputsFrom, missingHistory } from "./inputs.ts";
 import type { Pressure } from "./limit.ts";
 import { recommendedPeriod, resyncDrain, resyncObjects, resyncReconcileSeconds, syncPeriod } from "./metrics.ts";
-import { recommend, type Recommendation } from "./recommendation.ts";
+import { recommend } from "./recommendation.ts";
 
 /** Recommends for the controllers of this process, from everything that they have done since their start. */
 export function recommendLive(controllers: readonly ControllerStatus[]): readonly Recommendation[] {

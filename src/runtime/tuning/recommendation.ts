@@ -1,8 +1,9 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
+import type { Recommendation } from "./answer.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
 import { limitReasons, perObject, type Settings, settingsOf } from "./known-controllers.ts";
-import { type Limit, type WorkerTime, workerTimeOf } from "./limit.ts";
-import { type Load, MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
+import { workerTimeOf } from "./limit.ts";
+import { MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
 import {
   baseLoad,
   type Behavior,
@@ -14,42 +15,6 @@ import {
   shortestSafeSeconds,
 } from "./model.ts";
 import { withRemedy } from "./remedy.ts";
-
-/** `stalewatch tune -o json`, and an entry of `/api/v1/sync-period`. Unknown values are null. It is advice for today's load only. */
-export interface Recommendation {
-  readonly controller: string;
-  readonly decision: "change" | "keep" | "add-workers" | "not-enough-data";
-  /** What keeps the queue from draining. Null if nothing does, or if that is not known. */
-  readonly limit: Limit | null;
-  /** Other limits that the metrics cannot exclude. */
-  readonly notRuledOut: readonly string[];
-  readonly workerTime: WorkerTime | null;
-  readonly syncPeriodSeconds: number | null;
-  readonly recommendedSeconds: number | null;
-  readonly rangeSeconds: readonly [number, number] | null;
-  readonly shortestSafeSeconds: number | null;
-  /** These three describe today's period. */
-  readonly drains: boolean | null;
-  readonly utilization: number | null;
-  readonly drainSeconds: number | null;
-  readonly measuredDrainSeconds: number | null;
-  /** For `add-workers`: the number to set, and the requeue interval that would also help. */
-  readonly workers: number | null;
-  readonly requeueAfterSeconds: number | null;
-  /** The workers that today's period needs, and the objects that today's workers allow at the recommended period. */
-  readonly workersNeeded: number | null;
-  readonly mostObjects: number | null;
-  readonly reasons: readonly string[];
-  /** The setting to paste. */
-  readonly apply: string | null;
-  readonly inputs: Inputs;
-  readonly missing: readonly string[];
-  /** Until there is enough history, if that can be foreseen. */
-  readonly waitSeconds: number | null;
-  /** Measured with Prometheus, also without a recommendation. */
-  readonly load: Load | null;
-  readonly notes: readonly string[];
-}
 
 const HOUR = 3_600;
 const DAY = 24 * HOUR;
@@ -146,6 +111,7 @@ function byModel(
       utilization: rounded(behavior.utilization),
       workersNeeded: capacityFor(values, today).workers,
     }),
+    limit: isTooShort(situation, advice) ? "period" : null,
     ...advice,
     reasons: [drainReason(situation, measurement.drainSeconds), ...reasons, ...limitReasons(values)],
   };
@@ -259,7 +225,6 @@ function bestPeriod({ values, settings, today, safe, longest, behavior }: Situat
       wholeUnits(longest, Math.max(safe, budgetSeconds(values))));
   return {
     decision: period === today ? "keep" : "change",
-    limit: today !== undefined && period > today && (today < safe || !behavior.drains) ? "period" : null,
     recommendedSeconds: period,
     rangeSeconds: [rounded(shortest) ?? 0, rounded(longest) ?? 0],
     mostObjects: mostObjects(values, period),
@@ -273,6 +238,14 @@ function wholeUnits(seconds: number, least: number): number {
   return (
     [60, 1].map((unit) => Math.floor(seconds / unit) * unit).find((whole) => whole > 0 && whole >= least) ?? seconds
   );
+}
+
+function isTooShort({ today, safe, behavior }: Situation, { recommendedSeconds }: Partial<Advice>): boolean {
+  return today !== undefined && (recommendedSeconds ?? 0) > today && (today < safe || !behavior.drains);
+}
+
+function limitOf({ qps }: ReturnType<typeof capacityFor>): Recommendation["limit"] {
+  return qps ? "rate-limiter" : "workers";
 }
 
 /** No period is both safe and short enough. */
@@ -296,7 +269,7 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
   return {
     decision: "add-workers",
-    limit: capacity.qps ? "rate-limiter" : "workers",
+    limit: limitOf(capacity),
     workers: workers ?? values.workers,
     requeueAfterSeconds: helpsToRequeue ? rounded(requeue) : null,
     apply: lines.filter(Boolean).join("\n"),

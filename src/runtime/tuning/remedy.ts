@@ -1,10 +1,10 @@
 // Corrects the advice of the model with what is measured now. The model needs resyncs, and takes waiting for work.
 import { pluralize, roundedDuration } from "../base/index.ts";
+import type { Recommendation } from "./answer.ts";
 import { valuesOf } from "./inputs.ts";
 import type { Settings } from "./known-controllers.ts";
 import { notRuledOut, type Obstacle, obstacleOf, type Pressure, workersToDrain } from "./limit.ts";
 import { MAX_ERROR_SHARE } from "./load.ts";
-import type { Recommendation } from "./recommendation.ts";
 
 const NO_PERIOD = {
   recommendedSeconds: null,
@@ -18,55 +18,84 @@ const NO_PERIOD = {
 
 /** Returns `answer` with its limit, and with the setting that removes it. */
 export function withRemedy(answer: Recommendation, pressure: Pressure | undefined, settings: Settings): Recommendation {
-  const { load, inputs } = answer;
-  const values = valuesOf(inputs);
-  const errorShare = load?.errorShare ?? values.errorShare ?? 0;
-  const isFailing = errorShare > MAX_ERROR_SHARE;
-  const modeled = isFailing ? { ...answer, limit: "errors" as const } : answer;
-  if (!pressure || (load?.endedSecondsAgo ?? null) !== null) return modeled;
-  const { isOverloaded } = pressure;
-  if (!isOverloaded && modeled.limit === null) return modeled;
+  const modeled = errorShareOf(answer) > MAX_ERROR_SHARE ? { ...answer, limit: "errors" as const } : answer;
+  const hasEnded = typeof answer.load?.endedSecondsAgo === "number";
+  if (!pressure || hasEnded || (!pressure.isOverloaded && modeled.limit === null)) return modeled;
 
-  const workers = inputs.workers?.source === "assumed" ? Math.ceil(pressure.busyWorkers) : (values.workers ?? 1);
-  const backlog = isOverloaded
-    ? [
-        `The queue has not been empty for ${roundedDuration(pressure.seconds)}. On average, it holds ${pluralize(Math.round(pressure.depth), "key")}.`,
-      ]
+  const obstacle = firstObstacle(modeled, pressure);
+  if (!obstacle) return withEnoughWorkers(modeled, pressure, settings);
+  if (pressure.isOverloaded || modeled.limit !== "period") return blockedBy(obstacle, modeled, pressure, settings);
+  // The longer period also spares the API server and the CPU.
+  const { limit, evidence, remedy, qps } = obstacle;
+  if (qps === undefined) return modeled;
+  const apply = [settings.qps(qps, 2 * qps), modeled.apply].join("\n");
+  return { ...modeled, limit, apply, reasons: [...modeled.reasons, evidence, remedy] };
+}
+
+function errorShareOf({ load, inputs }: Recommendation): number {
+  return load?.errorShare ?? inputs.errorShare?.value ?? 0;
+}
+
+function firstObstacle(answer: Recommendation, pressure: Pressure): Obstacle | undefined {
+  const obstacle = obstacleOf(pressure, answer.inputs.kubeApiQps?.value);
+  // These two explain why reconciles fail.
+  if (answer.limit !== "errors" || obstacle?.limit === "api-server" || obstacle?.limit === "errors") return obstacle;
+  return {
+    limit: "errors",
+    evidence: `${Math.round(errorShareOf(answer) * 100)}% of the reconciles fail.`,
+    remedy: "Fix the errors first: see the controller's log. More workers would only retry faster.",
+  };
+}
+
+function backlogOf({ isOverloaded, seconds, depth }: Pressure): readonly string[] {
+  const keys = pluralize(Math.round(depth), "key");
+  return isOverloaded
+    ? [`The queue has not been empty for ${roundedDuration(seconds)}. On average, it holds ${keys}.`]
     : [];
-  const blockedBy = ({ limit, evidence, remedy, qps }: Obstacle): Recommendation => ({
-    ...answer,
-    ...NO_PERIOD,
-    limit,
-    reasons: [...backlog, evidence, remedy],
-    ...(qps === undefined
-      ? { decision: "not-enough-data", workers: null, apply: null, missing: [`Normal reconciles. ${evidence}`] }
-      : {
-          decision: "add-workers",
-          workers,
-          apply: settings.qps(qps, 2 * qps),
-          notRuledOut: pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [],
-        }),
-  });
-  const obstacle = obstacleOf(pressure, values);
-  // An API server that rejects calls or lets them time out also makes reconciles fail.
-  if (isFailing && obstacle?.limit !== "api-server" && obstacle?.limit !== "errors") {
-    const evidence = `${Math.round(errorShare * 100)}% of the reconciles fail.`;
-    const remedy = "Fix the errors first: see the controller's log. More workers would only retry faster.";
-    return blockedBy({ limit: "errors", evidence, remedy });
-  }
-  // A longer period that is enough also spares the API server and the CPU.
-  if (obstacle && (isOverloaded || modeled.limit !== "period")) return blockedBy(obstacle);
+}
 
+function blockedBy(
+  { limit, evidence, remedy, qps }: Obstacle,
+  answer: Recommendation,
+  pressure: Pressure,
+  settings: Settings,
+): Recommendation {
+  const blocked = { ...answer, ...NO_PERIOD, limit, reasons: [...backlogOf(pressure), evidence, remedy] };
+  if (qps === undefined)
+    return {
+      ...blocked,
+      decision: "not-enough-data",
+      workers: null,
+      apply: null,
+      missing: [`Normal reconciles. ${evidence}`],
+    };
+  return {
+    ...blocked,
+    decision: "add-workers",
+    workers: answer.inputs.workers?.value ?? null,
+    apply: settings.qps(qps, 2 * qps),
+    notRuledOut: pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [],
+  };
+}
+
+/** The model knows what resyncs and requeues ask for. Changes it knows only from the adds, which a full queue hides. */
+function knowsDemand({ limit, load, inputs }: Recommendation): boolean {
+  return (
+    limit !== null &&
+    (load?.largest === "resyncs" || inputs.requeueAfterSeconds !== undefined || inputs.workersLimitRate?.value === true)
+  );
+}
+
+function withEnoughWorkers(answer: Recommendation, pressure: Pressure, settings: Settings): Recommendation {
   const doubts = notRuledOut(pressure);
-  const knowsDemand =
-    load?.largest === "resyncs" || values.requeueAfterSeconds !== undefined || values.workersLimitRate === true;
-  if (!isOverloaded || (modeled.limit !== null && knowsDemand))
-    return modeled.limit === "workers" ? { ...modeled, notRuledOut: doubts } : modeled;
+  if (!pressure.isOverloaded || knowsDemand(answer))
+    return answer.limit === "workers" ? { ...answer, notRuledOut: doubts } : answer;
+  const { workers = 1, objects } = valuesOf(answer.inputs);
   // Workers that hang, or that something else holds back, are not too few.
-  if (pressure.awaitsResyncs || pressure.busyWorkers < 0.8 * workers) return modeled;
+  if (pressure.awaitsResyncs || pressure.busyWorkers < 0.8 * workers) return answer;
 
-  const needed = Math.max(workersToDrain(pressure, workers, values.objects), answer.workers ?? 0);
-  const mayBeResyncs = load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs"));
+  const needed = Math.max(workersToDrain(pressure, workers, objects), answer.workers ?? 0);
+  const mayBeResyncs = answer.load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs"));
   return {
     ...answer,
     ...NO_PERIOD,
@@ -75,7 +104,7 @@ export function withRemedy(answer: Recommendation, pressure: Pressure | undefine
     workers: needed,
     apply: settings.workers(needed),
     reasons: [
-      ...backlog,
+      ...backlogOf(pressure),
       `${workers === 1 ? "The worker is" : `All ${workers} workers are`} busy, and a reconcile takes ${roundedDuration(pressure.busyWorkers / pressure.reconcilesPerSecond)}.`,
       `A full queue hides how much work arrives, so ${needed} workers are an estimate. Check again after the change.`,
     ],

@@ -29,21 +29,26 @@ const OVERLOADED: Metrics = {
 };
 const THROTTLED: Metrics = { [LIMITER]: 4.46, [CALLS]: 4.76 };
 
+const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<Query>>[number] => ({
+  labels: { name, job: "shop", pod: "shop-0" },
+  samples,
+});
+
+function metricOf(promql: string, metrics: Metrics): readonly [string, Metrics[string]] {
+  const name = /code="(\d+)"/.exec(promql)?.[1] ?? /(\w+)\{/.exec(promql)?.[1] ?? "";
+  return [name, (promql.includes("name=") ? undefined : metrics[`process ${name}`]) ?? metrics[name]];
+}
+
 /** Scrapes 30 s apart. `"process METRIC"` is a sum over all queues, and a status code selects among the requests. */
 function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): Query {
   const metrics = { ...OVERLOADED, ...changes };
   const now = (scrapes - 1) * 30;
   return (promql, time = now) => {
-    const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<Query>>[number] => ({
-      labels: { name, job: "shop", pod: "shop-0" },
-      samples,
-    });
     if (promql.includes("stalewatch_check"))
       return Promise.resolve(names.includes("jobs") ? [one([[time, 1]], "jobs")] : []);
     if (promql.startsWith("count")) return Promise.resolve(names.map((name) => one([[time, 1]], name)));
     if (promql.startsWith("timestamp")) return Promise.resolve([one([[time, time - (time % 30)]])]);
-    const name = /code="(\d+)"/.exec(promql)?.[1] ?? /(\w+)\{/.exec(promql)?.[1] ?? "";
-    const metric = (promql.includes("name=") ? undefined : metrics[`process ${name}`]) ?? metrics[name];
+    const [name, metric] = metricOf(promql, metrics);
     if (metric === undefined || promql.includes("priority!=")) return Promise.resolve([]);
     const valueAt = (at: number): number => (typeof metric === "number" ? metric : metric(at));
     const window = Number(/\[(\d+)s:30s\]/.exec(promql)?.[1]);

@@ -8,9 +8,9 @@ import { EmbeddedCluster } from "../../../src/testing/index.ts";
 const Poll = defineInterval({ name: "Poll", type: "schedule", duration: "1s" });
 
 it.each([
-  [1, "rate-limiter"],
-  [0, "workers"],
-])("the live advice for a client with a limit of %i calls per second names the %s", async (qps, limit) => {
+  [1, "rate-limiter", /your own client to 100/],
+  [0, "workers", /^concurrency: /],
+])("the live advice for a client with a limit of %i calls per second names the %s", async (qps, limit, apply) => {
   await using cluster = await EmbeddedCluster.start();
   const { clock, objects } = cluster;
   for (let at = 0; at < 50; at += 1) objects.create(resources.configMaps, { metadata: { name: `order-${at}` } });
@@ -29,7 +29,7 @@ it.each([
   const stop = new AbortController();
   const running = manager.run({ signal: stop.signal });
   await cluster.settle({ advance: 130_000 });
-  expect(recommendLive(manager.status().controllers)).toMatchObject([{ limit, decision: "add-workers" }]);
+  expect(recommendLive(manager.status().controllers)).toMatchObject([{ limit, apply: expect.stringMatching(apply) }]);
   stop.abort();
   await cluster.settle({ advance: 5_000 });
   await running;

@@ -1,0 +1,39 @@
+import type { Inputs } from "./inputs.ts";
+import type { Limit, WorkerTime } from "./limit.ts";
+import type { Load } from "./load.ts";
+
+/** `stalewatch tune -o json`, and an entry of `/api/v1/sync-period`. Unknown values are null. It is advice for today's load only. */
+export interface Recommendation {
+  readonly controller: string;
+  readonly decision: "change" | "keep" | "add-workers" | "not-enough-data";
+  /** What keeps the queue from draining. Null if nothing does, or if that is not known. */
+  readonly limit: Limit | null;
+  /** Other limits that the metrics cannot exclude. */
+  readonly notRuledOut: readonly string[];
+  readonly workerTime: WorkerTime | null;
+  readonly syncPeriodSeconds: number | null;
+  readonly recommendedSeconds: number | null;
+  readonly rangeSeconds: readonly [number, number] | null;
+  readonly shortestSafeSeconds: number | null;
+  /** These three describe today's period. */
+  readonly drains: boolean | null;
+  readonly utilization: number | null;
+  readonly drainSeconds: number | null;
+  readonly measuredDrainSeconds: number | null;
+  /** For `add-workers`: the number to set, and the requeue interval that would also help. */
+  readonly workers: number | null;
+  readonly requeueAfterSeconds: number | null;
+  /** The workers that today's period needs, and the objects that today's workers allow at the recommended period. */
+  readonly workersNeeded: number | null;
+  readonly mostObjects: number | null;
+  readonly reasons: readonly string[];
+  /** The setting to paste. */
+  readonly apply: string | null;
+  readonly inputs: Inputs;
+  readonly missing: readonly string[];
+  /** Until there is enough history, if that can be foreseen. */
+  readonly waitSeconds: number | null;
+  /** Measured with Prometheus, also without a recommendation. */
+  readonly load: Load | null;
+  readonly notes: readonly string[];
+}
