@@ -63,10 +63,10 @@ async function tune(...args: string[]): Promise<{ code: number; text: string }> 
   return { code, text: terminal.stdout() + terminal.stderr() };
 }
 
-it("starts with the verdict, and has a row only for the controllers that need a change", async () => {
+it("starts with a summary, and has a row only for the controllers that need a change", async () => {
   const { code, text } = await tune();
   expect(text.split("\n", 6).map((line) => line.split(/ {2,}/))).toEqual([
-    ["2 of 4 controllers need a change, and 1 could not be judged."],
+    ["2 of 4 controllers need a change, and 1 could not be evaluated."],
     [""],
     ["CONTROLLER", "JOB", "LIMIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
     ["orders", "shop", "period", expect.stringMatching(/^-\d\d%$/), "0%", "resyncs", "2m", "-", "period: 2m -> 15m"],

@@ -5,7 +5,7 @@ import { renderTable } from "../output.ts";
 import { either, headroomOf, LIMITS, percent } from "./load.ts";
 import { renderMissing, wrapped } from "./tune.ts";
 
-/** Renders the verdict, a row for each controller that needs a change, their settings, and the rest in a few words. */
+/** Renders a summary, a row for each controller that needs a change, their settings, and the rest in a few words. */
 export function renderRanking({ controllers: all, missing, leftOut }: Ranking): string {
   if (missing.length > 0) return renderMissing(missing);
   const controllers = all.filter(needsChange);
@@ -58,12 +58,12 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
   );
   const unseen = rest.filter((one) => !isSeen(one));
   return [
-    verdictOf(controllers.length, all.length, unseen.length),
+    summaryOf(controllers.length, all.length, unseen.length),
     rows.length > 0 && renderTable(header, rows),
     section("Set", settings),
     section("Not ruled out", doubts),
     section(
-      "Not judged",
+      "Not evaluated",
       unseen.map((one) => wrapped(`${nameOf(one)}: ${adviceOf(one)}`, "  - ")),
     ),
     section("Note", notes),
@@ -77,9 +77,9 @@ function section(title: string, lines: readonly string[]): string {
   return lines.length > 0 ? `${title}:\n${lines.join("")}` : "";
 }
 
-function verdictOf(changes: number, all: number, unseen: number): string {
+function summaryOf(changes: number, all: number, unseen: number): string {
   const count = `${changes} of ${pluralize(all, "controller")} ${changes === 1 || all === 1 ? "needs" : "need"} a change`;
-  return `${count}${unseen > 0 ? `, and ${unseen} could not be judged` : ""}.\n`;
+  return `${count}${unseen > 0 ? `, and ${unseen} could not be evaluated` : ""}.\n`;
 }
 
 function describeRest(rest: readonly RankedController[], leftOut: number): string {
@@ -88,7 +88,7 @@ function describeRest(rest: readonly RankedController[], leftOut: number): strin
   const sentences = [
     least &&
       `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${rest.length > 1 && least.headroom < 1 ? "at least " : ""}${headroomOf(least).replace("≥", "")}.`,
-    waiting > 0 && `For ${waiting}, there is not enough data to judge the period.`,
+    waiting > 0 && `For ${waiting}, there is not enough data to evaluate the period.`,
     leftOut > 0 &&
       `${pluralize(leftOut, "queue")} of Kubernetes' libraries or of Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
   ].filter(Boolean);

@@ -1,21 +1,28 @@
 import { oneLine, roundedDuration } from "../../runtime/base/index.ts";
-import {
-  type Inputs,
-  inputsFrom,
-  type Measurement,
-  type ProcessUse,
-  resyncObjects,
-  resyncReconcileSeconds,
-  syncPeriod,
-  valuesOf,
-} from "../../runtime/tuning/index.ts";
+import { type Inputs, type Measurement, valuesOf } from "../../runtime/tuning/index.ts";
 import type { Series } from "../targets/index.ts";
 import { measureHistory } from "./history.ts";
 import { hangingWorkersOf } from "./load.ts";
-import { MIN_SCRAPES, type ProcessCounter, type Scrape } from "./steps.ts";
-
-/** Evaluates PromQL at a Unix time, which defaults to now. */
-export type Query = (promql: string, atSeconds?: number) => Promise<readonly Series[]>;
+import {
+  absentMetric,
+  type Gauge,
+  type History,
+  IDENTITY,
+  identityOf,
+  matchersOf,
+  MAX_POINTS,
+  MAX_SCRAPES,
+  type Query,
+  readCpu,
+  readGauges,
+  readHistory,
+  readProcess,
+  readSeries,
+  sameInstance,
+  scrapesOf,
+  selectorsOf,
+} from "./series.ts";
+import { MIN_SCRAPES } from "./steps.ts";
 
 export interface QueryOptions {
   readonly query: Query;
@@ -23,15 +30,6 @@ export interface QueryOptions {
   readonly selector: string;
   readonly historySeconds: number;
 }
-
-/** Labels that distinguish controllers. Replicas of one controller differ only in `instance`. */
-const IDENTITY = ["cluster", "namespace", "job"];
-/** A week at 15 s. */
-const MAX_SCRAPES = 40_320;
-/** Per series and query. VictoriaMetrics refuses more than 30,000. */
-const MAX_POINTS = MAX_SCRAPES / 2;
-/** The labels of the metrics themselves. Series that differ only in others are copies, as from two replicas of Prometheus. */
-const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host";
 
 export interface Queue {
   readonly name: string;
@@ -179,172 +177,6 @@ async function measureTarget(
   };
 }
 
-type History = (promql: string) => Promise<readonly Series[]>;
-type Gauge = (promql: string) => Promise<number | undefined>;
-
-/** One series per process, with the last `count` points. */
-async function readHistory(
-  query: Query,
-  promql: string,
-  count: number,
-  interval: number,
-  now: number | undefined,
-): Promise<readonly Series[]> {
-  const process = `${IDENTITY.join(", ")}, instance`;
-  const sum = `sum by (${process}) (max by (${process}, ${OWN_LABELS}) (${promql}))`;
-  const joined = new Map<string, Series>();
-  for (let done = 0; done < count; done += MAX_POINTS) {
-    const window = `[${Math.min(MAX_POINTS, count - done) * interval}s:${interval}s]`;
-    for (const one of await query(`${sum}${window}`, now && now - done * interval)) {
-      const key = matchersOf([...IDENTITY, "instance"], one.labels);
-      const later = joined.get(key)?.samples ?? [];
-      // Some engines include both ends of a window.
-      const earlier = one.samples.filter(([atSeconds]) => atSeconds < (later[0]?.[0] ?? Infinity));
-      joined.set(key, { ...one, samples: [...earlier, ...later] });
-    }
-  }
-  return [...joined.values()];
-}
-
-interface Selectors {
-  readonly ofProcess: (metric: string, more?: string) => string;
-  readonly ofQueue: (metric: string, more?: string) => string;
-  readonly ofController: (metric: string, more?: string) => string;
-}
-
-function selectorsOf(controller: string, { selector }: QueryOptions): Selectors {
-  const matching =
-    (label: string) =>
-    (metric: string, more = ""): string =>
-      `${metric}{${[`${label}=${JSON.stringify(controller)}`, more, selector].filter(Boolean).join(",")}}`;
-  return {
-    ofProcess: (metric, more = "") => `${metric}{${[more, selector].filter(Boolean).join(",")}}`,
-    ofQueue: matching("name"),
-    ofController: matching("controller"),
-  };
-}
-
-async function readGauges(gauge: Gauge, { ofQueue, ofController }: Selectors): Promise<Inputs> {
-  const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
-    inputsFrom(metric, { [name]: await gauge(ofController(metric)) });
-
-  const period = await input("syncPeriodSeconds", syncPeriod.name);
-  const isLibrary = period.syncPeriodSeconds !== undefined;
-  return {
-    ...period,
-    ...(await input("workers", "controller_runtime_max_concurrent_reconciles")),
-    ...inputsFrom("workqueue_depth", {
-      priorityQueue: (await gauge(ofQueue("workqueue_depth", 'priority!=""'))) !== undefined,
-    }),
-    ...(isLibrary && {
-      ...inputsFrom(syncPeriod.name, { resync: "spread" }),
-      ...(await input("objects", resyncObjects.name)),
-      ...(await input("reconcileSeconds", resyncReconcileSeconds.name)),
-    }),
-  };
-}
-
-type Columns = Readonly<Record<Exclude<keyof Scrape, "atSeconds" | ProcessCounter>, readonly Series[]>>;
-type ProcessColumns = Readonly<Partial<Record<ProcessCounter, readonly Series[]>>>;
-
-/** The `part` of a native histogram. An engine without them would reject the function. */
-async function nativePart(history: History, part: "sum" | "count", metric: string): Promise<readonly Series[]> {
-  const isStored = (await history(`count without () (${metric})`)).length > 0;
-  return isStored ? await history(`histogram_${part}(${metric})`) : [];
-}
-
-async function readProcess(history: History, ofProcess: Selectors["ofProcess"]): Promise<ProcessColumns> {
-  const seconds = async (metric: string): Promise<readonly Series[]> => {
-    const classic = await history(ofProcess(`${metric}_sum`));
-    return classic.length > 0 ? classic : await nativePart(history, "sum", ofProcess(metric));
-  };
-  return {
-    processWorkSeconds: await seconds("workqueue_work_duration_seconds"),
-    limiterSeconds: await seconds("rest_client_rate_limiter_duration_seconds"),
-    requestSeconds: await seconds("rest_client_request_duration_seconds"),
-    requests: await history(ofProcess("rest_client_requests_total")),
-    rejections: await history(ofProcess("rest_client_requests_total", 'code="429"')),
-    conflicts: await history(ofProcess("rest_client_requests_total", 'code="409"')),
-    cpuSeconds: await history(ofProcess("process_cpu_seconds_total")),
-  };
-}
-
-/** The kubelet knows the limit of a container. Its series have the pod in common with the controller's. */
-async function readCpu(
-  gauge: Gauge,
-  ofProcess: Selectors["ofProcess"],
-  replicas: readonly Series[],
-  seconds: number,
-  isLibrary: boolean,
-): Promise<ProcessUse> {
-  const shares: number[] = [];
-  const pods = replicas
-    .filter(({ labels }) => labels["pod"])
-    .map(({ labels }) =>
-      matchersOf(
-        ["cluster", "namespace", "pod", "container"].filter((name) => name in labels),
-        labels,
-      ),
-    );
-  for (const pod of new Set(pods)) {
-    const rate = (name: string): string => `rate(container_cpu_cfs_${name}_total{${pod}}[${Math.ceil(seconds)}s])`;
-    const share = await gauge(`${rate("throttled_periods")} / (${rate("periods")} > 0)`);
-    if (share !== undefined) shares.push(share);
-  }
-  return {
-    // JavaScript runs on one thread.
-    cores: isLibrary ? 1 : await gauge(ofProcess("go_sched_gomaxprocs_threads")),
-    throttledShare: shares.length > 0 ? Math.max(...shares) : undefined,
-  };
-}
-
-async function readSeries(
-  history: History,
-  { ofQueue, ofController }: Selectors,
-  isLibrary: boolean,
-): Promise<Columns> {
-  const adds = await history(ofQueue("workqueue_adds_total"));
-  const end = lastTimeOf(adds.flatMap(({ samples }) => samples.filter(([, count]) => count > 0)));
-  // A metric that was dropped or replaced within the history is absent now, not 0.
-  const current = async (promql: string): Promise<readonly Series[]> => {
-    const series = await history(promql);
-    return series.some(({ samples }) => lastTimeOf(samples) >= end) ? series : [];
-  };
-  const work = async (part: "sum" | "count"): Promise<readonly Series[]> => {
-    const classic = await current(ofQueue(`workqueue_work_duration_seconds_${part}`));
-    return classic.length > 0 ? classic : await nativePart(current, part, ofQueue("workqueue_work_duration_seconds"));
-  };
-  const errors = await current(ofController("controller_runtime_reconcile_errors_total"));
-  const triggers = async (matcher: string): Promise<readonly Series[]> =>
-    isLibrary ? await history(ofController("stalewatch_reconcile_triggers_total", matcher)) : [];
-  return {
-    adds,
-    depth: await current(ofQueue("workqueue_depth")),
-    reconciles: await work("count"),
-    workSeconds: await work("sum"),
-    errors,
-    requestedRequeues:
-      errors.length > 0
-        ? await history(ofController("controller_runtime_reconcile_total", 'result=~"requeue|requeue_after"'))
-        : [],
-    delayedAdds: errors.length > 0 ? [] : await history(ofQueue("workqueue_retries_total")),
-    resyncs: await triggers('trigger="resync"'),
-    requeues: await triggers('trigger="requeue"'),
-    changes: await triggers('trigger!~"resync|retry"'),
-    recoveredTriggers: isLibrary
-      ? await history(ofController("stalewatch_recovered_triggers_total", 'trigger="resync"'))
-      : [],
-  };
-}
-
-function lastTimeOf(samples: Series["samples"]): number {
-  return samples.reduce((latest, [atSeconds]) => Math.max(latest, atSeconds), -Infinity);
-}
-
-function absentMetric({ workSeconds, depth }: Columns): string | false {
-  return workSeconds.length === 0 ? "workqueue_work_duration_seconds" : depth.length === 0 && "workqueue_depth";
-}
-
 function notesOn(endedSecondsAgo: number | undefined, exported: Inputs, given: Inputs): readonly string[] {
   const [actual, flagged] = [exported.syncPeriodSeconds?.value, given.syncPeriodSeconds?.value];
   return [
@@ -377,14 +209,6 @@ async function lastScrape(
   return undefined;
 }
 
-function identityOf({ labels }: Series): string {
-  return matchersOf(IDENTITY, labels);
-}
-
-function matchersOf(names: readonly string[], labels: Series["labels"]): string {
-  return names.map((name) => `${name}=${JSON.stringify(labels[name] ?? "")}`).join(",");
-}
-
 /** Asks for the times of the scrapes before the last one. Returns whole seconds. */
 async function scrapeInterval(
   latest: Series | undefined,
@@ -398,26 +222,4 @@ async function scrapeInterval(
     at = before;
   }
   return gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)];
-}
-
-function sameInstance(series: readonly Series[], other: Series | undefined): Series | undefined {
-  return series.find(({ labels }) => labels["instance"] === other?.labels["instance"]);
-}
-
-/** Joins the series of one process by time. Omits scrapes that have not measured the work. */
-function scrapesOf(adds: Series, series: Columns, shared: ProcessColumns): readonly Scrape[] {
-  const byTime = (all: Columns | ProcessColumns): (readonly [string, ReadonlyMap<number, number>])[] =>
-    Object.entries(all).map(([name, column]) => [name, new Map(sameInstance(column, adds)?.samples)]);
-  const [columns, optional] = [byTime(series), byTime(shared)];
-  const worked = new Map(sameInstance(series.workSeconds, adds)?.samples);
-  const measured = adds.samples.filter(([atSeconds]) => worked.has(atSeconds));
-  return measured.map(([atSeconds]) => {
-    return {
-      atSeconds,
-      ...Object.fromEntries(columns.map(([name, values]) => [name, values.get(atSeconds) ?? 0])),
-      ...Object.fromEntries(
-        optional.filter(([, values]) => values.has(atSeconds)).map(([name, values]) => [name, values.get(atSeconds)]),
-      ),
-    } as Scrape;
-  });
 }

@@ -9,7 +9,7 @@ export interface RankedController extends Recommendation {
 export interface Ranking {
   /** The least headroom first. Those whose headroom today is not known are last. */
   readonly controllers: readonly RankedController[];
-  /** Names of the queues that nobody tunes. `stalewatch tune NAME` still describes them. */
+  /** Names of the internal queues. `stalewatch tune NAME` still describes them. */
   readonly leftOut: readonly string[];
   /** Why there are none. */
   readonly missing: readonly string[];

@@ -111,7 +111,7 @@ function byModel(
       utilization: rounded(behavior.utilization),
       workersNeeded: capacityFor(values, today).workers,
     }),
-    limit: isTooShort(situation, advice) ? "period" : null,
+    limit: periodLimit(situation, advice),
     ...advice,
     reasons: [drainReason(situation, measurement.drainSeconds), ...reasons, ...limitReasons(values)],
   };
@@ -240,8 +240,9 @@ function wholeUnits(seconds: number, least: number): number {
   );
 }
 
-function isTooShort({ today, safe, behavior }: Situation, { recommendedSeconds }: Partial<Advice>): boolean {
-  return today !== undefined && (recommendedSeconds ?? 0) > today && (today < safe || !behavior.drains);
+function periodLimit({ today, safe, behavior }: Situation, { recommendedSeconds }: Partial<Advice>): "period" | null {
+  const isLonger = today !== undefined && (recommendedSeconds ?? 0) > today;
+  return isLonger && (today < safe || !behavior.drains) ? "period" : null;
 }
 
 function limitOf({ qps }: ReturnType<typeof capacityFor>): Recommendation["limit"] {
