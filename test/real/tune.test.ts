@@ -178,7 +178,9 @@ describeReal("stalewatch tune --prometheus", [...clusterTools, "prometheus", "pr
     expect(orders?.load?.headroom).toBeLessThan(0);
     expect(Math.abs((orders?.syncPeriodSeconds ?? 0) / TOO_SHORT.orders - 1)).toBeLessThan(0.15);
     expect(invoices).toMatchObject({ controller: "invoices", load: { largest: "resyncs" } });
-    expect(before.table).toMatch(/^CONTROLLER .*\norders +shop +-\d+% +0% +resyncs .* period: \ds -> 1m\n/);
+    expect(before.table).toMatch(
+      /^2 of \d+ controllers need a change.*\n\nCONTROLLER .*\norders +shop +period +-\d+% +0% +resyncs .* period: \ds -> 1m\n/,
+    );
   });
 
   test("has the headroom of kube-controller-manager before it has enough history for advice", () => {

@@ -2,7 +2,7 @@
 import { type ClusterAccess, ControllerManager, Daemon, DelayingProxy, requireTool } from "../harness/index.ts";
 
 /** One of two programs, and the objects that it reconciles. */
-export interface Program {
+interface Program {
   readonly controller: string;
   readonly collection: (namespace: string) => string;
   readonly object: (name: string) => object;
