@@ -14,8 +14,9 @@ import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer
 import { ApplicationMeter, type ApplicationRegistry, createLog } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import type { InformerSource, ListedObject } from "./api.ts";
+import { Reconciles } from "./attribution.ts";
 import { InformerFeed } from "./informer-feed.ts";
-import { hasRecordingClients, recorders } from "./recorded-writes.ts";
+import { hasRecordingClients } from "./recorded-writes.ts";
 import { shareTracing } from "./shared-tracing.ts";
 
 /** Argument of a reconcile. Read your informers and write with your API clients. */
@@ -76,6 +77,7 @@ export class InformerController<T extends ListedObject, N extends string = never
   readonly #feeds: Map<string, InformerFeed> = new Map();
   readonly #controller: Controller<KubeObject, N>;
   readonly #group: ControllerGroup;
+  readonly #reconciles: Reconciles;
   #hasRun = false;
 
   /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER` or `BAD_INTERVAL`. */
@@ -87,6 +89,7 @@ export class InformerController<T extends ListedObject, N extends string = never
     this.#name = name;
     this.#env = { ...base, meter: ApplicationMeter.of(registry, base) };
     this.#hasOwnTracer = env?.tracer !== undefined;
+    this.#reconciles = new Reconciles(name, this.#feeds, this.#env);
     const informers = new Map<InformerFeed, unknown>();
     const sourceOf = (source: InformerSource): SourceOptions => {
       const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base.clock);
@@ -132,10 +135,12 @@ export class InformerController<T extends ListedObject, N extends string = never
     const tracing = this.#hasOwnTracer ? undefined : await shareTracing(this.#name, this.#env);
     const env = { ...this.#env, ...omitUndefined({ tracer: tracing?.tracer }) };
     const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
+    this.#reconciles.open();
     try {
       // A reconcile gets neither `live` nor `write`, so only caches use this client.
       await this.#group.run({ signal, env, client: this.#listerWatcher() as LiveReader & Writer });
     } finally {
+      this.#reconciles.close();
       unpublish();
       for (const feed of this.#feeds.values()) feed.close();
       await tracing?.release();
@@ -147,13 +152,8 @@ export class InformerController<T extends ListedObject, N extends string = never
     context: ReconcileContext<KubeObject, N>,
   ): Promise<Requeue | undefined> {
     const { object, key, triggers, requeue, signal, span, log, write } = context;
-    const result = await recorders.run(
-      {
-        write: write as RecordingWriter<KubeObject>,
-        onDoubt: ({ resource }) => this.#feedOf(resource)?.doubt(),
-        env: this.#env,
-      },
-      () => options.reconcile({ object: object as unknown as T, key, triggers, requeue, signal, span, log }),
+    const result = await this.#reconciles.run(write as RecordingWriter<KubeObject>, () =>
+      options.reconcile({ object: object as unknown as T, key, triggers, requeue, signal, span, log }),
     );
     return result instanceof Requeue ? result : undefined;
   }

@@ -1,16 +1,8 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { type Env, isRecord, parseJson } from "../base/index.ts";
-import type { ForeignWrite, RecordingWriter } from "../controller/index.ts";
+import type { ForeignWrite } from "../controller/index.ts";
 import { type KubeObject, requestDurationSeconds, requestsTotal, resourceName, statusError } from "../kube/index.ts";
+import { envOfContext, type Recorder, recorderOf } from "./attribution.ts";
 import { type HttpRequest, writeOf } from "./write-request.ts";
-
-/** The reconcile during which a request is sent. */
-export interface Recorder {
-  readonly write: RecordingWriter<KubeObject>;
-  /** Called if the response does not show what has changed. */
-  readonly onDoubt: (write: ForeignWrite) => void;
-  readonly env: Pick<Env, "clock" | "meter">;
-}
 
 /** The types of client-node's `Configuration`. */
 interface HttpResponse {
@@ -40,9 +32,6 @@ class Configured {
   }
 }
 
-/** Follows the `await`s of a reconcile, so that no call has to pass it on. */
-export const recorders: AsyncLocalStorage<Recorder> = new AsyncLocalStorage();
-
 const recordingLibraries: WeakSet<HttpLibrary> = new WeakSet();
 let isRecording = false;
 
@@ -69,11 +58,12 @@ function recording(http: HttpLibrary): HttpLibrary {
   if (recordingLibraries.has(http)) return http;
   const library: HttpLibrary = {
     send(request) {
-      const recorder = recorders.getStore();
-      if (!recorder) return http.send(request);
-      const send = (): Promise<HttpResponse> => measured(http, request, recorder.env);
-      const write = recorder.write.hasEnded ? undefined : writeOf(request);
-      return observable(write ? record(recorder, write, send) : send());
+      const write = writeOf(request);
+      const recorder = write && recorderOf({ ...write, body: parseJson(String(request.getBody())) });
+      const env = recorder?.env ?? envOfContext();
+      if (!recorder && !env) return http.send(request);
+      const send = (): Promise<HttpResponse> => (env ? measured(http, request, env) : http.send(request).toPromise());
+      return observable(write && recorder ? record(recorder, write, send) : send());
     },
   };
   recordingLibraries.add(library);
@@ -84,11 +74,7 @@ function observable<T>(promise: Promise<T>): Observable<T> {
   return { toPromise: () => promise, pipe: (map) => observable(promise.then(map)) };
 }
 
-async function measured(
-  http: HttpLibrary,
-  request: HttpRequest,
-  { clock, meter }: Recorder["env"],
-): Promise<HttpResponse> {
+async function measured(http: HttpLibrary, request: HttpRequest, { clock, meter }: Env): Promise<HttpResponse> {
   const [method, { host }, startedAt] = [request.getHttpMethod(), new URL(request.getUrl()), clock.monotonic()];
   let code = "<error>";
   try {
@@ -112,18 +98,14 @@ async function record(
 ): Promise<HttpResponse> {
   const responses: HttpResponse[] = [];
   try {
-    await recorder.write.record(
-      write,
-      () => recorder.onDoubt(write),
-      async () => {
-        const response = await send();
-        // A body can be read only once.
-        const text = await response.body.text();
-        response.body = { text: () => Promise.resolve(text), binary: () => Promise.resolve(Buffer.from(text)) };
-        responses.push(response);
-        return objectIn(response.httpStatusCode, text, write);
-      },
-    );
+    await recorder.record(async () => {
+      const response = await send();
+      // A body can be read only once.
+      const text = await response.body.text();
+      response.body = { text: () => Promise.resolve(text), binary: () => Promise.resolve(Buffer.from(text)) };
+      responses.push(response);
+      return objectIn(response.httpStatusCode, text, write);
+    });
   } catch (error) {
     if (responses.length === 0) throw error;
   }

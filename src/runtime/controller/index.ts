@@ -39,7 +39,7 @@ export {
   resolveController,
   setOwner,
 } from "./metadata.ts";
-export { controllerMetrics, writeMetrics } from "./metrics.ts";
+export { controllerMetrics, unattributedWrites, writeMetrics } from "./metrics.ts";
 export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";
 export { workqueueMetrics } from "./queue/metrics.ts";
 export { type AddOptions, LOW_PRIORITY, PriorityQueue, type PriorityQueueOptions } from "./queue/priority-queue.ts";

@@ -21,6 +21,14 @@ export const staleSyncWait: MetricDefinition<"controller" | "group" | "resource"
   stability: "BETA",
 };
 
+export const unattributedWrites: MetricDefinition<"controller" | "group" | "resource"> = {
+  name: "stalewatch_unattributed_writes_total",
+  type: "counter",
+  help: "Total writes through client-node that belong to no running reconcile, so that later reconciles may not wait for them.",
+  labels: cacheLabels,
+  stability: "ALPHA",
+};
+
 /** Values of the label `result` in controller-runtime's counter. */
 export type ReconcileResult = "success" | "error" | "requeue" | "requeue_after";
 
@@ -213,6 +221,7 @@ export const slowpathTotal: MetricDefinition<"name"> = {
 export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
+  unattributedWrites,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -220,6 +229,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
 export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
+  unattributedWrites,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

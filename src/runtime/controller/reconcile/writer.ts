@@ -1,4 +1,4 @@
-import { immediateResult, isRecord } from "../../base/index.ts";
+import { immediateResult, isRecord, noopTracer } from "../../base/index.ts";
 import {
   ApiError,
   type DeepReadonly,
@@ -23,7 +23,7 @@ import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "
 import type { ControllerCaches } from "../caches.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
-import type { ReconcileCalls } from "./api-calls.ts";
+import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
 import type { WriteSpans } from "./tracing.ts";
 
@@ -35,7 +35,7 @@ export interface RecordingWriterOptions<T extends KubeObject> {
   readonly resource: Resource<T>;
   readonly object: DeepReadonly<T>;
   readonly caches: ControllerCaches;
-  readonly gate: ConsistencyGate;
+  readonly gate: Pick<ConsistencyGate, "wrote" | "deleted" | "lostResponse">;
   /** Undefined if tracing is off. */
   readonly writeSpans: WriteSpans | undefined;
 }
@@ -45,6 +45,8 @@ export interface ForeignWrite {
   readonly verb: "create" | "update" | "patch" | "delete" | "deletecollection";
   readonly resource: Resource;
   readonly ref: Partial<ObjectRef>;
+  /** The JSON of the request, if it is known. */
+  readonly body?: unknown;
 }
 
 /** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
@@ -62,9 +64,35 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     return this.#changed;
   }
 
-  /** Whether the reconcile function has returned. */
-  get hasEnded(): boolean {
-    return this.#options.calls.hasEnded;
+  /** Whether a write goes to the reconciled object, or to one that it owns. `owners` has the UIDs that the request names as owners. */
+  isRelatedTo({ resource, ref }: ForeignWrite, owners: readonly unknown[]): boolean {
+    const { uid } = this.#options.object.metadata;
+    if (owners.includes(uid)) return true;
+    const known = ref.name === undefined ? undefined : this.#metadataOf(resource, { ...ref, name: ref.name });
+    return known?.uid === uid || (known?.ownerReferences?.some((owner) => owner.uid === uid) ?? false);
+  }
+
+  /**
+   * Returns a writer for a write that this reconcile may not have sent. The gate waits for it, but it has no span and is no change. If the
+   * reconcile ends before the response, it has not awaited that write.
+   */
+  asBystander(): RecordingWriter<T> {
+    const { controller, calls, gate } = this.#options;
+    const whileRunning =
+      <A extends unknown[]>(report: (...values: A) => void) =>
+      (...values: A): void => {
+        if (!calls.hasEnded) report(...values);
+      };
+    return new RecordingWriter({
+      ...this.#options,
+      calls: new ReconcileCalls({ owner: controller, tracer: noopTracer, span: calls.span, signal: calls.signal }),
+      gate: {
+        wrote: whileRunning(gate.wrote.bind(gate)),
+        deleted: whileRunning(gate.deleted.bind(gate)),
+        lostResponse: whileRunning(gate.lostResponse.bind(gate)),
+      },
+      writeSpans: undefined,
+    });
   }
 
   /**
@@ -236,7 +264,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   #uidOf(resource: Resource, ref: ObjectRef): string | undefined {
-    return (this.#written.get(writtenKey(resource, ref)) ?? this.#options.caches.metadataOf(resource, ref))?.uid;
+    return this.#metadataOf(resource, ref)?.uid;
+  }
+
+  #metadataOf(resource: Resource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {
+    return this.#written.get(writtenKey(resource, ref)) ?? this.#options.caches.metadataOf(resource, ref);
   }
 
   async #write<A extends KubeObject | undefined, W extends WriteOptions>(

@@ -1,0 +1,134 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type Env, isRecord } from "../base/index.ts";
+import { type ForeignWrite, type RecordingWriter, unattributedWrites } from "../controller/index.ts";
+import { keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
+import type { InformerFeed } from "./informer-feed.ts";
+
+/** Returns the stored object, if the response has one. Rejects with an `ApiError` for a failure status. */
+type Send = () => Promise<KubeObject | undefined>;
+
+/** Reports one write to the reconciles that must wait for it. */
+export interface Recorder {
+  /** Of the reconcile that has sent the write. Undefined if that is unknown. */
+  readonly env: Env | undefined;
+  /** Calls `send` once, and rejects as it does. */
+  record(send: Send): Promise<void>;
+}
+
+interface Reconcile {
+  readonly write: RecordingWriter<KubeObject>;
+  readonly of: Reconciles;
+}
+
+/** Follows the `await`s of a reconcile. A queue in between loses it, or replaces it by that of the task before. */
+const context: AsyncLocalStorage<Reconcile> = new AsyncLocalStorage();
+const controllers: Set<Reconciles> = new Set();
+
+/** The running reconciles of one controller. */
+export class Reconciles {
+  readonly env: Env;
+  readonly running: Set<Reconcile> = new Set();
+  readonly #controller: string;
+  readonly #feeds: ReadonlyMap<string, InformerFeed>;
+  #hasWarned = false;
+
+  /** `feeds` has the keys `group/resource`. */
+  constructor(controller: string, feeds: ReadonlyMap<string, InformerFeed>, env: Env) {
+    this.#controller = controller;
+    this.#feeds = feeds;
+    this.env = env;
+  }
+
+  /** Takes part in the attribution of writes until `close`. */
+  open(): void {
+    controllers.add(this);
+    for (const { resource } of this.#feeds.values()) this.#count(resource, 0);
+  }
+
+  close(): void {
+    controllers.delete(this);
+  }
+
+  async run(write: RecordingWriter<KubeObject>, reconcile: () => unknown): Promise<unknown> {
+    const one = { write, of: this };
+    this.running.add(one);
+    try {
+      return await context.run(one, reconcile);
+    } finally {
+      this.running.delete(one);
+    }
+  }
+
+  feedOf({ group, resource }: Resource): InformerFeed | undefined {
+    return this.#feeds.get(`${group}/${resource}`);
+  }
+
+  unattributed({ verb, resource, ref }: ForeignWrite): void {
+    if (!this.feedOf(resource)) return;
+    this.#count(resource, 1);
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.env.log.warn("Cannot attribute a write to a reconcile, so later reconciles may not wait for it", {
+      controller: this.#controller,
+      verb,
+      resource: resourceName(resource),
+      ...(ref.name !== undefined && { object: keyOf({ ...ref, name: ref.name }) }),
+      remedy: "await the write in a reconcile, and name the reconciled object in its ownerReferences",
+    });
+  }
+
+  #count({ group, resource }: Resource, writes: number): void {
+    this.env.meter.counter(unattributedWrites).labels({ controller: this.#controller, group, resource }).inc(writes);
+  }
+}
+
+/** The environment of the reconcile in whose asynchronous context this is called. */
+export function envOfContext(): Env | undefined {
+  return context.getStore()?.of.env;
+}
+
+/**
+ * Finds the reconciles that must wait for a write. Call it just before the write is sent. Returns undefined if no controller runs.
+ *
+ * An awaited write comes from a reconcile that is running. That is the reconcile of the written object or of its owner, or the one in the
+ * context. The context alone proves nothing, so without the former, all running reconciles wait.
+ */
+export function recorderOf(write: ForeignWrite): Recorder | undefined {
+  if (controllers.size === 0) return undefined;
+  const running = [...controllers].flatMap((controller) => [...controller.running]);
+  const inContext = running.find((one) => one === context.getStore());
+  const owners = ownersIn(write.body);
+  const related = running.filter((one) => one.write.isRelatedTo(write, owners));
+  const sender = related.find((one) => one === inContext) ?? related[0] ?? inContext;
+  if (!sender) for (const controller of controllers) controller.unattributed(write);
+  // The object of one controller may be written by the reconciles of another.
+  const others = running.filter(
+    (one) =>
+      one !== sender &&
+      one.of.feedOf(write.resource) !== undefined &&
+      (one === inContext || related.includes(one) || !related.some(({ of }) => of === one.of)),
+  );
+  const recorders = [
+    ...(sender ? [sender] : []),
+    ...others.map(({ write: writer, of }) => ({ write: writer.asBystander(), of })),
+  ];
+  return { env: sender?.of.env, record: (send) => recordInAll(recorders, write, send) };
+}
+
+async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite, send: Send): Promise<void> {
+  let answer: Promise<KubeObject | undefined> | undefined;
+  // The first reconcile sends it, so that the request is in its span.
+  const once: Send = () => (answer ??= send());
+  const recordings = reconciles.map((one) =>
+    one.write.record(write, () => one.of.feedOf(write.resource)?.doubt(), once),
+  );
+  await Promise.allSettled(recordings);
+  await once();
+}
+
+/** Returns the UIDs in the `ownerReferences` of a request's body. */
+function ownersIn(body: unknown): readonly unknown[] {
+  const metadata = isRecord(body) ? body["metadata"] : undefined;
+  const references: unknown = isRecord(metadata) ? metadata["ownerReferences"] : undefined;
+  return Array.isArray(references) ? references.filter(isRecord).map((reference) => reference["uid"]) : [];
+}
