@@ -10,7 +10,8 @@ import { mayHideFindings } from "./unread.ts";
 /** The spellings of kubectl, of `-o name` and of the table. */
 const JOB_TYPE = /^jobs?(\.v1)?(\.batch)?\//i;
 const CRONJOB_TYPE = /^(cronjobs?|cj)(\.v1)?(\.batch)?\//i;
-const OWNER = /^[a-z][\w.-]*\/[^/]+$/i;
+/** `v1/pods` is a resource type, as the old meaning of `--watch` took it. */
+const OWNER = /^(?!v\d)[a-z][\w.-]*\/[^/]+$/i;
 
 /** Returns the name in `NAME` or `job/NAME`. Throws a `UsageError`. */
 function jobNameOf(argument: string): string {

@@ -19,5 +19,5 @@ export {
 } from "./scraped-metrics.ts";
 export type { TargetCacheStatus } from "./target-caches.ts";
 export { Targets } from "./targets.ts";
-export { THROTTLED_SHARE, Throttling } from "./throttling.ts";
+export { Throttling } from "./throttling.ts";
 export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";

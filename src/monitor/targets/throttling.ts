@@ -1,7 +1,5 @@
+import { THROTTLED_SHARE } from "../../runtime/tuning/index.ts";
 import type { TargetMetrics } from "./scraped-metrics.ts";
-
-/** A program is throttled if its requests wait for the client's rate limiter during this share of its workers' time. */
-export const THROTTLED_SHARE = 0.2;
 
 /** In less work, one burst of requests would decide. */
 const MIN_WORK_SECONDS = 10;

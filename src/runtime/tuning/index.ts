@@ -17,3 +17,4 @@ export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from
 export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
 export { recommend, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
+export { THROTTLED_SHARE } from "./limit.ts";

@@ -1,4 +1,5 @@
-import { SKIPPING_CONTROLLERS, THROTTLED_SHARE } from "../../targets/index.ts";
+import { THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
+import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import { CONTROLLER, ofQueues, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
