@@ -36,6 +36,7 @@ export function writeOf(request: HttpRequest): ForeignWrite | undefined {
     verb: deletes ? verbOfDelete(name) : method,
     resource: defineResource({ group, version, kind: "", resource: plural, namespaced: namespace !== undefined }),
     ref: { ...(namespace && { namespace }), ...(name && { name: decodeURIComponent(name) }) },
+    ...(subresource === "status" && { subresource }),
   };
 }
 

@@ -9,6 +9,7 @@ import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import type { TriggerLinks } from "./reconcile/tracing.ts";
 import type { LostTriggerDetector } from "./requeue/lost-triggers.ts";
+import type { OwnChanges } from "./requeue/own-changes.ts";
 
 export interface EventSourcesOptions {
   readonly controller: string;
@@ -24,6 +25,7 @@ export interface EventSourcesOptions {
   readonly queue: PriorityQueue;
   readonly gate: ConsistencyGate;
   readonly lostTriggers: LostTriggerDetector;
+  readonly ownChanges: OwnChanges;
   /** Undefined if tracing is off. */
   readonly triggerLinks: TriggerLinks | undefined;
   readonly env: Env;
@@ -72,14 +74,15 @@ export class EventSources {
 
   /** An event of the resource type that the controller reconciles. */
   #ownEvent(source: CachedSource, event: InformerEvent<KubeObject>): void {
-    const { gate } = this.#sources;
+    const { gate, ownChanges } = this.#sources;
     const key = keyOf(event.object.metadata);
     const { uid } = event.object.metadata;
     if (event.type === "delete") gate.clear(key, uid);
     if (event.type === "update" && event.old.metadata.uid !== uid) gate.clear(key, event.old.metadata.uid);
     // `onDeleted` must always run, and the controller forgets the object then.
     const isSelected = event.type === "delete" || statesOf(event).some((object) => this.#matches(object));
-    if (isSelected && this.#passesOwn(source, event)) this.#enqueue(key, this.#resource, event);
+    if (isSelected && this.#passesOwn(source, event))
+      ownChanges.filter(key, event, () => this.#enqueue(key, this.#resource, event));
     if (event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
     if (event.cause !== "list" && event.cause !== "resync") return;
     this.#sampled.all += 1;

@@ -2,6 +2,7 @@ import { StalewatchError } from "../base/index.ts";
 import type { Lister } from "../cache/index.ts";
 import {
   apiVersionOf,
+  compareVersions,
   controllerOf,
   type DeepReadonly,
   type Draft,
@@ -9,11 +10,13 @@ import {
   keyOf,
   type KubeObject,
   type Live,
+  type ObjectRef,
   type OwnerReference,
   type Resource,
   resourceName,
   type Writer,
 } from "../kube/index.ts";
+import type { Revisions } from "./reconcile/revisions.ts";
 
 export function hasFinalizer(object: DeepReadonly<KubeObject>, finalizer: string): boolean {
   return object.metadata.finalizers?.includes(finalizer) ?? false;
@@ -21,7 +24,7 @@ export function hasFinalizer(object: DeepReadonly<KubeObject>, finalizer: string
 
 /**
  * Adds a finalizer. Returns undefined if the object already has it. The patch replaces the whole list, so it requires the object's
- * resourceVersion: rejects with a conflict if the object has changed.
+ * resourceVersion: rejects with a conflict if the object has changed since it was read, or last written by this reconcile.
  */
 export async function addFinalizer<T extends KubeObject>(
   write: Pick<Writer, "patch">,
@@ -29,26 +32,41 @@ export async function addFinalizer<T extends KubeObject>(
   object: DeepReadonly<T>,
   finalizer: string,
 ): Promise<Live<T> | undefined> {
-  if (hasFinalizer(object, finalizer)) return undefined;
-  return patchFinalizers(write, resource, object, [...(object.metadata.finalizers ?? []), finalizer]);
+  const latest = latestOf(write, resource, object);
+  if (hasFinalizer(latest, finalizer)) return undefined;
+  return patchFinalizers(write, resource, latest, [...(latest.metadata.finalizers ?? []), finalizer]);
 }
 
-/** Removes a finalizer. Returns undefined if the object does not have it. Rejects with a conflict if the object has changed. */
+/** Removes a finalizer. Returns undefined if the object does not have it. Rejects with a conflict as `addFinalizer` does. */
 export async function removeFinalizer<T extends KubeObject>(
   write: Pick<Writer, "patch">,
   resource: Resource<T>,
   object: DeepReadonly<T>,
   finalizer: string,
 ): Promise<Live<T> | undefined> {
-  if (!hasFinalizer(object, finalizer)) return undefined;
-  const others = (object.metadata.finalizers ?? []).filter((name) => name !== finalizer);
-  return patchFinalizers(write, resource, object, others);
+  const latest = latestOf(write, resource, object);
+  if (!hasFinalizer(latest, finalizer)) return undefined;
+  const others = (latest.metadata.finalizers ?? []).filter((name) => name !== finalizer);
+  return patchFinalizers(write, resource, latest, others);
+}
+
+/** The `write` of a reconcile knows a newer state of each object that it has written. */
+function latestOf(
+  write: Pick<Writer, "patch"> & { revisionsOf?(resource: Resource, ref: ObjectRef): Revisions | undefined },
+  resource: Resource,
+  object: DeepReadonly<KubeObject>,
+): DeepReadonly<KubeObject> {
+  const { uid, resourceVersion } = object.metadata;
+  const metadata = write.revisionsOf?.(resource, object.metadata)?.metadata;
+  return metadata && metadata.uid === uid && compareVersions(metadata.resourceVersion, resourceVersion) !== -1
+    ? { metadata }
+    : object;
 }
 
 function patchFinalizers<T extends KubeObject>(
   write: Pick<Writer, "patch">,
   resource: Resource<T>,
-  object: DeepReadonly<T>,
+  object: DeepReadonly<KubeObject>,
   finalizers: readonly string[],
 ): Promise<Live<T>> {
   const { name, namespace, resourceVersion } = object.metadata;

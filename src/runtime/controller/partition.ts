@@ -10,10 +10,14 @@ import type { PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import { ReconcileRunner, type ReconcileRunnerOptions } from "./reconcile/runner.ts";
 import { LostTriggerDetector } from "./requeue/lost-triggers.ts";
+import { OwnChanges } from "./requeue/own-changes.ts";
 import { Sweeper } from "./sweeper.ts";
 
 /** Options and services that all partitions of a controller share. */
-export interface PartitionOptions extends Omit<ReconcileRunnerOptions, "caches" | "gate" | "lostTriggers"> {
+export interface PartitionOptions extends Omit<
+  ReconcileRunnerOptions,
+  "caches" | "gate" | "lostTriggers" | "ownChanges"
+> {
   readonly options: ControllerOptions<KubeObject, string>;
   readonly queue: PriorityQueue;
   readonly waitsForOwnWrites: boolean;
@@ -55,7 +59,13 @@ export class Partition {
       onCaughtUp: (key, skipped) => enqueue(key, "caught_up", skipped),
       env,
     });
-    const parts = { ...shared, caches, gate, lostTriggers: new LostTriggerDetector(caches, shared.intervals) };
+    const parts = {
+      ...shared,
+      caches,
+      gate,
+      lostTriggers: new LostTriggerDetector(caches, shared.intervals),
+      ownChanges: new OwnChanges(),
+    };
     const triggerLinks = env.tracer.enabled ? shared.triggerLinks : undefined;
     this.caches = caches;
     this.gate = gate;

@@ -26,6 +26,7 @@ import type { EventRecorder } from "../event-recorder.ts";
 import type { QueueEntry } from "../queue/triggers.ts";
 import { type Interval, LagRequeue, Requeue } from "../requeue/intervals.ts";
 import type { FallbackReconcile, LostTriggerDetector } from "../requeue/lost-triggers.ts";
+import type { OwnChanges } from "../requeue/own-changes.ts";
 import { ReconcileCalls, ReconcileReader } from "./api-calls.ts";
 import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
 import { ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
@@ -41,6 +42,7 @@ export interface ReconcileRunnerOptions {
   readonly caches: ControllerCaches;
   readonly gate: ConsistencyGate;
   readonly lostTriggers: LostTriggerDetector;
+  readonly ownChanges: OwnChanges;
   readonly recorder: EventRecorder;
   readonly triggerLinks: TriggerLinks;
   readonly writeSpans: WriteSpans;
@@ -136,6 +138,7 @@ export class ReconcileRunner {
       if (object) return await this.#callReconcile({ ...started, object });
       this.#options.gate.clear(key, "");
       this.#options.lostTriggers.forget(key);
+      this.#options.ownChanges.ended(key, undefined);
       await this.#options.options.onDeleted?.(refOf(key));
       return { outcome: "unchanged", requeue: undefined };
     } catch (error) {
@@ -145,16 +148,21 @@ export class ReconcileRunner {
   }
 
   async #callReconcile(started: FoundReconcile): Promise<ReconcileCompletion> {
-    const { object, stop, fallback, trace } = started;
+    const { entry, object, stop, fallback, trace } = started;
     trace.setObject(object);
-    const { metrics, env, timeoutMs, options } = this.#options;
+    const { resource, ownChanges, metrics, env, timeoutMs, options } = this.#options;
     const timeout = withReconcileTimeout(stop, timeoutMs, { clock: env.clock, onTimeout: () => metrics.timedOut() });
     const { calls, write, context } = this.#contextFor(started, timeout.signal);
+    ownChanges.started(entry.key);
     try {
       const requeue = this.#checkResult(await options.reconcile(context));
+      ownChanges.ended(entry.key, undefined);
       return write.changed
         ? { outcome: "changed", requeue, recovered: fallback?.recovered }
         : { outcome: "unchanged", requeue };
+    } catch (error) {
+      ownChanges.ended(entry.key, write.revisionsOf(resource, object.metadata)?.sent);
+      throw error;
     } finally {
       calls.end();
       timeout.cancel();

@@ -1,4 +1,4 @@
-import { immediateResult, isRecord, noopTracer } from "../../base/index.ts";
+import { getOrCreate, immediateResult, isRecord, noopTracer } from "../../base/index.ts";
 import {
   ApiError,
   type DeepReadonly,
@@ -25,6 +25,7 @@ import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
+import { Revisions, type Sent } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
 export interface RecordingWriterOptions<T extends KubeObject> {
@@ -47,6 +48,7 @@ export interface ForeignWrite {
   readonly ref: Partial<ObjectRef>;
   /** The JSON of the request, if it is known. */
   readonly body?: unknown;
+  readonly subresource?: "status";
 }
 
 /** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
@@ -54,6 +56,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   readonly #options: RecordingWriterOptions<T>;
   /** Metadata of the objects that this reconcile has written. */
   readonly #written: Map<string, ObjectMeta> = new Map();
+  #revisions: Map<string, Revisions> | undefined;
   #changed = false;
 
   constructor(options: RecordingWriterOptions<T>) {
@@ -62,6 +65,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   get changed(): boolean {
     return this.#changed;
+  }
+
+  /** What this reconcile has written to an object. Undefined if it has not. */
+  revisionsOf(resource: Resource, ref: ObjectRef): Revisions | undefined {
+    return this.#revisions?.get(writtenKey(resource, ref));
   }
 
   /** Whether a write goes to the reconciled object, or to one that it owns. `owners` has the UIDs that the request names as owners. */
@@ -101,7 +109,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
    * are also recorded after an abort.
    */
   async record(
-    { verb, resource, ref }: ForeignWrite,
+    { verb, resource, ref, body, subresource }: ForeignWrite,
     onDoubt: () => void,
     send: () => Promise<KubeObject | undefined>,
   ): Promise<void> {
@@ -114,6 +122,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
         beforeSend?.();
         answer = await send();
         this.#wrote(resource, answer);
+        if (answer && verb !== "delete") this.#revised(resource, answer, { body, subresource });
       });
     } catch (error) {
       if (isNotFound(error) && uid !== undefined) deleted("gone");
@@ -172,9 +181,19 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   ): Promise<Live<O>> {
     requireArguments("update", resource, object);
     this.#options.calls.saw(resource, object.metadata.resourceVersion);
-    return this.#write("update", resource, object.metadata, options, (options) =>
+    const { subresource } = options;
+    const { metadata } = object;
+    // For some built-in types, an update of the status also stores the metadata, and so could undo an earlier write.
+    const resourceVersion = subresource
+      ? metadata.resourceVersion
+      : this.#advance(resource, metadata, metadata.resourceVersion);
+    // The client rejects a copy of a live object.
+    if (resourceVersion !== metadata.resourceVersion) Object.assign(metadata, { resourceVersion });
+    const answer = await this.#write("update", resource, metadata, options, (options) =>
       this.#options.client.update(resource, object, options),
     );
+    if (!options.dryRun) this.#revised(resource, answer, { body: object, precondition: resourceVersion, subresource });
+    return answer;
   }
 
   async patch<O extends KubeObject>(
@@ -184,9 +203,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     options: PatchOptions = {},
   ): Promise<Live<O>> {
     requireArguments("patch", resource, ref, patch);
-    return this.#write("patch", resource, ref, options, (options) =>
+    const advanced = this.#advanced(resource, ref, options);
+    const answer = await this.#write("patch", resource, ref, advanced, (options) =>
       this.#options.client.patch(resource, ref, patch, options),
     );
+    const { resourceVersion: precondition, subresource } = advanced;
+    if (!options.dryRun) this.#revised(resource, answer, { body: patch.body, precondition, subresource });
+    return answer;
   }
 
   async patchStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options: PatchOptions = {}): Promise<Live<T>> {
@@ -203,7 +226,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     requireArguments("delete", resource, ref);
     const deleted = this.#expectDelete(resource, ref, options.uid);
     try {
-      const remaining = await this.#write("delete", resource, ref, options, (options) =>
+      const remaining = await this.#write("delete", resource, ref, this.#advanced(resource, ref, options), (options) =>
         this.#options.client.delete(resource, ref, options),
       );
       if (!remaining && !options.dryRun) deleted("gone");
@@ -261,6 +284,27 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const { gate, object } = this.#options;
     const uid = knownUid ?? this.#uidOf(resource, ref);
     return (stage) => gate.deleted(object, resource, ref, uid, stage);
+  }
+
+  #advance(resource: Resource, ref: ObjectRef, version: string, subresource?: "status"): string {
+    return this.revisionsOf(resource, ref)?.advance(version, subresource) ?? version;
+  }
+
+  #advanced<W extends Pick<PatchOptions, "resourceVersion" | "subresource">>(
+    resource: Resource,
+    ref: ObjectRef,
+    options: W,
+  ): W {
+    const { resourceVersion, subresource } = options;
+    if (resourceVersion === undefined) return options;
+    return { ...options, resourceVersion: this.#advance(resource, ref, resourceVersion, subresource) };
+  }
+
+  #revised(resource: Resource, { metadata }: KubeObject, sent: Sent): void {
+    // A scale lacks most of the metadata.
+    if (resource.subresource) return;
+    const key = writtenKey(resource, metadata);
+    getOrCreate((this.#revisions ??= new Map()), key, () => new Revisions(metadata)).add(metadata, sent);
   }
 
   #uidOf(resource: Resource, ref: ObjectRef): string | undefined {
