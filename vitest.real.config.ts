@@ -49,7 +49,16 @@ const faults = filesOf([
 const lag = filesOf(["lag-proof"]);
 
 /** Need no cluster, and mostly compute. */
-const packaging = filesOf(["connect", "install", "kubectl", "package", "released", "shells", "status-page-memory"]);
+const packaging = filesOf([
+  "client-node-versions",
+  "connect",
+  "install",
+  "kubectl",
+  "package",
+  "released",
+  "shells",
+  "status-page-memory",
+]);
 
 /** In CI, `packaging` gets only the CPU time that the clusters leave, so an installation can take ten times as long as alone. */
 const COMPUTING_MS = 600_000;

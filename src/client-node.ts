@@ -1,11 +1,16 @@
 // stalewatch/client-node: for controllers that keep their informers and API clients of @kubernetes/client-node. Start with InformerController.
 export {
+  type BuiltSource,
   type ClientNodeInformer,
   InformerController,
   type InformerControllerOptions,
   type InformerReconcileContext,
   type InformerSource,
+  informerSource,
+  type InformerSourceV0,
   type ListedObject,
+  type OtherWrite,
+  recordWrite,
   recordWrites,
 } from "./runtime/client-node/index.ts";
 export type { ApplicationRegistry } from "./runtime/telemetry/index.ts";

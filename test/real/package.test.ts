@@ -156,11 +156,11 @@ describe("the npm package", () => {
     expect(stdout).toContain("All good");
   });
 
-  test("has types that resolve (attw)", async () => {
+  test("has types that resolve, also for a compiler that ignores exports (attw)", async () => {
     const args = ["--profile", "esm-only", "--format", "json", installed.tarball];
     const { stdout } = await run(join(root, "node_modules/.bin/attw"), args, folder);
     const { problems } = JSON.parse(stdout) as { problems: Record<string, { resolutionKind: string }[]> };
     const kinds = Object.values(problems).flatMap((found) => found.map(({ resolutionKind }) => resolutionKind));
-    expect(kinds.filter((kind) => kind === "node16-esm" || kind === "bundler")).toEqual([]);
+    expect(kinds.filter((kind) => ["node10", "node16-esm", "bundler"].includes(kind))).toEqual([]);
   });
 });

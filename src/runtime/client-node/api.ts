@@ -30,3 +30,16 @@ export interface InformerSource<T extends ListedObject = ListedObject> {
   /** The namespace and the selectors of the informer. Without them, a write outside of them delays the next reconcile by 90 s. */
   readonly scope?: Scope;
 }
+
+/** An `InformerSource` of client-node 0.x, whose list function returns the list as `body`. */
+export interface InformerSourceV0<T extends ListedObject = ListedObject> extends Omit<InformerSource<T>, "list"> {
+  readonly list: () => Promise<{ body: { items: readonly T[]; metadata?: { resourceVersion?: string } } }>;
+}
+
+/** What `informerSource` returns. Read the objects from its `informer`, and do not change them. */
+export interface BuiltSource<T extends ListedObject = ListedObject> extends InformerSource<T> {
+  readonly informer: ClientNodeInformer<T> & {
+    get(name: string, namespace?: string): T | undefined;
+    list(namespace?: string): readonly T[];
+  };
+}

@@ -13,11 +13,13 @@ import {
 import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer } from "../kube/index.ts";
 import { ApplicationMeter, type ApplicationRegistry, createLog } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
-import type { InformerSource, ListedObject } from "./api.ts";
+import type { InformerSource, InformerSourceV0, ListedObject } from "./api.ts";
 import { Reconciles } from "./attribution.ts";
+import { BuiltInformer } from "./built-informer.ts";
 import { InformerFeed } from "./informer-feed.ts";
 import { hasRecordingClients } from "./recorded-writes.ts";
-import { shareTracing } from "./shared-tracing.ts";
+import { shareTelemetry } from "./shared-telemetry.ts";
+import { withPlainList } from "./version-0.ts";
 
 /** Argument of a reconcile. Read your informers and write with your API clients. */
 export interface InformerReconcileContext<T, N extends string = string> extends Pick<
@@ -36,13 +38,13 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
     >,
     Pick<BaseManagerOptions, "syncPeriod" | "shutdownTimeoutMs"> {
   /** The objects to reconcile. */
-  for: InformerSource<T>;
+  for: InformerSource<T> | InformerSourceV0<T>;
   /** The other informers that `reconcile` reads. A change of an object triggers a reconcile of its controller in `ownerReferences`. */
-  owns?: readonly InformerSource[];
+  owns?: readonly (InformerSource | InformerSourceV0)[];
   /** Return `requeue.after(interval)` to run again later. Other results are ignored. If it throws, it is retried with growing delays. */
   reconcile: (context: InformerReconcileContext<T, N>) => unknown;
-  /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. */
-  registry: ApplicationRegistry;
+  /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. Without it, only OTLP can export them. */
+  registry?: ApplicationRegistry;
   /** Your own logger or tracer, instead of the defaults. */
   env?: Partial<Omit<Env, "meter">>;
 }
@@ -71,8 +73,9 @@ const CACHE_BACKOFF = { maxMs: 2_000 };
  */
 export class InformerController<T extends ListedObject, N extends string = never> {
   readonly #name: string;
-  readonly #env: Env;
+  readonly #env: Env & { readonly meter: ApplicationMeter };
   readonly #hasOwnTracer: boolean;
+  readonly #built: readonly BuiltInformer<ListedObject>[];
   /** By `group/resource`. */
   readonly #feeds: Map<string, InformerFeed> = new Map();
   readonly #controller: Controller<KubeObject, N>;
@@ -80,7 +83,7 @@ export class InformerController<T extends ListedObject, N extends string = never
   readonly #reconciles: Reconciles;
   #hasRun = false;
 
-  /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER` or `BAD_INTERVAL`. */
+  /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER`, `BAD_INTERVAL` or `UNSUPPORTED_VERSION`. */
   constructor(name: string, options: InformerControllerOptions<T, N>) {
     requireOptions(name, options);
     const { for: own, owns = [], reconcile: _, registry, env, syncPeriod, shutdownTimeoutMs, ...rest } = options;
@@ -100,10 +103,11 @@ export class InformerController<T extends ListedObject, N extends string = never
     };
     this.#controller = new Controller<KubeObject, N>(name, {
       ...rest,
-      for: sourceOf(own),
-      owns: owns.map(sourceOf),
+      for: sourceOf(withPlainList(own)),
+      owns: owns.map(withPlainList).map(sourceOf),
       reconcile: (context) => this.#reconcile(options, context),
     });
+    this.#built = [own, ...owns].map(({ informer }): unknown => informer).filter((one) => one instanceof BuiltInformer);
     // An informer that is not started yet delays the controller, but never ends it.
     this.#group = new ControllerGroup({
       controllers: [this.#controller],
@@ -120,8 +124,8 @@ export class InformerController<T extends ListedObject, N extends string = never
   }
 
   /**
-   * Reconciles from when all informers have listed their objects until the signal aborts. Resolves after the last reconcile. Neither starts
-   * nor stops the informers. A second call rejects with `BAD_CONTROLLER`.
+   * Reconciles from when all informers have listed their objects until the signal aborts. Resolves after the last reconcile. Starts and
+   * stops only the informers of `informerSource`. A second call rejects with `BAD_CONTROLLER`.
    */
   async run({ signal = new AbortController().signal }: { signal?: AbortSignal } = {}): Promise<void> {
     if (this.#hasRun)
@@ -132,18 +136,21 @@ export class InformerController<T extends ListedObject, N extends string = never
       const remedy = "create the API clients from recordWrites(kubeConfig)";
       log.warn("Reconciles cannot wait for their own writes", { controller: this.#name, remedy });
     }
-    const tracing = this.#hasOwnTracer ? undefined : await shareTracing(this.#name, this.#env);
-    const env = { ...this.#env, ...omitUndefined({ tracer: tracing?.tracer }) };
+    const { tracer, ...rest } = this.#env;
+    const telemetry = await shareTelemetry(this.#name, this.#hasOwnTracer ? { ...rest, tracer } : rest);
+    const env = { ...rest, tracer: telemetry.tracer };
     const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
     this.#reconciles.open();
     try {
+      await Promise.all(this.#built.map((informer) => informer.acquire(env)));
       // A reconcile gets neither `live` nor `write`, so only caches use this client.
       await this.#group.run({ signal, env, client: this.#listerWatcher() as LiveReader & Writer });
     } finally {
       this.#reconciles.close();
       unpublish();
       for (const feed of this.#feeds.values()) feed.close();
-      await tracing?.release();
+      await Promise.all(this.#built.map((informer) => informer.release()));
+      await telemetry.release();
     }
   }
 
@@ -188,11 +195,11 @@ function requireOptions<T extends ListedObject, N extends string>(
       `controller ${name} has no reconcile function`,
       "pass reconcile: async ({ key }) => {}",
     );
-  if (typeof options.registry?.registerMetric !== "function")
+  if (options.registry !== undefined && typeof options.registry?.registerMetric !== "function")
     throw new StalewatchError(
       "BAD_CONTROLLER",
-      `controller ${name} has no registry`,
-      "pass registry: register of prom-client",
+      `controller ${name} has an invalid registry`,
+      "pass registry: register of prom-client, or omit it",
     );
 }
 

@@ -12,6 +12,7 @@ import {
 } from "../kube/index.ts";
 import type { InformerSource, ListedObject } from "./api.ts";
 import { LiveList } from "./live-list.ts";
+import { unsupportedVersion } from "./versions.ts";
 
 /** An informer has no event for the end of its list. */
 const POLL_MS = 100;
@@ -44,7 +45,7 @@ export class InformerFeed {
   #hasConnected = false;
   #lateAbortUntil = Number.NEGATIVE_INFINITY;
   /** Set from an error of the informer until it is started again, or has a change. */
-  #failure: string | undefined;
+  #failure: ApiError | undefined;
   #wake: AbortController = new AbortController();
 
   /** Throws `BAD_CONTROLLER`. */
@@ -169,13 +170,15 @@ export class InformerFeed {
     this.#lateAbortUntil = Number.NEGATIVE_INFINITY;
     if (mayBeLate && isRecord(error) && error["name"] === "AbortError") return;
     // The message of an ApiException continues with the headers and the body of the response.
-    this.#failure = messageOf(error).split("\n").slice(0, 2).join(" ");
+    const stopped = `has stopped (${messageOf(error).split("\n").slice(0, 2).join(" ")})`;
+    // Only a built informer has errors of the library. It starts again by itself.
+    this.#failure =
+      error instanceof ApiError ? error : this.#unavailable(stopped, 'call its start() again after each "error" event');
     this.#wake.abort();
   }
 
   #requireRunning(): void {
-    if (this.#failure === undefined) return;
-    throw this.#unavailable(`has stopped (${this.#failure})`, 'call its start() again after each "error" event');
+    if (this.#failure) throw this.#failure;
   }
 
   #unavailable(what: string, remedy: string): ApiError {
@@ -222,6 +225,8 @@ function requireSource(controller: string, source: InformerSource): Versioned {
     ),
   }).flatMap(([name, isValid]) => (isValid ? [] : name));
   if (missing.length === 0) return source as Versioned;
+  if (missing.includes("informer") && typeof informer?.on === "function")
+    throw unsupportedVersion(`an informer of controller ${controller} has no latestResourceVersion`);
   throw new StalewatchError(
     "BAD_CONTROLLER",
     `a source of controller ${controller} has no valid ${missing.join(" and ")}`,

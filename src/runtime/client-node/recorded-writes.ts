@@ -2,6 +2,8 @@ import { type Env, isRecord, parseJson } from "../base/index.ts";
 import type { ForeignWrite } from "../controller/index.ts";
 import { type KubeObject, requestDurationSeconds, requestsTotal, resourceName, statusError } from "../kube/index.ts";
 import { envOfContext, type Recorder, recorderOf } from "./attribution.ts";
+import { type Answer, type InterceptableClient, observed } from "./version-0.ts";
+import { unsupportedVersion } from "./versions.ts";
 import { type HttpRequest, writeOf } from "./write-request.ts";
 
 /** The types of client-node's `Configuration`. */
@@ -23,13 +25,19 @@ interface Configuration {
   readonly httpApi: HttpLibrary;
 }
 
-/** Keeps what a KubeConfig passes to an API client. */
+/** Keeps what a KubeConfig passes to an API client. In client-node 0.x, that is the URL of the API server. */
 class Configured {
-  readonly configuration: Configuration;
+  readonly configuration: Configuration | string | undefined;
 
-  constructor(configuration: Configuration) {
+  constructor(configuration: Configuration | string | undefined) {
     this.configuration = configuration;
   }
+
+  /** Called by client-node 0.x. */
+  setDefaultAuthentication(): void {}
+
+  /** Called by a KubeConfig of that version that records already. */
+  addInterceptor(): void {}
 }
 
 const recordingLibraries: WeakSet<HttpLibrary> = new WeakSet();
@@ -42,16 +50,40 @@ export function hasRecordingClients(): boolean {
 
 /**
  * Returns a `KubeConfig` of client-node whose API clients report each write to the reconcile that sends it. Outside of a reconcile, they
- * work as before. The argument is not changed.
+ * work as before. The argument is not changed. It and its `makeApiClient` throw `UNSUPPORTED_VERSION`.
  */
 export function recordWrites<C extends { makeApiClient(type: never): unknown }>(kubeConfig: C): C {
-  // Middleware would see no failed request, and the options of a call can replace it. The `httpApi` below it has neither problem.
+  if (typeof kubeConfig?.makeApiClient !== "function")
+    throw unsupportedVersion("the argument of recordWrites is not a KubeConfig with makeApiClient");
   function makeApiClient(this: C, type: new (configuration: Configuration) => unknown): unknown {
     const { configuration } = kubeConfig.makeApiClient.call(this, Configured as never) as Configured;
     isRecording = true;
+    if (typeof configuration === "string") return intercepted(kubeConfig.makeApiClient.call(this, type as never));
+    if (!configuration?.httpApi)
+      throw unsupportedVersion(`cannot record the writes of ${type.name}, whose configuration has no httpApi`);
+    // Middleware would see no failed request, and the options of a call can replace it. The `httpApi` below it has neither problem.
     return new type({ ...configuration, httpApi: recording(configuration.httpApi) });
   }
   return Object.assign(Object.create(kubeConfig) as C, { makeApiClient });
+}
+
+/** A client of client-node 0.x sends the request itself, so its library only waits for the answer. */
+function intercepted(client: unknown): object {
+  if (!isRecord(client) || typeof client["addInterceptor"] !== "function")
+    throw unsupportedVersion("cannot record the writes of an API client without addInterceptor");
+  return observed(client as unknown as InterceptableClient, (request, answer) =>
+    recording({ send: () => observable(answer.then(responseOf)) })
+      .send(request)
+      .toPromise(),
+  );
+}
+
+function responseOf({ status, body }: Answer): HttpResponse {
+  return { httpStatusCode: status, body: bodyOf(() => JSON.stringify(body) ?? "") };
+}
+
+function bodyOf(text: () => string): HttpResponse["body"] {
+  return { text: () => Promise.resolve(text()), binary: () => Promise.resolve(Buffer.from(text())) };
 }
 
 function recording(http: HttpLibrary): HttpLibrary {
@@ -102,7 +134,7 @@ async function record(
       const response = await send();
       // A body can be read only once.
       const text = await response.body.text();
-      response.body = { text: () => Promise.resolve(text), binary: () => Promise.resolve(Buffer.from(text)) };
+      response.body = bodyOf(() => text);
       responses.push(response);
       return objectIn(response.httpStatusCode, text, write);
     });

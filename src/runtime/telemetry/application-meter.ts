@@ -1,13 +1,17 @@
-import { Burst, type Env, getOrCreate, type MetricDefinition, version } from "../base/index.ts";
+import { isAsyncFunction } from "node:util/types";
+import { Burst, type Env, getOrCreate, type MetricDefinition, StalewatchError, version } from "../base/index.ts";
 import { buildInfo } from "./catalog.ts";
-import { counterName, type FamilyValues, withGoBounds } from "./format.ts";
+import { contentTypes, counterName, type FamilyValues, withGoBounds } from "./format.ts";
+import type { Scrape } from "./prometheus-meter.ts";
 import { DEFAULT_MAX_SERIES, RegistryMeter } from "./registry-meter.ts";
 
-/** A registry of any version of prom-client, such as `register`. */
+/** A registry of prom-client 13 or newer, such as `register`. */
 export interface ApplicationRegistry {
   registerMetric(metric: object): void;
   getSingleMetric(name: string): unknown;
 }
+
+const NO_REGISTRY: ApplicationRegistry = { registerMetric() {}, getSingleMetric() {} };
 
 const meters: WeakMap<ApplicationRegistry, ApplicationMeter> = new WeakMap();
 
@@ -29,9 +33,16 @@ export class ApplicationMeter extends RegistryMeter {
     this.gauge(buildInfo).labels({ version, node_version: process.version }).set(1);
   }
 
-  /** Returns the meter that all controllers with this registry share. */
-  static of(registry: ApplicationRegistry, env: Pick<Env, "clock" | "log">): ApplicationMeter {
-    return getOrCreate(meters, registry, () => new ApplicationMeter(registry, env));
+  /** Returns the meter that all controllers with this registry share, or all without one. Throws `UNSUPPORTED_VERSION`. */
+  static of(given: ApplicationRegistry | undefined, env: Pick<Env, "clock" | "log">): ApplicationMeter {
+    const registry = given ?? NO_REGISTRY;
+    return getOrCreate(meters, registry, () => new ApplicationMeter(requireAsynchronous(registry), env));
+  }
+
+  /** Returns the metrics of this meter, without those of the application. */
+  async scrape(): Promise<Scrape> {
+    const families = await this.collect("text");
+    return { contentType: contentTypes.text, body: Buffer.concat([...families.values()].flat()) };
   }
 
   protected override added({ name, type, help }: MetricDefinition): void {
@@ -51,4 +62,17 @@ export class ApplicationMeter extends RegistryMeter {
     this.#update = undefined;
     this.update();
   }
+}
+
+/** An older registry would fail on the promises of our metrics in each scrape, and lose those of the application too. */
+function requireAsynchronous(registry: ApplicationRegistry & { metrics?: () => unknown }): ApplicationRegistry {
+  // A call runs the collectors of the application, so it is the last resort.
+  const text = isAsyncFunction(registry.metrics) ? undefined : registry.metrics?.();
+  if (text instanceof Promise) text.catch(() => {}); // the application sees that error in its own scrapes
+  if (typeof text !== "string") return registry;
+  throw new StalewatchError(
+    "UNSUPPORTED_VERSION",
+    "the registry reads its metrics synchronously, as prom-client 12 and older do",
+    "use prom-client 13 or newer, or omit registry",
+  );
 }

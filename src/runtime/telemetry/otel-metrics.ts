@@ -23,13 +23,13 @@ const LINES_PER_TURN = 256;
  * attached registries, which offer only text, are included, and recording a metric costs nothing extra.
  */
 export class ScrapeProducer implements MetricProducer {
-  readonly #meter: PrometheusMeter;
+  readonly #meter: Pick<PrometheusMeter, "scrape">;
   readonly #clock: Clock;
   readonly #startTime: HrTime;
   readonly #deltas: Deltas | undefined;
 
   /** Without `deltas`, counters and histograms are cumulative. */
-  constructor(meter: PrometheusMeter, clock: Clock, deltas: Deltas | undefined) {
+  constructor(meter: Pick<PrometheusMeter, "scrape">, clock: Clock, deltas: Deltas | undefined) {
     this.#deltas = deltas;
     this.#meter = meter;
     this.#clock = clock;

@@ -92,7 +92,7 @@ export function exportTraces({ protocol, resource, failed, toCollector, toConsol
 const MAX_POINTS = 10_000;
 
 /** Exports all metrics of the meter periodically. */
-export function exportMetrics(options: ExportOptions, meter: PrometheusMeter, clock: Clock): Exporting {
+export function exportMetrics(options: ExportOptions, meter: Pick<PrometheusMeter, "scrape">, clock: Clock): Exporting {
   const { protocol, resource, failed } = options;
   const intervalMs = exportInterval();
   const exporter = new metricExporters[protocol](exporterOptions("METRICS"));

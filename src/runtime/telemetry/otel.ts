@@ -32,7 +32,7 @@ export interface OpenTelemetryOptions {
   /** Replaces the export of traces. */
   tracer?: Tracer;
   /** Source of the exported metrics. */
-  meter?: PrometheusMeter;
+  meter?: Pick<PrometheusMeter, "scrape">;
   /** Defaults to "stalewatch". The environment can set another name. */
   serviceName?: string;
   version?: string;

@@ -1,0 +1,223 @@
+import { EventEmitter } from "node:events";
+import { Backoff, type Env, pause, requireKnownOptions, StalewatchError } from "../base/index.ts";
+import {
+  apiVersionOf,
+  defineResource,
+  isExpired,
+  isVersionTooLarge,
+  keyOf,
+  KubeClient,
+  type KubeConfigLike,
+  type KubeObject,
+  type ListerWatcher,
+  loadCluster,
+  type Resource,
+  type Scope,
+} from "../kube/index.ts";
+import type { BuiltSource, InformerSource, ListedObject } from "./api.ts";
+
+const WATCH_TIMEOUT_SECONDS = 300;
+const BACKOFF = { baseMs: 800, maxMs: 30_000, jitter: 1, resetAfterMs: 120_000 };
+
+/** Opens a connection to the API server. */
+type Connect = (env: Env) => Promise<{ readonly client: ListerWatcher; close(): Promise<void> }>;
+
+/**
+ * Builds the informer of a resource type, in place of a `Watch`. Pass the result as `for` or in `owns`: the controller starts the informer,
+ * restarts it after an error and stops it. Its objects are plain JSON, as those of a `Watch` are. Throws `BAD_ARGUMENTS`.
+ */
+export function informerSource<T extends ListedObject = ListedObject>(
+  kubeConfig: KubeConfigLike,
+  resource: Required<Pick<Resource, "group" | "version" | "kind" | "resource">> & { readonly namespaced?: boolean },
+  scope: Scope = {},
+): BuiltSource<T> {
+  const parts = [resource?.group, resource?.version, resource?.kind, resource?.resource];
+  if (typeof kubeConfig?.getClusters !== "function" || parts.some((part) => typeof part !== "string"))
+    throw new StalewatchError(
+      "BAD_ARGUMENTS",
+      "informerSource needs a KubeConfig and a resource type",
+      "call informerSource(kubeConfig, { group, version, kind, resource })",
+    );
+  const known = { namespace: true, labelSelector: true, fieldSelector: true } as const;
+  requireKnownOptions(scope, known, { code: "BAD_ARGUMENTS", owner: `informerSource of ${resource.resource}` });
+  const { group, version, kind, resource: plural, namespaced = true } = resource;
+  const type = defineResource({ group, version, kind, resource: plural, namespaced });
+  const informer = new BuiltInformer<T>(type, scope, async (env) => {
+    const cluster = await loadCluster({ kubeconfig: kubeConfig, env });
+    return { client: new KubeClient({ transport: cluster.transport, env }), close: () => cluster.close() };
+  });
+  return { informer, list: () => informer.listLive(), resource: type, scope };
+}
+
+/** Has the methods and events of an informer of client-node, but uses the library's client, so it is the same with each version. */
+export class BuiltInformer<T extends ListedObject> {
+  readonly #resource: Resource;
+  readonly #scope: Scope;
+  readonly #connect: Connect;
+  readonly #events: EventEmitter = new EventEmitter().setMaxListeners(0);
+  #objects: Map<string, KubeObject> = new Map();
+  /** Empty while it has not listed. */
+  #version = "";
+  #users = 0;
+  #running:
+    | { readonly stop: AbortController; readonly connection: ReturnType<Connect>; readonly ended: Promise<void> }
+    | undefined;
+
+  constructor(resource: Resource, scope: Scope, connect: Connect) {
+    this.#resource = resource;
+    this.#scope = scope;
+    this.#connect = connect;
+  }
+
+  on(verb: string, callback: (value: never) => void): void {
+    this.#events.on(verb, callback as () => void);
+  }
+
+  off(verb: string, callback: (value: never) => void): void {
+    this.#events.off(verb, callback as () => void);
+  }
+
+  get(name: string, namespace?: string): T | undefined {
+    return this.#objects.get(keyOf({ namespace, name })) as T | undefined;
+  }
+
+  list(namespace?: string): readonly T[] {
+    const all = [...this.#objects.values()];
+    return (namespace ? all.filter(({ metadata }) => metadata.namespace === namespace) : all) as unknown as T[];
+  }
+
+  latestResourceVersion(): string {
+    return this.#version;
+  }
+
+  /** Runs from the first call to the last `release`. Rejects with the errors of `loadCluster`. */
+  async acquire(env: Env): Promise<void> {
+    this.#users += 1;
+    if (!this.#running) {
+      const [stop, connection] = [new AbortController(), this.#connect(env)];
+      const ended = connection.then(
+        async (open) => {
+          await this.#follow(open.client, env, stop.signal);
+          await open.close();
+        },
+        () => {}, // thrown below
+      );
+      this.#running = { stop, connection, ended };
+    }
+    await this.#running.connection;
+  }
+
+  async release(): Promise<void> {
+    this.#users -= 1;
+    const running = this.#running;
+    if (this.#users > 0 || !running) return;
+    this.#running = undefined;
+    // A later controller must not reconcile with the objects of now.
+    this.#version = "";
+    running.stop.abort();
+    await running.ended;
+  }
+
+  async listLive(): ReturnType<InformerSource<T>["list"]> {
+    if (!this.#running)
+      throw new StalewatchError(
+        "BAD_ARGUMENTS",
+        `cannot list ${this.#resource.resource} before their controller runs`,
+        "call its run() first",
+      );
+    const { stop, connection } = this.#running;
+    const { items, version } = await this.#read((await connection).client, stop.signal);
+    return { items: items as unknown as T[], metadata: { resourceVersion: version } };
+  }
+
+  async #read(client: ListerWatcher, signal: AbortSignal): Promise<{ items: KubeObject[]; version: string }> {
+    const listed = { items: [] as KubeObject[], version: "" };
+    for await (const page of client.list(this.#resource, { ...this.#scope, signal })) {
+      listed.items.push(...page.items.map((item) => this.#typed(item as KubeObject)));
+      listed.version = page.resourceVersion;
+    }
+    return listed;
+  }
+
+  /** The client omits these fields, but a `Watch` has them. */
+  #typed(object: KubeObject): KubeObject {
+    const type = { apiVersion: apiVersionOf(this.#resource), kind: this.#resource.kind };
+    return { ...type, ...object };
+  }
+
+  async #follow(client: ListerWatcher, env: Env, signal: AbortSignal): Promise<void> {
+    const backoff = new Backoff(BACKOFF, env);
+    const emit = (verb: string, value?: unknown): void => {
+      // Unlike `emit` of Node, this needs no listener for errors, and a listener that throws keeps no other one from its event.
+      for (const listener of this.#events.listeners(verb)) {
+        try {
+          listener(value);
+        } catch (error) {
+          env.log.error("Event handler failed", { resource: this.#resource.resource, event: verb, error });
+        }
+      }
+    };
+    let mustList = true;
+    emit("connect");
+    while (!signal.aborted) {
+      try {
+        if (mustList) {
+          const listed = await this.#read(client, signal);
+          signal.throwIfAborted();
+          this.#replace(listed, emit);
+        }
+        mustList = false;
+        const startedAt = env.clock.monotonic();
+        await this.#watch(client, signal, emit);
+        if (env.clock.monotonic() - startedAt >= BACKOFF.baseMs) continue;
+      } catch (error) {
+        if (signal.aborted) return;
+        if (isExpired(error) || isVersionTooLarge(error)) mustList = true;
+        else emit("error", error);
+      }
+      await pause(env.clock, backoff.next(), signal);
+    }
+  }
+
+  #replace({ items, version }: { items: KubeObject[]; version: string }, emit: Emit): void {
+    const before = this.#objects;
+    // As in client-node, a connection without a version announces a list.
+    this.#version = "";
+    emit("connect");
+    this.#objects = new Map(items.map((object) => [keyOf(object.metadata), object]));
+    for (const [key, old] of before) if (this.#objects.get(key)?.metadata.uid !== old.metadata.uid) emit("delete", old);
+    for (const [key, object] of this.#objects) {
+      const old = before.get(key)?.metadata;
+      if (!old || old.uid !== object.metadata.uid) emit("add", object);
+      else if (old.resourceVersion !== object.metadata.resourceVersion) emit("update", object);
+    }
+    this.#version = version;
+  }
+
+  async #watch(client: ListerWatcher, signal: AbortSignal, emit: Emit): Promise<void> {
+    const options = {
+      resourceVersion: this.#version,
+      timeoutSeconds: WATCH_TIMEOUT_SECONDS,
+      onOpen: () => emit("connect"),
+    };
+    for await (const events of client.watch(this.#resource, { ...this.#scope, ...options, signal })) {
+      signal.throwIfAborted();
+      for (const event of events) {
+        if (event.type === "BOOKMARK") this.#version = event.resourceVersion;
+        // Without a shape, only an object with invalid metadata is undecodable, and the client has logged it.
+        else if (event.type !== "UNDECODABLE") this.#apply(event.type, this.#typed(event.object as KubeObject), emit);
+      }
+    }
+  }
+
+  #apply(type: "ADDED" | "MODIFIED" | "DELETED", object: KubeObject, emit: Emit): void {
+    const key = keyOf(object.metadata);
+    const verb = type === "DELETED" ? "delete" : this.#objects.has(key) ? "update" : "add";
+    if (verb === "delete") this.#objects.delete(key);
+    else this.#objects.set(key, object);
+    this.#version = object.metadata.resourceVersion ?? this.#version;
+    emit(verb, object);
+  }
+}
+
+type Emit = (verb: "add" | "update" | "delete" | "connect", object?: KubeObject) => void;

@@ -1,0 +1,74 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { trace } from "@opentelemetry/api";
+import { Registry } from "prom-client";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { InformerController } from "../../../src/client-node.ts";
+import { resources } from "../../../src/index.ts";
+import { noopLog, systemClock } from "../../../src/runtime/base/index.ts";
+import { shareTelemetry } from "../../../src/runtime/client-node/shared-telemetry.ts";
+import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
+
+const isTracing = (): boolean => trace.getTracer("test").startSpan("probe").isRecording();
+const informer = {
+  on() {},
+  off() {},
+  list: () => [{ metadata: { namespace: "shop", name: "a", uid: "1", resourceVersion: "1" } }],
+  latestResourceVersion: () => "1",
+};
+const source = { informer, list: () => Promise.resolve({ items: [] }), resource: resources.jobs };
+
+afterEach(() => void vi.unstubAllEnvs());
+
+it("the SDK that controllers have started runs until the last one ends", async () => {
+  vi.stubEnv("OTEL_TRACES_EXPORTER", "console");
+  const warn = vi.fn<typeof noopLog.warn>();
+  const base = { clock: systemClock, log: { ...noopLog, warn } };
+  const env = { ...base, meter: ApplicationMeter.of(new Registry(), base) };
+  const [first, second] = await Promise.all([shareTelemetry("a", env), shareTelemetry("b", env)]);
+  await first.release();
+  expect(isTracing()).toBe(true);
+  await second.release();
+  expect(isTracing()).toBe(false);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it.each([
+  ["with a registry", { registry: new Registry() }],
+  ["without a registry", {}],
+])("a controller %s exports its metrics over OTLP", async (_, options) => {
+  const received = new Map<string | undefined, string>();
+  const collector = createServer((request, response) => {
+    void text(request).then((body) => (received.set(request.url, body), response.end("{}")));
+  });
+  await once(collector.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void collector.close());
+  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", `http://127.0.0.1:${(collector.address() as AddressInfo).port}`);
+  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  vi.stubEnv("OTEL_METRICS_EXPORTER", "otlp");
+  const stop = new AbortController();
+  const warn = vi.fn<typeof noopLog.warn>();
+  const env = { log: { ...noopLog, warn } };
+  await new InformerController("report", { for: source, reconcile: () => stop.abort(), env, ...options }).run(stop);
+  expect(received.get("/v1/metrics")).toContain("workqueue_adds_total");
+  expect(received.get("/v1/traces")).toContain("report");
+  expect(warn.mock.calls.filter(([message]) => /OpenTelemetry|OTLP/.test(message))).toEqual([]);
+});
+
+it("a registry is rejected only if it reads its metrics synchronously", () => {
+  const registerMetric = vi.fn<() => void>();
+  const create = (metrics: () => unknown) => () => {
+    const registry = { registerMetric, getSingleMetric() {}, metrics };
+    return new InformerController("report", { for: source, reconcile() {}, registry });
+  };
+  expect(create(() => "")).toThrow(
+    expect.objectContaining({
+      code: "UNSUPPORTED_VERSION",
+      remedy: expect.stringContaining("prom-client 13 or newer"),
+    }),
+  );
+  expect(registerMetric).not.toHaveBeenCalled();
+  expect(create(() => Promise.resolve(""))).not.toThrow();
+});
