@@ -1,4 +1,5 @@
 import { isAbort, messageOf, oneLine, StalewatchError } from "../base/index.ts";
+import { admissionRemedy } from "./forbidden.ts";
 import { ruleToAdd } from "./permissions.ts";
 import { rbacNameOf, type Resource } from "./resource.ts";
 import { TransportFailure } from "./transport-failure.ts";
@@ -140,7 +141,7 @@ export function statusError(
     status: code,
     reason,
     message: `${text} (${code} ${reason})`,
-    remedy: remedyFor(reason, subject),
+    remedy: (code === 403 && admissionRemedy(subject.verb, text)) || remedyFor(reason, subject),
     retryAfterMs: seconds ? seconds * 1_000 : response.retryAfterMs,
   });
 }
