@@ -70,14 +70,33 @@ test("LagGuard protects a deleted object even then, and the previous controller 
   expect(output).toContain("error: 'deleted too early'");
 });
 
-test("the controller with predicates and an index starts", async () => {
+test("the controllers of the how-tos run", async () => {
   const files = new Map(codeBlocks(read("docs/how-to.md")).map(({ file, text }) => [file, text]));
   for (const name of ["backup.ts", "start.ts"]) files.set(name, read(`examples/backup/${name}`));
   const check = `import { test } from "node:test";
     import { start } from "./start.ts";
     import { audit } from "./triggers.ts";
-    test("starts", (t) => start(t, audit));`;
-  expect((await runTests(files.set("triggers.test.ts", check))).output).toMatch(/^# pass 1$/m);
+    import assert from "node:assert/strict";
+    import { resources } from "stalewatch";
+    import { site, sites } from "./conditions.ts";
+    import { tls } from "./optional.ts";
+    import { backups } from "./backup.ts";
+    test("starts", (t) => start(t, audit));
+    test("sets a condition", async (t) => {
+      const cluster = await start(t, site);
+      cluster.register({ ...sites, subresources: ["status"] });
+      cluster.objects.create(sites, { metadata: { name: "a" }, spec: {} });
+      await cluster.settle({ advance: 30_000 });
+      assert.equal(cluster.objects.get(sites, "default/a").status.conditions[0].reason, "NoHost");
+    });
+    test("reconciles without the CRD", async (t) => {
+      const cluster = await start(t, tls);
+      cluster.objects.create(backups, { metadata: { name: "a" }, spec: { image: "busybox" } });
+      await cluster.settle({ advance: 1_000 });
+      assert.deepEqual(cluster.objects.list(resources.events).map(({ message }) => message), ["0 certificates"]);
+    });`;
+  const { output } = await runTests(files.set("triggers.test.ts", check));
+  expect(output).toMatch(/^# pass 3$/m);
 });
 
 test("the program runs on a cluster and stops on SIGTERM", async () => {

@@ -24,7 +24,7 @@ export interface InformerSetOptions {
 
 /**
  * Shares informers: callers that need the same resource type, scope and fields get the same cache. Two declarations of a type that keep
- * different fields have two caches, each with its own watch.
+ * different fields, or of which only one is optional, have two caches, each with its own watch.
  */
 export class InformerSet implements AsyncDisposable {
   readonly #options: InformerSetOptions;
@@ -43,7 +43,7 @@ export class InformerSet implements AsyncDisposable {
    */
   get<T extends KubeObject>(resource: Resource<T>, scope: Scope = {}, name?: string): Informer<T> {
     requireSelection("cache", resource, scope);
-    const key = `${resourceName(resource)} ${scopeText(scope)} ${keptFields(resource)}`;
+    const key = `${resourceName(resource)} ${scopeText(scope)} ${keptFields(resource)} ${resource.optional === true}`;
     const known = this.#informers.get(key);
     // The key contains the resource, so this informer caches objects of type T.
     if (known) return known as unknown as Informer<T>;

@@ -2,6 +2,7 @@ import { messageOf } from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
+  isNotFound,
   isTooManyRequests,
   type KubeObject,
   type Resource,
@@ -18,6 +19,9 @@ import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
 /** The API server sends about one bookmark per minute. After three missing ones, the connection is considered dead. */
 const MAX_IDLE_MS = 200_000;
+
+/** The version of an optional type that is not served. Every write is newer, so a reconcile waits for the first real list after one. */
+const BEFORE_ALL_WRITES = "1";
 
 export interface ReflectorOptions<T extends KubeObject>
   extends Omit<ListSource<T>, "validator">, Pick<RetriesOptions, "backoff" | "refusedDelayMs"> {
@@ -101,6 +105,8 @@ export class Reflector<T extends KubeObject> {
   // Facts about the API server, which hold in every state.
   #supportsWatchList: boolean;
   #sendsBookmarks = false;
+  /** The type is optional, and was not served at the last attempt. */
+  #isAbsent = false;
   /** The version after which an event did not identify its object. */
   #damagedAt: string | undefined;
 
@@ -156,8 +162,13 @@ export class Reflector<T extends KubeObject> {
   }
 
   /** Returns the current resourceVersion on the API server. */
-  readVersion(signal: AbortSignal): Promise<string> {
-    return readVersion(this.#options, signal);
+  async readVersion(signal: AbortSignal): Promise<string> {
+    try {
+      return await readVersion(this.#options, signal);
+    } catch (thrown) {
+      if (this.#showsAbsence(thrown)) return BEFORE_ALL_WRITES;
+      throw thrown;
+    }
   }
 
   /** Does the work of a state, and returns the next one. */
@@ -197,6 +208,7 @@ export class Reflector<T extends KubeObject> {
       return await listByWatch(this.#options, (limited) => this.#openWatch("", limited), signal);
     } catch (thrown) {
       if (signal.aborted || isTooManyRequests(thrown) || requestedDelay(thrown) > 0) throw thrown;
+      if (this.#showsAbsence(thrown)) throw thrown;
       if (!isWatchListRefused(thrown)) this.#countListFailure(thrown);
       // After an idle timeout, a proxy has dropped the end bookmark.
       this.#supportsWatchList = !isWatchListRefused(thrown) && reasonOf(thrown) !== "idle_timeout";
@@ -214,18 +226,37 @@ export class Reflector<T extends KubeObject> {
       counters.relists[actual].inc();
       this.#log.note("info", "Relisted", resource, { reason: actual, from, to: version });
     }
+    if (this.#isAbsent) this.#log.note("info", "Optional resource type is served now", resource, {});
+    this.#isAbsent = false;
     this.#restarts.listed();
     this.#succeeded();
     return draft.commit(version, rewind);
   }
 
   async #check({ version }: Checking): Promise<State<T>> {
-    const isRewound = compareVersions(await this.readVersion(this.#attempt.signal), version) === -1;
+    const isRewound = compareVersions(await readVersion(this.#options, this.#attempt.signal), version) === -1;
     return isRewound ? { name: "listing", version, reason: "rewind" } : { name: "watching", version };
   }
 
-  #retry(state: Listing | Checking, thrown: unknown): State<T> {
+  #showsAbsence(thrown: unknown): boolean {
+    return this.#options.resource.optional === true && isNotFound(thrown);
+  }
+
+  /** An optional type that is not served has no objects. That is not a failure. */
+  async #awaitType({ version }: Listing | Checking, thrown: unknown): Promise<State<T>> {
+    const { sink, resource } = this.#options;
+    this.#succeeded();
+    if (!this.#isAbsent) {
+      this.#isAbsent = true;
+      this.#log.note("info", "Optional resource type is not served, continuing without it", resource, {});
+      await sink.draft().commit(version || BEFORE_ALL_WRITES, false);
+    }
+    return delayed({ name: "listing", version, reason: "first" }, this.#retries.delayAfter(thrown));
+  }
+
+  #retry(state: Listing | Checking, thrown: unknown): State<T> | Promise<State<T>> {
     if (this.#attempt.signal.aborted) return state;
+    if (this.#showsAbsence(thrown)) return this.#awaitType(state, thrown);
     this.#countListFailure(thrown);
     const { labelSelector, fieldSelector } = this.#options.scope;
     const isBadRequest = thrown instanceof ApiError && thrown.status === 400;

@@ -118,8 +118,8 @@ export class InformerController<T extends ListedObject, N extends string = never
     });
   }
 
-  /** Triggers a reconcile of one object, for example from an event handler of another informer. */
-  enqueue(ref: ObjectRef): void {
+  /** Triggers a reconcile of one object, for example from an event handler of another informer. See `Controller.enqueue`. */
+  enqueue(ref: ObjectRef | string): void {
     this.#controller.enqueue(ref);
   }
 

@@ -6,6 +6,7 @@ import type {
   KubeObject,
   Live,
   LiveReader,
+  ModelDraft,
   ObjectRef,
   PatchOptions,
   Resource,
@@ -67,7 +68,8 @@ export interface ControllerOptions<
   reconcileTimeout?: string | number;
   /**
    * Compares the object with the cluster and makes the next change. Returns a requeue, or nothing to wait for the next event. If it throws,
-   * the key is retried with growing delays (see `rateLimiter`), unless the error or one of its causes is a `TerminalError`.
+   * the key is retried with growing delays (see `rateLimiter`), unless the error or one of its causes is a `TerminalError`. Not called
+   * for an object that cannot be decoded.
    */
   reconcile(context: ReconcileContext<T, N>): Promise<Requeue | undefined | void> | Requeue | undefined | void;
   /**
@@ -174,12 +176,20 @@ export interface ApplyOptions extends CreateOptions {
  */
 export interface ReconcileWriter<T extends KubeObject = KubeObject> extends Writer {
   /** Creates an object with the reconciled object as its controller. The namespace defaults to the owner's. */
-  create<O extends KubeObject>(resource: Resource<O>, draft: Draft, options?: CreateOptions): Promise<Live<O>>;
+  create<O extends KubeObject>(
+    resource: Resource<O>,
+    draft: Draft | ModelDraft,
+    options?: CreateOptions,
+  ): Promise<Live<O>>;
   /**
    * Creates or changes a named object with server-side apply. Fields that the last apply set and `draft` omits are removed. Sets owner and
    * namespace like `create`, but the reconciled object never owns itself.
    */
-  apply<O extends KubeObject>(resource: Resource<O>, draft: Draft, options?: ApplyOptions): Promise<Live<O>>;
+  apply<O extends KubeObject>(
+    resource: Resource<O>,
+    draft: Draft | ModelDraft,
+    options?: ApplyOptions,
+  ): Promise<Live<O>>;
   /** Like `apply`, for the object's status. */
   applyStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options?: Omit<ApplyOptions, "owner">): Promise<Live<T>>;
   /**

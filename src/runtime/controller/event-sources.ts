@@ -1,6 +1,15 @@
 import { callHandler, type Env, errorFields, immediateResult } from "../base/index.ts";
 import { handlerErrors, type HandlerRegistration, type InformerEvent } from "../cache/index.ts";
-import { type DeepReadonly, keyOf, type KubeObject, refOf, type Resource, resourceName } from "../kube/index.ts";
+import {
+  type DeepReadonly,
+  isUndecodable,
+  keyOf,
+  type KubeObject,
+  refOf,
+  requireKey,
+  type Resource,
+  resourceName,
+} from "../kube/index.ts";
 import type { ControllerOptions, ReconcileContext, Source, SourceOptions, Watch } from "./api.ts";
 import { type CachedResource, type ControllerCaches, isSharedSource, resourceOf, sourceOptions } from "./caches.ts";
 import type { ConsistencyGate } from "./consistency/gate.ts";
@@ -89,9 +98,10 @@ export class EventSources {
     if (isSelected) this.#sampled.selected += 1;
   }
 
-  /** An object that starts or stops to match `select` is reconciled regardless of the predicate. */
+  /** An object that starts or stops to match `select`, or that can be decoded again, is reconciled regardless of the predicate. */
   #passesOwn(source: CachedSource, event: InformerEvent<KubeObject>): boolean {
-    return this.#passes(source, event) || statesOf(event).some((object) => !this.#matches(object));
+    if (this.#passes(source, event)) return true;
+    return statesOf(event).some((object) => isUndecodable(object) || !this.#matches(object));
   }
 
   /** Enqueues the owner of the object, and the previous one if it changed. A resync of the owners' own type already covers them. */
@@ -125,7 +135,8 @@ export class EventSources {
     try {
       for (const object of statesOf(event)) {
         for (const ref of immediateResult(watch.map(object, this.#mapContext))) {
-          if (!isShared || ref.namespace === namespace) keys.push(keyOf(ref));
+          const key = requireKey(ref);
+          if (!isShared || refOf(key).namespace === namespace) keys.push(key);
         }
       }
     } catch (thrown) {

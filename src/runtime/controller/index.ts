@@ -16,6 +16,7 @@ export {
   TerminalError,
   type Watch,
 } from "./api.ts";
+export { type ConditionUpdate, type ObjectWithConditions, setConditions, type StatusCondition } from "./conditions.ts";
 export { ConsistencyError, ConsistencyStore, type ConsistencyStoreOptions } from "./consistency/own-writes.ts";
 export { Controller, type ManagedController } from "./controller.ts";
 export {

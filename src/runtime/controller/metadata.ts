@@ -9,6 +9,7 @@ import {
   groupVersionOf,
   keyOf,
   type KubeObject,
+  type ModelDraft,
   type Live,
   type ObjectRef,
   type OwnerReference,
@@ -91,9 +92,9 @@ export function controllerRef(owner: DeepReadonly<KubeObject>, resource: Resourc
  * controller, and `OWNER_OUT_OF_REACH` if it is in another namespace, because the garbage collector would then delete it
  * (https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents).
  */
-export function setOwner(draft: Draft, owner: DeepReadonly<KubeObject>, resource: Resource): Draft {
+export function setOwner(draft: Draft | ModelDraft, owner: DeepReadonly<KubeObject>, resource: Resource): Draft {
   const reference = controllerRef(owner, resource);
-  const others = (draft.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== reference.uid);
+  const others = (draft.metadata?.ownerReferences ?? []).filter(({ uid }) => uid !== reference.uid);
   const other = others.find(({ controller }) => controller === true);
   const ownerName = `${resourceName(resource)} ${keyOf(owner.metadata)}`;
   if (other) {
@@ -104,7 +105,7 @@ export function setOwner(draft: Draft, owner: DeepReadonly<KubeObject>, resource
     );
   }
   const { namespace } = owner.metadata;
-  if (namespace && draft.metadata.namespace && draft.metadata.namespace !== namespace) {
+  if (namespace && draft.metadata?.namespace && draft.metadata.namespace !== namespace) {
     throw new StalewatchError(
       "OWNER_OUT_OF_REACH",
       `${ownerName} cannot own an object in namespace ${draft.metadata.namespace}`,

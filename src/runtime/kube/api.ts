@@ -89,7 +89,7 @@ declare const live: unique symbol;
  */
 export type Live<T> = T & { readonly [live]: true };
 
-/** An object to create. */
+/** An object to create. It accepts any field: see `DraftOf`. */
 export interface Draft {
   metadata: {
     name?: string;
@@ -102,6 +102,16 @@ export interface Draft {
   };
   [field: string]: unknown;
 }
+
+/** An object to create that has a type of its own, such as `V1Job` of client-node. It must have `metadata`. */
+export interface ModelDraft {
+  readonly apiVersion?: string;
+  readonly kind?: string;
+  readonly metadata?: Draft["metadata"];
+}
+
+/** A draft with only the fields of `T`, so that a misspelled one does not compile. */
+export type DraftOf<T> = Pick<Draft, "metadata"> & DeepReadonly<Omit<T, "metadata" | "status">>;
 
 export type Patch =
   /** A merge patch (RFC 7386). A null deletes the field. */
@@ -154,7 +164,11 @@ export interface LiveReader extends ListerWatcher {
 }
 
 export interface Writer {
-  create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>>;
+  create<T extends KubeObject>(
+    resource: Resource<T>,
+    draft: Draft | ModelDraft,
+    options?: WriteOptions,
+  ): Promise<Live<T>>;
   /** Rejects with `isConflict` if the object has changed, and with `NOT_LIVE` if it is not from a live read. */
   update<T extends KubeObject>(
     resource: Resource<T>,

@@ -19,6 +19,7 @@ import type {
   ListPage,
   Live,
   LiveReader,
+  ModelDraft,
   Patch,
   PatchOptions,
   WatchEvent,
@@ -31,6 +32,7 @@ import { DiscoveryReader } from "./discovery-reader.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
 import { readServed } from "./fallback.ts";
 import { listPages } from "./list.ts";
+import { toDraft } from "./models.ts";
 import type { KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
 import type { Access } from "./permissions.ts";
 import { type ClientUsage, RequestExecutor } from "./request-executor.ts";
@@ -157,8 +159,13 @@ export class KubeClient implements LiveReader, Writer {
     return this.#sendForObject<T>({ ...request, signal: options?.signal });
   }
 
-  async create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>> {
-    requireArguments("create", resource, draft);
+  async create<T extends KubeObject>(
+    resource: Resource<T>,
+    model: Draft | ModelDraft,
+    options?: WriteOptions,
+  ): Promise<Live<T>> {
+    requireArguments("create", resource, model);
+    const draft = toDraft(resource, model);
     const { namespace = "", name = "" } = draft.metadata;
     requireNamespace(resource, namespace);
     const subresource = resource.subresource?.name;

@@ -1,4 +1,4 @@
-/** Admission rejects a write with 403 too, and only the message tells why. The first match counts: a webhook or policy can quote any text. */
+/** Admission rejects a write with 403 too, and only the message shows why. The first match counts: a webhook or policy can quote any text. */
 const ADMISSION: readonly (readonly [cause: RegExp, remedy: string])[] = [
   [/admission webhook "[^"]*" denied/, "change the object as this webhook requires, or ask its owner for an exception"],
   [/ValidatingAdmissionPolicy '/, "change the object as this policy requires, or ask its owner for an exception"],

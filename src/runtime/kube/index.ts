@@ -1,7 +1,7 @@
 // kube/: the API client, resource types and wire formats.
 // Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
 export * from "./api.ts";
-export { requireArguments, requireSelection } from "./arguments.ts";
+export { requireArguments, requireKey, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";
 export { loadCluster } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";
@@ -25,6 +25,7 @@ export {
 export { withFallbacks } from "./fallback.ts";
 export { intercepted } from "./intercept.ts";
 export { invalidObjectsTotal, kubeMetrics, requestDurationSeconds, requestsTotal } from "./metrics.ts";
+export { toDraft } from "./models.ts";
 export {
   compareVersions,
   type Condition,

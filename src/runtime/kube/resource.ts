@@ -19,6 +19,8 @@ export interface Resource<T extends KubeObject = KubeObject> {
   readonly read?: (json: Record<string, unknown>) => T;
   /** The API server supports protobuf. Only true for built-in types. */
   readonly protobuf: boolean;
+  /** A cache is empty and counts as synced while the API server does not serve the type. */
+  readonly optional?: boolean;
   /** Lists and watches return only metadata. */
   readonly metadataOnly?: true;
   /** @internal Set by `versionsOf`. */
@@ -51,6 +53,11 @@ export interface ResourceOptions<T extends KubeObject> {
   keep?: readonly string[];
   /** Like `keep`, but checked by the compiler and against the type of each received field. */
   shape?: Shape<T>;
+  /**
+   * The CustomResourceDefinition may be missing. A cache is then empty and counts as synced, and gets the objects within 30 s after the
+   * type appears. Defaults to false.
+   */
+  optional?: boolean;
 }
 
 /** Defines a custom resource type. */
@@ -69,7 +76,7 @@ const versionShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1,
 
 /** Returns the same resource type, but lists and watches return only metadata. */
 export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Resource {
-  const { group, version, kind, resource: plural, namespaced, fallback } = resource;
+  const { group, version, kind, resource: plural, namespaced, optional, fallback } = resource;
   return {
     group,
     version,
@@ -79,6 +86,7 @@ export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Reso
     shape: metadataShape,
     protobuf: false,
     metadataOnly: true,
+    ...(optional && { optional }),
     ...(fallback && { fallback: metadataOf(fallback) }),
   };
 }

@@ -191,14 +191,13 @@ export class EvaluationControllers {
     );
   }
 
+  /** Not called for an object that cannot be decoded, which so keeps its last finding. */
   #reconcile(
     evaluator: Evaluator,
     seenUntil: () => number,
-    { object, key, cached, requeue }: ReconcileContext<KubeObject, "NextThreshold">,
+    { object, requeue }: ReconcileContext<KubeObject, "NextThreshold">,
   ): Requeue | undefined {
     const { resource } = evaluator.type;
-    // An object that cannot be decoded keeps its last finding.
-    if (cached(resource).undecodable(key) !== undefined) return undefined;
     if (resource === resources.jobs) this.#options.onJob?.(object as DeepReadonly<Job>);
     const now = seenUntil();
     const dueAt = evaluator.evaluate(object, now);

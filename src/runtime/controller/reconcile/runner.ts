@@ -11,6 +11,7 @@ import {
 } from "../../base/index.ts";
 import {
   type DeepReadonly,
+  isUndecodable,
   type KubeObject,
   type LiveReader,
   refOf,
@@ -135,6 +136,8 @@ export class ReconcileRunner {
     const { object } = started;
     const { key } = started.entry;
     try {
+      // It has only its metadata. The cache has logged why.
+      if (object && isUndecodable(object)) return { outcome: "unchanged", requeue: undefined };
       if (object) return await this.#callReconcile({ ...started, object });
       this.#options.gate.clear(key, "");
       this.#options.lostTriggers.forget(key);

@@ -10,12 +10,14 @@ import {
   keyOf,
   type KubeObject,
   type Live,
+  type ModelDraft,
   type ObjectMeta,
   type ObjectRef,
   type Patch,
   type PatchOptions,
   requireArguments,
   type Resource,
+  toDraft,
   type WriteOptions,
   type Writer,
 } from "../../kube/index.ts";
@@ -142,10 +144,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   async create<O extends KubeObject>(
     resource: Resource<O>,
-    draft: Draft,
+    model: Draft | ModelDraft,
     options: CreateOptions = {},
   ): Promise<Live<O>> {
-    requireArguments("create", resource, draft);
+    requireArguments("create", resource, model);
+    const draft = toDraft(resource, model);
     if (resource.subresource) return this.#createSubresource(resource, draft, options);
     const { owner, ...rest } = options;
     const placed = draftToCreate(this.#options, resource, draft, owner);
@@ -158,10 +161,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   async apply<O extends KubeObject>(
     resource: Resource<O>,
-    draft: Draft,
+    model: Draft | ModelDraft,
     options: ApplyOptions & PatchOptions = {},
   ): Promise<Live<O>> {
-    requireArguments("apply", resource, draft);
+    requireArguments("apply", resource, model);
+    const draft = toDraft(resource, model);
     const { owner, force = false, fieldManager = this.#options.controller, ...rest } = options;
     const body = draftToApply(this.#options, resource, draft, resource.subresource ? false : owner);
     return this.patch(resource, body.metadata as ObjectRef, { type: "apply", body, force }, { ...rest, fieldManager });
