@@ -5,7 +5,9 @@ const PEER = "tools/real-components/cmd/resync-peer";
 
 test("the Go program of the real tests contains the recipe, and every Go line of the docs", () => {
   expect(read(`${PEER}/cacheversions/cacheversions.go`)).toBe(read("examples/cacheversions.go"));
-  const [option, factory, clientMetrics] = codeBlocks(read("docs/targets.md")).filter(({ language }) => language === "go");
+  const [option, factory, clientMetrics] = codeBlocks(read("docs/targets.md")).filter(
+    ({ language }) => language === "go",
+  );
   const [call] = /cacheversions\.NewInformer\("orders", scheme/.exec(option?.text ?? "") ?? [];
   expect(read(`${PEER}/main.go`)).toContain(call);
   expect(read(`${PEER}/main.go`)).toContain(clientMetrics?.text.trim());

@@ -147,11 +147,11 @@ describe("a dump is evaluated as of", () => {
   });
 
   it.each([
-    ["rules out a problem", CREATED_MS + MINUTE, 1],
-    ["is older than the content, and so means nothing", 0, 0],
-  ])("its newest time if its modification time %s", async (_, ms, healthy) => {
+    ["rules out a problem", CREATED_MS + MINUTE, 0],
+    ["is older than the content, and so means nothing", 0, 1],
+  ])("its newest time if its modification time %s", async (_, ms, unknown) => {
     const { answer } = await answerOf({ "dump.json": jsonList(stuck) }, { modifiedMs: ms });
-    expect([answer.healthy, answer.unread.length]).toEqual([healthy, 1 - healthy]);
+    expect([answer.counts.unknown, answer.unread.length]).toEqual([unknown, unknown]);
   });
 
   const later = iso(CREATED_MS + 20 * MINUTE);

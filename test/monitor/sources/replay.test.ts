@@ -131,7 +131,7 @@ describe("a replay", () => {
     const active = wireJob("a");
     const owned = { ...active, metadata: { ...active.metadata, ownerReferences } };
     const lists = [listed(0, [cronJob]), listed(0.01, [owned]), listed(0.02, [wirePod("a-x", owned, "Pulling")])];
-    expect(changesIn(await replay([...lists, end(3)]))).toEqual([]);
+    expect(changesIn(await replay([...lists, end(3)]))).toEqual(["raised cronjob-suspended info 0.02"]);
     const withoutJobs = await replay([listed(0, [cronJob]), end(3)]);
     expect(changesIn(withoutJobs).map((one) => one.split(" ").slice(0, 3).join(" "))).toEqual([
       "raised stale-active-jobs critical",

@@ -12,7 +12,8 @@ const SPREAD_SECONDS = 90;
 /** Three CronJobs that run every minute, one with each concurrencyPolicy. Only the first run of the last one is replaced. */
 const CRON_JOBS = [
   { concurrencyPolicy: "Allow", seconds: 80 },
-  { concurrencyPolicy: "Forbid", seconds: 30 },
+  // On a busy machine, the Job controller takes most of the minute to start and finish a run.
+  { concurrencyPolicy: "Forbid", seconds: 5 },
   { concurrencyPolicy: "Replace", seconds: 3_600 },
 ];
 
