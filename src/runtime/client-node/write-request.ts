@@ -31,13 +31,22 @@ export function writeOf(request: HttpRequest): ForeignWrite | undefined {
   const { group = "", version = "", namespace, plural = "", name, subresource } = parts;
   if (CONNECTIONS.has(subresource)) return undefined;
   const deletes = method === "delete" || subresource === "eviction";
-  if (deletes && /"dryRun":\s*\[\s*"All"/.test(String(request.getBody()))) return undefined;
+  if (deletes && hasDryRunInBody(request)) return undefined;
   return {
     verb: deletes ? verbOfDelete(name) : method,
     resource: defineResource({ group, version, kind: "", resource: plural, namespaced: namespace !== undefined }),
-    ref: { ...(namespace && { namespace }), ...(name && { name: decodeURIComponent(name) }) },
+    ref: refOf(namespace, name),
     ...(subresource === "status" && { subresource }),
   };
+}
+
+/** A delete and an eviction can have their options in the body. */
+function hasDryRunInBody(request: HttpRequest): boolean {
+  return /"dryRun":\s*\[\s*"All"/.test(String(request.getBody()));
+}
+
+function refOf(namespace: string | undefined, name: string | undefined): ForeignWrite["ref"] {
+  return { ...(namespace && { namespace }), ...(name && { name: decodeURIComponent(name) }) };
 }
 
 function verbOfDelete(name: string | undefined): ForeignWrite["verb"] {

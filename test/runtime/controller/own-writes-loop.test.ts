@@ -98,14 +98,14 @@ describe("a later write of a reconcile", () => {
   );
 });
 
-describe("a reconcile that writes the time to its status", () => {
-  const failing =
-    (error: Error) =>
-    async ({ object, write, now }: ReconcileContext<Thing>): Promise<never> => {
-      await write.patchStatus(object, { at: now() });
-      throw error;
-    };
+function failing(error: Error) {
+  return async ({ object, write, now }: ReconcileContext<Thing>): Promise<never> => {
+    await write.patchStatus(object, { at: now() });
+    throw error;
+  };
+}
 
+describe("a reconcile that writes the time to its status", () => {
   it.each([0, 3])("and fails backs off, with events %i ms late", async (ms) => {
     await using rig = await start(failing(new Error("no")));
     if (ms > 0) rig.cluster.faults.delay(things, ms);

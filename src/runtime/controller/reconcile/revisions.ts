@@ -29,7 +29,7 @@ export class Revisions {
   }
 
   /**
-   * Moves a precondition past the own writes that required it: they prove that nobody else has written in between. It stops at a write to
+   * Moves a precondition past the own writes that required it: they prove that no other client has written in between. It stops at a write to
    * the same part of the object, which a body from before that write could undo.
    */
   advance(precondition: string, subresource: Sent["subresource"]): string {

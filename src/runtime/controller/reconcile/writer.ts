@@ -83,8 +83,8 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   /**
-   * Returns a writer for a write that this reconcile may not have sent. The gate waits for it, but it has no span and is no change. If the
-   * reconcile ends before the response, it has not awaited that write.
+   * Returns a writer for a write that this reconcile may not have sent. The gate waits for it, but it has no span and does not set
+   * `changed`. If the reconcile ends before the response, it has not awaited that write.
    */
   asBystander(): RecordingWriter<T> {
     const { controller, calls, gate } = this.#options;
