@@ -9,6 +9,7 @@ export {
   informerSource,
   type InformerSourceV0,
   type ListedObject,
+  type SourceByKind,
   type OtherWrite,
   recordWrite,
   recordWrites,

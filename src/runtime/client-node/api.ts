@@ -19,7 +19,7 @@ export interface InformerSource<T extends ListedObject = ListedObject> {
   readonly informer: ClientNodeInformer<T>;
   /** The list function that you passed to `makeInformer`. Called only after a write without a response, or a long wait for the informer. */
   readonly list: () => Promise<{ items: readonly T[]; metadata?: { resourceVersion?: string } }>;
-  /** Its resource type, such as `resources.jobs`. `resource` is the plural, and `namespaced` defaults to true. */
+  /** Its resource type, such as `resources.jobs`. `resource` is the plural, and `namespaced` follows from its objects. */
   readonly resource: {
     readonly group: string;
     readonly version: string;
@@ -43,3 +43,8 @@ export interface BuiltSource<T extends ListedObject = ListedObject> extends Info
     list(namespace?: string): readonly T[];
   };
 }
+
+/** A source whose type is named as in a manifest. Pass the plural as `resource` only if it is irregular. */
+export type SourceByKind<S> = Omit<S, "resource"> & {
+  readonly resource: { readonly apiVersion: string; readonly kind: string; readonly resource?: string };
+};

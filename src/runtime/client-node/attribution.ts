@@ -23,6 +23,12 @@ interface Reconcile {
 /** Follows the `await`s of a reconcile. A queue in between loses it, or replaces it by that of the task before. */
 const context: AsyncLocalStorage<Reconcile> = new AsyncLocalStorage();
 const controllers: Set<Reconciles> = new Set();
+let hasSeen = false;
+
+/** Whether this process has reported a write. */
+export function hasSeenWrites(): boolean {
+  return hasSeen;
+}
 
 /** The running reconciles of one controller. */
 export class Reconciles {
@@ -63,6 +69,11 @@ export class Reconciles {
     return this.#feeds.get(`${group}/${resource}`);
   }
 
+  /** Checks the declared resources against the response to a write. */
+  written(resource: Resource, object: KubeObject): void {
+    for (const { declared } of this.#feeds.values()) declared.written(resource, object);
+  }
+
   unattributed({ verb, resource, ref }: ForeignWrite): void {
     if (!this.feedOf(resource)) return;
     this.#count(resource, 1);
@@ -94,6 +105,7 @@ export function envOfContext(): Env | undefined {
  * context. The context alone proves nothing, so without the former, all running reconciles wait.
  */
 export function recorderOf(write: ForeignWrite): Recorder | undefined {
+  hasSeen = true;
   if (controllers.size === 0) return undefined;
   const running = [...controllers].flatMap((controller) => [...controller.running]);
   const inContext = running.find((one) => one === context.getStore());
@@ -123,7 +135,8 @@ async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite
     one.write.record(write, () => one.of.feedOf(write.resource)?.doubt(), once),
   );
   await Promise.allSettled(recordings);
-  await once();
+  const object = await once();
+  if (object) for (const controller of controllers) controller.written(write.resource, object);
 }
 
 /** Returns the UIDs in the `ownerReferences` of a request's body. */

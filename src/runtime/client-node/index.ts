@@ -1,6 +1,13 @@
 // client-node/: runs a reconcile function that reads the informers of @kubernetes/client-node and writes with its API clients.
 // Start with informer-controller.ts. No file here imports that package, so the application's own version of it does the work.
-export type { BuiltSource, ClientNodeInformer, InformerSource, InformerSourceV0, ListedObject } from "./api.ts";
+export type {
+  BuiltSource,
+  ClientNodeInformer,
+  InformerSource,
+  InformerSourceV0,
+  ListedObject,
+  SourceByKind,
+} from "./api.ts";
 export { informerSource } from "./built-informer.ts";
 export {
   InformerController,

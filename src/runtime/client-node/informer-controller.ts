@@ -13,12 +13,13 @@ import {
 import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer } from "../kube/index.ts";
 import { ApplicationMeter, type ApplicationRegistry, createLog } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
-import type { InformerSource, InformerSourceV0, ListedObject } from "./api.ts";
+import type { InformerSource, InformerSourceV0, ListedObject, SourceByKind } from "./api.ts";
 import { Reconciles } from "./attribution.ts";
 import { BuiltInformer } from "./built-informer.ts";
+import { withResource } from "./declared-resource.ts";
 import { InformerFeed } from "./informer-feed.ts";
-import { hasRecordingClients } from "./recorded-writes.ts";
 import { shareTelemetry } from "./shared-telemetry.ts";
+import { UnrecordedWrites } from "./unrecorded-writes.ts";
 import { withPlainList } from "./version-0.ts";
 
 /** Argument of a reconcile. Read your informers and write with your API clients. */
@@ -38,9 +39,9 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
     >,
     Pick<BaseManagerOptions, "syncPeriod" | "shutdownTimeoutMs"> {
   /** The objects to reconcile. */
-  for: InformerSource<T> | InformerSourceV0<T>;
+  for: InformerSource<T> | InformerSourceV0<T> | SourceByKind<InformerSource<T> | InformerSourceV0<T>>;
   /** The other informers that `reconcile` reads. A change of an object triggers a reconcile of its controller in `ownerReferences`. */
-  owns?: readonly (InformerSource | InformerSourceV0)[];
+  owns?: readonly (InformerSource | InformerSourceV0 | SourceByKind<InformerSource | InformerSourceV0>)[];
   /** Return `requeue.after(interval)` to run again later. Other results are ignored. If it throws, it is retried with growing delays. */
   reconcile: (context: InformerReconcileContext<T, N>) => unknown;
   /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. Without it, only OTLP can export them. */
@@ -48,6 +49,8 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
   /** Your own logger or tracer, instead of the defaults. */
   env?: Partial<Omit<Env, "meter">>;
 }
+
+type AnySource<T extends ListedObject = ListedObject> = InformerSource<T> | InformerSourceV0<T>;
 
 const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, never>, true>> = {
   for: true,
@@ -95,16 +98,24 @@ export class InformerController<T extends ListedObject, N extends string = never
     this.#reconciles = new Reconciles(name, this.#feeds, this.#env);
     const informers = new Map<InformerFeed, unknown>();
     const sourceOf = (source: InformerSource): SourceOptions => {
-      const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base.clock);
+      const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base);
       if ((informers.get(feed) ?? source.informer) !== source.informer) throw twoInformers(name, feed.resource);
       informers.set(feed, source.informer);
       this.#feeds.set(`${feed.resource.group}/${feed.resource.resource}`, feed);
       return { resource: feed.resource, ...omitUndefined({ scope: source.scope }) };
     };
+    const unrecorded = new UnrecordedWrites(name, base.log);
     this.#controller = new Controller<KubeObject, N>(name, {
       ...rest,
-      for: sourceOf(withPlainList(own)),
-      owns: owns.map(withPlainList).map(sourceOf),
+      for: {
+        ...sourceOf(withPlainList(withResource<AnySource<T>>(own))),
+        predicate(object, old) {
+          unrecorded.reconciledChanged(object, old);
+          return true;
+        },
+      },
+      owns: owns.map((owned) => sourceOf(withPlainList(withResource<AnySource>(owned)))),
+      onOwnedChange: (change) => unrecorded.ownedChanged(change),
       reconcile: (context) => this.#reconcile(options, context),
     });
     this.#built = [own, ...owns].map(({ informer }): unknown => informer).filter((one) => one instanceof BuiltInformer);
@@ -131,11 +142,7 @@ export class InformerController<T extends ListedObject, N extends string = never
     if (this.#hasRun)
       throw new StalewatchError("BAD_CONTROLLER", `cannot run controller ${this.#name} twice`, "create a new one");
     this.#hasRun = true;
-    const { log, meter } = this.#env;
-    if (!hasRecordingClients()) {
-      const remedy = "create the API clients from recordWrites(kubeConfig)";
-      log.warn("Reconciles cannot wait for their own writes", { controller: this.#name, remedy });
-    }
+    const { meter } = this.#env;
     const { tracer, ...rest } = this.#env;
     const telemetry = await shareTelemetry(this.#name, this.#hasOwnTracer ? { ...rest, tracer } : rest);
     const env = { ...rest, tracer: telemetry.tracer };

@@ -1,8 +1,7 @@
-import { type Clock, isRecord, messageOf, pause, sleep, StalewatchError } from "../base/index.ts";
+import { type Clock, type Env, isRecord, messageOf, pause, sleep, StalewatchError } from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
-  defineResource,
   type KubeObject,
   type ListPage,
   type Resource,
@@ -11,6 +10,7 @@ import {
   type WatchOptions,
 } from "../kube/index.ts";
 import type { InformerSource, ListedObject } from "./api.ts";
+import { DeclaredResource } from "./declared-resource.ts";
 import { LiveList } from "./live-list.ts";
 import { unsupportedVersion } from "./versions.ts";
 
@@ -35,6 +35,7 @@ interface Change {
  */
 export class InformerFeed {
   readonly resource: Resource;
+  readonly declared: DeclaredResource;
   readonly #source: InformerSource;
   readonly #latestVersion: () => string;
   readonly #live: LiveList;
@@ -43,20 +44,21 @@ export class InformerFeed {
   /** Changes that no watch has delivered. Undefined if only a list can continue, because the informer has listed. */
   #events: Change[] | undefined;
   #hasConnected = false;
+  #hasCheckedList = false;
   #lateAbortUntil = Number.NEGATIVE_INFINITY;
   /** Set from an error of the informer until it is started again, or has a change. */
   #failure: ApiError | undefined;
   #wake: AbortController = new AbortController();
 
   /** Throws `BAD_CONTROLLER`. */
-  constructor(controller: string, source: InformerSource, clock: Clock) {
+  constructor(controller: string, source: InformerSource, env: Pick<Env, "clock" | "log">) {
     const { informer } = requireSource(controller, source);
-    const { group, version, kind, resource, namespaced = true } = source.resource;
-    this.resource = defineResource({ group, version, kind, resource, namespaced });
+    this.declared = new DeclaredResource(controller, source, env.log);
+    this.resource = this.declared.resource;
     this.#source = source;
     this.#latestVersion = () => informer.latestResourceVersion();
-    this.#live = new LiveList(source, this.#latestVersion, clock);
-    this.#clock = clock;
+    this.#live = new LiveList(source, this.#latestVersion, env);
+    this.#clock = env.clock;
     for (const [verb, type] of [
       ["add", "ADDED"],
       ["update", "MODIFIED"],
@@ -122,8 +124,14 @@ export class InformerFeed {
     const clock = this.#clock;
     const startedAt = clock.monotonic();
     for (this.#requireRunning(); this.#latestVersion() === ""; this.#requireRunning()) {
-      if (!this.#hasConnected && clock.monotonic() - startedAt >= START_TIMEOUT_MS)
+      const isOverdue = clock.monotonic() - startedAt >= START_TIMEOUT_MS;
+      if (isOverdue && !this.#hasConnected)
         throw this.#unavailable("has not listed its objects, so reconciles wait", "call its start()");
+      // A slow list looks the same as one without a version. Only another call tells them apart.
+      if (isOverdue && !this.#hasCheckedList) {
+        this.#hasCheckedList = true;
+        this.#verify();
+      }
       await sleep(clock, POLL_MS, signal);
       yield [];
     }
@@ -134,7 +142,9 @@ export class InformerFeed {
     if (this.#events) this.#verify();
     this.#events = [];
     const resourceVersion = newest(this.#latestVersion(), this.#live.reachedVersion());
-    return { items: this.#source.informer.list() as KubeObject[], resourceVersion };
+    const items = this.#source.informer.list() as KubeObject[];
+    for (const object of items) this.declared.arrived(object);
+    return { items, resourceVersion };
   }
 
   #verify(): void {
@@ -150,6 +160,8 @@ export class InformerFeed {
 
   #changed(event: Change): void {
     this.#failure = undefined;
+    // An object that has left the selectors arrives as a deletion.
+    if (event.type !== "DELETED") this.declared.arrived(event.object);
     this.#events?.push(event);
     this.#wake.abort();
   }
@@ -230,6 +242,6 @@ function requireSource(controller: string, source: InformerSource): Versioned {
   throw new StalewatchError(
     "BAD_CONTROLLER",
     `a source of controller ${controller} has no valid ${missing.join(" and ")}`,
-    "pass { informer: makeInformer(kubeConfig, path, list), list, resource: { group, version, kind, resource } }",
+    "pass { informer: makeInformer(kubeConfig, path, list), list, resource: { apiVersion, kind } }",
   );
 }

@@ -1,5 +1,5 @@
-import { type Clock, endsWithin, formatDuration } from "../base/index.ts";
-import { ApiError, compareVersions } from "../kube/index.ts";
+import { type Clock, endsWithin, type Env, formatDuration, type Log } from "../base/index.ts";
+import { ApiError, compareVersions, resourceName } from "../kube/index.ts";
 import type { InformerSource } from "./api.ts";
 
 /** The API server ends a list after 60 s, but the clients of client-node 1 wait forever on a dead connection. */
@@ -21,6 +21,8 @@ export class LiveList {
   readonly #source: InformerSource;
   readonly #informerVersion: () => string;
   readonly #clock: Clock;
+  readonly #log: Log;
+  #hasWarned = false;
   /** The last list, while no write has been in doubt since it was sent. */
   #current: Promise<string> | undefined;
   #isInDoubt = false;
@@ -28,7 +30,8 @@ export class LiveList {
   #awaited: Listed | undefined;
   #reached: string | undefined;
 
-  constructor(source: InformerSource, informerVersion: () => string, clock: Clock) {
+  constructor(source: InformerSource, informerVersion: () => string, { clock, log }: Pick<Env, "clock" | "log">) {
+    this.#log = log;
     this.#clock = clock;
     this.#source = source;
     this.#informerVersion = informerVersion;
@@ -68,12 +71,22 @@ export class LiveList {
       throw new ApiError({ status: 0, reason: "IdleTimeout", message });
     }
     const { items, metadata } = await listing;
-    const version = metadata?.resourceVersion ?? "";
     const versions = items.map((item) => item.metadata?.resourceVersion ?? "0");
     const newest = versions.reduce((a, b) => (compareVersions(b, a) === 1 ? b : a), "1");
+    if (!metadata?.resourceVersion) this.#warnOfMissingVersion();
+    const version = metadata?.resourceVersion || newest;
     const isOutdated = this.#awaited && compareVersions(version, this.#awaited.version) === -1;
     if (!isOutdated) this.#awaited = { version, newest, uids: new Set(items.map((item) => item.metadata?.uid)) };
     return version;
+  }
+
+  #warnOfMissingVersion(): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#log.error("List function returns no resourceVersion, so reconciles may not start, or not wait for deletes", {
+      resource: resourceName(this.#source.resource),
+      remedy: "return the whole response, with its metadata",
+    });
   }
 
   #hasReached({ version, newest, uids }: Listed): boolean {
