@@ -6,6 +6,7 @@ const filesOf = (names: readonly string[]): string[] => names.map((name) => `tes
 
 /** Wait for minutes, in clusters of their own. They all run at the same time. */
 const idle = filesOf([
+  "controller-alone",
   "first-alert",
   "no-false-alarm",
   "healthy-load",

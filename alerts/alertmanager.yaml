@@ -73,13 +73,13 @@ inhibit_rules:
   - source_matchers:
       - alertname="StalewatchApiServerUnreachable"
     target_matchers:
-      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
+      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
     equal:
       - cluster
   - source_matchers:
       - alertname="StalewatchApiServerStale"
     target_matchers:
-      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
+      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
     equal:
       - cluster
   - source_matchers:
@@ -111,6 +111,14 @@ inhibit_rules:
       - alertname=~"StalewatchStale(Skips|Reads)"
     equal:
       - cluster
+  - source_matchers:
+      - alertname="StalewatchWatchStalled"
+    target_matchers:
+      - alertname=~"Stalewatch(WatchFailing|EventsLost)"
+    equal:
+      - cluster
+      - namespace
+      - job
   - source_matchers:
       - alertname="StalewatchLeaderMissing"
     target_matchers:

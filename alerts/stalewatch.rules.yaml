@@ -158,7 +158,7 @@ groups:
             ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
           ), "program", "$1", "target", "(.+)")
           unless on (cluster, program)
-          ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}) unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)"))
+          (((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}) or label_replace(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")) unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}, "program", "$1", "target", "(.+)"))
           )
         for: 10m
         keep_firing_for: 10m
@@ -178,7 +178,7 @@ groups:
             stalewatch_cache_state{target!="self", state="rewind"} == 1
           ), "program", "$1", "target", "(.+)")
           unless on (cluster, program)
-          (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)"))
+          ((ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} or label_replace(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")) unless on (cluster, program) label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)"))
           )
         for: 1m
         keep_firing_for: 15m
@@ -247,7 +247,7 @@ groups:
             or
             label_replace(ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}, "program", "$1", "target", "(.+)")
             or
-            label_replace(ALERTS{alertname="StalewatchStaleReads", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            label_replace(ALERTS{alertname=~"StalewatchStaleReads|StalewatchWatchStalled", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
           )
       - record: program:stalewatch_other_alerts:group
         expr: |-
@@ -343,6 +343,24 @@ groups:
         annotations:
           summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has stopped working{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
           description: '{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchControllerStopped", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchControllerStopped'
+      - alert: StalewatchWatchStalled
+        expr: |-
+          (max by (cluster, namespace, job) (
+            stalewatch_longest_stale_sync_wait_seconds > 300
+            or
+            0 * (stalewatch_longest_stale_sync_wait_seconds and on (cluster, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+            unless on (cluster, namespace, job)
+            (ALERTS{alertname="StalewatchEventsLost", alertstate="firing"} unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"})
+          ))
+          unless on (cluster, namespace, job)
+          (controller:stalewatch_reported:group{severity="critical"} unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"})
+        for: 5m
+        keep_firing_for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a stalled watch of {{ if gt $value 0.0 }}{{ range $i, $s := printf `topk(1, stalewatch_longest_stale_sync_wait_seconds{cluster=%q, namespace=%q, job=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ else }}{{ range $i, $s := printf `topk(1, increase(stalewatch_watch_restarts_total{cluster=%q, namespace=%q, job=%q, purpose="cache", reason="idle_timeout"}[15m]))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ if gt $value 0.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. Objects that wait for it are not reconciled.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchWatchStalled", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchWatchStalled'
       - alert: StalewatchWorkerHung
         expr: |-
           (max by (cluster, namespace, job, controller) (label_replace(workqueue_longest_running_processor_seconds > 900, "controller", "$1", "name", "(.+)")))

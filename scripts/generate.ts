@@ -24,6 +24,7 @@ import { checksDoc } from "./generate/checks-doc.ts";
 /** Every generated file by its path, as its whole text. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.rules.yaml": () => yaml(ruleFile()),
+  "alerts/controller.rules.yaml": () => yaml(ruleFile({ controllerOnly: true })),
   "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),

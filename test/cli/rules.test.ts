@@ -44,6 +44,12 @@ describe("stalewatch rules", () => {
     expect(out).not.toMatch(/_url|https?:|example/);
   });
 
+  it("prints only the rules that need no sidecar", async () => {
+    const { out } = await run("rules", "--controller-only");
+    expect(parse(out)).toEqual(ruleFile({ controllerOnly: true }));
+    expect(out).not.toContain("StalewatchDown");
+  });
+
   it("prints a PrometheusRule", async () => {
     const { out } = await run("rules", "--operator", "--cluster-label", "site");
     expect(parse(out)).toMatchObject({ kind: "PrometheusRule", spec: ruleFile({ clusterLabel: "site" }) });

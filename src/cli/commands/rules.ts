@@ -19,6 +19,7 @@ const MAX_OBJECT_BYTES = 1 << 20;
 export const command: Command<RuleSettings & { readonly operator: boolean; readonly alertmanager: boolean }> = {
   flags: {
     ...ruleFlags,
+    controllerOnly: toggle("--controller-only", "print only the rules that need no sidecar", { only: "flag" }),
     operator: toggle("--operator", "print a PrometheusRule or an AlertmanagerConfig for the Prometheus Operator", {
       only: "flag",
     }),
@@ -30,6 +31,7 @@ export const command: Command<RuleSettings & { readonly operator: boolean; reado
   examples: [
     "stalewatch rules --severity StalewatchJobFailed=info --for StalewatchTargetDown=1h",
     "stalewatch rules --operator --namespace-label exported_namespace",
+    "stalewatch rules --controller-only --operator",
     "stalewatch rules --alertmanager --cluster-label site",
   ],
   async run(settings, { terminal }) {

@@ -118,7 +118,7 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
   ),
 };
 
-export const ruleFlags: Flags<RuleSettings & ConfigSettings> = {
+export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSettings> = {
   ...mixinFlags,
   grafanaUrl: flag("--grafana-url URL", "address of Grafana, for the annotation dashboard_url", address),
   runbookUrl: flag("--runbook-url URL", "address of a copy of docs/runbooks, for the annotation runbook_url", address),

@@ -14,7 +14,8 @@ export interface MixinSettings {
   readonly statusUrl?: string;
 }
 
-const SIDECAR_METRIC =
+/** Matches the names of the metrics that only the sidecar has. */
+export const SIDECAR_METRIC: RegExp =
   /^stalewatch_(?:api_server|stuck|failed|finding|silenced|check|controller|cronjob|job|cache|head|target|series)_/;
 
 /**
@@ -33,6 +34,11 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
     adapted = `${adapted.slice(0, from)}${name}{${matchers ? `${matchers}, ` : ""}${selector}}${adapted.slice(to)}`;
   }
   return adapted;
+}
+
+/** Returns the names of the metrics and recorded series that a query of a rule reads. */
+export function metricsIn(query: string): readonly string[] {
+  return nodesOf(query, "Identifier").map(({ from, to }) => query.slice(from, to));
 }
 
 /** Renames the labels in a query, a legend or an action of a template. Keeps Grafana's variable `$cluster` and the names of rules. */

@@ -29,6 +29,14 @@ export const unattributedWrites: MetricDefinition<"controller" | "group" | "reso
   stability: "ALPHA",
 };
 
+export const staleSyncLongestWait: MetricDefinition<"controller" | "group" | "resource"> = {
+  name: "stalewatch_longest_stale_sync_wait_seconds",
+  type: "gauge",
+  help: "Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.",
+  labels: cacheLabels,
+  stability: "ALPHA",
+};
+
 /** Values of the label `result` in controller-runtime's counter. */
 export type ReconcileResult = "success" | "error" | "requeue" | "requeue_after";
 
@@ -222,6 +230,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
   unattributedWrites,
+  staleSyncLongestWait,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -230,6 +239,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
   unattributedWrites,
+  staleSyncLongestWait,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

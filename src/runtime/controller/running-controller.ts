@@ -14,6 +14,7 @@ import {
 import type { ControllerOptions } from "./api.ts";
 import { type CachedResource, resourceOf } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
+import { publishLongestWaits } from "./consistency/longest-waits.ts";
 import type { PassOutcome } from "./deprecated.ts";
 import { EventRecorder } from "./event-recorder.ts";
 import type { ReconcileOutcome } from "./metrics.ts";
@@ -202,7 +203,9 @@ export class RunningController {
       await partition.sweeper?.run(this.#stop.signal);
     });
     const workers = Array.from({ length: this.#concurrency }, () => this.#work());
-    await Promise.all([...workers, ...partitions]);
+    const gates = Array.from(this.#partitions.values(), ({ gate }) => gate);
+    const unpublish = publishLongestWaits(this.#env.meter, this.#name, gates);
+    await Promise.all([...workers, ...partitions]).finally(unpublish);
   }
 
   /** Starts no more reconciles. Those in progress continue. */

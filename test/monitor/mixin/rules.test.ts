@@ -34,6 +34,7 @@ it("keeps the names of the alerts, because routes and silences depend on them", 
     "StalewatchStaleSkips",
     "StalewatchTargetDown",
     "StalewatchWatchFailing",
+    "StalewatchWatchStalled",
     "StalewatchWorkerHung",
     "StalewatchWriteLoop",
   ]);

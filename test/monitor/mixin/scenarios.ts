@@ -5,6 +5,7 @@ import { cacheCases } from "./cases/caches.ts";
 import { controllerCases } from "./cases/controllers.ts";
 import { jobCases } from "./cases/jobs.ts";
 import { selfCases } from "./cases/self.ts";
+import { stalledWatchCase } from "./cases/stalled-watch.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";
 import { type Changes, type RuleCase, sidecar } from "./rule-case.ts";
 
@@ -14,6 +15,7 @@ export const cases: readonly RuleCase[] = [
   ...cacheCases,
   ...answerCases,
   ...controllerCases,
+  stalledWatchCase,
   ...selfCases,
 ];
 

@@ -7,6 +7,7 @@ import { requireTool } from "../harness/index.ts";
 export interface Panel {
   type: string;
   title: string;
+  description?: string;
   targets?: {
     refId: string;
     expr: string;

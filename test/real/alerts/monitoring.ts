@@ -28,7 +28,7 @@ export interface Monitoring extends AsyncDisposable {
   readonly notifications: Notification[];
 }
 
-/** Starts a Prometheus with the shipped rules, an Alertmanager with the shipped configuration, and a webhook for all its receivers. */
+/** Starts a Prometheus with these or the shipped rules, an Alertmanager with the shipped configuration, and a webhook for all its receivers. */
 export async function startMonitoring(options: PrometheusOptions, speed: number = SPEED): Promise<Monitoring> {
   const scaled = (text: string): string => shortened(text, speed);
   const stack = new AsyncDisposableStack();
@@ -37,7 +37,7 @@ export async function startMonitoring(options: PrometheusOptions, speed: number 
   const alerting = { alertmanagers: [{ static_configs: [{ targets: [new URL(alertmanager.url).host] }] }] };
   const prometheus = await Prometheus.start({
     ...options,
-    rules: JSON.parse(scaled(JSON.stringify(ruleFile()))) as object,
+    rules: JSON.parse(scaled(JSON.stringify(options.rules ?? ruleFile()))) as object,
     config: { alerting, ...options.config },
     args: [...["--query.lookback-delta=5m", "--rules.alert.resend-delay=1m"].map(scaled), ...(options.args ?? [])],
   });

@@ -36,6 +36,7 @@ const FINDING = String.raw`(WORD) | (WORD) | (WORD) <${STATUS_URL}/\?finding=\1/
 /** The columns, units and links of each row, whatever the state of the cluster. */
 const ROWS: Patterns = {
   ...each("(COUNT|unknown)( in red)?", [...COUNTS, "Deepest queue"]),
+  ...each("(COUNT|no sidecar)( in red)?", ["Missing leaders", "Targets down", "Silent clusters"]),
   "Lateness of requeues": "(TIME|unknown)( in red)?",
   "Stuck, by owner": `${FINDING} | Stuck for: TIME`,
   "Failed, by owner": `${FINDING} | Since the failure: TIME`,
@@ -191,6 +192,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   },
   "stopped sidecar": {
     ...each("unknown\n", COUNTS),
+    ...each("no sidecar\n", ["Missing leaders", "Targets down"]),
     "Silent clusters": "1 in red\n",
     "Cache versions behind the head": "",
     // Only what covers the time range remains.
@@ -223,7 +225,7 @@ const FACTORS: Readonly<Record<string, number>> = {
 /** Whether the text means what Prometheus has answered, apart from rounding. */
 function isTrue({ isLabel, value, text }: Cell): boolean {
   if (isLabel) return text === (value ?? "");
-  if (typeof value !== "number" || Number.isNaN(value)) return ["", "none", "unknown"].includes(text);
+  if (typeof value !== "number" || Number.isNaN(value)) return ["", "none", "unknown", "no sidecar"].includes(text);
   const [, number, unit = ""] = new RegExp(`^(${NUMBER}) ?(\\S*)`).exec(text) ?? [];
   return Math.abs(Number(number) * (FACTORS[unit] ?? 1) - value) <= Math.abs(value) * 0.02 + 1e-9;
 }

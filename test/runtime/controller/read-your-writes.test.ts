@@ -81,6 +81,28 @@ describe("a key with a stale cache", () => {
     );
   });
 
+  test("shows its wait while it lasts, for that cache only", async () => {
+    await using rig = await Rig.make();
+    await rig.run(runner());
+    const longest = (labels = stale): number | undefined => {
+      rig.meter.collect();
+      return rig.meter.value("stalewatch_longest_stale_sync_wait_seconds", labels);
+    };
+    await rig.settle(600_000);
+    expect(longest()).toBe(0);
+    rig.cluster.faults.delay(jobs, 60_000);
+    rig.createRun("first");
+    await rig.settle(20_000);
+    rig.createRun("second");
+    await rig.settle(20_000);
+    expect(longest()).toBeCloseTo(40, 0);
+    expect(longest({ ...stale, group: runs.group, resource: runs.resource })).toBe(0);
+    await rig.settle(25_000);
+    expect(longest()).toBeCloseTo(45, 0);
+    await rig.settle(25_000);
+    expect(longest()).toBe(0);
+  });
+
   test("causes no requests while it is skipped", async () => {
     await using rig = await Rig.make();
     await rig.run(runner());

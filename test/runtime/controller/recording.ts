@@ -15,6 +15,7 @@ import type {
 
 /** Records all measurements. */
 export class RecordingMeter implements Meter {
+  readonly #updates: Set<() => void> = new Set();
   readonly #values: Map<string, number> = new Map();
   readonly #observations: Map<string, number[]> = new Map();
 
@@ -34,8 +35,14 @@ export class RecordingMeter implements Meter {
       return { observe: (value: number) => void observations.push(value) };
     });
 
-  onCollect(): () => void {
-    return () => {};
+  onCollect(update: () => void): () => void {
+    this.#updates.add(update);
+    return () => this.#updates.delete(update);
+  }
+
+  /** Updates the gauges that are set at each scrape. */
+  collect(): void {
+    for (const update of this.#updates) update();
   }
 
   /** Value of a counter or gauge. Undefined if the series does not exist. */

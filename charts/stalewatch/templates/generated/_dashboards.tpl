@@ -237,9 +237,9 @@ generated: {
           "orientation": "auto",
         },
         "gridPos": {"h":4,"w":4,"x":20,"y":1},
-        "fieldConfig": {"defaults":{"unit":"short","noValue":"unknown","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
+        "fieldConfig": {"defaults":{"unit":"short","noValue":"no sidecar","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
         "title": "Silent clusters",
-        "description": "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
+        "description": "Needs the sidecar. Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -692,11 +692,11 @@ generated: {
         "gridPos": {"h":4,"w":4,"x":0,"y":1},
         "fieldConfig": {"defaults":{"unit":"short","noValue":"unknown","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
         "title": "Stale caches",
-        "description": "Caches that exceed --lag-budget, receive no changes or have never synced.",
+        "description": "Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches of the library that lack their controller's writes for 30 s, or whose watches keep falling silent.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "count(group by ({{ $.clusterLabel }}, target, group, resource) (stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state=~\"lagging|stalled|rewind|never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1)) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}})",
+            "expr": "count(group by ({{ $.clusterLabel }}, target, group, resource) (stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state=~\"lagging|stalled|rewind|never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1 or (label_replace(label_replace(stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}, job, instance, group, resource) increase(stalewatch_watch_restarts_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5, \"state\", \"stalled\", \"\", \"\") or label_replace(stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} > 30 unless (stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}, job, instance, group, resource) increase(stalewatch_watch_restarts_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5), \"state\", \"lagging\", \"\", \"\"), \"target\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}, group, resource) stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state=~\"lagging|stalled|rewind|never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1))) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ . }}{{ end }}} or (stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} unless on ({{ $.clusterLabel }}) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ . }}{{ end }}}[1d])))",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "instant": true,
@@ -721,9 +721,9 @@ generated: {
           "orientation": "auto",
         },
         "gridPos": {"h":4,"w":4,"x":4,"y":1},
-        "fieldConfig": {"defaults":{"unit":"short","noValue":"unknown","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
+        "fieldConfig": {"defaults":{"unit":"short","noValue":"no sidecar","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
         "title": "Missing leaders",
-        "description": "Leases that no replica renews. The dashboard Jobs and CronJobs names them.",
+        "description": "Needs the sidecar. Leases that no replica renews. The dashboard Jobs and CronJobs names them.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -752,9 +752,9 @@ generated: {
           "orientation": "auto",
         },
         "gridPos": {"h":4,"w":4,"x":8,"y":1},
-        "fieldConfig": {"defaults":{"unit":"short","noValue":"unknown","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
+        "fieldConfig": {"defaults":{"unit":"short","noValue":"no sidecar","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
         "title": "Targets down",
-        "description": "Processes that the sidecar cannot scrape. The lag of their caches is unknown.",
+        "description": "Needs the sidecar. Processes that the sidecar cannot scrape. The lag of their caches is unknown.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -845,9 +845,9 @@ generated: {
           "orientation": "auto",
         },
         "gridPos": {"h":4,"w":4,"x":20,"y":1},
-        "fieldConfig": {"defaults":{"unit":"short","noValue":"unknown","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
+        "fieldConfig": {"defaults":{"unit":"short","noValue":"no sidecar","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
         "title": "Silent clusters",
-        "description": "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
+        "description": "Needs the sidecar. Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -900,7 +900,7 @@ generated: {
         "fieldConfig": {"defaults":{"custom":{"lineWidth":1,"fillOpacity":5},"unit":"short","min":0},"overrides":[]},
         "gridPos": {"h":8,"w":8,"x":8,"y":5},
         "title": "Cache versions behind the head",
-        "description": "The latest resourceVersion of a type that the sidecar watches, minus that of each scraped cache. Peaks are normal, because scrapes are not simultaneous. A cache that does not return to 0 is stale, or watches only some of the objects.",
+        "description": "Needs the sidecar. The latest resourceVersion of a type that the sidecar watches, minus that of each scraped cache. Peaks are normal, because scrapes are not simultaneous. A cache that does not return to 0 is stale, or watches only some of the objects.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -973,7 +973,7 @@ generated: {
           },
         ],
         "title": "Do the controllers answer?",
-        "description": "The message says why a controller has a finding. An idle one had nothing to answer. The response time is the median in the time range, estimated from buckets. For details, run: stalewatch controllers",
+        "description": "Needs the sidecar. The message says why a controller has a finding. An idle one had nothing to answer. The response time is the median in the time range, estimated from buckets. For details, run: stalewatch controllers",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1028,7 +1028,7 @@ generated: {
           },
         ],
         "title": "Lateness per interval",
-        "description": "Time from when a run of an object was due until it happened, in the time range, estimated from buckets.",
+        "description": "Needs the sidecar. Time from when a run of an object was due until it happened, in the time range, estimated from buckets.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1072,11 +1072,11 @@ generated: {
           },
         ],
         "title": "Caches that are stale now",
-        "description": "The target self is the sidecar. For details, run: stalewatch lag",
+        "description": "The target self is the sidecar. A controller that reports its own cache has the name of its scrape job. For details, run: stalewatch lag",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "max by ({{ $.clusterLabel }}, target, group, resource, state) ((stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state=~\"lagging|stalled|rewind|never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1) * ignoring (state) group_left () (stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or stalewatch_cache_unsynced_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}))",
+            "expr": "max by ({{ $.clusterLabel }}, target, group, resource, state) ((stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state=~\"lagging|stalled|rewind|never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1) * ignoring (state) group_left () (stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or stalewatch_cache_unsynced_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}) or (label_replace(label_replace(stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}, job, instance, group, resource) increase(stalewatch_watch_restarts_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5, \"state\", \"stalled\", \"\", \"\") or label_replace(stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} > 30 unless (stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}, job, instance, group, resource) increase(stalewatch_watch_restarts_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5), \"state\", \"lagging\", \"\", \"\"), \"target\", \"$1\", \"job\", \"(.*)\") unless on ({{ $.clusterLabel }}, group, resource) stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", state=~\"lagging|stalled|rewind|never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1))",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "instant": true,
@@ -1095,11 +1095,11 @@ generated: {
         "fieldConfig": {"defaults":{"custom":{"lineWidth":1,"fillOpacity":5},"unit":"s","min":0},"overrides":[]},
         "gridPos": {"h":8,"w":8,"x":0,"y":30},
         "title": "Lag",
-        "description": "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. The upper bound omits caches in the state following, which miss no change but are probed rarely.",
+        "description": "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. Without the sidecar, the lower bound is the time for which a controller has waited for its own writes. The upper bound needs the sidecar, and omits caches in the state following, which miss no change but are probed rarely.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "max by ({{ $.clusterLabel }}, target) (stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}})",
+            "expr": "max by ({{ $.clusterLabel }}, target) (stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or label_replace(stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}, \"target\", \"$1\", \"job\", \"(.*)\"))",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "range": true,

@@ -10,7 +10,7 @@ export interface Inhibition {
 const FROM_SIDECAR =
   "Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped";
 const FROM_CACHES =
-  "Cache.+|Controller.+|Stale.+|WatchFailing|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors";
+  "Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors";
 
 export const inhibitions: readonly Inhibition[] = [
   // Without the sidecar, these alerts end although their problems may not.
@@ -30,6 +30,8 @@ export const inhibitions: readonly Inhibition[] = [
   },
   // A controller skips reconciles or waits while its cache is stale.
   { source: [named("Cache(Lagging|Stalled)")], target: [named("Stale(Skips|Reads)")] },
+  // The watch also fails, or the list that repairs the cache finds what it has missed.
+  { source: [named("WatchStalled")], target: [named("(WatchFailing|EventsLost)")], equal: ["namespace", "job"] },
   // A process that has crashed has neither a leader nor metrics.
   { source: [named("LeaderMissing")], target: [named("TargetDown")] },
   {

@@ -1,3 +1,4 @@
+import { LONGEST_WAIT, withSilentWatches } from "../own-staleness.ts";
 import { answerPanels } from "./answers.ts";
 import {
   CLUSTER,
@@ -5,6 +6,7 @@ import {
   controllerVariables,
   type DashboardSpec,
   durations,
+  fromSidecar,
   ofEachQueue,
   problems,
   PROCESS,
@@ -24,6 +26,17 @@ const BY = "job, controller";
 const CACHE_VERSION = `min by (cluster, job, group, resource) ((store_resource_version{${PROCESS}} or informer_store_resource_version{${PROCESS}}) > 0)`;
 const HEAD = `max by (cluster, group, resource) (stalewatch_head_resource_version{${CLUSTER}})`;
 
+const WAITS = `${LONGEST_WAIT}{${PROCESS}}`;
+/** A cache lags at least as long as its controller has waited for a write. */
+const asTarget = (waits: string): string => `label_replace(${waits}, "target", "$1", "job", "(.*)")`;
+const inState = (state: string, waits: string): string => `label_replace(${waits}, "state", "${state}", "", "")`;
+const SILENT = withSilentWatches(WAITS, PROCESS);
+/** The stale caches that only their controllers report. The limit is the default of --lag-budget. */
+const OWN_STALE = `(${asTarget(`${inState("stalled", SILENT)} or ${inState("lagging", `${WAITS} > 30 unless (${SILENT})`)}`)} unless on (cluster, group, resource) ${STALE})`;
+const SIDECAR = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
+/** If a sidecar has stopped, controllers cannot give the all-clear for the caches that it has watched. */
+const OBSERVERS = `${SIDECAR} or (${WAITS} unless on (cluster) last_over_time(${SIDECAR}[1d]))`;
+
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
   title: "Controllers",
@@ -33,21 +46,22 @@ export const controllersDashboard: DashboardSpec = {
     "Is anything wrong?": [
       {
         title: "Stale caches",
-        description: "Caches that exceed --lag-budget, receive no changes or have never synced.",
-        ...problems(`group by (${CACHE}) (${STALE})`),
+        description:
+          "Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches of the library that lack their controller's writes for 30 s, or whose watches keep falling silent.",
+        ...problems(`group by (${CACHE}) (${STALE} or ${OWN_STALE})`, OBSERVERS),
       },
-      {
+      fromSidecar({
         title: "Missing leaders",
         description: "Leases that no replica renews. The dashboard Jobs and CronJobs names them.",
         ...problems(
           `group by (cluster, object_namespace, name) (stalewatch_stuck_since_timestamp_seconds{${CLUSTER}, reason="LeaseNotRenewed"})`,
         ),
-      },
-      {
+      }),
+      fromSidecar({
         title: "Targets down",
         description: "Processes that the sidecar cannot scrape. The lag of their caches is unknown.",
         ...problems(`max by (cluster, target) (stalewatch_target_up{${CLUSTER}}) == 0`),
-      },
+      }),
       {
         type: "stat",
         title: "Deepest queue",
@@ -83,30 +97,31 @@ export const controllersDashboard: DashboardSpec = {
           },
         ],
       },
-      {
+      fromSidecar({
         type: "graph",
         title: "Cache versions behind the head",
         description:
           "The latest resourceVersion of a type that the sidecar watches, minus that of each scraped cache. Peaks are normal, because scrapes are not simultaneous. A cache that does not return to 0 is stale, or watches only some of the objects.",
         unit: "short",
         queries: [{ expr: `clamp_min(-${CACHE_VERSION} + on (cluster, group, resource) group_left () ${HEAD}, 0)` }],
-      },
+      }),
       {
         title: "Lateness of requeues per interval",
         description:
           "Time from when a requeue was due until its reconcile started. The dots link to traces of the reconciles that requested the requeues.",
         ...durations("requeue_lateness_seconds", CONTROLLER, `${BY}, interval`),
       },
-      ...answerPanels,
+      ...answerPanels.map(fromSidecar),
       {
         type: "table",
         title: "Caches that are stale now",
-        description: "The target self is the sidecar. For details, run: stalewatch lag",
+        description:
+          "The target self is the sidecar. A controller that reports its own cache has the name of its scrape job. For details, run: stalewatch lag",
         unit: "s",
         queries: [
           {
             name: "Lag at least",
-            expr: `max by (${CACHE}, state) ((${STALE}) * ignoring (state) group_left () (${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}))`,
+            expr: `max by (${CACHE}, state) ((${STALE}) * ignoring (state) group_left () (${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}) or ${OWN_STALE})`,
           },
         ],
       },
@@ -116,10 +131,10 @@ export const controllersDashboard: DashboardSpec = {
         type: "graph",
         title: "Lag",
         description:
-          "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. The upper bound omits caches in the state following, which miss no change but are probed rarely.",
+          "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. Without the sidecar, the lower bound is the time for which a controller has waited for its own writes. The upper bound needs the sidecar, and omits caches in the state following, which miss no change but are probed rarely.",
         unit: "s",
         queries: [
-          { name: "at least", expr: `max by (cluster, target) (${LOWER_BOUND})` },
+          { name: "at least", expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(WAITS)})` },
           { name: "at most", expr: `max by (cluster, target) (${UPPER_BOUND})` },
         ],
       },

@@ -134,7 +134,7 @@ function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableB
     .targets(targets);
 }
 
-function stat({ width = 4, redFrom = 1, unit }: PanelSpec): StatBuilder {
+function stat({ width = 4, redFrom = 1, noValue = "unknown", unit }: PanelSpec): StatBuilder {
   const steps = [
     { value: null, color: "text" },
     { value: redFrom, color: "red" },
@@ -143,7 +143,7 @@ function stat({ width = 4, redFrom = 1, unit }: PanelSpec): StatBuilder {
     .span(width)
     .height(4)
     .unit(unit)
-    .noValue("unknown")
+    .noValue(noValue)
     .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
     .thresholds(new grafana.ThresholdsConfigBuilder().mode(grafana.ThresholdsMode.Absolute).steps(steps));
 }

@@ -31,6 +31,8 @@ export interface PanelSpec {
   readonly width?: number;
   /** A stat is red from this value. */
   readonly redFrom?: number;
+  /** What a stat shows without data. Defaults to "unknown". */
+  readonly noValue?: string;
   readonly queries: readonly Query[];
 }
 
@@ -91,20 +93,28 @@ export function durations(
   };
 }
 
-/** A number of problems. It is 0 only while a sidecar is scraped: without data, nothing is known. */
-export function problems(series: string): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
-  const expr = `count(${series}) or 0 * group(stalewatch_check_threshold_seconds{${CLUSTER}})`;
+/** A number of problems. It is 0 only while one of the observers, by default a sidecar, is scraped: without data, nothing is known. */
+export function problems(
+  series: string,
+  observers: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`,
+): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
+  const expr = `count(${series}) or 0 * group(${observers})`;
   return { type: "stat", unit: "short", redFrom: 1, queries: [{ expr }] };
 }
 
-export const silentClusters: PanelSpec = {
+/** Marks a panel that is empty without a sidecar. */
+export function fromSidecar(panel: PanelSpec): PanelSpec {
+  return { ...panel, description: `Needs the sidecar. ${panel.description}`, noValue: "no sidecar" };
+}
+
+export const silentClusters: PanelSpec = fromSidecar({
   title: "Silent clusters",
   description:
     "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
   ...problems(
     `group by (cluster) (last_over_time(stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
   ),
-};
+});
 
 /** Selects a gauge of work queues. Those of client-go have only a name, and are so many that idle ones are left out. */
 export function ofEachQueue(gauge: string): string {

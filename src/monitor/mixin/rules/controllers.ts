@@ -1,8 +1,18 @@
 import { THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
-import { lookUp, type RuleGroup } from "./definition.ts";
+import { LONGEST_WAIT, silentWatches, withSilentWatches } from "../own-staleness.ts";
+import { listOf, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { CONTROLLER, ofQueues, PROCESS, REPORTED, reportedAmong, unlessReported } from "./programs.ts";
+import {
+  CONTROLLER,
+  firing,
+  ofQueues,
+  PROCESS,
+  REPORTED,
+  reportedAmong,
+  unlessReported,
+  WATCH_STALLED,
+} from "./programs.ts";
 
 const NAME = "Controller {{ $labels.controller }} of {{ $labels.job }}";
 
@@ -37,8 +47,10 @@ const FINISHED_COUNT = orNative(
   `histogram_quantile(1, ${WORK}) < bool 0`,
 );
 
+const ALERTED = "cluster=%q, namespace=%q, job=%q";
+
 function ofAlertedProcess(counter: string): string {
-  return `sum(increase(${counter}{cluster=%q, namespace=%q, job=%q}[2h]))`;
+  return `sum(increase(${counter}{${ALERTED}}[2h]))`;
 }
 
 /** The waits of a rate limiter have no label for the controller, so this is the share of all workers of the program. */
@@ -50,6 +62,10 @@ const WHY_DEEP = [
   "{{ else }}The sync period is too short, there are too few workers, or the API server is slow.{{ end }}",
   "{{ else }}The sync period is too short, there are too few workers, or requests are throttled or slow.{{ end }}",
 ].join("");
+
+function worstCache(expr: string): string {
+  return listOf(`topk(1, ${expr})`, "resource");
+}
 
 const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) => {
   return `label_replace(${metric}, "controller", "${queue}", "", "")`;
@@ -101,6 +117,31 @@ and
       when: "objects wait, and no reconcile has finished for 10 minutes",
       summary: `${NAME} has stopped working`,
       description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
+      dashboard: "controllers",
+    },
+    {
+      name: WATCH_STALLED,
+      severity: "critical",
+      // The controllers of a process share their caches. A silent watch has the value 0. Relists may have reported it as lost events.
+      expr: unlessReported(
+        WATCH_STALLED,
+        "critical",
+        `max by (${PROCESS}) (
+  ${LONGEST_WAIT} > $threshold
+  or
+  0 * (${withSilentWatches(LONGEST_WAIT)})
+  unless on (${PROCESS})
+  (${firing("StalewatchEventsLost")} unless on (${PROCESS}) ${firing(WATCH_STALLED)})
+)`,
+        PROCESS,
+      ),
+      // A wait is never longer than the lag, so a sidecar that watches this cache raises StalewatchCacheStalled first.
+      threshold: { value: 300, unit: "seconds" },
+      for: "5m",
+      when: "a controller of the library waits longer than the threshold for its own writes, or its watches keep falling silent",
+      summary: `{{ $labels.job }} has a stalled watch of {{ if gt $value 0.0 }}${worstCache(`${LONGEST_WAIT}{${ALERTED}}`)}{{ else }}${worstCache(silentWatches(ALERTED))}{{ end }}`,
+      description:
+        "{{ if gt $value 0.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. Objects that wait for it are not reconciled.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
       dashboard: "controllers",
     },
     {

@@ -13,6 +13,7 @@ import type { AlertRule } from "./definition.ts";
 // An alert yields only to one that fires, and never once it fires itself, so two alerts cannot suppress each other.
 
 export const NOT_ANSWERING = "StalewatchControllerNotAnswering";
+export const WATCH_STALLED = "StalewatchWatchStalled";
 
 /** Adds the label `program` to the series of an alert. */
 type Link = (expr: string) => string;
@@ -73,7 +74,7 @@ function anyOf(labels: string, exprs: readonly string[]): string {
 /** The alerts that fire for a program as a whole, except StalewatchControllerNotAnswering. */
 export const programAlerts: string = anyOf("cluster, program", [
   ...Object.entries(LINKS).map(([alert, withProgram]) => withProgram(firing(alert as Linked))),
-  ofJob(firing("StalewatchStaleReads")),
+  ofJob(firing(`StalewatchStaleReads|${WATCH_STALLED}`)),
 ]);
 
 /** The other alerts that fire for each program. */
@@ -118,11 +119,16 @@ export function withSeverity(severity: Severity, expr: string): string {
   return labelled(severity, `min by (cluster, program) (${expr})`);
 }
 
-/** Drops the programs that StalewatchControllerNotAnswering reports. Without a `severity`, the series of `expr` must have that label. */
+/**
+ * Drops the programs that StalewatchControllerNotAnswering reports. With a `severity`, as the alerts about caches have, it also drops those
+ * that report a stalled watch themselves. Without one, the series of `expr` must have that label.
+ */
 export function unlessNotAnswering(alert: Linked, severity: Severity | undefined, expr: string): string {
   const [any, critical] = [firing(NOT_ANSWERING), firing(NOT_ANSWERING, "critical")];
   const ofSeverity = severity === "critical" ? critical : `(${firing(NOT_ANSWERING, "warning")} or ${critical})`;
-  const reported = severity ? ofSeverity : `(${any} or ${withSeverity("warning", critical)})`;
+  const reported = severity
+    ? `(${ofSeverity} or ${ofJob(firing(WATCH_STALLED, "critical"))})`
+    : `(${any} or ${withSeverity("warning", critical)})`;
   const withProgram = LINKS[alert];
   return `max without (program) (
 ${withProgram(expr)}

@@ -4,6 +4,7 @@ import { annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
 import { cacheRules } from "./caches.ts";
+import { withoutSidecar } from "./controller-only.ts";
 import { controllerRules } from "./controllers.ts";
 import type { AlertRule, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
@@ -35,6 +36,8 @@ export interface RuleSettings extends MixinSettings {
   readonly keepFiringFor?: boolean;
   /** False omits what rules read from native histograms. Defaults to true. */
   readonly nativeHistograms?: boolean;
+  /** True omits the rules that need the sidecar. */
+  readonly controllerOnly?: boolean;
 }
 
 /** An entry of a Prometheus rule file: either an alert or a recording rule. */
@@ -55,7 +58,7 @@ export interface RuleFile {
 /** Returns the rules for `rule_files` of Prometheus 2.42 or newer. */
 export function ruleFile(settings: RuleSettings = {}): RuleFile {
   return {
-    groups: groups.map((group) => ({
+    groups: (settings.controllerOnly ? withoutSidecar(groups) : groups).map((group) => ({
       name: group.name,
       rules: [
         ...Object.entries({ ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) }).map(

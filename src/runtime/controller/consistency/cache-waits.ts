@@ -58,6 +58,14 @@ export class CacheWaits {
     return this.#keys.get(key)?.waits.get(groupResource)?.since;
   }
 
+  /** Milliseconds for which the first of the keys that wait for a cache has waited; 0 if none does. */
+  longestMs(groupResource: string): number {
+    const now = this.#clock.monotonic();
+    let first = now;
+    for (const { waits } of this.#keys.values()) first = Math.min(first, waits.get(groupResource)?.since ?? now);
+    return now - first;
+  }
+
   start(key: string, { stale, span, startWaitSpan }: Skip): void {
     const waiting = this.#keys.get(key) ?? { skipped: span, waits: new Map<string, Wait>() };
     this.#keys.set(key, waiting);

@@ -77,6 +77,14 @@ export class ConsistencyGate {
     return this.#waits.size;
   }
 
+  /** For each cache, the longest time for which a key is now waiting for it. */
+  longestWaits(): readonly { readonly resource: Resource; readonly ms: number }[] {
+    return Array.from(this.#gated, ([name, { cached }]) => ({
+      resource: cached.resource,
+      ms: this.#waits.longestMs(name),
+    }));
+  }
+
   /** Whether the key has writes without a response. If so, call `resolveWrites` before `staleFor`. */
   hasUnconfirmedWrites(key: string): boolean {
     return this.#unconfirmed.has(key);

@@ -1,0 +1,78 @@
+import { describe, expect, it } from "vitest";
+import { Controller, Manager, resources } from "../../../src/index.ts";
+import { type RuleFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { noopLog } from "../../../src/runtime/base/index.ts";
+import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
+import { firedAlerts, type Series } from "./evaluate.ts";
+import { parseQuery } from "./promql.ts";
+import { promtoolMissing } from "./promtool.ts";
+import { alertsIn, cases, variantsOf } from "./scenarios.ts";
+
+const file = ruleFile({ controllerOnly: true });
+const rules = file.groups.flatMap((group) => group.rules);
+const names = rules.flatMap(({ alert }) => alert ?? []);
+
+/** Returns the metrics of a controller that has nothing to do, as series that keep their values. */
+async function idleController(): Promise<Series[]> {
+  const clock = new VirtualClock();
+  await using cluster = await EmbeddedCluster.start({ clock });
+  const meter = new PrometheusMeter();
+  await using manager = new Manager({
+    controllers: [new Controller("idle", { for: resources.configMaps, reconcile() {} })],
+    cluster: cluster.connect(),
+    metricsBindAddress: "0",
+    healthProbeBindAddress: "0",
+    env: { clock, log: noopLog, meter },
+  });
+  void manager.run({ signal: new AbortController().signal });
+  await cluster.settle({ advance: 1_800_000 });
+  const page = (await meter.scrape()).body.toString();
+  return Array.from(page.matchAll(/^(\w+)\{(.*)\} (\S+)$/gm), ([, metric = "", pairs = "", sample]) => {
+    const labels = Array.from(pairs.matchAll(/(\w+)="(.*?)"/g), ([, name = "", text = ""]) => [name, text] as const);
+    const value = /_(?:total|count|sum)$/.test(metric) ? 0 : Number(sample);
+    return { metric, labels: Object.fromEntries(labels), value, healthy: value };
+  });
+}
+
+describe("the rules for a controller without a sidecar", () => {
+  it("have these alerts, each as in the rules with a sidecar", () => {
+    expect(names.map((name) => name.replace("Stalewatch", ""))).toEqual([
+      "WatchFailing",
+      "EventsLost",
+      "ControllerStopped",
+      "WatchStalled",
+      "WorkerHung",
+      "QueueNotDraining",
+      "StaleSkips",
+      "StaleReads",
+      "ReconcileErrors",
+    ]);
+    expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(expect.arrayContaining(rules));
+  });
+
+  it("record exactly the series that they read", () => {
+    const read = rules.flatMap(({ expr }) => parseQuery(expr).selectors.map(({ metric }) => metric));
+    const recorded = rules.flatMap(({ record }) => record ?? []);
+    expect(new Set(recorded)).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
+  });
+
+  it.skipIf(promtoolMissing)(
+    "raise nothing for an idle controller, unlike all rules",
+    { timeout: 60_000 },
+    async () => {
+      const series = await idleController();
+      expect(series.map(({ metric }) => metric)).toContain("stalewatch_longest_stale_sync_wait_seconds");
+      const fired = (one: RuleFile): unknown[] => firedAlerts(one, series, 30).map(({ labels }) => labels["alertname"]);
+      expect(fired(file)).toEqual([]);
+      expect(fired(ruleFile())).toEqual(["StalewatchDown"]);
+    },
+  );
+
+  it.skipIf(promtoolMissing)("raise each alert at the same time as all rules", { timeout: 60_000 }, () => {
+    const own = cases.filter(({ alert }) => names.includes(alert));
+    const scenarios = own.flatMap((one) => variantsOf(one).slice(0, 1));
+    const minutes = Math.max(...own.map((one) => one.minutes[2])) + 5;
+    expect(alertsIn(scenarios, file, minutes)).toEqual(scenarios.map(({ expected }) => expected));
+  });
+});
