@@ -164,11 +164,7 @@ export interface LiveReader extends ListerWatcher {
 }
 
 export interface Writer {
-  create<T extends KubeObject>(
-    resource: Resource<T>,
-    draft: Draft | ModelDraft,
-    options?: WriteOptions,
-  ): Promise<Live<T>>;
+  create<T extends KubeObject>(resource: Resource<T>, draft: Draft, options?: WriteOptions): Promise<Live<T>>;
   /** Rejects with `isConflict` if the object has changed, and with `NOT_LIVE` if it is not from a live read. */
   update<T extends KubeObject>(
     resource: Resource<T>,

@@ -1,6 +1,15 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { expectTypeOf, test } from "vitest";
-import { type Draft, type DraftOf, type Job, type Live, type ReconcileContext, resources, setOwner } from "stalewatch";
+import {
+  type Draft,
+  type DraftOf,
+  type Job,
+  type Live,
+  type ReconcileContext,
+  resources,
+  setOwner,
+  type Writer,
+} from "stalewatch";
 import { type Run, runs } from "./objects.ts";
 
 declare const context: ReconcileContext<Run>;
@@ -27,4 +36,8 @@ test("only a typed draft rejects a misspelled field", () => {
   void write.create(runs, { metadata: { name: "a", lables: {} } });
   // @ts-expect-error no metadata
   void write.create(runs, { spec: {} });
+});
+
+test("an implementation of Writer can rely on the metadata of a draft", () => {
+  expectTypeOf<Parameters<Writer["create"]>[1]>().toEqualTypeOf<Draft>();
 });
