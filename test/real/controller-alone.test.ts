@@ -23,9 +23,11 @@ import {
 } from "./harness/index.ts";
 import { root } from "./installed-package.ts";
 
-const WAIT = { timeoutMs: 150_000, everyMs: 500 };
+const WAIT = { timeoutMs: 180_000, everyMs: 1_000 };
 /** Longer than the shortened StalewatchDown and StalewatchWatchStalled need for a notification. */
 const QUIET_MS = 35_000;
+/** A failed scrape restarts the `for` of an alert, and on a busy machine a scrape can take longer than the default of 1 s. */
+const SCRAPE = { scrape_interval: "3s", scrape_timeout: "3s" };
 const Tick = defineInterval({ name: "Tick", type: "wait", duration: "2s" });
 
 const installed = (path: string): string =>
@@ -63,7 +65,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
     symlinkSync(join(packedProduct().project, "node_modules"), join(directory, "node_modules"));
     const env = { KUBECONFIG: cluster.kubeconfig({ server: proxy.server }), PORT: String(await freePort()) };
     stack.use(new Daemon({ name: "reports", command: process.execPath, args: ["with-stalewatch.ts"], directory, env }));
-    return scrapeJobs({ reports: `127.0.0.1:${env.PORT}` }).scrape_configs;
+    return scrapeJobs({ reports: `127.0.0.1:${env.PORT}` }, SCRAPE).scrape_configs;
   }
 
   /** Returns the scrape job that the ServiceMonitor describes, with the token of the account that the manifest binds. */
@@ -83,6 +85,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
     const [[endpoint], [account]] = [monitor?.["spec"].endpoints, binding?.["subjects"]] as [[Json], [Json]];
     await cluster.raw.post("/api/v1/namespaces", { metadata: { name: account["namespace"] } });
     const scrape = {
+      ...SCRAPE,
       scheme: endpoint["scheme"],
       tls_config: { insecure_skip_verify: endpoint["tlsConfig"].insecureSkipVerify },
       authorization: { credentials: await cluster.serviceAccountToken(account["namespace"], account["name"], 3_600) },
@@ -117,7 +120,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
       });
       return shown;
     };
-    console.log(await eventually("the first row is filled", read, WAIT));
+    console.log(await eventually("the first row is filled", read, { ...WAIT, everyMs: 2_000 }));
   }
 
   test("the ServiceMonitor selects the Service, and its role lets Prometheus scrape", async () => {
@@ -159,5 +162,5 @@ describeReal("a controller without a sidecar", TOOLS, () => {
       "resolved on-call StalewatchWatchStalled",
     ]);
     expect(await prometheus.query('ALERTS{alertstate="firing"}')).toEqual([]);
-  }, 500_000);
+  }, 600_000);
 });

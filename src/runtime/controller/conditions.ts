@@ -23,9 +23,6 @@ export interface ObjectWithConditions extends KubeObject {
   status?: { conditions?: StatusCondition[] };
 }
 
-/** The response to the last call of each reconcile, by its writer. The cached object lacks those conditions. */
-const written: WeakMap<object, DeepReadonly<ObjectWithConditions>> = new WeakMap();
-
 /**
  * Sets conditions of the reconciled object in one write, and keeps those of other types. Sets `observedGeneration`, and
  * `lastTransitionTime` if the status of a condition changes. If nothing changes, it writes nothing and returns false.
@@ -37,7 +34,8 @@ export async function setConditions<T extends ObjectWithConditions>(
   ...updates: readonly ConditionUpdate[]
 ): Promise<boolean> {
   const reconciled = object as DeepReadonly<ObjectWithConditions>;
-  const { metadata, status } = written.get(write) ?? reconciled;
+  // The cached object lacks the earlier writes of this reconcile.
+  const { metadata, status } = (write as { latest?: typeof reconciled }).latest ?? reconciled;
   const before = status?.conditions ?? [];
   // The API server stores times without fractions.
   const time = new Date(now()).toISOString().replace(/\.\d+Z$/, "Z");
@@ -46,7 +44,7 @@ export async function setConditions<T extends ObjectWithConditions>(
   if (conditions === before) return false;
   // A patch replaces the whole list, so without the version it could undo the change of another controller.
   const { resourceVersion } = metadata;
-  written.set(write, await write.patchStatus(object, { conditions } as StatusPatch<T>, { resourceVersion }));
+  await write.patchStatus(object, { conditions } as StatusPatch<T>, { resourceVersion });
   return true;
 }
 

@@ -203,14 +203,16 @@ describe("a controller", () => {
     expect(app.state.reconciles).toBe(2);
   });
 
-  it("keeps waiting for an informer that is really stale", async () => {
-    await using app = await application();
+  it("keeps waiting for an informer that is really stale, and shows the whole wait", async () => {
+    const registry = new Registry();
+    await using app = await application({ registry });
     cluster.faults.delay(resources.jobs, 600_000);
     addCronJob();
     await advance(1_000);
     touch();
     await advance(400_000);
     expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
+    expect(await registry.metrics()).toMatch(/^stalewatch_longest_stale_sync_wait_seconds\{.*"jobs".*\} 400$/m);
   });
 
   it("rejects a second run, and continues the first", async () => {

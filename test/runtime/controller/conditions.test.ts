@@ -64,6 +64,18 @@ test("a second call of a reconcile builds on the first", async () => {
   expect(results).toEqual([true, true, false, false]);
 });
 
+test("a call builds on an earlier write of the status, and keeps its conditions", async () => {
+  await using rig = await Rig.make();
+  const other = { type: "Approved", status: "True" } as const;
+  const { conditions } = await start(rig, async (context) => {
+    if (context.object.status) return;
+    await context.write.patchStatus(context.object, { conditions: [other] });
+    await setConditions(context, READY);
+  });
+  expect(rig.status.lastError).toBeUndefined();
+  expect(conditions()).toEqual([other, expect.objectContaining(READY)]);
+});
+
 test("a condition that the cache does not have yet is kept", async () => {
   await using rig = await Rig.make();
   const other = { type: "Approved", status: "True" };

@@ -1,5 +1,5 @@
 import { isRecord } from "../../base/index.ts";
-import type { ObjectMeta } from "../../kube/index.ts";
+import { keyOf, type ObjectMeta, type ObjectRef, type Resource } from "../../kube/index.ts";
 
 /** What one write to an object has sent. */
 export interface Sent {
@@ -52,4 +52,9 @@ export function setsField({ body }: Sent, section: string, field: string | undef
   }
   const value = isRecord(body) ? body[section] : undefined;
   return field !== undefined && isRecord(value) ? value[field] !== undefined : value !== undefined;
+}
+
+/** Identifies an object among the writes of a reconcile. */
+export function writtenKey({ group, resource }: Resource, ref: ObjectRef): string {
+  return `${group}/${resource} ${keyOf(ref)}`;
 }

@@ -7,7 +7,6 @@ import {
   type Draft,
   isGone,
   isNotFound,
-  keyOf,
   type KubeObject,
   type Live,
   type ModelDraft,
@@ -27,7 +26,7 @@ import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
-import { Revisions, type Sent } from "./revisions.ts";
+import { Revisions, type Sent, writtenKey } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
 export interface RecordingWriterOptions<T extends KubeObject> {
@@ -55,6 +54,8 @@ export interface ForeignWrite {
 
 /** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
 export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
+  /** The last response to a write of the reconciled object. It has the fields that the cache keeps. */
+  latest: KubeObject | undefined;
   readonly #options: RecordingWriterOptions<T>;
   /** Metadata of the objects that this reconcile has written. */
   readonly #written: Map<string, ObjectMeta> = new Map();
@@ -304,9 +305,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     return { ...options, resourceVersion: this.#advance(resource, ref, resourceVersion, subresource) };
   }
 
-  #revised(resource: Resource, { metadata }: KubeObject, sent: Sent): void {
+  #revised(resource: Resource, answer: KubeObject, sent: Sent): void {
     // A scale lacks most of the metadata.
     if (resource.subresource) return;
+    const { metadata } = answer;
+    const { resource: own, object } = this.#options;
+    // Another declaration of the same type may keep other fields.
+    if (resource === own && metadata.uid === object.metadata.uid) this.latest = answer;
     const key = writtenKey(resource, metadata);
     getOrCreate((this.#revisions ??= new Map()), key, () => new Revisions(metadata)).add(metadata, sent);
   }
@@ -404,8 +409,4 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
 function isRejection(error: unknown): boolean {
   return error instanceof ApiError && error.status >= 400 && error.status < 500;
-}
-
-function writtenKey({ group, resource }: Resource, ref: ObjectRef): string {
-  return `${group}/${resource} ${keyOf(ref)}`;
 }
