@@ -82,7 +82,10 @@ export class EmbeddedCluster implements AsyncDisposable {
     const firstPort = typeof http === "object" ? (http.port ?? 0) : 0;
     for (const [index, replica] of cluster.replicas.entries()) {
       const port = firstPort === 0 ? 0 : firstPort + index;
-      const listener = await HttpListener.start(port, (request) => cluster.#handle({ ...request, replica }));
+      const listener = await HttpListener.start(port, async (request) => {
+        const response = await cluster.#handle({ ...request, replica });
+        return { ...response, headers: { ...response.headers, date: new Date(cluster.clock.now()).toUTCString() } };
+      });
       cluster.#listeners.push(listener);
     }
     return cluster;
