@@ -72,7 +72,7 @@ describe("deprecated names are missing", () => {
   it("from the docs, except for the upgrade steps", async () => {
     const pages = globSync(["README.md", "{docs,examples,charts}/**/*.md"], {
       cwd: ROOT,
-      exclude: ["docs/releases.md", "**/node_modules"],
+      exclude: ["docs/upgrade-d025546.md", "**/node_modules"],
     });
     expect(pages).toContain("docs/flags.md");
     const found = pages.flatMap((page) =>
