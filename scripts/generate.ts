@@ -10,6 +10,7 @@ import {
   operatorRules,
   ruleFile,
 } from "../src/monitor/mixin/index.ts";
+import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
@@ -45,8 +46,10 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
 
 const check = process.argv.includes("--check");
 const drifted: string[] = [];
-for (const [path, make] of Object.entries(files)) {
-  const text = await make();
+const pages = pagesWithOutputs();
+for (const path of new Set([...Object.keys(files), ...pages])) {
+  const made = (await files[path]?.()) ?? read(path) ?? "";
+  const text = pages.includes(path) ? await withOutputs(made) : made;
   if (read(path) === text) continue;
   drifted.push(path);
   if (check) continue;

@@ -1,14 +1,13 @@
-import type { RequestListener } from "node:http";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { measureWithPrometheus, type Query, type Ranking, type Scrape } from "../../src/monitor/tune/index.ts";
+import { measureWithPrometheus, type Query, type Ranking } from "../../src/monitor/tune/index.ts";
 import type { Measurement } from "../../src/runtime/tuning/index.ts";
+import { fakePrometheus, NOW, type Queue, samplesOf } from "../monitor/tune/fake-prometheus.ts";
 import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
-const NOW = 199 * 30;
-const QUEUES: readonly (readonly [name: string, job: string, history: readonly Scrape[]])[] = [
+const QUEUES: readonly Queue[] = [
   ["gone", "shop", scrapes(150, () => ({ adds: 300 }))],
   ["mail", "shop", scrapes(200, () => ({ adds: 60, errors: 40 }))],
   ["orders", "new", scrapes(200, () => ({ adds: 120 })).slice(-10)],
@@ -23,41 +22,9 @@ const QUEUES: readonly (readonly [name: string, job: string, history: readonly S
     })),
   ],
 ];
-const METRICS: Readonly<Record<string, keyof Scrape>> = {
-  workqueue_adds_total: "adds",
-  workqueue_depth: "depth",
-  workqueue_work_duration_seconds_count: "reconciles",
-  workqueue_work_duration_seconds_sum: "workSeconds",
-  controller_runtime_reconcile_errors_total: "errors",
-};
-
-/** The samples of one queue in the answer to a query. */
-function samplesOf(query: string, at: number, history: readonly Scrape[]): readonly (readonly [number, number])[] {
-  const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
-  if (query.includes("stalewatch_")) return [];
-  if (query.includes("_over_time")) return [[at, last]];
-  if (/^(timestamp|count)/.test(query)) return at - last < 300 ? [[at, last]] : [];
-  if (query.includes("max_concurrent_reconciles")) return [[at, 1]];
-  const counter = METRICS[/^sum .*\((\w+)\{/.exec(query)?.[1] ?? ""];
-  return counter ? history.map((scrape) => [scrape.atSeconds, scrape[counter] ?? 0]) : [];
-}
-
-const prometheus: RequestListener = ({ url = "" }, response) => {
-  const parameters = new URL(url, "http://a").searchParams;
-  const query = parameters.get("query") ?? "";
-  const matches = (label: string, value: string): boolean =>
-    (new RegExp(`(?:${label})="(.*?)"`).exec(query)?.[1] ?? value) === value;
-  const result = QUEUES.filter(([name, job]) => matches("name|controller", name) && matches("job", job))
-    .map(([name, job, history]) => ({
-      metric: { name, job },
-      values: samplesOf(query, Number(parameters.get("time") ?? NOW), history),
-    }))
-    .filter(({ values }) => values.length > 0);
-  response.end(JSON.stringify({ data: { result } }));
-};
 
 async function tune(...args: string[]): Promise<{ code: number; text: string }> {
-  await using server = await LoopbackServer.start(prometheus);
+  await using server = await LoopbackServer.start(fakePrometheus(QUEUES));
   const terminal = memoryTerminal();
   const code = await main(["tune", `--prometheus=${server.url}`, ...args], { terminal });
   return { code, text: terminal.stdout() + terminal.stderr() };

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { read } from "./markdown.ts";
+import { pagesWithOutputs, withOutputs } from "./outputs.ts";
+
+const block = (line: string, output = ""): string => `\`\`\`console\n$ ${line}\n${output}\`\`\`\n`;
+
+test.each(pagesWithOutputs())("%s shows what its commands print, or else needs npm run generate", async (page) => {
+  expect(await withOutputs(read(page))).toBe(read(page));
+});
+
+test.each(["jobs", "cronjobs", "controllers", "wait", "lag", "tune", "doctor", "replay", "explain"])(
+  "the manual shows an output of %s",
+  (command) => expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
+);
+
+test("an old output is replaced", async () => {
+  const line = "stalewatch explain image-pull | head -n 1";
+  expect(await withOutputs(block(line, "## image-push\n"))).toBe(block(line, "## image-pull\n"));
+});
+
+test.each([
+  ["stalewatch explain image-push", /has failed: error: /],
+  ["stalewatch explain image-pull | grep image-push", /has failed/],
+  ["kubectl get jobs", /has no scene/],
+])("%s is no example", async (line, error) => {
+  await expect(withOutputs(block(line))).rejects.toThrow(error);
+});
