@@ -8,9 +8,20 @@ test.each(pagesWithOutputs())("%s shows what its commands print, or else needs n
   expect(await withOutputs(read(page))).toBe(read(page));
 });
 
-test.each(["jobs", "cronjobs", "controllers", "wait", "lag", "tune", "doctor", "replay", "explain"])(
-  "the manual shows an output of %s",
-  (command) => expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
+test.each([
+  "jobs",
+  "cronjobs",
+  "controllers",
+  "wait",
+  "lag",
+  "tune",
+  "doctor",
+  "replay",
+  "explain",
+  "rules",
+  "dashboards",
+])("the manual shows an output of %s", (command) =>
+  expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
 );
 
 test("an old output is replaced", async () => {
@@ -22,6 +33,6 @@ test.each([
   ["stalewatch explain image-push", /has failed: error: /],
   ["stalewatch explain image-pull | grep image-push", /has failed/],
   ["kubectl get jobs", /has no scene/],
-])("%s is no example", async (line, error) => {
+])("%s is rejected", async (line, error) => {
   await expect(withOutputs(block(line))).rejects.toThrow(error);
 });
