@@ -14,6 +14,7 @@ import { informerReal } from "./informer-real.ts";
 import { profiles } from "./profiles.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
 import { sidecarLoad } from "./sidecar-load.ts";
+import { smallCluster } from "./small-cluster.ts";
 import { start } from "./start.ts";
 import { targets } from "./targets.ts";
 import { types } from "./types.ts";
@@ -32,6 +33,7 @@ const benchmarks: readonly Benchmark[] = [
   clusterLimits,
   dump,
   start,
+  smallCluster,
 ];
 
 const { values } = parseArgs({ options: { only: { type: "string" }, json: { type: "string" } } });

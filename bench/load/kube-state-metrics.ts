@@ -7,6 +7,8 @@ import type { BusyCluster } from "./busy-cluster.ts";
 import type { Exporter } from "./exporter.ts";
 
 export const PEER: Tool = "kube-state-metrics";
+/** The types that a BusyCluster has objects of. */
+export const PEER_RESOURCES: readonly string[] = ["jobs", "cronjobs", "pods", "nodes", "namespaces"];
 const PEER_START_MS = 600_000;
 /** Like a Prometheus server, because each scrape needs memory. */
 const PEER_LOOK_MS = 15_000;
@@ -41,7 +43,7 @@ export async function startPeer(kubeconfig: string, resources: readonly string[]
 
 /** Starts kube-state-metrics, and calls `measure` when a page has all Jobs and pods. */
 export async function measurePeer<T>(cluster: BusyCluster, measure: (peer: Exporter) => T | Promise<T>): Promise<T> {
-  const { process, page } = await startPeer(cluster.kubeconfig, ["jobs", "cronjobs", "pods", "nodes", "namespaces"]);
+  const { process, page } = await startPeer(cluster.kubeconfig, PEER_RESOURCES);
   await using peer = process;
   const { jobs, pods } = cluster.objects;
   const isReady = async (): Promise<boolean> => (await objectsOn(page)) === jobs + pods;
