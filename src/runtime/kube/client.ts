@@ -54,9 +54,10 @@ import {
 import { type Resource, typeMetaOf } from "./resource.ts";
 import { readJson } from "./responses.ts";
 import type { DiscoveredResource } from "./served-types.ts";
+import { codecOf } from "./shared-codec.ts";
 import { hideToken } from "./subresources.ts";
 import { watchEvents } from "./watch.ts";
-import { Codec } from "./wire/codec.ts";
+import type { Codec } from "./wire/codec.ts";
 import { type DecodeObserver, ObjectDecoder } from "./wire/page-decoder.ts";
 
 export interface ClientOptions {
@@ -96,7 +97,7 @@ export function minorOf(gitVersion: string): number {
 export class KubeClient implements LiveReader, Writer {
   readonly #executor: RequestExecutor;
   readonly #quietExecutor: () => RequestExecutor;
-  readonly #codec: Codec = new Codec();
+  readonly #codec: Codec;
   readonly #env: Env;
   readonly #pool: ExchangeRequest["pool"];
   readonly #fieldManager: string;
@@ -106,6 +107,7 @@ export class KubeClient implements LiveReader, Writer {
 
   constructor(options: ClientOptions) {
     const { transport, userAgent = "stalewatch", qps = 0, burst = 1, fieldManager = "stalewatch" } = options;
+    this.#codec = codecOf(transport);
     this.#env = resolveEnv(options.env);
     this.#pool = options.pool ?? "requests";
     this.#fieldManager = fieldManager;

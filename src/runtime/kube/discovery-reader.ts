@@ -14,7 +14,7 @@ import { type ApiRequest, REQUEST_IDLE_TIMEOUT_MS } from "./requests.ts";
 import { apiVersionOf, groupVersionOf } from "./resource.ts";
 import { readBody, readJson } from "./responses.ts";
 import type { DiscoveredResource } from "./served-types.ts";
-import { Codec } from "./wire/codec.ts";
+import { codecOf } from "./shared-codec.ts";
 
 export interface DiscoveryOptions {
   readonly transport: Transport;
@@ -52,7 +52,7 @@ export class DiscoveryReader {
 
   constructor({ transport, userAgent = "stalewatch", env }: DiscoveryOptions) {
     this.#env = resolveEnv(env);
-    const codec = new Codec();
+    const codec = codecOf(transport);
     this.#executor = new RequestExecutor({ transport, env: this.#env, throttle: undefined, userAgent, codec });
   }
 

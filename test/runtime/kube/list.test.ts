@@ -60,6 +60,12 @@ async function listed(
   return { pages, items: pages.flatMap(({ items }) => items), thrown, undecodable, transport, warnings };
 }
 
+/** Lists with a new client, and returns the spec of the first Job. */
+async function specFrom(transport: ScriptedTransport): Promise<unknown> {
+  const [page] = await Array.fromAsync(new KubeClient({ transport }).list(resources.jobs));
+  return page?.items[0]?.spec;
+}
+
 interface Wire {
   readonly name: string;
   page(items: readonly object[], meta?: { version?: string; next?: string }): ScriptedResponse;
@@ -147,6 +153,14 @@ describe.each(wires)("list over $name", (wire) => {
     const { pages, thrown } = await listed([wire.page([job("a")], { next: "t" }), expired]);
     expect(pages).toHaveLength(1);
     expect(isExpired(thrown)).toBe(true);
+  });
+
+  it("shares equal parts of objects between the clients of one transport only", async () => {
+    const transport = new ScriptedTransport(wire.page([job("a")]), wire.page([job("b")]));
+    const first = await specFrom(transport);
+    expect(first).toEqual({ suspend: false });
+    expect(await specFrom(transport)).toBe(first);
+    expect(await specFrom(new ScriptedTransport(wire.page([job("b")])))).not.toBe(first);
   });
 
   it("does not block the event loop while it decodes a large page", async () => {
