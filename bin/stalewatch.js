@@ -18,11 +18,12 @@ if (!isClone && !builtIn("node:fs").existsSync(bundle)) {
   process.exit(2);
 }
 if (process.argv[2] !== "version") configureV8(process.argv[2]);
-module.enableCompileCache?.(); // halves the startup time
+// Halves the startup time. Node keeps the cache in memory, which matters more to an installed sidecar.
+if (isClone || process.argv[2] !== "run") module.enableCompileCache?.();
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));
 
-/** Saves memory. To measure the gain of a flag, remove it and run `npm run bench -- --only start`. */
+/** Saves memory. To measure the gain of a flag, remove it and run the benchmarks `start` and `small-cluster`. */
 function configureV8(command) {
   // Node's precompiled code is valid only with the default flags.
   for (const name of ["child_process", "crypto", "https", "zlib"]) builtIn(`node:${name}`);
@@ -32,4 +33,21 @@ function configureV8(command) {
   if (command !== "run") return;
   // The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
   setFlagsFromString("--semi-space-growth-factor=1");
+  postponeTurbofan(setFlagsFromString);
+}
+
+/**
+ * V8's best compiler takes 7 MB, and saves no CPU time in a small cluster. So it gets no function until the process is large anyway.
+ * Only a filter can be taken back: after `--no-turbofan`, the functions that are hot by then would never reach it.
+ */
+function postponeTurbofan(setFlagsFromString) {
+  const largeBytes = 128 * 2 ** 20;
+  setFlagsFromString("--turbo-filter=-*");
+  // A first list makes the process grow fast. Later, a look is rarely worth waking up.
+  const lookAfter = (ms) => setTimeout(look, ms, Math.min(ms * 1.2, 30_000)).unref();
+  const look = (nextMs) => {
+    if (process.memoryUsage.rss() < largeBytes) lookAfter(nextMs);
+    else setFlagsFromString("--turbo-filter=*");
+  };
+  lookAfter(250);
 }
