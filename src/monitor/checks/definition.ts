@@ -1,7 +1,7 @@
 import { formatDuration } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
-import type { ClusterView } from "../objects/index.ts";
 import type { AgeThresholds, RawFinding } from "../findings/index.ts";
+import type { ClusterView } from "../objects/index.ts";
 
 /** Describes a check for users: in docs/checks.md, and in `stalewatch explain`. */
 export interface CheckInfo {
@@ -45,6 +45,8 @@ export interface Check<T extends KubeObject> extends CheckInfo {
   ): RawFinding | undefined;
   /** Time at which `evaluate` may find something although no object has changed. Undefined if only a change can make a difference. */
   startsAt?(object: DeepReadonly<T>, cluster: ClusterView, now: number): number | undefined;
+  /** Whether it cannot report this object unless a user has set one of its thresholds. It is not run then. */
+  needsThreshold?(object: DeepReadonly<T>): boolean;
 }
 
 /** Checks that apply to objects in the same state. */

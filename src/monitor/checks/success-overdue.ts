@@ -1,6 +1,5 @@
 import { formatDuration, parseDuration } from "../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly } from "../../runtime/kube/index.ts";
-import type { Check } from "./definition.ts";
 import {
   kubectl,
   nameOf,
@@ -14,6 +13,7 @@ import {
   warningAfter,
 } from "../findings/index.ts";
 import { annotationNames, historyOf, isTemplate, runsOf } from "../objects/index.ts";
+import type { Check } from "./definition.ts";
 
 const { succeedWithin } = annotationNames;
 
@@ -38,6 +38,7 @@ export const successOverdue: Check<CronJob> = {
     NoRecentSuccess: "its last success is too long ago",
     InvalidSucceedWithin: `its annotation ${succeedWithin} is invalid`,
   },
+  needsThreshold: ({ metadata }) => metadata.annotations?.[succeedWithin] === undefined,
   evaluate(cronJob, cluster) {
     const { metadata, spec } = cronJob;
     const text = metadata.annotations?.[succeedWithin];

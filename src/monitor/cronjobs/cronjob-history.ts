@@ -21,9 +21,6 @@ import { cronJobFacts, type CronJobRun, isRunOfCronJob, runOf } from "../objects
 import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
 
-/** `changesAt` of a CronJob whose status lacks the runs of a list. */
-const AFTER_LIST = Number.NEGATIVE_INFINITY;
-
 /** Runs to remember per CronJob. */
 const MAX_RUNS = 10;
 
@@ -54,6 +51,10 @@ export class CronJobHistory {
   /** By UID of the CronJob. */
   readonly #entries: Map<string, Entry> = new Map();
   readonly #cronTimeZone: string | undefined;
+  /** Their status is due, or lacks changes of their runs. One update follows all changes until the next `advance` or question. */
+  readonly #outdated: Set<Entry> = new Set();
+  /** Before this, time changes no status. */
+  #changesAt = Number.POSITIVE_INFINITY;
   /** Runs whose Job no longer exists. */
   readonly #deleted: WeakSet<CronJobRun> = new WeakSet();
 
@@ -80,23 +81,20 @@ export class CronJobHistory {
     this.#update(entry, now);
   }
 
-  onJob(event: InformerEvent<Job>, now: number): void {
+  onJob(event: InformerEvent<Job>): void {
     const { object: job } = event;
     const owner = controllerOf(job);
     if (!owner || !isRunOfCronJob(job)) return;
-    if (event.type === "delete") return this.#onDeletedJob(job, owner.uid, now);
+    if (event.type === "delete") return this.#onDeletedJob(job, owner.uid);
     const wasFinished = event.type === "update" && isFinishedJob(event.old);
     const [entry, run] = [this.#entryOf(owner.uid), runOf(job)];
     const before = entry.runs.get(job.metadata.uid);
     // Most updates only count pods.
     if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
     this.#setRun(entry, job.metadata.uid, { run, wasFinished });
-    // A list has many runs of each CronJob, so one update follows them all.
-    if (event.cause === "list") entry.changesAt = AFTER_LIST;
-    else this.#update(entry, now);
   }
 
-  #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string, now: number): void {
+  #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string): void {
     const { uid } = job.metadata;
     const entry = this.#entries.get(ownerUid);
     const before = entry?.runs.get(uid);
@@ -112,7 +110,6 @@ export class CronJobHistory {
     const run = last.result === "running" ? { ...last, result: "deleted" as const } : last;
     this.#deleted.add(run);
     this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null });
-    this.#update(entry, now);
   }
 
   #setRun(
@@ -122,6 +119,7 @@ export class CronJobHistory {
   ): void {
     entry.runs.set(uid, run);
     forgetOldest(entry.runs);
+    if (entry.cronJob) this.#outdated.add(entry);
     const { result, finishedAt } = run;
     if (entry.cronJob && !wasFinished && finishedAt !== null && Date.parse(finishedAt) >= this.#since) {
       this.#runs.labels({ ...labelsOf(entry.cronJob), result }).inc();
@@ -129,23 +127,31 @@ export class CronJobHistory {
   }
 
   /**
-   * Updates CronJobs whose status changes with time. Returns false if others are still due, because updating thousands at once would block
+   * Updates CronJobs whose runs have changed, or whose status changes with time. Returns false if others are still due, because updating thousands at once would block
    * the event loop.
    */
   advance(now: number): boolean {
-    let updates = 0;
+    if (this.#outdated.size === 0 && now >= this.#changesAt) this.#findDue(now);
+    for (const entry of this.#outdated.values().take(MAX_UPDATES)) this.#update(entry, now);
+    return this.#outdated.size === 0 && now < this.#changesAt;
+  }
+
+  #findDue(now: number): void {
+    this.#changesAt = Number.POSITIVE_INFINITY;
     for (const entry of this.#entries.values()) {
-      if (now < entry.changesAt || !entry.cronJob) continue;
-      if (updates === MAX_UPDATES) return false;
-      updates += 1;
-      this.#update(entry, now);
+      if (entry.changesAt <= now) this.#outdated.add(entry);
+      else this.#changesAt = Math.min(this.#changesAt, entry.changesAt);
     }
-    return true;
+  }
+
+  /** Updates all CronJobs that are known to be outdated. Call it before the metrics are read. */
+  catchUp(now: number): void {
+    for (const entry of this.#outdated) this.#update(entry, now);
   }
 
   /** Lists the most urgent state first, then by namespace and name. */
   list(now: number): readonly CronJobStatus[] {
-    for (const entry of this.#entries.values()) if (entry.changesAt === AFTER_LIST) this.#update(entry, now);
+    this.catchUp(now);
     return [...this.#entries.values()]
       .flatMap(({ status }) => status ?? [])
       .toSorted(
@@ -165,6 +171,7 @@ export class CronJobHistory {
 
   #update(entry: Entry, now: number): void {
     const { cronJob, states } = entry;
+    this.#outdated.delete(entry);
     if (!cronJob) return;
     const runs = [...entry.runs.values()].toSorted(newestFirst);
     const facts = cronJobFacts(cronJob, {
@@ -179,6 +186,7 @@ export class CronJobHistory {
     const { status, changesAt } = cronJobStatus(facts, runs, now);
     entry.status = status;
     entry.changesAt = changesAt;
+    this.#changesAt = Math.min(this.#changesAt, changesAt);
     const labels = labelsOf(cronJob);
     const { success, duration, missed } = this.#gauges;
     missed.labels(labels).set(status.missedRuns);
@@ -189,6 +197,8 @@ export class CronJobHistory {
   }
 
   #delete(cronJob: DeepReadonly<CronJob>): void {
+    const entry = this.#entries.get(cronJob.metadata.uid);
+    if (entry) this.#outdated.delete(entry);
     this.#entries.delete(cronJob.metadata.uid);
     const labels = labelsOf(cronJob);
     for (const family of Object.values(this.#gauges)) family.remove(labels);

@@ -53,9 +53,10 @@ export class CronJobs {
     this.#clock = env.clock;
     source.follow(resources.jobs, (event) => {
       if (event.type === "update" && !affectsOthers(resources.jobs, event.object, event.old)) return;
-      history.onJob(event, this.#knownUntil());
+      history.onJob(event);
     });
     source.follow(resources.cronJobs, (event) => history.onCronJob(event, this.#knownUntil(event.object)));
+    env.meter.onCollect(() => history.catchUp(this.#knownUntil()));
   }
 
   /** Runs that began after the CronJobs or the Jobs were read must not look missed. */

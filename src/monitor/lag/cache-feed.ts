@@ -5,6 +5,8 @@ import { countBefore, type HeadTable } from "./head-table.ts";
 
 /** A cache takes over after this many punctual events. For fewer, a second watch costs less than reopening it. */
 const BUSY_EVENTS = 8;
+/** At such a rate, the table merges the events of one read within a minute anyway. Until then they would only burden the garbage collector. */
+const BURST_EVENTS = 16;
 /** A cache is punctual if it receives an event at most this long after the second watch. */
 const PUNCTUAL_MS = 500;
 /** With a fixed probe interval, a cache must reach the version of a read this soon, so that a second watch can still confirm it in time. */
@@ -105,13 +107,19 @@ export class CacheFeed implements WatchObserver {
     if (!this.#continuesTable(watch, after)) return this.stop();
     const { position } = this.#table;
     const now = this.#clock.monotonic();
-    for (const event of events) {
+    for (const event of this.#recordsAsBurst(events, now) ? [] : events) {
       const version = versionOf(event);
       if (!isComparableVersion(version)) return this.stop();
       if (event.type === "BOOKMARK") this.#table.bookmark(version);
       else this.#table.event(version, now);
     }
     if (this.#table.position > position) state.advancedAt = now;
+  }
+
+  #recordsAsBurst(events: readonly WatchEvent<KubeObject>[], now: number): boolean {
+    const [first, last] = [events[0], events.at(-1)];
+    if (!first || !last || events.length < BURST_EVENTS || events.some(({ type }) => type === "BOOKMARK")) return false;
+    return this.#table.burst({ first: versionOf(first), last: versionOf(last), events: events.length }, now);
   }
 
   ended(watch: ObservedWatch, thrown?: unknown): void {

@@ -36,6 +36,13 @@ export interface HeadView {
   readonly reads: readonly HeadRead[];
 }
 
+/** The versions of the first and the last of some consecutive events, and their number. */
+interface Burst {
+  readonly first: string;
+  readonly last: string;
+  readonly events: number;
+}
+
 export interface HeadTableOptions {
   /** Whether to keep consistent reads. Without them, lag has no upper bound. Defaults to true. */
   readonly keepsReads?: boolean;
@@ -119,18 +126,17 @@ export class HeadTable {
 
   /** Returns false if the event was known or has an invalid version. */
   event(version: string, arrivedAt: number): boolean {
-    const event = parse(version);
-    if (event === undefined || event <= this.#position) return false;
-    this.#points.push({
-      first: event,
-      last: event,
-      notBefore: this.#notBefore(event),
-      firstArrival: arrivedAt,
-      lastArrival: arrivedAt,
-      events: 1,
-    });
-    this.#lastEvent = { version, arrivedAt };
-    this.#advance(event);
+    return this.burst({ first: version, last: version, events: 1 }, arrivedAt);
+  }
+
+  /** Records events that have arrived together as one point. Returns false, and records none, if the first was known or a version is invalid. */
+  burst({ events, ...versions }: Burst, arrivedAt: number): boolean {
+    const [first, last] = [parse(versions.first), parse(versions.last)];
+    if (first === undefined || last === undefined || first <= this.#position || last < first) return false;
+    const notBefore = this.#notBefore(first);
+    this.#points.push({ first, last, notBefore, firstArrival: arrivedAt, lastArrival: arrivedAt, events });
+    this.#lastEvent = { version: versions.last, arrivedAt };
+    this.#advance(last);
     this.#merge(arrivedAt);
     return true;
   }

@@ -48,7 +48,14 @@ function jobKeepsRunning({ status: a }: DeepReadonly<Job>, { status: b }: DeepRe
  */
 export function changesOnlyReadyCount(job: DeepReadonly<Job>, old: DeepReadonly<Job>): boolean {
   if (affectsOthers(resources.jobs, job, old) || job.spec.manualSelector) return false;
-  return isDeepStrictEqual({ ...job.status, ready: 0 }, { ...old.status, ready: 0 });
+  return isSameExceptReady(job.status, old.status) && isSameExceptReady(old.status, job.status);
+}
+
+function isSameExceptReady(a: DeepReadonly<Job>["status"], b: DeepReadonly<Job>["status"]): boolean {
+  let field: keyof typeof a;
+  for (field in a)
+    if (field !== "ready" && a[field] !== b[field] && !isDeepStrictEqual(a[field], b[field])) return false;
+  return true;
 }
 
 /** Ignores the resourceVersion. The generation covers the spec. Caches keep unchanged parts, so equal ones are identical. */

@@ -88,6 +88,11 @@ export interface ControllerOptions<
    * its own sweeps.
    */
   sweep?(context: SweepContext): Promise<void> | void;
+  /**
+   * @internal For a controller that handles most changes without a reconcile. Receives each event of a watch once, in place of predicates and
+   * `map`, and calls `enqueue` for the keys that need one. The events of lists and resyncs enqueue as usual.
+   */
+  onWatchEvent?: (resource: Resource, event: InformerEvent<KubeObject>, enqueue: (key: string) => void) => void;
   /** @deprecated Use `onDeleted`. */
   gone?: (ref: ObjectRef) => void;
   /** @deprecated Use `onOwnedChange`. */

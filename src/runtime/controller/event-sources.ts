@@ -24,7 +24,7 @@ export interface EventSourcesOptions {
   readonly controller: string;
   readonly options: Pick<
     ControllerOptions<KubeObject, string>,
-    "for" | "owns" | "watches" | "select" | "onOwnedChange"
+    "for" | "owns" | "watches" | "select" | "onOwnedChange" | "onWatchEvent"
   >;
   /** If set, keys of other namespaces belong to other partitions. */
   readonly namespace: string | undefined;
@@ -70,15 +70,28 @@ export class EventSources {
   listen(): readonly HandlerRegistration[] {
     const { caches, options } = this.#sources;
     const { owns = [], watches = [] } = options;
+    const seen = new Set<CachedResource>();
     const onEvent = (on: Source, handle: (source: CachedSource, event: InformerEvent<KubeObject>) => void) => {
       const source = { cached: caches.require(resourceOf(on)), options: sourceOptions(on) };
-      return source.cached.cache.addHandler((event) => handle(source, event));
+      const isFirst = !seen.has(source.cached);
+      seen.add(source.cached);
+      return source.cached.cache.addHandler((event) => {
+        if (event.cause !== "watch" || !options.onWatchEvent) handle(source, event);
+        else if (isFirst) this.#handOver(source.cached.resource, event, on === options.for);
+      });
     };
     return [
       onEvent(options.for, (source, event) => this.#ownEvent(source, event)),
       ...owns.map((owned) => onEvent(owned, (source, event) => this.#ownedEvent(source, event))),
       ...watches.map((watch) => onEvent(watch.on, (source, event) => this.#watchedEvent(source, watch, event))),
     ];
+  }
+
+  #handOver(resource: Resource, event: InformerEvent<KubeObject>, isOwn: boolean): void {
+    const { options, lostTriggers } = this.#sources;
+    if (isOwn && event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
+    if (isOwn && event.type === "delete") lostTriggers.forget(keyOf(event.object.metadata));
+    options.onWatchEvent?.(resource, event, (key) => this.#enqueue(key, resource, event));
   }
 
   /** An event of the resource type that the controller reconciles. */

@@ -1,6 +1,7 @@
 import { createGunzip, type Gunzip } from "node:zlib";
 import type { Dispatcher } from "undici";
-import { type Clock, networkErrorsOf } from "../base/index.ts";
+import { type Clock, networkErrorsOf, type Timer } from "../base/index.ts";
+import { Batch } from "./batch.ts";
 import { TransportFailure } from "./transport-failure.ts";
 
 /**
@@ -15,6 +16,10 @@ const SMALL_READ_BYTES = 32 * 1024;
  * send: a large list would take minutes, and a busy cache would fall behind.
  */
 const BYTES_PER_REST = 40 * 1024;
+/** If less has arrived during a rest, the socket was not full, and nothing waits at the sender. */
+const FULL_SOCKET_BYTES = 56 * 1024;
+/** The next rest may then last until this much arrives. It is less than the sockets and the API server's buffer of 200 events hold together. */
+const BYTES_PER_LONG_REST = 384 * 1024;
 
 interface Waiter {
   resolve(result: IteratorResult<Uint8Array, undefined>): void;
@@ -35,11 +40,14 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   readonly #options: ResponseBodyOptions;
   #chunks: Uint8Array[] = [];
   #size = 0;
-  #joined: Buffer | undefined;
+  readonly #batch: Batch;
+  /** Hands over the batch on time while the body does not rest. */
+  #dueTimer: Timer | undefined;
   #paused = false;
   /** Between two reads, the body first rests. Then it collects what has arrived in the meantime. */
   #phase: "reading" | "resting" | "collecting" = "reading";
   #restMs: number;
+  #wasLong = true;
   #bytesSinceRest = 0;
   #waiter: Waiter | undefined;
   #end: { readonly error?: unknown } | undefined;
@@ -48,9 +56,11 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     this.#controller = controller;
     this.#options = options;
     this.#restMs = options.readIntervalMs;
+    this.#batch = new Batch(options.readIntervalMs);
   }
 
   push(chunk: Uint8Array): void {
+    if (chunk.length === 0) return;
     // One read of the socket may contain many HTTP chunks, each with one watch event. Returns them together.
     if (this.#waiter && this.#chunks.length === 0) queueMicrotask(() => this.#serve());
     this.#chunks.push(chunk);
@@ -77,6 +87,8 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   /** Runs when the reader stops early. Closes the connection unless the body has ended. */
   return(): Promise<IteratorResult<Uint8Array, undefined>> {
     this.#chunks = [];
+    this.#batch.clear();
+    this.#dueTimer?.cancel();
     if (!this.#end) {
       this.#end = {};
       this.#controller.abort(new DOMException("reader stopped", "AbortError"));
@@ -91,10 +103,13 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   #serve(): void {
     const waiter = this.#waiter;
     if (!waiter || (this.#phase !== "reading" && !this.#end)) return;
-    if (this.#chunks.length > 0) {
-      this.#waiter = undefined;
-      waiter.resolve({ done: false, value: this.#takeAll() });
-    } else if (this.#end) {
+    // To resume the socket may push more, or end the body, before it returns.
+    this.#waiter = undefined;
+    const value = this.#options.readIntervalMs > 0 ? this.#takeBatch() : this.#takeAll();
+    if (value) return waiter.resolve({ done: false, value });
+    this.#waiter = waiter;
+    if (this.#chunks.length > 0 || (this.#end && this.#batch.size > 0)) this.#serve();
+    else if (this.#end) {
       this.#waiter = undefined;
       const { error } = this.#end;
       this.#end = {};
@@ -103,39 +118,54 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     }
   }
 
-  #takeAll(): Uint8Array {
-    const chunks = this.#chunks;
-    const all = this.#join(chunks);
-    const isSmall = this.#size < SMALL_READ_BYTES;
-    this.#bytesSinceRest += this.#size;
+  #takeAll(): Uint8Array | undefined {
+    const [chunks, size] = [this.#chunks, this.#size];
+    if (chunks.length === 0) return undefined;
     this.#chunks = [];
     this.#size = 0;
-    if (this.#options.readIntervalMs > 0 && isSmall) this.#rest();
-    else this.#resume();
-    return all;
+    this.#resume();
+    return chunks.length === 1 ? chunks[0] : Buffer.concat(chunks, size);
   }
 
-  #rest(): void {
-    const { clock, readIntervalMs } = this.#options;
-    const fittingMs = Math.floor((this.#restMs * BYTES_PER_REST) / this.#bytesSinceRest);
-    this.#restMs = Math.min(readIntervalMs, Math.max(1, fittingMs));
+  /** Empties the socket as often as it fills, but returns the bytes only once per interval. */
+  #takeBatch(): Uint8Array | undefined {
+    const { clock } = this.#options;
+    const [batch, size] = [this.#batch, this.#size];
+    if (size + batch.size === 0) return undefined;
+    batch.add(this.#chunks, size);
+    this.#bytesSinceRest += size;
+    this.#chunks = [];
+    this.#size = 0;
+    const now = clock.monotonic();
+    const value = this.#end || batch.isDue(now) ? batch.take(now) : undefined;
+    // An empty read says nothing about the rate: the next bytes may be on their way.
+    const readsOn = size === 0 || size >= SMALL_READ_BYTES;
+    if (value || !readsOn) {
+      this.#dueTimer?.cancel();
+      this.#dueTimer = undefined;
+    } else {
+      this.#dueTimer ??= clock.setTimer(() => this.#onDue(), batch.msUntilDue(now));
+    }
+    if (readsOn) this.#resume();
+    else if (!this.#end) this.#rest(batch.msUntilDue(now));
+    return value;
+  }
+
+  #onDue(): void {
+    this.#dueTimer = undefined;
+    this.#serve();
+  }
+
+  #rest(mostMs: number): void {
+    const isLong = this.#bytesSinceRest < FULL_SOCKET_BYTES;
+    // A full socket hides how much the sender has held back during a long rest.
+    const sent = !isLong && this.#wasLong ? Math.max(BYTES_PER_LONG_REST, this.#bytesSinceRest) : this.#bytesSinceRest;
+    const fittingMs = Math.floor((this.#restMs * (isLong ? BYTES_PER_LONG_REST : BYTES_PER_REST)) / sent);
+    this.#wasLong = isLong;
+    this.#restMs = Math.min(mostMs, Math.max(1, fittingMs));
     this.#bytesSinceRest = 0;
     this.#phase = "resting";
-    clock.setTimer(() => this.#collect(), this.#restMs);
-  }
-
-  /** A new buffer per read would live for a whole interval. That is long enough to be freed only by a full garbage collection. */
-  #join(chunks: readonly Uint8Array[]): Uint8Array {
-    const size = this.#size;
-    if (this.#options.readIntervalMs === 0)
-      return chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks, size);
-    if (!this.#joined || this.#joined.length < size) this.#joined = Buffer.allocUnsafeSlow(2 * size);
-    let at = 0;
-    for (const chunk of chunks) {
-      this.#joined.set(chunk, at);
-      at += chunk.length;
-    }
-    return this.#joined.subarray(0, size);
+    this.#options.clock.setTimer(() => this.#collect(), this.#restMs);
   }
 
   #collect(): void {

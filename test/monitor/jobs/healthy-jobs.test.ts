@@ -43,12 +43,13 @@ async function costOf(jobs: number, deadline?: number): Promise<Cost> {
     };
   });
   await using live = await LiveEvaluation.start(cluster);
+  const ofFirstList = live.reconciles("jobs");
   for (let minute = 0; minute < MINUTES; minute += 1) {
     for (let index = 0; index < jobs / 100; index += 1) touch(cluster, `job-${index * fates.length}`, minute);
     await cluster.settle({ advance: 60_000 });
   }
   expect(live.states()).toEqual([]);
-  return { calls: calls.toSorted(), waiting: live.waiting(), reconciles: live.reconciles("jobs") };
+  return { calls: calls.toSorted(), waiting: live.waiting(), reconciles: live.reconciles("jobs") - ofFirstList };
 }
 
 /** Updates a running Job and its pod, which stay healthy. */
@@ -67,18 +68,18 @@ function callsBeyond(less: Cost, more: Cost): readonly string[] {
   });
 }
 
-it(`${JOBS} healthy Jobs need no timer and no more API requests than an empty cluster`, async () => {
+it(`${JOBS} healthy Jobs need no reconcile after their list, no delayed key and no more API requests than an empty cluster`, async () => {
   const none = await costOf(0);
   const many = await costOf(JOBS);
-  expect(many.reconciles).toBeGreaterThan(JOBS);
+  expect(many.reconciles).toBe(0);
   expect(many.waiting).toEqual([]);
   expect(callsBeyond(none, many)).toEqual([]);
 });
 
-it("a deadline needs one timer and no API request", async () => {
+it("the deadline of a healthy Job needs no delayed key and no API request", async () => {
   const none = await costOf(0);
   const limited = await costOf(3, 86_400 * 365 * 5);
-  expect(limited.waiting).toHaveLength(1);
+  expect(limited.waiting).toEqual([]);
   expect(callsBeyond(none, limited)).toEqual([]);
 });
 
@@ -95,10 +96,10 @@ it.each<[string, object, number]>([
   const { uid } = addJob(cluster, "a", { status: { ...started, active: 1, ready: 1 } });
   addPod(cluster, "a", uid, { status: { containerStatuses: [running] } });
   await using live = await LiveEvaluation.start(cluster);
-  const before = live.reconciles("jobs");
+  const count = live.countEvaluations(resources.jobs);
   cluster.objects.patch(resources.pods, "a-x", patch);
   await cluster.settle();
-  expect(live.reconciles("jobs") - before).toBe(evaluations);
+  expect(count()).toBe(evaluations);
 });
 
 it.each<[string, object, number]>([
@@ -113,10 +114,10 @@ it.each<[string, object, number]>([
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
   addJob(cluster, "a", { metadata: { ownerReferences }, status: { ...started, active: 2, ready: 1 } });
   await using live = await LiveEvaluation.start(cluster);
-  const before = live.reconciles("cronjobs");
+  const count = live.countEvaluations(resources.cronJobs);
   cluster.objects.patch(resources.jobs, "a", patch);
   await cluster.settle();
-  expect(live.reconciles("cronjobs") - before).toBe(evaluations);
+  expect(count()).toBe(evaluations);
 });
 
 const indexed = { completionMode: "Indexed" };
@@ -134,10 +135,10 @@ it.each<[string, JobDraft, object, number]>([
   const { uid } = addJob(cluster, "a", { ...draft, status: { ...started, active: 1, ready: 1, ...draft.status } });
   addPod(cluster, "a", uid, { status: { containerStatuses: [running] } });
   await using live = await LiveEvaluation.start(cluster);
-  const before = live.reconciles("jobs");
+  const count = live.countEvaluations(resources.jobs);
   cluster.objects.patch(resources.jobs, "a", { status });
   await cluster.settle();
-  expect(live.reconciles("jobs") - before).toBe(evaluations);
+  expect(count()).toBe(evaluations);
 });
 
 it("reports a deadline on time after an update that needed no evaluation", async () => {
@@ -147,10 +148,10 @@ it("reports a deadline on time after an update that needed no evaluation", async
   for (const name of ["a-0", "a-1"])
     addPod(cluster, "a", uid, { metadata: { name }, status: { containerStatuses: [running] } });
   await using live = await LiveEvaluation.start(cluster);
-  const before = live.reconciles("jobs");
+  const count = live.countEvaluations(resources.jobs);
   cluster.objects.patch(resources.jobs, "a", { status: { ready: 2 } });
   await cluster.settle({ advance: 59_000 });
-  expect([live.reconciles("jobs"), live.states()]).toEqual([before, []]);
+  expect([count(), live.states()]).toEqual([0, []]);
   await cluster.settle({ advance: 2_000 });
   expect(live.list().map(({ check }) => check)).toEqual(["deadline-ignored"]);
 });

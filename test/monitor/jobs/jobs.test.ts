@@ -38,17 +38,20 @@ describe("a Job", () => {
     expect(live.logged).toHaveLength(1);
   });
 
-  it("needs a timer only if time alone can change its finding", async () => {
+  it("is evaluated again only when time alone can change its finding", async () => {
     const { uid } = addJob(cluster, "running", { status: running });
     addPod(cluster, "running", uid);
     addJob(cluster, "finished", { status: { conditions: [{ type: "Complete", status: "True" }] } });
     await cluster.settle();
-    expect(live.waiting()).toEqual([]);
     const limited = addJob(cluster, "limited", { spec: { activeDeadlineSeconds: 600 }, status: running });
     addPod(cluster, "limited", limited.uid);
     await cluster.settle();
-    expect(live.waiting()).toEqual(["jobs default/limited NextThreshold 600000"]);
-    await cluster.settle({ advance: 720_000 });
+    const count = live.countEvaluations(resources.jobs);
+    await cluster.settle({ advance: 599_000 });
+    expect(count()).toBe(0);
+    await cluster.settle({ advance: 1_000 });
+    expect(count()).toBe(1);
+    await cluster.settle({ advance: 120_000 });
     expect(live.states()).toEqual(["limited deadline-ignored stuck critical"]);
   });
 

@@ -43,16 +43,17 @@ describe("the evaluator", () => {
       expect(live.list()).toEqual([]);
     });
 
-    it("causes no reconcile until it is deleted", async () => {
+    it("is not evaluated until it is deleted", async () => {
+      const count = live.countEvaluations(resources.pods);
       for (let index = 0; index < 100; index += 1) {
         const { uid } = addJob(cluster, `a-${index}`, { status: { startTime: "2026-01-01T00:00:00Z", active: 1 } });
         addPod(cluster, `a-${index}`, uid, { metadata: tracked });
       }
       await cluster.settle();
-      expect(live.reconciles("pods")).toBe(0);
+      expect(count()).toBe(0);
       cluster.objects.delete(resources.pods, "a-7-x");
       await cluster.settle();
-      expect(live.reconciles("pods")).toBe(1);
+      expect(count()).toBe(1);
     });
   });
 

@@ -1,10 +1,11 @@
+import { vi } from "vitest";
 import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
-import { ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
+import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
 import { EvaluationControllers, FindingLog, Findings, LookupReader } from "../../../src/monitor/jobs/index.ts";
 import { optionalTypes } from "../../../src/monitor/sources/index.ts";
 import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
 import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
-import { Discovery, keyOf, KubeClient, resources, whenServed } from "../../../src/runtime/kube/index.ts";
+import { Discovery, keyOf, KubeClient, type Resource, resources, whenServed } from "../../../src/runtime/kube/index.ts";
 import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../src/testing/index.ts";
 
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };
@@ -48,6 +49,7 @@ export class LiveEvaluation implements AsyncDisposable {
   readonly #stop: AbortController = new AbortController();
   readonly #running: Promise<unknown>;
   readonly #log: FindingLog;
+  readonly #controllers: EvaluationControllers["controllers"];
 
   private constructor(cluster: EmbeddedCluster, options: LiveEvaluationOptions) {
     const { syncPeriod = 0, ownerRules = [], transport = cluster.transport() } = options;
@@ -79,6 +81,7 @@ export class LiveEvaluation implements AsyncDisposable {
       },
       env,
     });
+    this.#controllers = controllers;
     const discovery = new Discovery({ transport: cluster.transport(), env });
     const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
     this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod });
@@ -124,6 +127,21 @@ export class LiveEvaluation implements AsyncDisposable {
   reconciles(controller: string): number {
     const status = this.manager.status().controllers.find(({ name }) => name === controller);
     return Object.values(status?.reconciles ?? {}).reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Returns a function that counts the evaluations of a type from now on, with or without a reconcile. */
+  countEvaluations(resource: Resource): () => number {
+    const { mock } = vi.spyOn(this.findings.of(resource), "set");
+    return () => mock.calls.length;
+  }
+
+  /** Reconciles every cached object, whether it has changed or not. */
+  reconcileAll(): void {
+    for (const controller of this.#controllers) {
+      const cache = [...this.manager.informers()].find(({ resource }) => resource === controller.resource);
+      for (const { metadata } of cache?.lister.list() ?? [])
+        if (controller instanceof Controller) controller.enqueue(metadata);
+    }
   }
 
   async stop(): Promise<void> {

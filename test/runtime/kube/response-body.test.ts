@@ -69,10 +69,45 @@ describe("a read interval", () => {
     expect(connection.received).toBe(200 * SOCKET_BYTES);
   });
 
-  it("lets the reader keep up with several socket buffers per interval", async () => {
+  it("lets the sender of several socket buffers per interval catch up in each one", async () => {
     const connection = new Connection();
-    await connection.run(8 * INTERVAL_MS, (10 * SOCKET_BYTES) / 256);
-    expect(connection.unsent).toBe(0);
+    const bytesPerMs = (10 * SOCKET_BYTES) / 256;
+    await connection.run(4 * INTERVAL_MS, bytesPerMs);
+    const unsent: number[] = [];
+    for (let ms = 0; ms < 4 * INTERVAL_MS; ms += 1) {
+      await connection.run(1, bytesPerMs);
+      unsent.push(connection.unsent);
+    }
+    const intervals = [0, 1, 2, 3].map((nth) => unsent.slice(nth * INTERVAL_MS, (nth + 1) * INTERVAL_MS));
+    expect(intervals.map((one) => Math.min(...one))).toEqual([0, 0, 0, 0]);
+    expect(Math.max(...unsent)).toBeLessThan(384 * KIB);
+  });
+
+  it("hands over the bytes of a busy stream once in two intervals, and all of them", async () => {
+    const connection = new Connection();
+    await connection.run(4 * INTERVAL_MS, KIB);
+    const before = connection.reads;
+    await connection.run(8 * INTERVAL_MS, KIB);
+    expect(connection.reads - before).toBe(4);
+    await connection.run(4 * INTERVAL_MS);
+    expect(connection.received).toBe(12 * INTERVAL_MS * KIB);
+  });
+
+  it.each([0, INTERVAL_MS])("of %i ms keeps the order if resuming the socket ends the body", async (readIntervalMs) => {
+    const resume = (): void => {
+      for (const chunk of [Buffer.alloc(0), Buffer.from("b")]) body.push(chunk);
+      body.finish();
+    };
+    const controller = { pause: () => {}, resume } as Dispatcher.DispatchController;
+    const body = new ResponseBody(controller, {
+      clock: new VirtualClock(),
+      readIntervalMs,
+      failureOf: (error) => error,
+    });
+    body.push(Buffer.alloc(READ_BYTES, "a"));
+    let text = "";
+    for await (const chunk of body) text += Buffer.from(chunk).toString();
+    expect(text).toBe(`${"a".repeat(READ_BYTES)}b`);
   });
 
   it("applies in full again when little data arrives", async () => {

@@ -58,16 +58,18 @@ function startedSeriesOf(job: DeepReadonly<Job>): string | undefined {
   return !isUndecodable(job) && hasStarted(job) ? seriesOf(job) : undefined;
 }
 
-function* dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>): Generator<Dependency> {
+function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
-  yield byName(resource, object.metadata);
+  const all = [byName(resource, object.metadata)];
   const owner = typeKey(resource) === JOB ? startedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
-  if (owner !== undefined) yield byOwner(resource, owner);
-  for (const [label, value] of Object.entries(labels)) yield byLabel(resource, { namespace, label, value });
+  if (owner !== undefined) all.push(byOwner(resource, owner));
+  if (withLabels)
+    for (const [label, value] of Object.entries(labels)) all.push(byLabel(resource, { namespace, label, value }));
   const about = (object as DeepReadonly<Event>).involvedObject?.uid;
-  if (about !== undefined) yield eventsAbout(about);
+  if (about !== undefined) all.push(eventsAbout(about));
   const stem = stemOfEvent(object);
-  if (stem !== undefined) yield eventsByStem(namespace, stem);
+  if (stem !== undefined) all.push(eventsByStem(namespace, stem));
+  return all;
 }
 
 /** Index from dependencies to the evaluated objects whose findings have them. */
@@ -76,6 +78,8 @@ export class Dependencies {
   readonly #dependencies: Map<string, ReadonlySet<Dependency>> = new Map();
   /** Number of dependencies per type. Most changes are to a type without any. */
   readonly #types: Map<string, number> = new Map();
+  /** Number of dependencies that may be on a label. They are rare, and an object has many labels. */
+  #labels = 0;
 
   /** Replaces the dependencies of the evaluated object with this key. */
   set(key: string, dependencies: ReadonlySet<Dependency>): void {
@@ -94,7 +98,7 @@ export class Dependencies {
   /** What changes with this object, if an evaluated object depends on it. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
     if (!this.#types.has(typeKey(resource))) return [];
-    return [...dependenciesOn(resource, object)].filter((dependency) => this.#dependents.has(dependency));
+    return dependenciesOn(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
   }
 
   #add(dependency: Dependency, key: string): void {
@@ -114,6 +118,7 @@ export class Dependencies {
 
   #count(dependency: Dependency, by: 1 | -1): void {
     const type = dependency.slice(0, dependency.indexOf(" "));
+    if (dependency.includes("=")) this.#labels += by;
     const count = (this.#types.get(type) ?? 0) + by;
     if (count > 0) this.#types.set(type, count);
     else this.#types.delete(type);

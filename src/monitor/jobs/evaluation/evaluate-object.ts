@@ -71,7 +71,7 @@ export function evaluateObject<T extends KubeObject>(
   for (const stage of stagesOf(order, object, cluster)) {
     const { checks } = stage;
     for (const check of checks) {
-      const raw = check.evaluate(object, cluster, now, young);
+      const raw = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
       // Only objects in dumps have invalid times.
       if (!raw || Number.isNaN(raw.sinceMs)) {
         times.push(check.startsAt?.(object, cluster, now));
@@ -93,6 +93,14 @@ export function evaluateObject<T extends KubeObject>(
     }
   }
   return { finding: pending, dueAt: nextAfter(now, times), isWhole };
+}
+
+function lacksThreshold<T extends KubeObject>(
+  check: Check<T>,
+  object: DeepReadonly<T>,
+  rules: ThresholdRules,
+): boolean {
+  return check.needsThreshold?.(object) === true && !rules.some((rule) => rule.check === check.id);
 }
 
 function thresholdsOf<T extends KubeObject>(

@@ -174,7 +174,12 @@ export class Evaluator {
     if (this.type.resource !== resources.jobs) return true;
     if (!changesOnlyReadyCount(object as DeepReadonly<Job>, old as DeepReadonly<Job>)) return true;
     const key = keyOf(object.metadata);
-    return this.#findings.get(key) !== undefined || this.#observed.has(key) || this.#heldBack.has(key);
+    return this.looksWrong(key) || this.#observed.has(key);
+  }
+
+  /** Whether the object with this key has a finding, or waits for a lookup that may give it one. */
+  looksWrong(key: string): boolean {
+    return this.#findings.get(key) !== undefined || this.#heldBack.has(key);
   }
 
   /** Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. */
@@ -209,10 +214,12 @@ export class Evaluator {
   }
 
   /** Objects to evaluate because this other object was added, updated or deleted: its owner, and those whose findings depend on it. */
-  *affectedBy(resource: Resource, object: DeepReadonly<KubeObject>): Generator<ObjectRef> {
+  affectedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly ObjectRef[] {
     const owner = this.ownerOf(object);
-    if (owner) yield owner;
-    for (const dependency of this.changedBy(resource, object)) yield* this.dependentsOf(dependency);
+    const affected = owner ? [owner] : [];
+    for (const dependency of this.changedBy(resource, object))
+      for (const ref of this.dependentsOf(dependency)) affected.push(ref);
+    return affected;
   }
 
   /** Returns undefined unless the owner has the evaluated type. */

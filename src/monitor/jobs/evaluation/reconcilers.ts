@@ -1,5 +1,5 @@
-import { type Env, omitUndefined, resolveEnv, type Timer } from "../../../runtime/base/index.ts";
-import type { Informer } from "../../../runtime/cache/index.ts";
+import { type Env, omitUndefined, resolveEnv } from "../../../runtime/base/index.ts";
+import type { Informer, InformerEvent } from "../../../runtime/cache/index.ts";
 import {
   Controller,
   defineInterval,
@@ -23,6 +23,7 @@ import {
 import type { Finding } from "../../findings/index.ts";
 import type { ObjectReader, OwnerRules } from "../../objects/index.ts";
 import { affectsOthers, CachedObjects, cachedScope } from "../../sources/index.ts";
+import { DirectEvaluation } from "./direct-evaluation.ts";
 import { type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
@@ -51,16 +52,26 @@ export interface EvaluationControllersOptions extends CheckOptions {
   readonly concurrency?: number;
   /** Custom resources that control Jobs. */
   readonly ownerRules?: readonly OwnerRules[];
-  /** Called for each reconciled Job. */
+  /** Called for each evaluated Job. */
   readonly onJob?: (job: DeepReadonly<Job>) => void;
   /** Keeps the ages of states without an API timestamp, and the failures of Jobs with a TTL, over a restart. Defaults to none. */
   readonly savedStates?: SavedStates;
   readonly env?: Partial<Env>;
 }
 
+/** Passes a key to the work queue, with the current event as its trigger. */
+type Enqueue = (key: string) => void;
+
+/** What evaluates one resource type. */
+interface Running {
+  readonly evaluator: Evaluator;
+  readonly direct: DirectEvaluation;
+  readonly controller: Controller<KubeObject, "NextThreshold">;
+}
+
 /**
- * Evaluates a live cluster: one controller per resource type. Informers report what changed, and the work queues decide when to evaluate
- * it. A healthy object costs neither a timer nor an API call.
+ * Evaluates a live cluster: one controller per resource type. It reconciles the objects of lists and resyncs, and those that look wrong. A
+ * healthy object takes `DirectEvaluation`, and costs no API call.
  *
  * Run the controllers in a manager with `independent`, so that a forbidden type does not stop the others.
  */
@@ -70,10 +81,7 @@ export class EvaluationControllers {
   readonly #env: Env;
   readonly #cached: CachedObjects;
   readonly #objects: ObjectReader;
-  readonly #running: { readonly evaluator: Evaluator; readonly controller: Controller<KubeObject, "NextThreshold"> }[] =
-    [];
-  /** For Jobs that their TTL has removed, by key. A controller cannot requeue an object that does not exist. */
-  readonly #timers: Map<string, Timer> = new Map();
+  readonly #running: Running[] = [];
   #owners = 0;
 
   constructor(options: EvaluationControllersOptions) {
@@ -140,32 +148,60 @@ export class EvaluationControllers {
     const source = <T extends KubeObject>(resource: Resource<T>): { resource: Resource<T>; scope: Scope } => {
       return { resource, scope: cachedScope(resource, namespace) };
     };
-    const controller: Controller<KubeObject, "NextThreshold"> = new Controller(nameOf(name), {
-      for: { ...source(type.resource), predicate: (object, old) => evaluator.needsEvaluation(object, old) },
+    const direct = new DirectEvaluation({
+      evaluator,
+      find: (key) => this.#cached.get(type.resource, key),
+      evaluate: (object, now) => this.#evaluate(evaluator, object, now),
+      seenUntil,
+      enqueue: (key) => controller.enqueue(key),
+      clock,
+    });
+    const controller: Running["controller"] = new Controller(nameOf(name), {
+      for: source(type.resource),
       watches: [
         ...type.reads.map((resource) => {
-          return defineWatch(
-            { ...source(resource), predicate: (object, old) => affectsOthers(resource, object, old) },
-            (object) => {
-              const other = evaluator.observe(resource, object);
-              if (other) controller.enqueue(other);
-              return evaluator.affectedBy(resource, object);
-            },
-          );
+          return defineWatch(source(resource), (object) => {
+            const other = evaluator.observe(resource, object);
+            if (other) controller.enqueue(other);
+            return evaluator.affectedBy(resource, object);
+          });
         }),
         ...(isAwaited(type.resource)
           ? []
-          : [defineWatch(source(type.resource), (object) => this.#enqueueOthers(type.resource, object))]),
+          : [defineWatch(source(type.resource), (object) => this.#evaluateOthers(type.resource, object))]),
       ],
+      onWatchEvent: (resource, event, enqueue) => this.#onWatchEvent(running, resource, event, enqueue),
       intervals: [NextThreshold],
       concurrency,
-      reconcile: (context) => this.#reconcile(evaluator, seenUntil, context),
-      onDeleted: (ref) => this.#deleted(evaluator, controller, ref),
+      reconcile: (context) => this.#reconcile(running, seenUntil, context),
+      onDeleted: (ref) => direct.setDue(keyOf(ref), evaluator.delete(ref, clock.now())),
       ...(type.select && { select: (object) => type.select?.(object) === true }),
     });
-    this.#running.push({ evaluator, controller });
+    const running: Running = { evaluator, direct, controller };
+    this.#running.push(running);
     if (type.resource === resources.jobs) this.#restoreFailures(evaluator, controller);
     return controller;
+  }
+
+  #onWatchEvent(running: Running, resource: Resource, event: InformerEvent<KubeObject>, enqueue: Enqueue): void {
+    const { evaluator } = running;
+    const { object } = event;
+    const old = event.type === "update" ? event.old : undefined;
+    const isEvaluated = resource === evaluator.type.resource && evaluator.type.select?.(object) !== false;
+    if (isEvaluated && (!old || evaluator.needsEvaluation(object, old)))
+      evaluateSoon(running, object.metadata, enqueue);
+    if (old && !affectsOthers(resource, object, old)) return;
+    this.#evaluateAffected(running, resource, object, enqueue);
+    if (old) this.#evaluateAffected(running, resource, old, enqueue);
+  }
+
+  #evaluateAffected(running: Running, resource: Resource, state: DeepReadonly<KubeObject>, enqueue: Enqueue): void {
+    const { evaluator } = running;
+    if (resource === evaluator.type.resource && !isAwaited(resource)) this.#evaluateOthers(resource, state);
+    if (!evaluator.type.reads.includes(resource)) return;
+    const other = evaluator.observe(resource, state);
+    if (other) evaluateSoon(running, other, enqueue);
+    for (const ref of evaluator.affectedBy(resource, state)) evaluateSoon(running, ref, enqueue);
   }
 
   #restoreFailures({ runs }: Evaluator, controller: Pick<Controller<KubeObject>, "enqueue">): void {
@@ -176,46 +212,42 @@ export class EvaluationControllers {
     }
   }
 
-  #deleted(evaluator: Evaluator, controller: Pick<Controller<KubeObject>, "enqueue">, ref: ObjectRef): void {
-    const { clock } = this.#env;
-    const dueAt = evaluator.delete(ref, clock.now());
-    if (evaluator.type.resource !== resources.jobs) return;
-    const key = keyOf(ref);
-    this.#timers.get(key)?.cancel();
-    this.#timers.delete(key);
-    if (dueAt === undefined) return;
-    const delayMs = Math.max(1, dueAt - clock.now());
-    this.#timers.set(
-      key,
-      clock.setTimer(() => controller.enqueue(ref), delayMs, { unref: true }),
-    );
-  }
-
   /** Not called for an object that cannot be decoded, which so keeps its last finding. */
   #reconcile(
-    evaluator: Evaluator,
+    { evaluator, direct }: Running,
     seenUntil: () => number,
-    { object, requeue }: ReconcileContext<KubeObject, "NextThreshold">,
+    { key, object, requeue }: ReconcileContext<KubeObject, "NextThreshold">,
   ): Requeue | undefined {
-    const { resource } = evaluator.type;
-    if (resource === resources.jobs) this.#options.onJob?.(object as DeepReadonly<Job>);
     const now = seenUntil();
-    const dueAt = evaluator.evaluate(object, now);
-    if (dueAt === undefined) return undefined;
+    const dueAt = this.#evaluate(evaluator, object, now);
     const wallNow = this.#env.clock.now();
     // Due, but the cache is stale: evaluate again when it may be current.
-    if (now < wallNow && dueAt <= wallNow) return requeue.after(LagRequeue);
+    const isStale = dueAt !== undefined && now < wallNow && dueAt <= wallNow;
+    const isHealthy = !isStale && !evaluator.looksWrong(key);
+    direct.setDue(key, isHealthy ? dueAt : undefined);
+    if (isHealthy || dueAt === undefined) return undefined;
     // A timer may fire slightly early by the wall clock.
-    return requeue.after(NextThreshold, Math.max(1, dueAt - wallNow));
+    return isStale ? requeue.after(LagRequeue) : requeue.after(NextThreshold, Math.max(1, dueAt - wallNow));
+  }
+
+  #evaluate(evaluator: Evaluator, object: DeepReadonly<KubeObject>, now: number): number | undefined {
+    if (evaluator.type.resource === resources.jobs) this.#options.onJob?.(object as DeepReadonly<Job>);
+    return evaluator.evaluate(object, now);
   }
 
   /** For evaluators that read this type without waiting for its cache, which may never exist. */
-  #enqueueOthers(resource: Resource, object: DeepReadonly<KubeObject>): [] {
-    for (const { evaluator, controller } of this.#running) {
-      for (const ref of evaluator.affectedBy(resource, object)) controller.enqueue(ref);
+  #evaluateOthers(resource: Resource, object: DeepReadonly<KubeObject>): [] {
+    for (const { evaluator, direct } of this.#running) {
+      for (const ref of evaluator.affectedBy(resource, object)) direct.add(keyOf(ref));
     }
     return [];
   }
+}
+
+function evaluateSoon({ evaluator, direct }: Running, ref: ObjectRef, enqueue: Enqueue): void {
+  const key = keyOf(ref);
+  if (evaluator.looksWrong(key)) enqueue(key);
+  else direct.add(key);
 }
 
 /** Evaluators that read Jobs or pods wait for the caches, and watch them themselves. */

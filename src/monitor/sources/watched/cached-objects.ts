@@ -79,6 +79,11 @@ export class CachedObjects implements CacheReader {
     return undefined;
   }
 
+  /** Unlike `find`, also returns an object that cannot be decoded. */
+  get(resource: Resource, key: string): DeepReadonly<KubeObject> | undefined {
+    return this.#cacheOf(resource)?.lister.get(key);
+  }
+
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
     const { namespace, label, value } = ref;
     const cache = this.#cacheOf(resource);

@@ -1,0 +1,117 @@
+import { type Clock, KeyedHeap, type Timer } from "../../../runtime/base/index.ts";
+import { type DeepReadonly, isUndecodable, type KubeObject, refOf } from "../../../runtime/kube/index.ts";
+import type { Evaluator } from "./evaluator.ts";
+
+export interface DirectEvaluationOptions {
+  readonly evaluator: Evaluator;
+  /** Returns the cached object. */
+  readonly find: (key: string) => DeepReadonly<KubeObject> | undefined;
+  /** Evaluates an object as of a wall time, and returns when it is due again. */
+  readonly evaluate: (object: DeepReadonly<KubeObject>, now: number) => number | undefined;
+  /** The wall time up to which the caches are known. */
+  readonly seenUntil: () => number;
+  /** Passes a key to the work queue. */
+  readonly enqueue: (key: string) => void;
+  readonly clock: Clock;
+}
+
+/** The events of a Job and of its pods arrive in several turns of the event loop. An evaluation between them would find a problem. */
+const MAX_WAITING_TURNS = 8;
+/** The event loop gets a turn after this many evaluations, which take about two milliseconds. */
+const PER_TURN = 32;
+/** Timers use monotonic time, so they miss a step of the wall clock. */
+const MAX_DELAY_MS = 3_600_000;
+
+/**
+ * Evaluates the objects of one type that have no finding, without the cost of a reconcile: once for all changes that arrive together, and
+ * when they are due. It runs the same checks as a reconcile. Whatever looks wrong goes on in the work queue, which traces and retries it.
+ */
+export class DirectEvaluation {
+  readonly #options: DirectEvaluationOptions;
+  readonly #changed: Set<string> = new Set();
+  /** By wall time. */
+  readonly #due: KeyedHeap<string> = new KeyedHeap();
+  #timer: { readonly timer: Timer; readonly dueAt: number } | undefined;
+  #isScheduled = false;
+  #hasNewChange = false;
+  #waitedTurns = 0;
+
+  constructor(options: DirectEvaluationOptions) {
+    this.#options = options;
+  }
+
+  /** Evaluates the object after the changes that are arriving. */
+  add(key: string): void {
+    this.#changed.add(key);
+    this.#hasNewChange = true;
+    this.#schedule();
+  }
+
+  /** Replaces the wall time at which the object is evaluated again. */
+  setDue(key: string, dueAt: number | undefined): void {
+    if (dueAt === undefined) return void this.#due.delete(key);
+    this.#due.set(key, dueAt);
+    if (dueAt < (this.#timer?.dueAt ?? Number.POSITIVE_INFINITY)) this.#setTimer(dueAt);
+  }
+
+  #setTimer(dueAt: number): void {
+    const { clock } = this.#options;
+    // A timer may fire slightly early by the wall clock.
+    const delayMs = Math.min(MAX_DELAY_MS, Math.max(1, dueAt - clock.now()));
+    this.#timer?.timer.cancel();
+    this.#timer = { timer: clock.setTimer(() => this.#release(), delayMs, { unref: true }), dueAt };
+  }
+
+  #release(): void {
+    const due = this.#due;
+    const now = this.#options.clock.now();
+    this.#timer = undefined;
+    for (let next = due.peek(); next; next = due.peek()) {
+      if (next.order > now) return this.#setTimer(next.order);
+      due.pop();
+      this.add(next.key);
+    }
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#options.clock.setTimer(() => this.#turn(), 0);
+  }
+
+  #turn(): void {
+    const waits = this.#hasNewChange && this.#waitedTurns < MAX_WAITING_TURNS;
+    this.#isScheduled = false;
+    this.#hasNewChange = false;
+    if (waits) this.#waitedTurns += 1;
+    else this.#evaluateSome();
+    if (this.#changed.size > 0) this.#schedule();
+    else this.#waitedTurns = 0;
+  }
+
+  #evaluateSome(): void {
+    const { evaluator, seenUntil, enqueue, clock } = this.#options;
+    const now = seenUntil();
+    const wallNow = clock.now();
+    for (const key of this.#changed.values().take(PER_TURN)) {
+      this.#changed.delete(key);
+      if (evaluator.looksWrong(key) || !this.#evaluate(key, now, wallNow)) enqueue(key);
+    }
+  }
+
+  /** Returns false if the work queue must take over. */
+  #evaluate(key: string, now: number, wallNow: number): boolean {
+    const { evaluator, find, evaluate } = this.#options;
+    const object = find(key);
+    if (object && (isUndecodable(object) || evaluator.type.select?.(object) === false)) return true;
+    try {
+      const dueAt = object ? evaluate(object, now) : evaluator.delete(refOf(key), wallNow);
+      this.setDue(key, dueAt !== undefined && dueAt > wallNow ? dueAt : undefined);
+      // Due, but the cache is stale.
+      return dueAt === undefined || dueAt > wallNow;
+    } catch {
+      // The reconcile reports the error, and retries.
+      return false;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+/** Decoding this much takes a few milliseconds. */
+const MAX_BYTES = 1024 * 1024;
+/** After this much, the next interval is twice as long, which saves a fifth of the CPU time of a busy sidecar. */
+const BUSY_BYTES = 32 * 1024;
+/** A larger buffer is released when it is mostly empty, for example after a list. */
+const KEPT_BYTES = 32 * 1024;
+/** Timers fire up to this much early. */
+const TOLERANCE_MS = 1;
+
+const NO_BYTES: Buffer = Buffer.alloc(0);
+
+/**
+ * The bytes of a stream that wait for the end of an interval. An event costs much less next to others, because the caches of the CPU then
+ * hold the code that handles it. The intervals of all streams end together, so that related events of several types arrive together.
+ *
+ * Times are monotonic milliseconds.
+ */
+export class Batch {
+  readonly #intervalMs: number;
+  /** A new buffer per batch would live for a whole interval. That is long enough to be freed only by a full garbage collection. */
+  #bytes: Buffer = NO_BYTES;
+  #size = 0;
+  #dueAt = Number.NEGATIVE_INFINITY;
+
+  constructor(intervalMs: number) {
+    this.#intervalMs = intervalMs;
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Overwrites what `take` has returned. `size` is that of all chunks. */
+  add(chunks: readonly Uint8Array[], size: number): void {
+    const needed = this.#size + size;
+    if (this.#bytes.length < needed) {
+      const larger = Buffer.allocUnsafeSlow(2 * needed);
+      this.#bytes.copy(larger, 0, 0, this.#size);
+      this.#bytes = larger;
+    }
+    for (const chunk of chunks) {
+      this.#bytes.set(chunk, this.#size);
+      this.#size += chunk.length;
+    }
+  }
+
+  isDue(now: number): boolean {
+    return this.#size >= MAX_BYTES || now + TOLERANCE_MS > this.#dueAt;
+  }
+
+  msUntilDue(now: number): number {
+    return Math.max(1, Math.ceil(this.#dueAt - now));
+  }
+
+  take(now: number): Uint8Array {
+    const taken = this.#bytes.subarray(0, this.#size);
+    if (this.#bytes.length > Math.max(KEPT_BYTES, 16 * this.#size)) this.#bytes = NO_BYTES;
+    const intervalMs = this.#intervalMs * (this.#size < BUSY_BYTES ? 1 : 2);
+    this.#dueAt = (Math.floor(Math.ceil(now) / intervalMs) + 1) * intervalMs;
+    this.#size = 0;
+    return taken;
+  }
+
+  clear(): void {
+    this.#bytes = NO_BYTES;
+    this.#size = 0;
+  }
+}
