@@ -33,21 +33,4 @@ function configureV8(command) {
   if (command !== "run") return;
   // The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
   setFlagsFromString("--semi-space-growth-factor=1");
-  postponeTurbofan(setFlagsFromString);
-}
-
-/**
- * V8's best compiler takes 7 MB, and saves no CPU time in a small cluster. So it gets no function until the process is large anyway.
- * Only a filter can be taken back: after `--no-turbofan`, the functions that are hot by then would never reach it.
- */
-function postponeTurbofan(setFlagsFromString) {
-  const largeBytes = 128 * 2 ** 20;
-  setFlagsFromString("--turbo-filter=-*");
-  // A first list makes the process grow fast. Later, a look is rarely worth waking up.
-  const lookAfter = (ms) => setTimeout(look, ms, Math.min(ms * 1.2, 30_000)).unref();
-  const look = (nextMs) => {
-    if (process.memoryUsage.rss() < largeBytes) lookAfter(nextMs);
-    else setFlagsFromString("--turbo-filter=*");
-  };
-  lookAfter(250);
 }
