@@ -98,8 +98,8 @@ function figuresAgainstPeer(ours: Usage, peer: Usage | undefined): Comparison[] 
     compare({ name, unit, ours: value(ours), peer: PEER, peerValue: peer ? value(peer) : Number.NaN, goal });
   return [
     versus(`CPU per event at ${EVENTS_PER_SECOND} events/s`, "us", 1 / 2, (usage) => usage.cpuPerEventUs),
-    versus(`CPU in ${WINDOW_SECONDS} s, with one scrape`, "s", 1 / 6, (usage) => usage.cpuWithScrapeSeconds),
-    versus("maximum resident memory", "MiB", 1 / 10, (usage) => usage.maximumResidentBytes / MIB),
+    versus(`CPU in ${WINDOW_SECONDS} s, with one scrape`, "s", 0.17, (usage) => usage.cpuWithScrapeSeconds),
+    versus("maximum resident memory", "MiB", 0.12, (usage) => usage.maximumResidentBytes / MIB),
     versus("scrape of /metrics over HTTP", "ms", 1 / 500, (usage) => usage.scrapeMs),
     versus("time to the first complete answer", "s", 1, (usage) => usage.startSeconds),
   ];

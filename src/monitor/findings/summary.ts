@@ -54,21 +54,23 @@ export function countJobs(
     const result = resultOf(job);
     return result !== "failed" && isUnread(job) ? "unknown" : result;
   };
-  const troubled = new Set(findings.flatMap(jobKeyOf));
+  const troubled = Map.groupBy(findings.flatMap(troubledJobOf), ({ name }) => name);
   let healthy = 0;
   for (const job of jobs) {
     const state = states.get(job.metadata.uid) ?? stateOf(job);
     counts[state] += 1;
-    const isFine = troubled.size === 0 || !troubled.has(keyOf(job.metadata));
+    const isFine = !troubled
+      .get(job.metadata.name)
+      ?.some(({ namespace }) => namespace === (job.metadata.namespace ?? ""));
     if (isFine && (state === "running" || state === "succeeded")) healthy += 1;
   }
   return { healthy, counts };
 }
 
 /** The Job that a finding is about, itself or through a pod. A finding that outlasts its Job says nothing about a new one with that name. */
-function jobKeyOf({ object, owner, state }: Finding): readonly string[] {
-  if (object.kind === "Job") return state === "pending" ? [keyOf(object)] : [];
-  return owner.kind === "Job" ? [keyOf({ namespace: object.namespace, name: owner.name })] : [];
+function troubledJobOf({ object, owner, state }: Finding): readonly Pick<Finding["object"], "namespace" | "name">[] {
+  if (object.kind === "Job") return state === "pending" ? [object] : [];
+  return owner.kind === "Job" ? [{ namespace: object.namespace, name: owner.name }] : [];
 }
 
 /** Counts the pending findings by their check, the most frequent first. */

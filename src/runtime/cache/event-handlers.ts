@@ -71,9 +71,16 @@ export class Registration<T extends KubeObject> implements HandlerRegistration {
   }
 
   deliver(event: InformerEvent<T>): void {
-    callHandler(
-      () => this.#handler?.(event),
-      (thrown) => this.#onError(thrown, event),
-    );
+    // As `callHandler`, whose two closures per handler and event would be a tenth of a busy cache's garbage.
+    try {
+      const result: unknown = this.#handler?.(event);
+      if (result instanceof Promise) this.#watch(result, event);
+    } catch (thrown) {
+      this.#onError(thrown, event);
+    }
+  }
+
+  #watch(result: Promise<unknown>, event: InformerEvent<T>): void {
+    result.catch((thrown: unknown) => this.#onError(thrown, event));
   }
 }

@@ -1,6 +1,6 @@
 /** Decoding this much takes a few milliseconds. */
 const MAX_BYTES = 1024 * 1024;
-/** After this much, the next interval is twice as long, which saves a fifth of the CPU time of a busy sidecar. */
+/** After this much, the next interval is twice as long, because larger batches cost less per event. */
 const BUSY_BYTES = 32 * 1024;
 /** A larger buffer is released when it is mostly empty, for example after a list. */
 const KEPT_BYTES = 32 * 1024;
@@ -30,6 +30,10 @@ export class Batch {
     return this.#size;
   }
 
+  get isFull(): boolean {
+    return this.#size >= MAX_BYTES;
+  }
+
   /** Overwrites what `take` has returned. `size` is that of all chunks. */
   add(chunks: readonly Uint8Array[], size: number): void {
     const needed = this.#size + size;
@@ -45,7 +49,7 @@ export class Batch {
   }
 
   isDue(now: number): boolean {
-    return this.#size >= MAX_BYTES || now + TOLERANCE_MS > this.#dueAt;
+    return now + TOLERANCE_MS > this.#dueAt;
   }
 
   msUntilDue(now: number): number {

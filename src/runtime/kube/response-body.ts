@@ -137,23 +137,16 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     this.#chunks = [];
     this.#size = 0;
     const now = clock.monotonic();
-    const value = this.#end || batch.isDue(now) ? batch.take(now) : undefined;
+    // After a large read, more is waiting that belongs to the same batch.
+    const isComplete = size < SMALL_READ_BYTES && batch.isDue(now);
+    const value = this.#end || isComplete || batch.isFull ? batch.take(now) : undefined;
     // An empty read says nothing about the rate: the next bytes may be on their way.
     const readsOn = size === 0 || size >= SMALL_READ_BYTES;
-    if (value || !readsOn) {
-      this.#dueTimer?.cancel();
-      this.#dueTimer = undefined;
-    } else {
-      this.#dueTimer ??= clock.setTimer(() => this.#onDue(), batch.msUntilDue(now));
-    }
+    this.#dueTimer?.cancel();
+    if (readsOn && !value) this.#dueTimer = clock.setTimer(() => this.#serve(), batch.msUntilDue(now));
     if (readsOn) this.#resume();
     else if (!this.#end) this.#rest(batch.msUntilDue(now));
     return value;
-  }
-
-  #onDue(): void {
-    this.#dueTimer = undefined;
-    this.#serve();
   }
 
   #rest(mostMs: number): void {

@@ -15,6 +15,9 @@ import { openProtobufEvent } from "./wire/protobuf-envelope.ts";
 /** A connection that is silent for this long after the API server should have ended the watch is dead. */
 const IDLE_GRACE_MS = 30_000;
 
+/** A cache drops most parts of a decoded event. While they wait for the decoding of many others, they grow too old for a cheap garbage collection. */
+const EVENTS_AT_ONCE = 32;
+
 /**
  * Yields the events of one network chunk together, so that a burst of events costs one turn of the event loop. Reads the next chunk
  * only when the consumer asks for more. See `ListerWatcher.watch`.
@@ -72,8 +75,10 @@ async function* readEvents<T extends KubeObject>(
   const open: (frame: Span) => RawEvent = protobuf ? openProtobufEvent : openJsonEvent;
   const yielder = new EventLoopYielder();
   for await (const chunk of response.body) {
-    const events = frames.push(chunk).map((frame) => decodeEvent(decoder, open(frame), subject));
-    if (events.length > 0) yield events;
+    const all = frames.push(chunk);
+    for (let at = 0; at < all.length; at += EVENTS_AT_ONCE) {
+      yield all.slice(at, at + EVENTS_AT_ONCE).map((frame) => decodeEvent(decoder, open(frame), subject));
+    }
     // Node reads up to 2 MiB from each socket in one turn.
     if (yielder.isDue(chunk.length)) await yielder.yield();
   }
