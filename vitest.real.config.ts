@@ -6,7 +6,6 @@ const filesOf = (names: readonly string[]): string[] => names.map((name) => `tes
 
 /** Wait for minutes, in clusters of their own. They all run at the same time. */
 const idle = filesOf([
-  "controller-alone",
   "first-alert",
   "no-false-alarm",
   "healthy-load",
@@ -14,8 +13,10 @@ const idle = filesOf([
   "scheduler",
   "secure-metrics",
   "tune",
-  "tune-limits",
 ]);
+
+/** Like `idle`, but later: with more clusters at once, the Job controller falls minutes behind. */
+const later = filesOf(["controller-alone", "tune-limits"]);
 
 /** Wait for the default thresholds, in clusters of their own. They all run at the same time. */
 const controllers = filesOf([
@@ -83,11 +84,12 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "shared",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...controllers, ...ordinary, ...alerts, ...faults, ...lag, ...packaging, ...browser],
+          exclude: [...idle, ...later, ...controllers, ...ordinary, ...alerts, ...faults, ...lag, ...packaging, ...browser],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },
       { extends: true, test: { name: "idle", include: idle, fileParallelism: true, maxWorkers: idle.length } },
+      { extends: true, test: { name: "later", include: later, fileParallelism: true, maxWorkers: later.length } },
       {
         extends: true,
         test: { name: "controllers", include: controllers, fileParallelism: true, maxWorkers: controllers.length },

@@ -37,6 +37,8 @@ describeReal("stalewatch run on a real cluster", [...clusterTools, "promtool"], 
   beforeAll(async () => {
     access = sharedCluster();
     namespace = await access.namespace("sidecar");
+    // A healthy Job is reconciled only if it is in a list.
+    await createJob(access, namespace, "listed");
     const credentials = await access.user("sidecar", deployedRules());
     sidecar = await Sidecar.start({ kubeconfig: access.kubeconfig({ credentials }) });
     await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);

@@ -51,8 +51,10 @@ export class CronJobHistory {
   /** By UID of the CronJob. */
   readonly #entries: Map<string, Entry> = new Map();
   readonly #cronTimeZone: string | undefined;
-  /** Their status is due, or lacks changes of their runs. One update follows all changes until the next `advance` or question. */
+  /** Their status lacks changes of their runs. One update follows all changes until the next `advance` or question. */
   readonly #outdated: Set<Entry> = new Set();
+  /** Time alone has changed their status. */
+  readonly #due: Set<Entry> = new Set();
   /** Before this, time changes no status. */
   #changesAt = Number.POSITIVE_INFINITY;
   /** Runs whose Job no longer exists. */
@@ -131,20 +133,21 @@ export class CronJobHistory {
    * the event loop.
    */
   advance(now: number): boolean {
-    if (this.#outdated.size === 0 && now >= this.#changesAt) this.#findDue(now);
-    for (const entry of this.#outdated.values().take(MAX_UPDATES)) this.#update(entry, now);
-    return this.#outdated.size === 0 && now < this.#changesAt;
+    if (this.#due.size === 0 && now >= this.#changesAt) this.#findDue(now);
+    const waiting = this.#due.size > 0 ? this.#due : this.#outdated;
+    for (const entry of waiting.values().take(MAX_UPDATES)) this.#update(entry, now);
+    return this.#due.size + this.#outdated.size === 0 && now < this.#changesAt;
   }
 
   #findDue(now: number): void {
     this.#changesAt = Number.POSITIVE_INFINITY;
     for (const entry of this.#entries.values()) {
-      if (entry.changesAt <= now) this.#outdated.add(entry);
+      if (entry.changesAt <= now) this.#due.add(entry);
       else this.#changesAt = Math.min(this.#changesAt, entry.changesAt);
     }
   }
 
-  /** Updates all CronJobs that are known to be outdated. Call it before the metrics are read. */
+  /** Updates the CronJobs whose runs have changed. Call it before the metrics are read. */
   catchUp(now: number): void {
     for (const entry of this.#outdated) this.#update(entry, now);
   }
@@ -172,6 +175,7 @@ export class CronJobHistory {
   #update(entry: Entry, now: number): void {
     const { cronJob, states } = entry;
     this.#outdated.delete(entry);
+    this.#due.delete(entry);
     if (!cronJob) return;
     const runs = [...entry.runs.values()].toSorted(newestFirst);
     const facts = cronJobFacts(cronJob, {
@@ -198,7 +202,7 @@ export class CronJobHistory {
 
   #delete(cronJob: DeepReadonly<CronJob>): void {
     const entry = this.#entries.get(cronJob.metadata.uid);
-    if (entry) this.#outdated.delete(entry);
+    if (entry) for (const waiting of [this.#outdated, this.#due]) waiting.delete(entry);
     this.#entries.delete(cronJob.metadata.uid);
     const labels = labelsOf(cronJob);
     for (const family of Object.values(this.#gauges)) family.remove(labels);

@@ -15,7 +15,7 @@ export interface ExchangeRequest {
   /** The request fails if no data arrives for this long. */
   idleTimeoutMs?: number;
   /**
-   * Time between two reads of the response body, or up to twice that while much data arrives. Data that arrives in between is read together, because
+   * Time between two reads of the response body, or less while megabytes arrive. Data that arrives in between is read together, because
    * waking up for each small event costs more than the event. Data that arrives later is read immediately. With an interval, each read may
    * overwrite the bytes of the previous one: copy what you keep. Defaults to 0.
    */

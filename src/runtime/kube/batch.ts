@@ -1,7 +1,5 @@
 /** Decoding this much takes a few milliseconds. */
 const MAX_BYTES = 1024 * 1024;
-/** After this much, the next interval is twice as long, because larger batches cost less per event. */
-const BUSY_BYTES = 32 * 1024;
 /** A larger buffer is released when it is mostly empty, for example after a list. */
 const KEPT_BYTES = 32 * 1024;
 /** Timers fire up to this much early. */
@@ -59,8 +57,7 @@ export class Batch {
   take(now: number): Uint8Array {
     const taken = this.#bytes.subarray(0, this.#size);
     if (this.#bytes.length > Math.max(KEPT_BYTES, 16 * this.#size)) this.#bytes = NO_BYTES;
-    const intervalMs = this.#intervalMs * (this.#size < BUSY_BYTES ? 1 : 2);
-    this.#dueAt = (Math.floor(Math.ceil(now) / intervalMs) + 1) * intervalMs;
+    this.#dueAt = (Math.floor(Math.ceil(now) / this.#intervalMs) + 1) * this.#intervalMs;
     this.#size = 0;
     return taken;
   }

@@ -73,8 +73,8 @@ export interface ClientOptions {
   /** Connections for reads and writes. Watches always use their own. Defaults to "requests". */
   pool?: Exclude<ExchangeRequest["pool"], "watches">;
   /**
-   * Watch events that arrive within this time after others are read together, which costs less CPU time. A busy watch waits up to twice as
-   * long. Defaults to 10 ms, about the time of an API call.
+   * Watch events that arrive within this time after others are read together, which costs less CPU time. Defaults to 10 ms, about the time of
+   * an API call.
    */
   watchIntervalMs?: number;
 }

@@ -18,7 +18,7 @@ const SMALL_READ_BYTES = 32 * 1024;
 const BYTES_PER_REST = 40 * 1024;
 /** If less has arrived during a rest, the socket was not full, and nothing waits at the sender. */
 const FULL_SOCKET_BYTES = 56 * 1024;
-/** The next rest may then last until this much arrives. It is less than the sockets and the API server's buffer of 200 events hold together. */
+/** The next rest may then last until about this much arrives. The API server buffers 200 events of a busy watch, besides the sockets. */
 const BYTES_PER_LONG_REST = 384 * 1024;
 
 interface Waiter {
@@ -87,6 +87,7 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   /** Runs when the reader stops early. Closes the connection unless the body has ended. */
   return(): Promise<IteratorResult<Uint8Array, undefined>> {
     this.#chunks = [];
+    this.#size = 0;
     this.#batch.clear();
     this.#dueTimer?.cancel();
     if (!this.#end) {

@@ -1,5 +1,7 @@
 import { type Arbitrary, array, assert, asyncProperty, constantFrom, integer, oneof, record } from "fast-check";
 import { expect, test } from "vitest";
+import { hasEvaluatedFirstLists, isEvaluatingFirstLists } from "../../../src/monitor/jobs/evaluation/groups.ts";
+import { lookupResources } from "../../../src/monitor/objects/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
@@ -112,4 +114,31 @@ test("only an object that looks wrong is reconciled", async () => {
   expect([live.reconciles("jobs"), live.states()]).toEqual([0, []]);
   await cluster.settle({ advance: 180_000 });
   expect([live.reconciles("jobs"), live.states()]).toEqual([1, ["a deadline-ignored stuck critical"]]);
+});
+
+test("healthy Jobs that arrive later do not count as a first list that waits", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  await using live = await LiveEvaluation.start(cluster);
+  const status = { conditions: [{ type: "Complete", status: "True" }] };
+  for (const name of ["a", "b", "c", "d"]) addJob(cluster, name, { status });
+  await cluster.settle({ advance: 1_000 });
+  const evaluator = { group: live.manager, evaluation: live.evaluation };
+  expect(hasEvaluatedFirstLists(evaluator)).toBe(true);
+  live.reconcileAll();
+  expect(isEvaluatingFirstLists(evaluator)).toBe(false);
+});
+
+test.each([
+  ["can", ["a no-pods"]],
+  ["cannot", []],
+])("a change of a Workload evaluates its Job only if pods can be listed: they %s", async (can, findings) => {
+  await using cluster = await EmbeddedCluster.start();
+  cluster.register(lookupResources.workloads);
+  if (can === "cannot") cluster.forbid({ resource: "pods" });
+  const { uid } = addJob(cluster, "a", { status: { startTime: now(cluster) } });
+  await using live = await LiveEvaluation.start(cluster);
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name: "a", uid, controller: true }];
+  cluster.objects.create(lookupResources.workloads, { metadata: { name: "job-a", ownerReferences }, spec: {} });
+  await cluster.settle({ advance: 600_000 });
+  expect(live.list().map(({ object, check }) => `${object.name} ${check}`)).toEqual(findings);
 });

@@ -46,10 +46,10 @@ export class LiveEvaluation implements AsyncDisposable {
   /** Paths of the requests that lookups sent. */
   readonly lookupPaths: string[] = [];
   readonly manager: ControllerGroup;
+  readonly evaluation: EvaluationControllers;
   readonly #stop: AbortController = new AbortController();
   readonly #running: Promise<unknown>;
   readonly #log: FindingLog;
-  readonly #controllers: EvaluationControllers["controllers"];
 
   private constructor(cluster: EmbeddedCluster, options: LiveEvaluationOptions) {
     const { syncPeriod = 0, ownerRules = [], transport = cluster.transport() } = options;
@@ -70,7 +70,7 @@ export class LiveEvaluation implements AsyncDisposable {
     };
     this.lookups = new LookupReader({ client: new KubeClient({ transport: recording, env }), env: resolveEnv(env) });
     this.#log = new FindingLog(env);
-    const { controllers } = new EvaluationControllers({
+    this.evaluation = new EvaluationControllers({
       findings: this.findings,
       lookups: this.lookups,
       informers: () => this.manager.informers(),
@@ -81,7 +81,7 @@ export class LiveEvaluation implements AsyncDisposable {
       },
       env,
     });
-    this.#controllers = controllers;
+    const { controllers } = this.evaluation;
     const discovery = new Discovery({ transport: cluster.transport(), env });
     const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
     this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod });
@@ -137,7 +137,7 @@ export class LiveEvaluation implements AsyncDisposable {
 
   /** Reconciles every cached object, whether it has changed or not. */
   reconcileAll(): void {
-    for (const controller of this.#controllers) {
+    for (const controller of this.evaluation.controllers) {
       const cache = [...this.manager.informers()].find(({ resource }) => resource === controller.resource);
       for (const { metadata } of cache?.lister.list() ?? [])
         if (controller instanceof Controller) controller.enqueue(metadata);

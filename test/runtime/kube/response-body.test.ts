@@ -80,15 +80,15 @@ describe("a read interval", () => {
     }
     const intervals = [0, 1, 2, 3].map((nth) => unsent.slice(nth * INTERVAL_MS, (nth + 1) * INTERVAL_MS));
     expect(intervals.map((one) => Math.min(...one))).toEqual([0, 0, 0, 0]);
-    expect(Math.max(...unsent)).toBeLessThan(384 * KIB);
+    expect(Math.max(...unsent)).toBeLessThan(INTERVAL_MS * bytesPerMs);
   });
 
-  it("hands over the bytes of a busy stream once in two intervals, and all of them", async () => {
+  it("hands over the bytes of a busy stream once per interval, and all of them", async () => {
     const connection = new Connection();
     await connection.run(4 * INTERVAL_MS, KIB);
     const before = connection.reads;
     await connection.run(8 * INTERVAL_MS, KIB);
-    expect(connection.reads - before).toBe(4);
+    expect(connection.reads - before).toBe(8);
     await connection.run(4 * INTERVAL_MS);
     expect(connection.received).toBe(12 * INTERVAL_MS * KIB);
   });

@@ -54,6 +54,12 @@ export class DirectEvaluation {
     if (dueAt < (this.#timer?.dueAt ?? Number.POSITIVE_INFINITY)) this.#setTimer(dueAt);
   }
 
+  /** Drops what waits for an evaluation. */
+  stop(): void {
+    this.#changed.clear();
+    this.#timer?.timer.cancel();
+  }
+
   #setTimer(dueAt: number): void {
     const { clock } = this.#options;
     // A timer may fire slightly early by the wall clock.

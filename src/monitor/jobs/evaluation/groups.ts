@@ -110,7 +110,7 @@ function controllerName(plural: string, namespace: string, index: number): strin
 }
 
 /** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
-export function hasEvaluatedFirstLists(group: ControllerGroup): boolean {
+export function hasEvaluatedFirstLists({ group, evaluation }: Omit<JobsEvaluator, "owners">): boolean {
   const informers = [...group.informers()];
   if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
   const cacheOf = (type: Resource): Informer | undefined => informers.find(({ resource }) => resource === type);
@@ -122,8 +122,17 @@ export function hasEvaluatedFirstLists(group: ControllerGroup): boolean {
     const done = Object.values(reconciles).reduce((sum, count) => sum + count);
     // A queue is also empty before the first list has reached it. Only some pods and leases are evaluated.
     const isWhole = resource !== resources.pods && resource !== resources.leases;
-    const expected = isWhole ? cache.status().objects - (cache.lister.listUndecodable?.().length ?? 0) : 0;
+    const listed = cache.status().objects - evaluation.growthOf(resource);
+    const expected = isWhole ? listed - (cache.lister.listUndecodable?.().length ?? 0) : 0;
     return load.runningMs > 0 && done >= expected && queue.depth + queue.running === 0;
+  });
+}
+
+/** Whether the work queues still hold objects of the first lists. */
+export function isEvaluatingFirstLists({ group, evaluation }: Omit<JobsEvaluator, "owners">): boolean {
+  return group.status().controllers.some(({ resource, queue, reconciles, load }) => {
+    const done = Object.values(reconciles).reduce((sum, count) => sum + count);
+    return queue.depth > 0 && done < load.objects - evaluation.growthOf(resource);
   });
 }
 

@@ -7,6 +7,7 @@ import type { Evaluator } from "./evaluator.ts";
 import { FindingLog } from "./finding-log.ts";
 import {
   hasEvaluatedFirstLists,
+  isEvaluatingFirstLists,
   type JobsEvaluator,
   jobsEvaluators,
   type LiveOptions,
@@ -45,7 +46,10 @@ export class LiveEvaluation implements JobsEvaluation {
       const groups = new Supervisor(signal);
       for (const { group } of this.#evaluators)
         groups.start((stop) => group.run({ signal: stop, client, env: readOnly }));
-      await groups.ended().finally(() => findingLog.end());
+      await groups.ended().finally(() => {
+        for (const { evaluation } of this.#evaluators) evaluation.stop();
+        findingLog.end();
+      });
     };
     this.tasks = [{ run: evaluate }, ...this.#discoveries(), lookups, ...[savedStates ?? [], ownerLabels ?? []].flat()];
   }
@@ -70,16 +74,14 @@ export class LiveEvaluation implements JobsEvaluation {
   }
 
   get isStarting(): boolean {
-    return this.controllers().some(({ queue, reconciles, load }) => {
-      return queue.depth > 0 && Object.values(reconciles).reduce((sum, count) => sum + count) < load.objects;
-    });
+    return this.#evaluators.some(isEvaluatingFirstLists);
   }
 
   /** Each cache has its first list or has failed, and the listed objects are evaluated. */
   get isSettled(): boolean {
     const isDiscovering = !this.#source.discovery.latest || this.#discoveries().some(({ isBusy }) => isBusy);
     return (
-      this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(({ group }) => hasEvaluatedFirstLists(group))
+      this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(hasEvaluatedFirstLists)
     );
   }
 

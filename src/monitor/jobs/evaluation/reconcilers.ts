@@ -67,6 +67,10 @@ interface Running {
   readonly evaluator: Evaluator;
   readonly direct: DirectEvaluation;
   readonly controller: Controller<KubeObject, "NextThreshold">;
+  /** All caches that the checks need have synced. */
+  hasStarted: boolean;
+  /** Objects that watches have added, minus those that they have deleted. */
+  growth: number;
 }
 
 /**
@@ -105,6 +109,16 @@ export class EvaluationControllers {
   /** The evaluator of Jobs. */
   get jobs(): Pick<Evaluator, "heldBack" | "runs"> | undefined {
     return this.#running.find(({ evaluator }) => evaluator.type.resource === resources.jobs)?.evaluator;
+  }
+
+  /** By how many objects watches have changed the cache of a type. Unlike the listed ones, these need no reconcile. */
+  growthOf(resource: Resource): number {
+    return this.#running.find(({ evaluator }) => evaluator.type.resource === resource)?.growth ?? 0;
+  }
+
+  /** Call it when the controllers have stopped. */
+  stop(): void {
+    for (const { direct } of this.#running) direct.stop();
   }
 
   /** The findings about its own objects that match. A failed Job that its TTL has removed counts with its last state. */
@@ -177,7 +191,7 @@ export class EvaluationControllers {
       onDeleted: (ref) => direct.setDue(keyOf(ref), evaluator.delete(ref, clock.now())),
       ...(type.select && { select: (object) => type.select?.(object) === true }),
     });
-    const running: Running = { evaluator, direct, controller };
+    const running: Running = { evaluator, direct, controller, hasStarted: false, growth: 0 };
     this.#running.push(running);
     if (type.resource === resources.jobs) this.#restoreFailures(evaluator, controller);
     return controller;
@@ -187,6 +201,8 @@ export class EvaluationControllers {
     const { evaluator } = running;
     const { object } = event;
     const old = event.type === "update" ? event.old : undefined;
+    running.hasStarted = true;
+    if (resource === evaluator.type.resource && !old) running.growth += event.type === "add" ? 1 : -1;
     const isEvaluated = resource === evaluator.type.resource && evaluator.type.select?.(object) !== false;
     if (isEvaluated && (!old || evaluator.needsEvaluation(object, old)))
       evaluateSoon(running, object.metadata, enqueue);
@@ -237,8 +253,11 @@ export class EvaluationControllers {
 
   /** For evaluators that read this type without waiting for its cache, which may never exist. */
   #evaluateOthers(resource: Resource, object: DeepReadonly<KubeObject>): [] {
-    for (const { evaluator, direct } of this.#running) {
-      for (const ref of evaluator.affectedBy(resource, object)) direct.add(keyOf(ref));
+    for (const { evaluator, direct, controller, hasStarted } of this.#running) {
+      for (const ref of evaluator.affectedBy(resource, object)) {
+        if (hasStarted) direct.add(keyOf(ref));
+        else controller.enqueue(ref);
+      }
     }
     return [];
   }

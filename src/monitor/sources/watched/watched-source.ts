@@ -58,7 +58,7 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly version: string;
 }
 
-/** Waking up costs more than reading an event. Findings appear up to this much later, or twice as much on a busy cluster. */
+/** Waking up costs more than reading an event. Findings appear up to this much later. */
 const WATCH_INTERVAL_MS = 250;
 /** Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
