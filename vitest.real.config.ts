@@ -84,7 +84,17 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "shared",
           include: ["test/real/**/*.test.ts"],
-          exclude: [...idle, ...later, ...controllers, ...ordinary, ...alerts, ...faults, ...lag, ...packaging, ...browser],
+          exclude: [
+            ...idle,
+            ...later,
+            ...controllers,
+            ...ordinary,
+            ...alerts,
+            ...faults,
+            ...lag,
+            ...packaging,
+            ...browser,
+          ],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
       },

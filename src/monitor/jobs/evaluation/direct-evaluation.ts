@@ -10,7 +10,7 @@ export interface DirectEvaluationOptions {
   readonly evaluate: (object: DeepReadonly<KubeObject>, now: number) => number | undefined;
   /** The wall time up to which the caches are known. */
   readonly seenUntil: () => number;
-  /** Passes a key to the work queue. */
+  /** Adds a key to the work queue. */
   readonly enqueue: (key: string) => void;
   readonly clock: Clock;
 }
@@ -24,7 +24,7 @@ const MAX_DELAY_MS = 3_600_000;
 
 /**
  * Evaluates the objects of one type that have no finding, without the cost of a reconcile: once for all changes that arrive together, and
- * when they are due. It runs the same checks as a reconcile. Whatever looks wrong goes on in the work queue, which traces and retries it.
+ * when they are due. It runs the same checks as a reconcile. Whatever looks wrong continues in the work queue, which traces and retries it.
  */
 export class DirectEvaluation {
   readonly #options: DirectEvaluationOptions;

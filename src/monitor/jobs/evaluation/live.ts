@@ -80,9 +80,7 @@ export class LiveEvaluation implements JobsEvaluation {
   /** Each cache has its first list or has failed, and the listed objects are evaluated. */
   get isSettled(): boolean {
     const isDiscovering = !this.#source.discovery.latest || this.#discoveries().some(({ isBusy }) => isBusy);
-    return (
-      this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(hasEvaluatedFirstLists)
-    );
+    return this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(hasEvaluatedFirstLists);
   }
 
   #ofJobs(): readonly Pick<Evaluator, "heldBack" | "runs">[] {

@@ -59,7 +59,7 @@ export interface EvaluationControllersOptions extends CheckOptions {
   readonly env?: Partial<Env>;
 }
 
-/** Passes a key to the work queue, with the current event as its trigger. */
+/** Adds a key to the work queue, with the current event as its trigger. */
 type Enqueue = (key: string) => void;
 
 /** What evaluates one resource type. */
