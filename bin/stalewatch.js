@@ -18,8 +18,7 @@ if (!isClone && !builtIn("node:fs").existsSync(bundle)) {
   process.exit(2);
 }
 if (process.argv[2] !== "version") configureV8(process.argv[2]);
-// Halves the startup time. Node keeps the cache in memory, which matters more to an installed sidecar.
-if (isClone || process.argv[2] !== "run") module.enableCompileCache?.();
+module.enableCompileCache?.(); // halves the startup time
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));
 

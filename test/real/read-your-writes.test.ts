@@ -18,6 +18,8 @@ import { forEach, jobNames } from "./jobs.ts";
 const owners = 1_000;
 /** Minimum number of owners whose update arrives before the child. On a busy machine, some arrive later. */
 const early = owners / 4;
+/** Each test makes 4,000 writes, which take over two minutes while other clusters start. */
+const SLOW = { timeout: 400_000 };
 
 interface Outcome {
   /** Number of children on the API server by owner UID. */
@@ -44,7 +46,7 @@ describeReal("the consistency gate with watches that are 500 ms late", clusterTo
     await proxy?.stop();
   });
 
-  test("if enabled, each owner has exactly one child, and metrics count the skipped reconciles", async () => {
+  test("if enabled, each owner has exactly one child, and metrics count the skipped reconciles", SLOW, async () => {
     const { children, page } = await runExample("");
     expect([...children.values()]).toEqual(Array.from({ length: owners }, () => 1));
     const labels = { controller: "example", group: "coordination.k8s.io", resource: "leases" };
@@ -57,7 +59,7 @@ describeReal("the consistency gate with watches that are 500 ms late", clusterTo
     expect(waited / waits).toBeLessThan(5); // the event ends the wait, not the fallback interval
   });
 
-  test("if disabled, the same controller creates duplicates", async () => {
+  test("if disabled, the same controller creates duplicates", SLOW, async () => {
     const { children, page } = await runExample("StaleControllerConsistencyConfigMap=false");
     expect(children.size).toBe(owners);
     expect([...children.values()].filter((count) => count > 1).length).toBeGreaterThanOrEqual(early);
