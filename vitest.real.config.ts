@@ -51,22 +51,13 @@ const faults = filesOf([
 const lag = filesOf(["lag-proof"]);
 
 /** Need no cluster, and mostly compute. */
-const packaging = filesOf([
-  "client-node-versions",
-  "connect",
-  "install",
-  "kubectl",
-  "package",
-  "released",
-  "shells",
-  "status-page-memory",
-]);
+const packaging = filesOf(["client-node-versions", "connect", "install", "kubectl", "package", "released", "shells"]);
 
 /** In CI, `packaging` gets only the CPU time that the clusters leave, so an installation can take ten times as long as alone. */
 const COMPUTING_MS = 600_000;
 
 /** Run in real time, so a low priority would make them time out. */
-const browser = filesOf(["demo", "status-page"]);
+const browser = filesOf(["demo", "status-page", "status-page-memory"]);
 
 // .ci/run runs several projects side by side.
 const config: ReturnType<typeof defineConfig> = defineConfig({

@@ -37,7 +37,7 @@ class Reader {
     this.#request = get(url, { agent: false, headers }, (response) => {
       this.status = response.statusCode;
       if (pace === "never") return;
-      response.on("end", () => this.#isCut || this.open(url, index, pace));
+      response.on("close", () => this.#isCut || this.open(url, index, pace));
       response.on("data", ({ length }: Buffer) => {
         this.bytes += length;
         if (pace === "fast") return;
