@@ -11,6 +11,7 @@ import {
   type MetricDefinition,
   StalewatchError,
 } from "../base/index.ts";
+import { BucketCounts } from "./bucket-counts.ts";
 import { seriesDropped } from "./catalog.ts";
 import { SeriesFamily } from "./families.ts";
 import { familyText, type FamilyValues, type Format, type SampleValue } from "./format.ts";
@@ -47,6 +48,7 @@ export class RegistryMeter implements Meter {
   /** Most families are the same as in the last scrape, and prom-client would format all their series again. */
   readonly #texts: Map<string, Texts> = new Map();
   readonly #tables: SeriesTable[] = [];
+  readonly #bucketCounts: Map<string, BucketCounts> = new Map();
   readonly #collectors: Set<() => void> = new Set();
   readonly #reported: Set<string> = new Set();
   /** prom-client gives an exemplar the time of the system, and the total of a counter instead of its increase. These replace its own. */
@@ -87,7 +89,8 @@ export class RegistryMeter implements Meter {
     const family: FamilyValues | undefined = await this.#registry.getSingleMetric(name)?.get();
     const withExemplar = (sample: SampleValue): SampleValue =>
       sample.exemplar ? { ...sample, exemplar: this.#exemplars.get(sample.exemplar.labelSet) } : sample;
-    return family && { ...family, values: family.values.map(withExemplar) };
+    const counts = this.#bucketCounts.get(name);
+    return family && { ...family, values: family.values.map((one) => withExemplar(counts?.fill(one) ?? one)) };
   }
 
   /** Calls `update`, and returns the text of each family by its name. The bytes are shared. */
@@ -176,11 +179,25 @@ export class RegistryMeter implements Meter {
     const histogram = new client.Histogram(config);
     histogram.remove({});
     this.#registry.registerMetric(histogram);
-    return (labels) => ({
-      record: (value, exemplar) =>
-        this.#attempt(config.name, () => histogram.observe(this.#data(labels, value, exemplar))),
-      remove: () => histogram.remove(labels),
-    });
+    const counts = new BucketCounts(config.labelNames ?? [], config.buckets ?? []);
+    this.#bucketCounts.set(config.name, counts);
+    const observe = (data: client.ObserveDataWithExemplar<string>): void =>
+      this.#attempt(config.name, () => histogram.observe(data));
+    return (labels) => {
+      let count: ((value: number) => void) | undefined;
+      return {
+        record: (value, exemplar) => {
+          // prom-client keeps the series and their exemplars.
+          if (!count || exemplar) observe(this.#data(labels, value, exemplar));
+          count ??= counts.add(labels);
+          count(value);
+        },
+        remove() {
+          histogram.remove(labels);
+          counts.remove(labels);
+        },
+      };
+    };
   }
 
   /** prom-client looks up the labels for each change, which is too slow for every reconcile. So it gets the sums when it collects. */
