@@ -5,18 +5,13 @@ import { sourceConditions } from "./vitest.config.ts";
 const filesOf = (names: readonly string[]): string[] => names.map((name) => `test/real/${name}.test.ts`);
 
 /** Wait for minutes, in clusters of their own. They all run at the same time. */
-const idle = filesOf([
-  "first-alert",
-  "no-false-alarm",
-  "healthy-load",
-  "stuck-jobs",
-  "scheduler",
-  "secure-metrics",
-  "tune",
-]);
+const idle = filesOf(["first-alert", "no-false-alarm", "stuck-jobs", "scheduler", "secure-metrics", "tune"]);
 
-/** Like `idle`, but later: with more clusters at once, the Job controller falls minutes behind. */
+/** Like `idle`, but later, so that fewer clusters start at once. */
 const later = filesOf(["controller-alone", "tune-limits"]);
+
+/** Runs alone. Next to other clusters, its Job controller falls a minute behind, which the sidecar rightly reports. */
+const load = filesOf(["healthy-load"]);
 
 /** Wait for the default thresholds, in clusters of their own. They all run at the same time. */
 const controllers = filesOf([
@@ -78,6 +73,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
           exclude: [
             ...idle,
             ...later,
+            ...load,
             ...controllers,
             ...ordinary,
             ...alerts,
@@ -101,6 +97,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       },
       { extends: true, test: { name: "alerts", include: alerts } },
       { extends: true, test: { name: "faults", include: faults } },
+      { extends: true, test: { name: "load", include: load } },
       { extends: true, test: { name: "lag", include: lag } },
       {
         extends: true,
