@@ -129,8 +129,8 @@ export class CronJobHistory {
   }
 
   /**
-   * Updates CronJobs whose runs have changed, or whose status changes with time. Returns false if others are still due, because updating thousands at once would block
-   * the event loop.
+   * Updates CronJobs whose runs have changed, or whose status changes with time. Returns false if others are left, because updating
+   * thousands at once would block the event loop.
    */
   advance(now: number): boolean {
     if (this.#due.size === 0 && now >= this.#changesAt) this.#findDue(now);

@@ -71,7 +71,7 @@ export class Registration<T extends KubeObject> implements HandlerRegistration {
   }
 
   deliver(event: InformerEvent<T>): void {
-    // As `callHandler`, whose two closures per handler and event would be a tenth of a busy cache's garbage.
+    // Does what `callHandler` does, without two closures per handler and event.
     try {
       const result: unknown = this.#handler?.(event);
       if (result instanceof Promise) this.#watch(result, event);

@@ -104,7 +104,7 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   #serve(): void {
     const waiter = this.#waiter;
     if (!waiter || (this.#phase !== "reading" && !this.#end)) return;
-    // To resume the socket may push more, or end the body, before it returns.
+    // Resuming the socket may call `push` or `finish` synchronously.
     this.#waiter = undefined;
     const value = this.#options.readIntervalMs > 0 ? this.#takeBatch() : this.#takeAll();
     if (value) return waiter.resolve({ done: false, value });

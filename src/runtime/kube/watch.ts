@@ -15,11 +15,11 @@ import { openProtobufEvent } from "./wire/protobuf-envelope.ts";
 /** A connection that is silent for this long after the API server should have ended the watch is dead. */
 const IDLE_GRACE_MS = 30_000;
 
-/** A cache drops most parts of a decoded event. While they wait for the decoding of many others, they grow too old for a cheap garbage collection. */
+/** A cache drops most parts of a decoded event. In small groups, it drops them before they reach the old generation of the heap. */
 const EVENTS_AT_ONCE = 32;
 
 /**
- * Yields the events of one network chunk together, so that a burst of events costs one turn of the event loop. Reads the next chunk
+ * Yields the events of one network chunk in groups, so that a burst of events costs one turn of the event loop. Reads the next chunk
  * only when the consumer asks for more. See `ListerWatcher.watch`.
  */
 export async function* watchEvents<T extends KubeObject>(

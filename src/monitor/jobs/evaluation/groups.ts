@@ -1,6 +1,6 @@
 import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../../runtime/base/index.ts";
 import type { Informer } from "../../../runtime/cache/index.ts";
-import { ControllerGroup, writeMetrics } from "../../../runtime/controller/index.ts";
+import { ControllerGroup, type ControllerStatus, writeMetrics } from "../../../runtime/controller/index.ts";
 import { type Resource, resources, whenServed } from "../../../runtime/kube/index.ts";
 import type { OwnerOptions, OwnerRules } from "../../objects/index.ts";
 import {
@@ -119,7 +119,7 @@ export function hasEvaluatedFirstLists({ group, evaluation }: Omit<JobsEvaluator
   return group.status().controllers.every(({ resource, queue, reconciles, load }) => {
     const cache = cacheOf(resource);
     if (!cache?.hasSynced()) return true;
-    const done = Object.values(reconciles).reduce((sum, count) => sum + count);
+    const done = totalOf(reconciles);
     // A queue is also empty before the first list has reached it. Only some pods and leases are evaluated.
     const isWhole = resource !== resources.pods && resource !== resources.leases;
     const listed = cache.status().objects - evaluation.growthOf(resource);
@@ -131,9 +131,13 @@ export function hasEvaluatedFirstLists({ group, evaluation }: Omit<JobsEvaluator
 /** Whether the work queues still hold objects of the first lists. */
 export function isEvaluatingFirstLists({ group, evaluation }: Omit<JobsEvaluator, "owners">): boolean {
   return group.status().controllers.some(({ resource, queue, reconciles, load }) => {
-    const done = Object.values(reconciles).reduce((sum, count) => sum + count);
+    const done = totalOf(reconciles);
     return queue.depth > 0 && done < load.objects - evaluation.growthOf(resource);
   });
+}
+
+function totalOf(reconciles: ControllerStatus["reconciles"]): number {
+  return Object.values(reconciles).reduce((sum, count) => sum + count);
 }
 
 function awaitsFirstList(informer: Informer): boolean {
