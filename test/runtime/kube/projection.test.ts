@@ -53,6 +53,17 @@ function objectsOf({ shape: kept }: Resource): fc.Arbitrary<Json> {
     .map(([object, named]) => ({ ...object, metadata: named }));
 }
 
+it("tells apart parts of equal length that differ in any one byte", async () => {
+  const values = Array.from({ length: 9 * 64 }, (_, nth) => {
+    const at = Math.floor(nth / 64);
+    return "a".repeat(at) + String.fromCharCode(48 + (nth % 64)) + "a".repeat(8 - at);
+  });
+  // Each twice, because a field whose bytes never repeat is not compared.
+  const jobs = values.flatMap((team) => ["a", "b"].map((name) => ({ metadata: { name, labels: { team } } })));
+  const items = jobs.map((job) => encode(resources.jobs.shape as Shape<unknown>, job));
+  expect(await listed(resources.jobs, protobufList(...items))).toMatchObject(jobs);
+});
+
 describe.each(types)("$name", ({ resource }) => {
   const kept = resource.shape as Shape<unknown>;
 
@@ -66,6 +77,22 @@ describe.each(types)("$name", ({ resource }) => {
         );
       }),
       { numRuns: trials({ quick: 15, full: 300 }) },
+    );
+  });
+
+  it("is decoded alike whatever came before, also if only one bit differs", async () => {
+    const flips = fc.array(fc.tuple(fc.nat(), fc.nat(6)), { minLength: 20, maxLength: 20 });
+    await fc.assert(
+      fc.asyncProperty(objectsOf(resource), flips, async (object, bits) => {
+        const original = encode(kept, object);
+        const items = bits.flatMap(([place, bit]) => {
+          const changed = original.map((byte, at) => (at === place % original.length ? byte ^ (1 << bit) : byte));
+          return [original, Buffer.from(changed)];
+        });
+        const alone = await Promise.all(items.map((item) => listed(resource, protobufList(item))));
+        expect(await listed(resource, protobufList(...items))).toEqual(alone.flat());
+      }),
+      { numRuns: trials({ quick: 3, full: 100 }) },
     );
   });
 

@@ -1,4 +1,5 @@
 import type { Field, Shape } from "../shape.ts";
+import { RecentParts } from "./recent-parts.ts";
 import { emptySlots, InternTable } from "./strings.ts";
 
 /** A compiled shape. Both readers use it to find the fields of a message. */
@@ -26,6 +27,8 @@ export interface PlannedField {
   readonly drop: readonly string[];
   /** Statistics for strings, lists and maps in this field. */
   readonly sharing: Sharing;
+  /** For messages, lists and maps that objects may share, with statistics on how often their bytes repeat. */
+  readonly recent: { readonly parts: RecentParts; readonly sharing: Sharing } | undefined;
 }
 
 export function compileShape(shape: Shape<unknown>): Plan {
@@ -53,7 +56,9 @@ function planField(field: Field, slot: number, isParentShared: boolean): Planned
   const { name, pointer, required = false, drop = [] } = field;
   const plan = field.shape ? compile(field.shape, isParentShared || name !== "metadata") : EMPTY_PLAN;
   const empty = field.shape ? EMPTY : "";
-  return { name, slot, kind: kindOf(field), pointer, required, empty, plan, drop, sharing: new Sharing() };
+  const isPart = field.shape ? plan.sharing !== undefined : field.repeated || field.type === "map";
+  const recent = isPart ? { parts: new RecentParts(), sharing: new Sharing() } : undefined;
+  return { name, slot, kind: kindOf(field), pointer, required, empty, plan, drop, sharing: new Sharing(), recent };
 }
 
 function kindOf(field: Field): PlannedField["kind"] {

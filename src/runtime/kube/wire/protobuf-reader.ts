@@ -1,5 +1,6 @@
 import { DecodeError } from "./frames.ts";
 import { EMPTY, type ObjectBuilder, type Plan, type PlannedField } from "./object-builder.ts";
+import { MAX_PART_BYTES } from "./recent-parts.ts";
 import { ObjectStringCache, TimeFormatter } from "./strings.ts";
 
 const VARINT = 0;
@@ -141,7 +142,7 @@ export class ProtobufReader {
       this.#hash = 0;
       const at = base + field.slot;
       values[at] = this.#value(field, tag, end, top, values[at]);
-      hash = Math.imul(hash ^ this.#hash, 31) + number;
+      hash = (Math.imul(hash ^ this.#hash, 31) + number) | 0;
     }
     cursor.close(end);
     for (let at = 0; at < required.length; at += 1) {
@@ -164,6 +165,35 @@ export class ProtobufReader {
       case "time":
       case "microTime":
         return this.#time(field.kind, tag, end);
+      default:
+        return before === undefined ? this.#recentPart(field, tag, end, top) : this.#part(field, tag, end, top, before);
+    }
+  }
+
+  /** Does not decode bytes that the field has had recently. */
+  #recentPart(field: PlannedField, tag: number, end: number, top: number): unknown {
+    const { recent } = field;
+    if (!recent?.sharing.isWorthwhile()) return this.#part(field, tag, end, top, undefined);
+    const cursor = this.#cursor;
+    const start = cursor.at;
+    do cursor.at = cursor.open(tag, end);
+    while (field.kind !== "message" && this.#isRepeated(tag, end));
+    const stop = cursor.at;
+    const part = stop - start > MAX_PART_BYTES ? undefined : recent.parts.slotFor(this.#view, start, stop);
+    if (part?.hasBytes(this.#view, start, stop)) {
+      this.#hash = part.hash;
+      return recent.sharing.countHit(part.value);
+    }
+    cursor.at = start;
+    const value = this.#part(field, tag, end, top, undefined);
+    if (!part) return value;
+    part.setBytes(this.#view, start, stop);
+    part.hash = this.#hash;
+    return (part.value = value);
+  }
+
+  #part(field: PlannedField, tag: number, end: number, top: number, before: unknown): unknown {
+    switch (field.kind) {
       case "message":
         return this.#nested(field, tag, end, top);
       case "map":
@@ -178,11 +208,11 @@ export class ProtobufReader {
     return message === EMPTY && !field.pointer ? undefined : message;
   }
 
-  #list(field: PlannedField, tag: number, end: number, top: number, before: readonly unknown[] = []): unknown {
+  #list(field: PlannedField, tag: number, end: number, top: number, before: readonly unknown[] | undefined): unknown {
     const cursor = this.#cursor;
     const values = this.#values;
     let to = top;
-    for (const item of before) values[to++] = item;
+    if (before) for (const item of before) values[to++] = item;
     let hash = 0;
     do {
       values[to] =
@@ -194,7 +224,13 @@ export class ProtobufReader {
     return this.#builder.list(field.sharing, top, to, hash);
   }
 
-  #map(field: PlannedField, tag: number, end: number, top: number, before: Record<string, string> = {}): unknown {
+  #map(
+    field: PlannedField,
+    tag: number,
+    end: number,
+    top: number,
+    before: Record<string, string> | undefined,
+  ): unknown {
     const values = this.#values;
     let to = top;
     for (const key in before) {
@@ -229,7 +265,7 @@ export class ProtobufReader {
     }
     cursor.close(stop);
     this.#hash = hash;
-    return !drop.includes(values[to] as string);
+    return drop.length === 0 || !drop.includes(values[to] as string);
   }
 
   /** Skips the next tag and returns true if it is the same tag. */

@@ -4,7 +4,7 @@ import { DecodeError } from "./frames.ts";
 const MAX_LENGTH = 48;
 const SLOTS = 8_192;
 const WORDS_PER_ROW = MAX_LENGTH / 4;
-const FNV_PRIME = 0x01000193;
+export const FNV_PRIME = 0x01000193;
 
 /**
  * Recently decoded strings. Strings that repeat between objects, such as namespaces, labels and reasons, exist only once in memory.
@@ -81,7 +81,7 @@ export function emptySlots<T>(count: number): (T | undefined)[] {
 }
 
 /** Returns the last four bytes, or all bytes of a shorter string. */
-function lastWord(view: DataView, start: number, end: number): number {
+export function lastWord(view: DataView, start: number, end: number): number {
   if (end - start >= 4) return view.getInt32(end - 4, true);
   let word = 0;
   for (let at = start; at < end; at += 1) word = (word << 8) | view.getUint8(at);
