@@ -9,8 +9,6 @@ import { TransportFailure } from "./transport-failure.ts";
  * socket grow old, and only a full garbage collection frees them (bench/profiles.ts).
  */
 const MAX_BUFFERED_BYTES = 32 * 1024;
-/** A larger read is worth a turn of the event loop, so the next one need not wait. */
-const SMALL_READ_BYTES = 32 * 1024;
 /**
  * A rest is shortened until only this much arrives per rest. A socket may hold little more, and while it is full, the API server cannot
  * send: a large list would take minutes, and a busy cache would fall behind.
@@ -62,10 +60,11 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     // One read of the socket may contain many HTTP chunks, each with one watch event. Returns them together.
-    if (this.#waiter && this.#chunks.length === 0) queueMicrotask(() => this.#serve());
+    if (this.#waiter && this.#chunks.length === 0 && this.#phase === "reading") queueMicrotask(() => this.#serve());
     this.#chunks.push(chunk);
     this.#size += chunk.length;
-    if (!this.#paused && (this.#phase === "resting" || this.#size >= MAX_BUFFERED_BYTES)) {
+    const mostBytes = this.#waiter && this.#phase === "collecting" ? BYTES_PER_LONG_REST : MAX_BUFFERED_BYTES;
+    if (!this.#paused && (this.#phase === "resting" || this.#size >= mostBytes)) {
       this.#paused = true;
       this.#controller.pause();
     }
@@ -138,11 +137,11 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     this.#chunks = [];
     this.#size = 0;
     const now = clock.monotonic();
-    // After a large read, more is waiting that belongs to the same batch.
-    const isComplete = size < SMALL_READ_BYTES && batch.isDue(now);
+    // What still waits in the socket belongs to the same batch.
+    const isComplete = !this.#paused && batch.isDue(now);
     const value = this.#end || isComplete || batch.isFull ? batch.take(now) : undefined;
     // An empty read says nothing about the rate: the next bytes may be on their way.
-    const readsOn = size === 0 || size >= SMALL_READ_BYTES;
+    const readsOn = size === 0 || this.#paused;
     this.#dueTimer?.cancel();
     if (readsOn && !value) this.#dueTimer = clock.setTimer(() => this.#serve(), batch.msUntilDue(now));
     if (readsOn) this.#resume();
@@ -173,8 +172,9 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
   }
 
   #resume(): void {
-    if (this.#paused && !this.#end) this.#controller.resume();
+    const wasPaused = this.#paused;
     this.#paused = false;
+    if (wasPaused && !this.#end) this.#controller.resume();
   }
 }
 

@@ -76,9 +76,9 @@ async function* readEvents<T extends KubeObject>(
   const yielder = new EventLoopYielder();
   for await (const chunk of response.body) {
     const all = frames.push(chunk);
-    for (let at = 0; at < all.length; at += EVENTS_AT_ONCE) {
-      yield all.slice(at, at + EVENTS_AT_ONCE).map((frame) => decodeEvent(decoder, open(frame), subject));
-    }
+    // Empties the array, because a generator keeps its variables until the next chunk.
+    while (all.length > 0)
+      yield all.splice(0, EVENTS_AT_ONCE).map((frame) => decodeEvent(decoder, open(frame), subject));
     // Node reads up to 2 MiB from each socket in one turn.
     if (yielder.isDue(chunk.length)) await yielder.yield();
   }

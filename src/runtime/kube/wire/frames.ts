@@ -43,7 +43,7 @@ export const FRAME_LIMIT: number = 64 * 2 ** 20;
 /** Splits a watch stream into frames: one per event. Frames are valid until the next call of `push`. */
 interface Frames {
   /** Returns the frames that end in this chunk. Throws `StreamError`; the stream is unusable after that. */
-  push(chunk: Uint8Array): readonly Span[];
+  push(chunk: Uint8Array): Span[];
   /** Number of bytes of the incomplete last frame. */
   readonly pending: number;
 }
@@ -60,7 +60,7 @@ export class LengthFrames implements Frames {
     return this.#partial.size;
   }
 
-  push(chunk: Uint8Array): readonly Span[] {
+  push(chunk: Uint8Array): Span[] {
     const frames: Span[] = [];
     const bytes = bufferOf(chunk);
     let at = 0;
@@ -101,7 +101,7 @@ export class LineFrames implements Frames {
     return this.#partial.size;
   }
 
-  push(chunk: Uint8Array): readonly Span[] {
+  push(chunk: Uint8Array): Span[] {
     const frames: Span[] = [];
     const fresh = bufferOf(chunk);
     let at = 0;
