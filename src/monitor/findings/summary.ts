@@ -55,13 +55,16 @@ export function countJobs(
     return result !== "failed" && isUnread(job) ? "unknown" : result;
   };
   const troubled = Map.groupBy(findings.flatMap(troubledJobOf), ({ name }) => name);
+  const names = new Set([...troubled.keys(), ...findings.map(({ object }) => object.name)]);
   let healthy = 0;
   for (const job of jobs) {
-    const state = states.get(job.metadata.uid) ?? stateOf(job);
+    // One lookup for most Jobs, because each one misses the caches of the CPU.
+    const isNamed = names.size > 0 && names.has(job.metadata.name);
+    const state = (isNamed ? states.get(job.metadata.uid) : undefined) ?? stateOf(job);
     counts[state] += 1;
-    const isFine = !troubled
-      .get(job.metadata.name)
-      ?.some(({ namespace }) => namespace === (job.metadata.namespace ?? ""));
+    const isFine =
+      !isNamed ||
+      !troubled.get(job.metadata.name)?.some(({ namespace }) => namespace === (job.metadata.namespace ?? ""));
     if (isFine && (state === "running" || state === "succeeded")) healthy += 1;
   }
   return { healthy, counts };

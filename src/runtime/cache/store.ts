@@ -132,7 +132,7 @@ export class Store<T extends KubeObject> implements Lister<T> {
     this.#size -= 1;
     this.#reindex(old, undefined);
     if (objects?.size === 0) this.#namespaces.delete(namespace);
-    this.#undecodable.delete(keyOf(ref));
+    if (this.#undecodable.size > 0) this.#undecodable.delete(keyOf(ref));
     return old;
   }
 
@@ -316,7 +316,8 @@ function isEqualJson(a: unknown, b: unknown): boolean {
 }
 
 function isEqualList(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((item, at) => isEqualJson(item, b[at]));
+  for (let at = 0; at < a.length; at += 1) if (!isEqualJson(a[at], b[at])) return false;
+  return a.length === b.length;
 }
 
 function ownerUid(object: DeepReadonly<KubeObject> | undefined): string | undefined {

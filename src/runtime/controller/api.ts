@@ -90,7 +90,7 @@ export interface ControllerOptions<
   sweep?(context: SweepContext): Promise<void> | void;
   /**
    * @internal For a controller that handles most changes without a reconcile. Receives each event of a watch once, in place of predicates and
-   * `map`, and calls `enqueue` for the keys that need one. The events of lists and resyncs enqueue as usual.
+   * `map`, and calls `enqueue` for the keys that need one before it returns. The events of lists and resyncs enqueue as usual.
    */
   onWatchEvent?: (resource: Resource, event: InformerEvent<KubeObject>, enqueue: (key: string) => void) => void;
   /** @deprecated Use `onDeleted`. */

@@ -75,9 +75,10 @@ export class EventSources {
       const source = { cached: caches.require(resourceOf(on)), options: sourceOptions(on) };
       const isFirst = !seen.has(source.cached);
       seen.add(source.cached);
+      const handOver = isFirst ? this.#handOver(source.cached.resource, on === options.for) : undefined;
       return source.cached.cache.addHandler((event) => {
         if (event.cause !== "watch" || !options.onWatchEvent) handle(source, event);
-        else if (isFirst) this.#handOver(source.cached.resource, event, on === options.for);
+        else handOver?.(event);
       });
     };
     return [
@@ -87,11 +88,16 @@ export class EventSources {
     ];
   }
 
-  #handOver(resource: Resource, event: InformerEvent<KubeObject>, isOwn: boolean): void {
-    const { options, lostTriggers } = this.#sources;
-    if (isOwn && event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
-    if (isOwn && event.type === "delete") lostTriggers.forget(keyOf(event.object.metadata));
-    options.onWatchEvent?.(resource, event, (key) => this.#enqueue(key, resource, event));
+  /** Returns the handler that calls `onWatchEvent`. It allocates nothing per event. */
+  #handOver(resource: Resource, isOwn: boolean): (event: InformerEvent<KubeObject>) => void {
+    const { options } = this.#sources;
+    let current: InformerEvent<KubeObject>;
+    const enqueue = (key: string): void => this.#enqueue(key, resource, current);
+    return (event) => {
+      current = event;
+      if (isOwn && event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
+      options.onWatchEvent?.(resource, event, enqueue);
+    };
   }
 
   /** An event of the resource type that the controller reconciles. */

@@ -45,6 +45,7 @@ export class JobDelays {
     const { uid } = job.metadata;
     if (event.type === "delete") return void this.#waiting.delete(uid);
     const before = event.type === "update" && event.old.metadata.uid === uid ? event.old : undefined;
+    if (before && hasSameTimes(job, before)) return;
     if (!before) this.#report("cronjob_schedule", job, scheduleDelay(job));
     if (!before || !startDelay(before)) this.#report("job_start", job, startDelay(job));
     if (!isComplete(job) || (before && isComplete(before))) return;
@@ -73,6 +74,12 @@ export class JobDelays {
   #report(delay: JobDelay, job: DeepReadonly<Job>, measured: TimestampDelay | undefined): void {
     if (measured && measured.endedAt >= this.#options.since) this.#options.onDelay(delay, job, measured);
   }
+}
+
+/** Most updates only count pods. */
+function hasSameTimes({ spec, status }: DeepReadonly<Job>, old: DeepReadonly<Job>): boolean {
+  const { startTime, conditions } = old.status;
+  return status.startTime === startTime && status.conditions === conditions && spec.suspend === old.spec.suspend;
 }
 
 const JOB_CONTROLLER = "kubernetes.io/job-controller";

@@ -75,7 +75,7 @@ function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, wi
 /** Index from dependencies to the evaluated objects whose findings have them. */
 export class Dependencies {
   readonly #dependents: Map<Dependency, Set<string>> = new Map();
-  readonly #dependencies: Map<string, ReadonlySet<Dependency>> = new Map();
+  readonly #dependencies: Map<string, readonly Dependency[]> = new Map();
   /** Number of dependencies per type. Most changes are to a type without any. */
   readonly #types: Map<string, number> = new Map();
   /** Number of dependencies that may be on a label. They are rare, and an object has many labels. */
@@ -83,11 +83,11 @@ export class Dependencies {
 
   /** Replaces the dependencies of the evaluated object with this key. */
   set(key: string, dependencies: ReadonlySet<Dependency>): void {
-    const before = this.#dependencies.get(key);
-    if (!before && dependencies.size === 0) return;
-    for (const dependency of before ?? []) this.#remove(dependency, key);
+    const before = this.#dependencies.get(key) ?? [];
+    if (before.length === dependencies.size && before.every((dependency) => dependencies.has(dependency))) return;
+    for (const dependency of before) this.#remove(dependency, key);
     for (const dependency of dependencies) this.#add(dependency, key);
-    if (dependencies.size > 0) this.#dependencies.set(key, dependencies);
+    if (dependencies.size > 0) this.#dependencies.set(key, [...dependencies]);
     else this.#dependencies.delete(key);
   }
 
@@ -97,7 +97,7 @@ export class Dependencies {
 
   /** What changes with this object, if an evaluated object depends on it. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
-    if (!this.#types.has(typeKey(resource))) return [];
+    if (this.#types.size === 0 || !this.#types.has(typeKey(resource))) return [];
     return dependenciesOn(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
   }
 

@@ -396,10 +396,11 @@ class EvaluationView implements ClusterView {
     const owner = controllerOf(object);
     if (!owner) return undefined;
     const { namespace } = object.metadata;
+    const found = this.#parts.objects.ownerOf(object);
     // The owner may have no namespace.
-    this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
+    if (!found?.metadata.namespace) this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
     if (namespace) this.#dependencies.add(byName(typeOfOwner(owner), { namespace, name: owner.name }));
-    return this.#parts.objects.ownerOf(object);
+    return found;
   }
 
   unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {

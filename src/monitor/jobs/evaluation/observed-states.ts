@@ -27,10 +27,10 @@ export class StateObservation {
     const name = hashOf(what);
     const token = hashOf(value);
     const before = this.#states?.get(name) ?? this.#before?.get(name);
-    const sinceMs = before && before.token === token ? before.sinceMs : now;
+    const state = before?.token === token ? before : { token, sinceMs: now };
     this.#states ??= new Map();
-    this.#states.set(name, { token, sinceMs });
-    return sinceMs;
+    this.#states.set(name, state);
+    return state.sinceMs;
   }
 
   /** States to remember. If some checks did not run or did not know everything, unseen states may continue. */

@@ -87,6 +87,8 @@ export class EvaluationControllers {
   readonly #objects: ObjectReader;
   readonly #running: Running[] = [];
   #owners = 0;
+  /** The last event that affected no other object. */
+  #harmless: InformerEvent<KubeObject> | undefined;
 
   constructor(options: EvaluationControllersOptions) {
     this.#options = options;
@@ -206,7 +208,9 @@ export class EvaluationControllers {
     const isEvaluated = resource === evaluator.type.resource && evaluator.type.select?.(object) !== false;
     if (isEvaluated && (!old || evaluator.needsEvaluation(object, old)))
       evaluateSoon(running, object.metadata, enqueue);
-    if (old && !affectsOthers(resource, object, old)) return;
+    // Each evaluator that reads the type gets the same event.
+    if (event === this.#harmless) return;
+    if (old && !affectsOthers(resource, object, old)) return void (this.#harmless = event);
     this.#evaluateAffected(running, resource, object, enqueue);
     if (old) this.#evaluateAffected(running, resource, old, enqueue);
   }

@@ -36,7 +36,7 @@ import { RecordingWriter } from "./writer.ts";
 export interface ReconcileRunnerOptions {
   readonly controller: string;
   readonly resource: Resource;
-  readonly options: Pick<ControllerOptions<KubeObject, string>, "reconcile" | "onDeleted">;
+  readonly options: Pick<ControllerOptions<KubeObject, string>, "reconcile" | "onDeleted" | "onWatchEvent">;
   readonly intervals: readonly Interval[];
   readonly timeoutMs: number | undefined;
   readonly client: LiveReader & Writer;
@@ -86,7 +86,8 @@ export class ReconcileRunner {
     const failed = gate.hasUnconfirmedWrites(key) ? await this.#resolveWrites(key, stop) : undefined;
     const cached = caches.require(resource);
     const object = cached.cache.lister.get(key);
-    const fallback = lostTriggers.start(entry);
+    // With `onWatchEvent`, a change without a reconcile is normal.
+    const fallback = this.#options.options.onWatchEvent ? undefined : lostTriggers.start(entry);
     if (object) fallback?.read(cached, object);
     const stale = failed ? [] : gate.staleFor(key, object?.metadata.uid);
     const isReady = !failed && stale.length === 0;
