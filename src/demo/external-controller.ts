@@ -1,7 +1,7 @@
 import { type ExchangeRequest, type Log, resolveEnv, type Transport } from "../runtime/base/index.ts";
 import { InformerSet } from "../runtime/cache/index.ts";
 import { Listener, metricsApp } from "../runtime/server/index.ts";
-import { KubeClient, resources } from "../runtime/kube/index.ts";
+import { KubeClient, type Resource, resources } from "../runtime/kube/index.ts";
 import { PrometheusMeter } from "../runtime/telemetry/index.ts";
 
 /** A controller in another process, as far as the sidecar can tell: it caches Jobs and exports the version of its cache. */
@@ -45,16 +45,19 @@ export async function startExternalController(
 /** A transport that can delay watch events. */
 export class DelayedEvents implements Transport {
   readonly exchange: Transport["exchange"];
+  #pausedPath = "";
   #resumed: PromiseWithResolvers<void> | undefined;
 
   constructor(transport: Pick<Transport, "exchange">) {
     this.exchange = async (request) => {
       const response = await transport.exchange(request);
-      return isWatch(request) ? { ...response, body: this.#delayed(response.body) } : response;
+      return isWatch(request) ? { ...response, body: this.#delayed(request.path, response.body) } : response;
     };
   }
 
-  pause(): void {
+  /** Defaults to the watches of all types. */
+  pause(type?: Resource): void {
+    this.#pausedPath = type ? `/${type.resource}?` : "";
     this.#resumed ??= Promise.withResolvers();
   }
 
@@ -68,9 +71,9 @@ export class DelayedEvents implements Transport {
     return Promise.resolve();
   }
 
-  async *#delayed(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *#delayed(path: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of body) {
-      await this.#resumed?.promise;
+      if (path.includes(this.#pausedPath)) await this.#resumed?.promise;
       yield chunk;
     }
   }

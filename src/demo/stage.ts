@@ -3,15 +3,23 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
 import { Controller, type ManagedController } from "../runtime/controller/index.ts";
-import { type Cluster, controllerOf, defineResource, loadCluster, resources } from "../runtime/kube/index.ts";
+import {
+  type Cluster,
+  controllerOf,
+  defineResource,
+  loadCluster,
+  type ObjectMeta,
+  type Resource,
+  resources,
+} from "../runtime/kube/index.ts";
 import type { Profile } from "../monitor/profiles/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
-import { Sidecar } from "../monitor/sidecar/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/index.ts";
 import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
+import { RunningSidecar, type SidecarUrls } from "./running-sidecar.ts";
 
-const NAMESPACE = "shop";
+export const NAMESPACE = "shop";
 /** Name of the controller of TerraformRuns, as a target. */
 export const RUNNER = "job-runner";
 /** Name of the external controller, as a target and as its cache. */
@@ -35,6 +43,10 @@ export interface Stage extends AsyncDisposable {
   readonly runnerEvents: DelayedEvents;
   /** Runs a controller with 100 objects and slow reconciles. The caller stops it. */
   startOrders(syncPeriodMs: number): Manager;
+  /** What the cluster stores during `work` has timestamps from that long ago. */
+  backdate<R>(ageMs: number, work: () => Promise<R>): Promise<R>;
+  /** With the default thresholds. A sidecar dates a change by its arrival, so only a new one believes backdated timestamps. */
+  restartSidecar(): Promise<unknown>;
   /** Aborts if the sidecar fails. */
   readonly failed: AbortSignal;
 }
@@ -45,9 +57,15 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
     for (const closer of closers.splice(0).reverse()) await closer();
   };
   try {
-    const cluster = await EmbeddedCluster.start({ http: true });
+    let lateMs = 0;
+    const clock = { ...systemClock, now: (): number => systemClock.now() - lateMs };
+    const backdate: Stage["backdate"] = (ageMs, work) => {
+      lateMs = ageMs;
+      return work().finally(() => (lateMs = 0));
+    };
+    const cluster = await EmbeddedCluster.start({ http: true, clock });
     closers.push(() => cluster[Symbol.asyncDispose]());
-    cluster.register({ ...terraformRuns, subresources: ["status"] });
+    for (const type of [terraformRuns, backups]) cluster.register({ ...type, subresources: ["status"] });
     closers.push(simulateJobs(cluster));
 
     const folder = await mkdtemp(join(tmpdir(), "stalewatch-"));
@@ -76,26 +94,20 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
       status: runner = "",
       health: runnerHealth = "",
     } = await manager.whenListening();
-    const sidecar = new Sidecar({
-      cluster: connection,
-      targets: [targetOf(EXTERNAL, external.url), targetOf(RUNNER, runnerMetrics)],
-      profiles: [runnerProfile],
-      metricsBindAddress: "127.0.0.1:0",
-      healthProbeBindAddress: "127.0.0.1:0",
-      statusBindAddress: "127.0.0.1:0",
-      ...SHORT_TIMES,
-      version,
-      env: { log },
-    });
-    const stop = new AbortController();
-    const failed = new AbortController();
-    const running = sidecar.run({ signal: stop.signal }).catch((error: unknown) => failed.abort(error));
-    closers.push(() => {
-      stop.abort();
-      return running;
-    });
-    const { metrics = "", health = "", status = "" } = await sidecar.whenListening();
-    const urls = { metrics, health, status, runner, runnerMetrics, runnerHealth };
+    const sidecar = new RunningSidecar();
+    closers.push(() => sidecar.stop());
+    const startSidecar = (times: typeof SHORT_TIMES): Promise<SidecarUrls> => {
+      const targets = [targetOf(EXTERNAL, external.url), targetOf(RUNNER, runnerMetrics)];
+      return sidecar.start({
+        cluster: connection,
+        targets,
+        profiles: [runnerProfile],
+        ...times,
+        version,
+        env: { log },
+      });
+    };
+    const urls = { ...(await startSidecar(SHORT_TIMES)), runner, runnerMetrics, runnerHealth };
     const startOrders = ordersController(cluster, connection, log);
     return {
       cluster,
@@ -104,7 +116,9 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
       external,
       runnerEvents,
       startOrders,
-      failed: failed.signal,
+      backdate,
+      restartSidecar: () => startSidecar({ ...SHORT_TIMES, thresholds: [] }),
+      failed: sidecar.failed,
       [Symbol.asyncDispose]: close,
     };
   } catch (error) {
@@ -157,21 +171,16 @@ function ordersController({ objects }: EmbeddedCluster, cluster: Cluster, log: L
   };
 }
 
-/** Creates a Job whose image does not exist. */
-export function createStuckJob({ cluster }: Stage, name: string): void {
-  const container = { name: "main", image: "registry.example.com/export:v9" };
+/** `outcome` is a value of `OUTCOME_ANNOTATION`. */
+export function createJob(
+  { cluster }: Stage,
+  metadata: Pick<ObjectMeta, "name" | "ownerReferences">,
+  { image, outcome, ...pod }: { readonly image: string; readonly outcome: string; readonly schedulerName?: string },
+): void {
+  const containers = [{ name: "main", image: `registry.example.com/${image}` }];
   cluster.objects.create(resources.jobs, {
-    metadata: { name, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: "image-pull-fails" } },
-    spec: { template: { spec: { restartPolicy: "Never", containers: [container] } } },
-  });
-}
-
-/** Creates a Job for a scheduler that does not run. */
-export function createUnscheduledJob({ cluster }: Stage, name: string): void {
-  const containers = [{ name: "main", image: "registry.example.com/train:v2" }];
-  cluster.objects.create(resources.jobs, {
-    metadata: { name, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: "not-scheduled" } },
-    spec: { template: { spec: { restartPolicy: "Never", schedulerName: "volcano", containers } } },
+    metadata: { ...metadata, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: outcome } },
+    spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers, ...pod } } },
   });
 }
 
@@ -190,6 +199,14 @@ const terraformRuns = defineResource({
   version: "v1",
   kind: "TerraformRun",
   resource: "terraformruns",
+});
+
+/** Has no profile. */
+export const backups: Resource = defineResource({
+  group: "example.com",
+  version: "v1",
+  kind: "Backup",
+  resource: "backups",
 });
 
 const runnerProfile: Profile = {
@@ -212,7 +229,11 @@ function jobRunner(): ManagedController {
         const spec = { template: { spec: { restartPolicy: "Never", containers } } };
         await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
       }
-      await write.patchStatus(run, { phase: "Applying", observedGeneration: run.metadata.generation });
+      await write.patchStatus(
+        run,
+        { phase: "Applying", observedGeneration: run.metadata.generation },
+        { fieldManager: RUNNER },
+      );
     },
   });
 }

@@ -1,12 +1,27 @@
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
+import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { packedProduct } from "./harness/index.ts";
 
+/** Without the variables of npm, with which the demo would print npx. */
+const ENV = { PATH: process.env["PATH"], TMPDIR: process.env["TMPDIR"] };
+
+/** Runs the commands that the demo suggests at its end, and returns their outputs by their first argument and the next. */
+async function explore(output: string): Promise<Record<string, string>> {
+  const [setting, ...lines] = output.slice(output.indexOf("export KUBECONFIG")).trim().split(/\n +/);
+  const outputs: Record<string, string> = {};
+  for (const line of lines.filter((one) => !one.startsWith("kubectl "))) {
+    const { stdout } = await promisify(execFile)("sh", ["-c", `${setting}; ${line}; echo "exit $?"`], { env: ENV });
+    outputs[line.split(" ").slice(1, 3).join(" ")] = stdout;
+  }
+  return outputs;
+}
+
 /** Plays the whole demo, then calls `during` while it still runs. */
 async function play(during: (output: string) => Promise<void>): Promise<string> {
-  const child = spawn(process.execPath, [packedProduct().bin, "demo"]);
+  const child = spawn(process.execPath, [packedProduct().bin, "demo"], { env: ENV });
   onTestFinished(() => void child.kill("SIGKILL"));
   const closed = once(child, "close");
   const { promise: played, resolve } = Promise.withResolvers<void>();
@@ -24,7 +39,7 @@ async function play(during: (output: string) => Promise<void>): Promise<string> 
   return out;
 }
 
-describe("stalewatch demo, in real time", () => {
+describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
   it("finds a stuck Job, tolerates a stale cache, finds a stale cache and a silent controller, and cleans up", async () => {
     let urls: readonly string[] = [];
     const output = await play(async (text) => {
@@ -32,6 +47,16 @@ describe("stalewatch demo, in real time", () => {
       expect(urls).toHaveLength(6);
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
+      expect(await explore(text)).toEqual({
+        jobs: expect.stringMatching(/Job\/export +warning +\d\dm[^]*4 of 6 Jobs healthy, 1 failed.\nexit 0/),
+        "jobs export": expect.stringContaining("Insufficient cpu"),
+        "explain unschedulable": expect.stringContaining("## unschedulable"),
+        "wait job/export": expect.stringContaining("Job shop/export is blocked.\nexit 10"),
+        "cronjobs invoices": expect.stringMatching(/invoices +failed/),
+        controllers: expect.stringMatching(/^backup-operator +warning +1 [^]*^1 of \d+ controllers needs/m),
+        "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
+        "lag --all": expect.stringMatching(/^billing /m),
+      });
     });
     const [, first = "", second = "", third = "", silent = "", unanswered = "", fourth = ""] = output.split(
       /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
@@ -42,7 +67,7 @@ describe("stalewatch demo, in real time", () => {
     const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);
 
-    const [, min, max] = /^billing +billing +jobs\.batch +lagging +([\d.]+)-([\d.]+)s /m.exec(third) ?? [];
+    const [, min, max] = /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(third) ?? [];
     const [, lag] = /The true lag is ([\d.]+) seconds\./.exec(third) ?? [];
     // The demo rounds the true lag.
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);

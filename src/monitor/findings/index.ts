@@ -12,7 +12,7 @@ export {
   RootCauses,
   serverFinding,
 } from "./root-causes.ts";
-export { identifier, kubectl, shell } from "./shell.ts";
+export { identifier, kubectl, shellQuoted, shell } from "./shell.ts";
 export * from "./since.ts";
 export { countJobs, countYoung, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
 export * from "./text.ts";

@@ -30,9 +30,13 @@ export function identifier(text: string): Word {
   return { word: checked(text, IDENTIFIER) };
 }
 
-/** Backslashes stay outside the quotes, because fish reads them as escapes there too. */
 export function jsonWord(value: object): Word {
-  return { word: `'${oneLine(JSON.stringify(value)).replaceAll(/['\\]/g, "'\\$&'")}'` };
+  return { word: shellQuoted(oneLine(JSON.stringify(value))) };
+}
+
+/** Returns any text as one word. Backslashes stay outside the quotes, because fish reads them as escapes there too. */
+export function shellQuoted(text: string): string {
+  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll(/['\\]/g, "'\\$&'")}'`;
 }
 
 function wordOf(value: string | Word): string {

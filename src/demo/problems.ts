@@ -1,0 +1,64 @@
+// What the demo leaves to explore. The problems are backdated, so that the commands find them with their default thresholds.
+import { rfc3339 } from "../monitor/findings/index.ts";
+import { isFinishedJob, KubeClient, type OwnerReference, resources } from "../runtime/kube/index.ts";
+import type { Narrator } from "./narrator.ts";
+import { backups, createJob, NAMESPACE, type Stage } from "./stage.ts";
+
+export const WAITING_JOB = "export";
+export const FAILED_CRONJOB = "invoices";
+export const OPERATOR = "backup-operator";
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
+const AGE_MS = 42 * MINUTE_MS;
+
+/** A Job finds no node, the last run of a CronJob has failed, and an operator without a profile has stopped answering. */
+export async function createProblems(stage: Stage, narrator: Narrator): Promise<void> {
+  const { objects, clock } = stage.cluster;
+  const dueMinute = Math.floor((clock.now() - AGE_MS) / MINUTE_MS);
+  // The checks read the names of the field managers, which only a client has.
+  const client = new KubeClient({ transport: stage.cluster.transport(), fieldManager: "kubectl" });
+  const owner = await stage.backdate(2 * DAY_MS, async () => {
+    objects.create(resources.deployments, {
+      metadata: { namespace: "backups", name: OPERATOR },
+      spec: { replicas: 1 },
+      status: { observedGeneration: 1, replicas: 1, readyReplicas: 1 },
+    });
+    await createAnsweredBackups(client);
+    return createDailyCronJob(stage, dueMinute * MINUTE_MS);
+  });
+  await stage.backdate(clock.now() - dueMinute * MINUTE_MS, async () => {
+    const run = { name: `${FAILED_CRONJOB}-${dueMinute}`, ownerReferences: [owner] };
+    createJob(stage, { name: WAITING_JOB }, { image: "export:v8", outcome: "unschedulable" });
+    createJob(stage, run, { image: "invoices:v3", outcome: "fails 1s" });
+    await client.patch(
+      backups,
+      { namespace: NAMESPACE, name: "orders" },
+      { type: "merge", body: { spec: { keep: 30 } } },
+    );
+    await narrator.until("the failed run", () =>
+      objects.list(resources.jobs).some((job) => job.metadata.name === run.name && isFinishedJob(job)),
+    );
+  });
+}
+
+async function createAnsweredBackups(client: KubeClient): Promise<void> {
+  const answer = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
+  for (const name of ["orders", "photos", "users"]) {
+    const metadata = { namespace: NAMESPACE, name };
+    await client.create(backups, { metadata, spec: { keep: 7 } });
+    await client.patch(backups, metadata, answer, { subresource: "status", fieldManager: OPERATOR });
+  }
+}
+
+/** The embedded cluster has no controller for it, so its next run must be far ahead. */
+function createDailyCronJob({ cluster }: Stage, dueMs: number): OwnerReference {
+  const due = new Date(dueMs);
+  const schedule = `${due.getUTCMinutes()} ${due.getUTCHours()} * * *`;
+  const { metadata } = cluster.objects.create(resources.cronJobs, {
+    metadata: { namespace: NAMESPACE, name: FAILED_CRONJOB },
+    spec: { schedule, timeZone: "Etc/UTC", jobTemplate: { spec: {} } },
+    status: { lastScheduleTime: rfc3339(dueMs), lastSuccessfulTime: rfc3339(dueMs - DAY_MS + MINUTE_MS) },
+  });
+  return { apiVersion: "batch/v1", kind: "CronJob", name: metadata.name, uid: metadata.uid, controller: true };
+}
