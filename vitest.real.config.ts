@@ -54,6 +54,9 @@ const COMPUTING_MS = 600_000;
 /** Run in real time, so a low priority would make them time out. */
 const browser = filesOf(["demo", "status-page", "status-page-memory"]);
 
+/** Build dist/ again, so nothing else may pack the checkout at the same time. */
+const release = filesOf(["release-files"]);
+
 // .ci/run runs several projects side by side.
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
@@ -81,6 +84,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
             ...lag,
             ...packaging,
             ...browser,
+            ...release,
           ],
           globalSetup: ["test/real/harness/global-setup.ts"],
         },
@@ -102,6 +106,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
       {
         extends: true,
         test: { name: "packaging", include: packaging, testTimeout: COMPUTING_MS, hookTimeout: COMPUTING_MS },
+      },
+      {
+        extends: true,
+        test: { name: "release", include: release, testTimeout: COMPUTING_MS, hookTimeout: COMPUTING_MS },
       },
       { extends: true, test: { name: "browser", include: browser } },
     ],

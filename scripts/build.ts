@@ -100,6 +100,7 @@ async function bundleCommands(): Promise<void> {
           // An ES module that imports a module of Node calls all its getters, which load fetch and Web Crypto.
           format: "cjs",
           entryFileNames: "main.cjs",
+          dynamicImportInCjs: false, // the single executable has only `require`
           // As deep as the sources of the commands, which find other files relative to themselves.
           chunkFileNames: "chunks/[name].cjs",
           // Node needs twice the memory for a file with other characters.

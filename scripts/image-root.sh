@@ -3,7 +3,7 @@
 # Run `npm run build` first. Usage, from the repository's root: scripts/image-root.sh DIR
 set -eu
 root=${1:?"usage: scripts/image-root.sh DIR"}
-node=$(command -v node)
+node=$(PATH="$PWD/node_modules/.bin:$PATH" && command -v node) # the pinned one, however the image is built
 mkdir -p "$root/usr/local/bin" "$root/etc" "$root/app" "$root/tmp"
 chmod 1777 "$root/tmp"
 cp "$(readlink -f "$node")" "$root/usr/local/bin/node"
@@ -19,3 +19,4 @@ cp -r dist/cli dist/commit "$root/app/dist/"
 # For `stalewatch explain`.
 mkdir "$root/app/docs"
 cp -r docs/runbooks "$root/app/docs/"
+chmod -R a+rX "$root" # whatever the umask is

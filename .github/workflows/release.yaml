@@ -1,4 +1,4 @@
-# Publishes the image, the chart and the package for a tag. See CONTRIBUTING.md.
+# Publishes the executables, the image, the chart and the package for a tag. See CONTRIBUTING.md.
 name: Release
 on:
   push:
@@ -9,8 +9,29 @@ jobs:
   test:
     uses: ./.github/workflows/test.yaml
 
+  executable:
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15-intel, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm ci --ignore-scripts && npm run executable && release/stalewatch demo --for 1m
+      - uses: actions/upload-artifact@v4
+        with:
+          name: executable-${{ matrix.runner }}
+          path: release/*.tar.gz
+          if-no-files-found: error
+
   publish:
-    needs: test
+    needs: [test, executable]
     runs-on: ubuntu-24.04
     environment: release
     timeout-minutes: 60
@@ -34,6 +55,11 @@ jobs:
       - uses: sigstore/cosign-installer@v4.0.0
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
+      - uses: actions/download-artifact@v5
+        with:
+          pattern: executable-*
+          merge-multiple: true
+          path: ${{ runner.temp }}/release
       - name: Create the files of the release
         run: |
           image="${REGISTRY:?set this variable of the repository}/${GITHUB_REPOSITORY,,}"
@@ -42,6 +68,7 @@ jobs:
           # npm accepts provenance only for a package that names its repository.
           npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
           scripts/release-files.sh "$GITHUB_REF_NAME" "$image" "$RUNNER_TEMP/release"
+          node scripts/release/manifests.ts "$RUNNER_TEMP/release" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
         env:
           REGISTRY: ${{ vars.REGISTRY }}
       - uses: docker/login-action@v3

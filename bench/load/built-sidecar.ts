@@ -96,7 +96,7 @@ export class BuiltSidecar implements AsyncDisposable {
 /** Builds the package in this folder and returns the path of the command. Without the source next to it, it runs the bundle. */
 export function buildCommand(folder: string, checkout: string = root): string {
   execFileSync(process.execPath, [join(checkout, "scripts/build.ts")], { stdio: "inherit" });
-  for (const part of ["bin", "dist/cli", "package.json"]) {
+  for (const part of ["bin", "dist/cli", "dist/commit", "package.json"]) {
     cpSync(join(checkout, part), join(folder, part), { recursive: true });
   }
   return join(folder, "bin/stalewatch.js");

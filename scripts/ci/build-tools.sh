@@ -86,7 +86,7 @@ operator_crds() {
   done
 }
 
-for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1; do
+for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6; do
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
 provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2

@@ -1,8 +1,8 @@
-import { readFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
+import { posix } from "node:path";
 import { allChecks, type CheckInfo, renamedCheck, renderCheckInfo } from "../../monitor/checks/index.ts";
 import { alerts as alertRules, ruleFile } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
+import { locationOf, readPackaged } from "./installation.ts";
 import { renamedAlert } from "../deprecated.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { outputFlags, type OutputSettings, print, renderTable } from "../output.ts";
@@ -19,7 +19,7 @@ export const command: Command<OutputSettings> = {
   async run(settings, { terminal, argument: name }) {
     const renamed = name === undefined ? undefined : (renamedCheck(name) ?? renamedAlert(name));
     if (renamed !== undefined) note(terminal, `${name} is deprecated: use ${renamed}`);
-    const { result, text } = name === undefined ? listAll() : await explain(renamed ?? name);
+    const { result, text } = name === undefined ? listAll() : explain(renamed ?? name);
     await print(terminal, settings, result, () => text);
     return EXIT.success;
   },
@@ -47,7 +47,7 @@ function checkTable(listed: readonly CheckInfo[]): string {
   );
 }
 
-async function explain(typed: string): Promise<Explanation> {
+function explain(typed: string): Explanation {
   const isTyped = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
   const check = allChecks.find(({ id }) => isTyped(id));
   if (check) return { result: checkView(check), text: renderCheckInfo(check) };
@@ -58,7 +58,7 @@ async function explain(typed: string): Promise<Explanation> {
     return { result: withReason.map(checkView), text: others.length === 0 ? renderCheckInfo(first) : text };
   }
   const alert = alerts.find(isTyped);
-  if (alert !== undefined) return await explainAlert(alert);
+  if (alert !== undefined) return explainAlert(alert);
   const names = [...new Set([...allChecks.flatMap((other) => [other.id, ...reasonsOf(other)]), ...alerts])];
   throw unknownName("unknown check, reason or alert", typed, names, "run stalewatch explain to list all");
 }
@@ -81,10 +81,11 @@ function seconds(ms: number = Number.POSITIVE_INFINITY): number | null {
 
 const RELATIVE_LINK = /\]\((?!https?:)([^)\s]+)\)/g;
 
-async function explainAlert(alert: string): Promise<Explanation> {
-  const url = new URL(`../../../docs/runbooks/${alert}.md`, import.meta.url);
-  const runbook = await readFile(url, "utf8");
-  const text = runbook.replace(RELATIVE_LINK, (_, path: string) => `](${fileURLToPath(new URL(path, url))})`);
+const RUNBOOKS = "docs/runbooks";
+
+function explainAlert(alert: string): Explanation {
+  const runbook = readPackaged(`${RUNBOOKS}/${alert}.md`);
+  const text = runbook.replace(RELATIVE_LINK, (_, path: string) => `](${locationOf(posix.join(RUNBOOKS, path))})`);
   const rules = ruleFile().groups.flatMap((group) => group.rules.filter((rule) => rule.alert === alert));
   return { result: { alert, rules, runbook: text }, text };
 }

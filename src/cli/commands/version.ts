@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
 import { version } from "../../runtime/base/index.ts";
 import type { Command } from "./definition.ts";
+import { isClone, readPackaged } from "./installation.ts";
 import { EXIT } from "../errors.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 
@@ -18,8 +18,7 @@ export const command: Command<OutputSettings> = {
 
 /** The build writes dist/commit. In a clone, Git knows the commit. */
 async function commit(): Promise<string> {
-  const built = new URL("../../commit", import.meta.url);
-  if (existsSync(built)) return readFileSync(built, "utf8").trim() || "unknown";
+  if (!isClone()) return readPackaged("dist/commit").trim() || "unknown";
   const { spawnSync } = await import("node:child_process");
   const { status, stdout } = spawnSync("git", ["rev-parse", "HEAD"], { cwd: import.meta.dirname, encoding: "utf8" });
   return status === 0 ? stdout.trim() : "unknown";

@@ -11,6 +11,7 @@ export type Tool =
   | "kube-scheduler"
   | "kubectl"
   | "helm"
+  | "crane"
   | "elector"
   | "informer-bench"
   | "external-secrets"
