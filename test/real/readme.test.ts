@@ -15,14 +15,22 @@ import {
   requireTool,
   sharedCluster,
 } from "./harness/index.ts";
+import { createJob } from "./jobs.ts";
 
 const blocks = codeBlocks(read("README.md"));
 const printed = blocks
   .filter(({ language }) => language === "sh")
   .flatMap(({ text }) => text.replaceAll("\\\n", "").trimEnd().split("\n"));
 
-/** .ci/run has the first two, and chart.test.ts the third. The packed product is installed with the last one. */
-const RUN_ELSEWHERE = ["npm ci && npm run demo", "npm ci && npm test", "helm install ", "npm install ../stalewatch/"];
+const RUN_ELSEWHERE = [
+  "npm ci && npm run demo", // .ci/run
+  "npm ci && npm test",
+  "npm ci && npm run executable", // release-files.test.ts
+  'export PATH="$PWD/release:$PATH"',
+  "npm run image -- ",
+  "helm install ", // chart.test.ts
+  "npm install ../stalewatch/", // installs the packed product
+];
 
 /** Rejects unless the exit code is 0. */
 async function shellOutput(line: string, cwd: string, env: Record<string, string>): Promise<string> {
@@ -33,16 +41,18 @@ async function shellOutput(line: string, cwd: string, env: Record<string, string
 describeReal("the commands of the README", [...clusterTools, "kubectl", "prometheus"], () => {
   const used = new Set<string>();
   const running = new AsyncDisposableStack();
+  let namespace: string;
   let directory: string;
   let env: Record<string, string>;
   let prometheus: Prometheus;
 
   beforeAll(async () => {
     const access = sharedCluster();
-    const namespace = await access.namespace("readme-commands");
+    namespace = await access.namespace("readme-commands");
     directory = join(packedProduct().project, namespace);
     mkdirSync(directory);
     symlinkSync(requireTool("kubectl"), join(directory, "kubectl"));
+    symlinkSync(packedProduct().bin, join(directory, "stalewatch"));
     writeFileSync(join(directory, "controller.mts"), blocks.find(({ file }) => file === "controller.mts")?.text ?? "");
     const PATH = [directory, dirname(process.execPath), process.env["PATH"]].join(delimiter);
     env = { PATH, KUBECONFIG: access.kubeconfig({ namespace }) };
@@ -62,7 +72,7 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
   }
 
   function serve(start: string): Daemon {
-    // npx starts more processes, so SIGTERM must reach a whole process group.
+    // The shell starts more processes, so SIGTERM must reach a whole process group.
     const args = ["-c", `trap 'trap - TERM; kill 0' TERM; ${lineOf(start)} & wait`];
     return new Daemon({ name: start.replaceAll(" ", "-"), command: "setsid", args: ["sh", ...args], directory, env });
   }
@@ -78,29 +88,37 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
   });
 
   test.each([
-    ["npx stalewatch jobs", /of \d+ Jobs? healthy/],
-    ["npx stalewatch cronjobs", /LAST SUCCESS|No CronJobs/],
-    ["npx stalewatch controllers", /^job +\w+/m],
-    ["npx stalewatch doctor", /^ok /m],
+    ["stalewatch jobs", /of \d+ Jobs? healthy/],
+    ["stalewatch cronjobs", /LAST SUCCESS|No CronJobs/],
+    ["stalewatch controllers", /^job +\w+/m],
+    ["stalewatch doctor", /^ok /m],
   ])("%s answers", async (command, answer) => {
     expect(await run(command)).toMatch(answer);
   });
 
   test("a dump has the Job", async () => {
     await run("kubectl get");
-    expect(await run("npx stalewatch jobs -f")).toMatch(/of \d+ Jobs? healthy/);
+    expect(await run("stalewatch jobs -f")).toMatch(/of \d+ Jobs? healthy/);
   });
 
   test("lag shows the caches, and run serves the page", async () => {
-    const sidecar = serve("npx stalewatch run");
+    const sidecar = serve("stalewatch run");
     running.defer(() => sidecar.kill("SIGTERM"));
-    expect(await run("npx stalewatch lag", { STALEWATCH_FOR: "5s" })).toMatch(/^No stale caches found: \d+ fresh/m);
+    expect(await run("stalewatch lag", { STALEWATCH_FOR: "5s" })).toMatch(/^No stale caches found: \d+ fresh/m);
     await sidecar.whenReady(async () => (await fetch("http://localhost:8083")).ok);
     expect(await (await fetch("http://localhost:8083")).text()).toContain("shop");
   });
 
+  test("wait says why a Job has failed", async () => {
+    await createJob(sharedCluster(), namespace, "migrate", { activeDeadlineSeconds: 1 });
+    await expect(run("stalewatch wait")).rejects.toMatchObject({
+      code: 10,
+      stdout: expect.stringContaining("DeadlineExceeded"),
+    });
+  });
+
   test("tune lists the controller", async () => {
-    expect(await run("npx stalewatch tune")).toContain("runner");
+    expect(await run("stalewatch tune")).toContain("runner");
   });
 
   test("no command is left out", () => {

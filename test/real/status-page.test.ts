@@ -96,6 +96,10 @@ async function startIngress(upstream: string, more = ""): Promise<AsyncDisposabl
   return Object.assign(nginx, { url: `https://ops.example.com:${port}/stalewatch` });
 }
 
+function screenshotFolder(): string {
+  return process.env["SCREENSHOTS"] ?? states.cluster.directory;
+}
+
 const LOGIN = { ignoreHTTPSErrors: true, httpCredentials: { username: "on-call", password: "test" } };
 
 function alertLink(statusUrl: string, alert: string, labels: Readonly<Record<string, string>>): string {
@@ -181,7 +185,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     test("with everything at once, as in the screenshots", async () => {
       const page = await open(urls.everything);
       await shows(page, ".table", "stalled");
-      const folder = process.env["SCREENSHOTS"] ?? states.cluster.directory;
+      const folder = screenshotFolder();
       await page.screenshot({ path: `${folder}/status-desktop.png`, fullPage: true });
       await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });
       await page.screenshot({ path: `${folder}/status-dark.png` });
@@ -210,22 +214,31 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       expect(await bytesOf(url)).toBeLessThan(40_000);
     });
 
-    test("in the demo, which prints its address first", async () => {
-      const args = [packedProduct().bin, "demo"];
-      await using demo = new Daemon({
-        name: "demo",
-        command: process.execPath,
-        args,
-        directory: states.cluster.directory,
-      });
-      const page = await open(
-        await eventually("the address", () => /^Status page: (\S+)/.exec(readFileSync(demo.log, "utf8"))?.[1]),
-      );
-      await shows(page, "#targets-section", "billing");
-      await page.keyboard.press("p");
-      expect(await defectsOf(page)).toEqual([]);
-      await page.close();
-    });
+    test(
+      "in the demo, which prints its address first and ends as in the screenshots",
+      { timeout: 300_000 },
+      async () => {
+        const args = [packedProduct().bin, "demo", "--for=10m"];
+        await using demo = new Daemon({
+          name: "demo",
+          command: process.execPath,
+          args,
+          directory: states.cluster.directory,
+        });
+        const page = await open(
+          await eventually("the address", () => /^Status page: (\S+)/.exec(readFileSync(demo.log, "utf8"))?.[1]),
+        );
+        await shows(page, "#targets-section", "billing");
+        await eventually("the last scene", () => demo.tail().includes("export KUBECONFIG"), { timeoutMs: 240_000 });
+        // The open page has followed the restart of the sidecar.
+        await shows(page, "#controllers-section", "No answer to the change of Backup");
+        await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });
+        await page.screenshot({ path: `${screenshotFolder()}/status-demo.png` });
+        await page.keyboard.press("p");
+        expect(await defectsOf(page)).toEqual([]);
+        await page.close();
+      },
+    );
   });
 
   test("works by keyboard", async () => {
