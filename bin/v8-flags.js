@@ -15,4 +15,6 @@ export function configureV8(command) {
   if (command !== "run") return;
   // The sidecar runs for long and creates little garbage. Node would reserve 16 MB for it, except in a small container.
   setFlagsFromString("--semi-space-growth-factor=1");
+  // V8 would let the heap grow by 30 % or more during a list, and then mark all caches again after each few megabytes.
+  setFlagsFromString("--heap-growing-percent=20");
 }
