@@ -122,7 +122,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     rmSync(work, { recursive: true });
   });
 
-  describe("the executable, in a root without Node", () => {
+  describe("the executable, in a root without Node, as a user without a home", () => {
     let bare: Root;
 
     beforeAll(async () => {
@@ -135,6 +135,9 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
       symlinkSync("stalewatch", join(bin, "kubectl-stalewatch"));
       cpSync(requireTool("kubectl"), join(bin, "kubectl"), { dereference: true });
       for (const name of ["stalewatch", "kubectl"]) await bare.addLibrariesOf(join(bin, name));
+      // kubectl does not start without this link.
+      mkdirSync(join(bare.path, "proc/self"), { recursive: true });
+      symlinkSync("/bin/stalewatch", join(bare.path, "proc/self/exe"));
       bare.addKubeconfig();
     });
 

@@ -49,7 +49,7 @@ function defaultFiles(
   // Like kubectl, ignores missing files in KUBECONFIG.
   const variable = process.env["KUBECONFIG"] ?? "";
   const listed = variable.split(delimiter).filter((file) => file !== "");
-  const defaultFile = join(homedir(), ".kube", "config");
+  const defaultFile = join(homeFolder(), ".kube", "config");
   const existing = (listed.length > 0 ? listed : [defaultFile]).filter((file) => existsSync(file));
   // An address needs no file, and never gets the token of the pod.
   if (overrides.server || (listed.length > 0 && existing.length > 0)) return existing;
@@ -66,6 +66,15 @@ function defaultFiles(
   if (isPod(serviceAccount) && !namesEntry) return "in-cluster";
   if (existing.length > 0) return existing;
   throw notFound(`no kubeconfig found: KUBECONFIG is not set and ${defaultFile} does not exist`);
+}
+
+/** A container may run as a user who has neither HOME nor an entry in /etc/passwd. Its home is then the root. */
+function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return "/";
+  }
 }
 
 function isPod(serviceAccount: string): boolean {
