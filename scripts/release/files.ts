@@ -1,4 +1,4 @@
-// What the scripts that write the files of a release share.
+// Names and helpers for the scripts that write the files of a release.
 import { spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";

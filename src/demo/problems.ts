@@ -1,4 +1,4 @@
-// What the demo leaves to explore. The problems are backdated, so that the commands find them with their default thresholds.
+// The problems that the demo leaves to explore. They are backdated, so that the commands find them with their default thresholds.
 import { rfc3339 } from "../monitor/findings/index.ts";
 import { isFinishedJob, KubeClient, type OwnerReference, resources } from "../runtime/kube/index.ts";
 import type { Narrator } from "./narrator.ts";

@@ -1,4 +1,4 @@
-// What depends on how Stalewatch was installed: as a clone, a package or a single executable.
+// Hides the differences between a clone, the package and the single executable.
 import { existsSync, readFileSync } from "node:fs";
 import { basename, delimiter, dirname } from "node:path";
 import type * as Sea from "node:sea";

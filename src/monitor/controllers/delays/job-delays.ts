@@ -48,7 +48,11 @@ export class JobDelays {
     if (before && hasSameTimes(job, before)) return;
     if (!before) this.#report("cronjob_schedule", job, scheduleDelay(job));
     if (!before || !startDelay(before)) this.#report("job_start", job, startDelay(job));
-    if (!isComplete(job) || (before && isComplete(before))) return;
+    if (isComplete(job) && !(before && isComplete(before))) this.#awaitPods(job);
+  }
+
+  #awaitPods(job: DeepReadonly<Job>): void {
+    const { uid } = job.metadata;
     if (!(Date.parse(completedAt(job) ?? "") >= this.#options.since)) return;
     this.#waiting.set(uid, job);
     this.#complete(uid);
