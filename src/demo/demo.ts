@@ -196,7 +196,9 @@ class Demo {
 
   async tuneSyncPeriod(): Promise<void> {
     this.#narrator.title("A sync period that is too short");
-    this.#narrator.say("The controller orders reconciles all of its 100 objects every second.");
+    this.#narrator.say(
+      "The controller orders reconciles all of its 100 objects every second. It runs only in this scene.",
+    );
     const seconds = await this.#recommendedSeconds();
     await using manager = this.#stage.startOrders(seconds * 1_000);
     await manager.whenListening();
@@ -239,7 +241,7 @@ class Demo {
   controller ${urls.runnerMetrics}/metrics
   health     ${urls.health}/readyz?verbose
 
-Find them on the page, or in another terminal:
+Find them on the page, or in another terminal. The simulated containers have no logs.
 
   export KUBECONFIG=${shellQuoted(kubeconfig)}
   ${program} jobs
@@ -270,7 +272,7 @@ Find them on the page, or in another terminal:
   async #showJobs(what: string, isExpected: (findings: JobsAnswer["findings"]) => boolean): Promise<void> {
     const answer = await this.#narrator.until(what, async () => {
       const jobs = await this.#answer<JobsAnswer>("/api/v1/jobs");
-      return isExpected(jobs.findings) && jobs;
+      return isExpected(jobs.findings) && jobs.unread.length === 0 && jobs;
     });
     this.#command("jobs", this.#options.renderJobs(answer));
   }

@@ -19,6 +19,8 @@ export async function createProblems(stage: Stage, narrator: Narrator): Promise<
   // The checks read the names of the field managers, which only a client has.
   const client = new KubeClient({ transport: stage.cluster.transport(), fieldManager: "kubectl" });
   const owner = await stage.backdate(2 * DAY_MS, async () => {
+    const status = { allocatable: { cpu: "4" }, conditions: [{ type: "Ready", status: "True" }] };
+    objects.create({ group: "", resource: "nodes" }, { metadata: { name: "node-1" }, status });
     objects.create(resources.deployments, {
       metadata: { namespace: "backups", name: OPERATOR },
       spec: { replicas: 1 },
@@ -29,7 +31,7 @@ export async function createProblems(stage: Stage, narrator: Narrator): Promise<
   });
   await stage.backdate(clock.now() - dueMinute * MINUTE_MS, async () => {
     const run = { name: `${FAILED_CRONJOB}-${dueMinute}`, ownerReferences: [owner] };
-    createJob(stage, { name: WAITING_JOB }, { image: "export:v8", outcome: "unschedulable" });
+    createJob(stage, { name: WAITING_JOB }, { image: "export:v8", outcome: "unschedulable", cpu: "16" });
     createJob(stage, run, { image: "invoices:v3", outcome: "fails 1s" });
     await client.patch(
       backups,

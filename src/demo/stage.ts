@@ -175,9 +175,14 @@ function ordersController({ objects }: EmbeddedCluster, cluster: Cluster, log: L
 export function createJob(
   { cluster }: Stage,
   metadata: Pick<ObjectMeta, "name" | "ownerReferences">,
-  { image, outcome, ...pod }: { readonly image: string; readonly outcome: string; readonly schedulerName?: string },
+  {
+    image,
+    outcome,
+    cpu = "100m",
+    ...pod
+  }: { readonly image: string; readonly outcome: string; readonly cpu?: string; readonly schedulerName?: string },
 ): void {
-  const containers = [{ name: "main", image: `registry.example.com/${image}` }];
+  const containers = [{ name: "main", image: `registry.example.com/${image}`, resources: { requests: { cpu } } }];
   cluster.objects.create(resources.jobs, {
     metadata: { ...metadata, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: outcome } },
     spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers, ...pod } } },

@@ -77,7 +77,7 @@ describe("commands in the docs", () => {
   it("finds the commands of the README", () => {
     const lines = commandLines(read("README.md"));
     expect(lines).toContain("npm run demo");
-    expect(lines.filter((line) => line.startsWith("npx stalewatch run "))).toHaveLength(1);
+    expect(lines.filter((line) => line.startsWith("stalewatch run "))).toHaveLength(1);
   });
 
   it.each([
