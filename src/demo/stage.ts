@@ -143,7 +143,7 @@ const SHORT_TIMES = {
   })),
   probeIntervalMs: 2_000,
   lagBudgetMs: 5_000,
-  targetIntervalMs: 500,
+  targetIntervalMs: 2_000, // also the timeout of a scrape, which a busy machine must meet
 };
 
 function startManager(options: ManagerOptions): Manager {
