@@ -121,7 +121,7 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
     const line = lineOf("stalewatch tune");
     expect(await shellOutput(line, directory, env)).toMatch(/ of 1 controller|runner/);
     // The table names a healthy controller only if there is a remark about it.
-    expect(await shellOutput(`${line} -o json`, directory, env)).toContain('"runner"');
+    expect(await shellOutput(line.replace(" tune ", " tune -o json "), directory, env)).toContain('"runner"');
   });
 
   test("no command is left out", () => {
