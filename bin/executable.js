@@ -30,7 +30,7 @@ function load(path) {
   return loaded.exports;
 }
 
-configureV8(process.argv[2]);
+if (process.argv[2] !== "version") configureV8(process.argv[2]);
 // As with a top-level await, a command that never ends must not look successful.
 process.exitCode = 13;
 void load("dist/cli/main.cjs")

@@ -1,6 +1,4 @@
 #!/usr/bin/env node
-import { configureV8 } from "./v8-flags.js";
-
 // An import would call all getters of these modules, which load many others.
 const builtIn = (name) => process.getBuiltinModule?.(name);
 const module = builtIn("node:module");
@@ -19,7 +17,7 @@ if (!isClone && !builtIn("node:fs").existsSync(bundle)) {
   console.error("error: this package was not built: install it from Git without --ignore-scripts, or use npm pack URL");
   process.exit(2);
 }
-configureV8(process.argv[2]);
+if (process.argv[2] !== "version") (await import("./v8-flags.js")).configureV8(process.argv[2]);
 module.enableCompileCache?.(); // halves the startup time
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));

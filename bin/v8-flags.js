@@ -6,7 +6,6 @@
  * @returns {void}
  */
 export function configureV8(command) {
-  if (command === "version") return;
   // Node's precompiled code is valid only with the default flags.
   for (const name of ["child_process", "crypto", "https", "zlib"]) process.getBuiltinModule(`node:${name}`);
   const { setFlagsFromString } = process.getBuiltinModule("node:v8");
