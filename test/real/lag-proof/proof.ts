@@ -26,6 +26,9 @@ import {
 /** The simulated kubelet uses a node that does not exist. This controller would delete its pods. */
 const CONTROLLERS = ["*", "-pod-garbage-collector-controller"];
 
+/** kube-controller-manager starts its informers in several steps, and the lag of a new one is unknown at first. */
+const STARTED_AFTER_MS = 20_000;
+
 interface Delay {
   readonly delaySeconds: number;
   readonly forSeconds: number;
@@ -71,15 +74,17 @@ export async function prove({ late, runs }: ProofOptions): Promise<Run[]> {
   });
   await using readings = new Readings(sidecar, 200);
   await using load = new JobLoad(cluster);
+  let started = { caches: 0, at: 0 };
   // The lag of an idle cache is known after its next bookmark, within about a minute.
   await eventually(
     "every cache is fresh",
     () => {
       const caches = readings.latest.filter(isMeasured);
+      if (caches.length !== started.caches) started = { caches: caches.length, at: Date.now() };
       const others = caches.filter(({ state }) => state !== "fresh");
       if (others.length > 0)
         throw new Error(`${others.length} are not fresh, such as ${JSON.stringify(others.slice(0, 3))}`);
-      return caches.length > 0;
+      return caches.length > 0 && Date.now() - started.at > STARTED_AFTER_MS;
     },
     { timeoutMs: 100_000 },
   );
