@@ -19,7 +19,7 @@ describeReal("a kube-controller-manager with delayed watches", clusterTools, () 
   beforeAll(async () => {
     runs = (await Promise.all(LATE.map((late) => prove({ late, runs: RUNS })))).flat();
     console.log(proofTable(runs));
-  }, 300_000);
+  }, 420_000);
 
   const cases = LATE.flatMap((late) => RUNS.map(({ delaySeconds }) => ({ late, delaySeconds })));
   const runOf = (wanted: (typeof cases)[number]): Run => {

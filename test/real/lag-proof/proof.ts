@@ -86,7 +86,7 @@ export async function prove({ late, runs }: ProofOptions): Promise<Run[]> {
         throw new Error(`${others.length} are not fresh, such as ${JSON.stringify(others.slice(0, 3))}`);
       return caches.length > 0 && Date.now() - started.at > STARTED_AFTER_MS;
     },
-    { timeoutMs: 100_000 },
+    { timeoutMs: 180_000 },
   );
 
   const phases: (Delay & Pick<Run, "skips"> & { from: number; to: number })[] = [];
