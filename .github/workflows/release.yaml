@@ -23,7 +23,7 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
-      - run: npm ci --ignore-scripts && npm run executable && release/stalewatch demo --for 1m
+      - run: npm ci --ignore-scripts && npm run executable && release/stalewatch demo --for 3m >demo.log && grep "export KUBECONFIG" demo.log
       - uses: actions/upload-artifact@v4
         with:
           name: executable-${{ matrix.runner }}
