@@ -13,6 +13,8 @@ export interface ApiServerOptions {
   proxiesEtcd?: boolean;
   /** Feature gates to turn on in the API server. */
   featureGates?: readonly string[];
+  /** More flags. They override the others, or add to those that take a list. */
+  args?: readonly string[];
 }
 
 interface Place {
@@ -54,7 +56,7 @@ export class ApiServer implements AsyncDisposable {
   async start(): Promise<void> {
     const { authority, directory } = this.#access;
     const { name, port, etcd } = this.#place;
-    const { checksServiceAccounts, proxiesEtcd, featureGates = [] } = this.#options;
+    const { checksServiceAccounts, proxiesEtcd, featureGates = [], args = [] } = this.#options;
     const { keyFile, publicFile } = authority.tokenKey();
     if (proxiesEtcd) this.#etcdProxy ??= await EtcdProxy.start(etcd);
     this.#daemon = new Daemon({
@@ -80,6 +82,7 @@ export class ApiServer implements AsyncDisposable {
         ...(checksServiceAccounts ? [] : ["--disable-admission-plugins=ServiceAccount"]),
         ...featureGates.map((gate) => `--feature-gates=${gate}=true`),
         "--profiling=false",
+        ...args,
       ],
     });
     await this.#daemon.whenReady(async () => (await this.raw.exchange("GET", "/readyz")).status === 200, 240_000);

@@ -27,15 +27,15 @@ export class Authority {
     openssl(...newCertificate, `-subj=/CN=${name}`, ...outputs(this.ca));
   }
 
-  /** Issues a certificate for clients and servers. `organization` is the Kubernetes group of a client. */
-  issue(commonName: string, organization = "stalewatch"): Certificate {
+  /** Issues a certificate for clients and servers. `organization` is the Kubernetes group of a client, and `addresses` are those of a server besides loopback. */
+  issue(commonName: string, organization = "stalewatch", addresses: readonly string[] = []): Certificate {
     const made = this.#files(commonName.replaceAll(/[^a-z0-9-]/g, "-"));
     openssl(
       ...newCertificate,
       `-CA=${this.ca.certFile}`,
       `-CAkey=${this.ca.keyFile}`,
       `-subj=/O=${organization}/CN=${commonName}`,
-      "-addext=subjectAltName=DNS:localhost,IP:127.0.0.1",
+      `-addext=subjectAltName=DNS:localhost,IP:${["127.0.0.1", ...addresses].join(",IP:")}`,
       "-addext=extendedKeyUsage=clientAuth,serverAuth",
       "-addext=basicConstraints=critical,CA:FALSE",
       ...outputs(made),

@@ -24,11 +24,11 @@ export interface ControllerManagerOptions {
 /** A kube-controller-manager with admin permissions and a certificate of the cluster's authority. */
 export class ControllerManager implements AsyncDisposable {
   readonly url: string;
-  readonly #daemon: Daemon;
+  readonly daemon: Daemon;
   readonly #client: RawClient;
 
   private constructor(daemon: Daemon, client: RawClient) {
-    this.#daemon = daemon;
+    this.daemon = daemon;
     this.#client = client;
     this.url = client.server;
   }
@@ -77,7 +77,7 @@ export class ControllerManager implements AsyncDisposable {
 
   async kill(): Promise<void> {
     this.#client.close();
-    await this.#daemon.kill();
+    await this.daemon.kill();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

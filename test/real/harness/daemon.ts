@@ -20,6 +20,13 @@ process.on("exit", () => {
   for (const child of alive) child.kill("SIGKILL");
 });
 
+let exitHandler: ((daemon: Daemon) => void) | undefined;
+
+/** Calls the handler whenever a daemon of this process exits. */
+export function onDaemonExit(handler: (daemon: Daemon) => void): void {
+  exitHandler = handler;
+}
+
 /** A background process that ends with the test run at the latest. Its output goes to a log file. */
 export class Daemon implements AsyncDisposable {
   readonly log: string;
@@ -36,6 +43,7 @@ export class Daemon implements AsyncDisposable {
     });
     closeSync(output);
     alive.add(this.#child);
+    this.#child.on("exit", () => exitHandler?.(this));
     this.#exit = once(this.#child, "exit").finally(() => alive.delete(this.#child));
     this.#exit.catch(() => undefined); // `running` is false if the command could not start
   }
