@@ -1,9 +1,10 @@
 import type { Timer } from "../../runtime/base/index.ts";
-import { type Condition, keyOf, type Pod, type PodStatus, resources } from "../../runtime/kube/index.ts";
+import { isFinishedPod, keyOf, type Pod, resources } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
-import { recordEvent } from "./record-event.ts";
+import { type ContainerState, type KubeletView, podStatusOf } from "./pod-status.ts";
+import { type EventText, recordEvent } from "./record-event.ts";
 
 const NODE = "node-1";
 /** Delays from creation to scheduling, from there to running, and from deletion to termination. */
@@ -14,14 +15,28 @@ const STOP_MS = 200;
 const PULL_FAILED_MS = 1_000;
 const PULL_RETRY_MS = 9_000;
 
-type ConditionRow = readonly [type: string, status: string, reason?: string, message?: string];
+const NO_NODE_FITS =
+  "0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, " +
+  "preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.";
 
-const INITIALIZED: readonly ConditionRow[] = [
-  ["PodScheduled", "True"],
-  ["Initialized", "True"],
-];
+/** The state of a container whose pod was deleted before it started. */
+const NEVER_STARTED: ContainerState = {
+  terminated: {
+    exitCode: 137,
+    reason: "ContainerStatusUnknown",
+    message: "The container could not be located when the pod was terminated",
+  },
+};
 
-/** Simulates the scheduler and the kubelet: moves each pod through its phases and writes the status and Events that they would write. */
+interface Container {
+  readonly name: string;
+  readonly image?: string;
+}
+
+/**
+ * Simulates the scheduler and the kubelet: moves each pod through its phases and writes the status and Events that they would write.
+ * test/real/node/simulation.test.ts compares both with those of a real node.
+ */
 export class PodRunner {
   readonly #cluster: EmbeddedCluster;
   readonly #outcomeOf: (pod: Pod) => PodOutcome;
@@ -47,87 +62,92 @@ export class PodRunner {
   }
 
   #schedule(pod: Pod): void {
-    if (this.#outcomeOf(pod).end === "not-scheduled") return;
-    if (this.#outcomeOf(pod).end === "unschedulable") {
-      const message = "0/1 nodes are available: 1 Insufficient cpu.";
-      this.#setStatus(pod, { conditions: this.#conditions([["PodScheduled", "False", "Unschedulable", message]]) });
-      this.#event("default-scheduler", pod, "Warning", "FailedScheduling", message);
+    const { end } = this.#outcomeOf(pod);
+    if (end === "not-scheduled") return;
+    const { objects } = this.#cluster;
+    const condition = { type: "PodScheduled", lastTransitionTime: this.#now() };
+    if (end === "unschedulable") {
+      const conditions = [{ ...condition, status: "False", reason: "Unschedulable", message: NO_NODE_FITS }];
+      objects.patch(resources.pods, pod.metadata, { status: { conditions } });
+      this.#schedulerEvent(pod, { type: "Warning", reason: "FailedScheduling", message: NO_NODE_FITS });
       return;
     }
-    this.#cluster.objects.patch(resources.pods, pod.metadata, { spec: { nodeName: NODE } });
-    this.#setStatus(pod, {
-      startTime: this.#now(),
-      conditions: this.#conditions([...INITIALIZED, ["Ready", "False", "ContainersNotReady"]]),
-      containerStatuses: this.#containers(pod, { waiting: { reason: "ContainerCreating" } }, false),
-    });
+    const binding = { spec: { nodeName: NODE }, status: { conditions: [{ ...condition, status: "True" }] } };
+    const bound = objects.patch(resources.pods, pod.metadata, binding);
     const message = `Successfully assigned ${keyOf(pod.metadata)} to ${NODE}`;
-    this.#event("default-scheduler", pod, "Normal", "Scheduled", message);
+    this.#schedulerEvent(pod, { type: "Normal", reason: "Scheduled", message });
+    this.#report(bound, { phase: "Pending", hasSandbox: false, state: { waiting: { reason: "ContainerCreating" } } });
     this.#later(pod, START_MS, (current) => this.#start(current));
   }
 
   #start(pod: Pod): void {
     const outcome = this.#outcomeOf(pod);
-    if (outcome.end === "image-pull-fails") return this.#failToPull(pod, "ErrImagePull");
-    this.#setStatus(pod, {
-      phase: "Running",
-      conditions: this.#conditions([...INITIALIZED, ["Ready", "True"]]),
-      containerStatuses: this.#containers(pod, { running: { startedAt: this.#now() } }, true),
-    });
-    this.#event("kubelet", pod, "Normal", "Started", "Container started");
+    if (outcome.end === "image-pull-fails") return this.#failToPull(pod);
+    this.#kubeletEvent(pod, "Normal", "Pulled", ({ image }) => `Container image "${image}" already present on machine`);
+    this.#kubeletEvent(pod, "Normal", "Created", ({ name }) => `Created container: ${name}`);
+    this.#kubeletEvent(pod, "Normal", "Started", ({ name }) => `Started container ${name}`);
+    this.#report(pod, { phase: "Running", hasSandbox: true, state: { running: { startedAt: this.#now() } } });
     if (outcome.end === "succeeds" || outcome.end === "fails") {
-      this.#later(pod, outcome.afterMs, (current) => this.#finish(current, outcome.end === "succeeds" ? 0 : 1));
+      this.#later(pod, outcome.afterMs, (current) => this.#exit(current, outcome.end === "succeeds" ? 0 : 1));
     }
   }
 
   /** The kubelet alternates between a pull and backoff. */
-  #failToPull(pod: Pod, reason: "ErrImagePull" | "ImagePullBackOff"): void {
+  #failToPull(pod: Pod): void {
     const image = pod.spec.containers?.[0]?.image ?? "";
-    const error = `image "${image}" not found`;
-    const message = reason === "ErrImagePull" ? error : `Back-off pulling image "${image}": ErrImagePull: ${error}`;
-    this.#setStatus(pod, { containerStatuses: this.#containers(pod, { waiting: { reason, message } }, false) });
-    if (reason === "ErrImagePull") {
-      this.#event("kubelet", pod, "Warning", "Failed", `Failed to pull image "${image}"`);
-      this.#later(pod, PULL_FAILED_MS, (current) => this.#failToPull(current, "ImagePullBackOff"));
-    } else {
-      this.#event("kubelet", pod, "Normal", "BackOff", message);
-      this.#later(pod, PULL_RETRY_MS, (current) => this.#start(current)); // the outcome may have changed
-    }
+    const error =
+      `rpc error: code = NotFound desc = failed to pull and unpack image "${image}": ` +
+      `failed to resolve reference "${image}": ${image}: not found`;
+    this.#kubeletEvent(pod, "Normal", "Pulling", () => `Pulling image "${image}"`);
+    this.#kubeletEvent(pod, "Warning", "Failed", () => `Failed to pull image "${image}": ${error}`);
+    this.#waitForImage(pod, "ErrImagePull", error);
+    this.#later(pod, PULL_FAILED_MS, (failed) => {
+      const backOff = `Back-off pulling image "${image}"`;
+      this.#kubeletEvent(failed, "Normal", "BackOff", () => backOff);
+      this.#waitForImage(failed, "ImagePullBackOff", `${backOff}: ErrImagePull: ${error}`);
+      this.#later(failed, PULL_RETRY_MS, (current) => this.#start(current)); // the outcome may have changed
+    });
   }
 
-  #finish(pod: Pod, exitCode: number): void {
+  #waitForImage(pod: Pod, reason: string, message: string): void {
+    this.#kubeletEvent(pod, "Warning", "Failed", () => `Error: ${reason}`);
+    this.#report(pod, { phase: "Pending", hasSandbox: true, state: { waiting: { reason, message } } });
+  }
+
+  /** The phase changes only after the sandbox has stopped. */
+  #exit(pod: Pod, exitCode: number): void {
     const reason = exitCode === 0 ? "Completed" : "Error";
-    const startedAt = pod.status.containerStatuses?.[0]?.state?.running?.startedAt;
-    const terminated = { exitCode, reason, finishedAt: this.#now(), ...(startedAt && { startedAt }) };
-    this.#setStatus(pod, {
-      phase: exitCode === 0 ? "Succeeded" : "Failed",
-      conditions: this.#conditions([...INITIALIZED, ["Ready", "False", exitCode === 0 ? "PodCompleted" : "PodFailed"]]),
-      containerStatuses: this.#containers(pod, { terminated }, false),
-    });
+    const startedAt = pod.status.containerStatuses?.[0]?.state?.running?.startedAt ?? this.#now();
+    const state = { terminated: { exitCode, reason, startedAt, finishedAt: this.#now() } };
+    const exited = this.#report(pod, { phase: "Running", hasSandbox: true, state });
+    this.#report(exited, { phase: exitCode === 0 ? "Succeeded" : "Failed", hasSandbox: false, state });
   }
 
   /** Terminates the containers. Then the kubelet confirms the deletion. */
   #stop(pod: Pod): void {
-    if (pod.status.phase === "Running" || pod.status.phase === "Pending") this.#finish(pod, 143);
+    if (pod.status.phase === "Running") {
+      this.#kubeletEvent(pod, "Normal", "Killing", ({ name }) => `Stopping container ${name}`);
+      this.#exit(pod, 143);
+    } else if (!isFinishedPod(pod)) {
+      this.#report(pod, { phase: "Failed", hasSandbox: false, state: NEVER_STARTED });
+    }
     this.#cluster.objects.delete(resources.pods, pod.metadata, { gracePeriodSeconds: 0 });
   }
 
-  #containers(pod: Pod, state: object, ready: boolean): NonNullable<PodStatus["containerStatuses"]> {
-    return (pod.spec.containers ?? []).map(({ name }) => ({ name, state, ready, restartCount: 0, lastState: {} }));
+  #report(pod: Pod, view: KubeletView): Pod {
+    return this.#cluster.objects.patch(resources.pods, pod.metadata, { status: podStatusOf(pod, view, this.#now()) });
   }
 
-  #conditions(rows: readonly ConditionRow[]): Condition[] {
-    const lastTransitionTime = this.#now();
-    return rows.map(([type, status, reason, message]) => {
-      return { type, status, lastTransitionTime, ...(reason && { reason }), ...(message && { message }) };
-    });
+  #schedulerEvent(pod: Pod, text: EventText): void {
+    recordEvent(this.#cluster, "default-scheduler", "Pod", pod, text);
   }
 
-  #setStatus(pod: Pod, status: PodStatus): void {
-    this.#cluster.objects.patch(resources.pods, pod.metadata, { status });
-  }
-
-  #event(component: string, pod: Pod, type: "Normal" | "Warning", reason: string, message: string): void {
-    recordEvent(this.#cluster, component, "Pod", pod, { type, reason, message });
+  /** Records one Event per container. */
+  #kubeletEvent(pod: Pod, type: EventText["type"], reason: string, messageOf: (container: Container) => string): void {
+    for (const container of pod.spec.containers ?? []) {
+      const fieldPath = `spec.containers{${container.name}}`;
+      recordEvent(this.#cluster, "kubelet", "Pod", pod, { type, reason, message: messageOf(container), fieldPath });
+    }
   }
 
   #now(): string {

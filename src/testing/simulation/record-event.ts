@@ -2,10 +2,12 @@ import { type KubeObject, resources } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 
-interface EventText {
+export interface EventText {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
+  /** The part of the object that the Event is about, such as `spec.containers{main}`. */
+  readonly fieldPath?: string;
 }
 
 /** Records an Event as client-go does: a repeated Event increases the count of the first one. */
@@ -14,12 +16,13 @@ export function recordEvent(
   component: string,
   kind: "Job" | "Pod",
   about: KubeObject,
-  { type, reason, message }: EventText,
+  { type, reason, message, fieldPath }: EventText,
 ): void {
   const { name, namespace = "default", uid, resourceVersion } = about.metadata;
   const now = timestamp(cluster.clock.now());
   const [repeated] = cluster.objects.where(resources.events, (event) => {
-    return event.involvedObject?.uid === uid && event.reason === reason && event.message === message;
+    const isSamePart = event.involvedObject?.uid === uid && event.involvedObject.fieldPath === fieldPath;
+    return isSamePart && event.reason === reason && event.message === message;
   });
   if (repeated) {
     const count = (repeated.count ?? 1) + 1;
@@ -29,7 +32,7 @@ export function recordEvent(
   const apiVersion = kind === "Job" ? "batch/v1" : "v1";
   cluster.objects.create(resources.events, {
     metadata: { generateName: `${name}.`, namespace },
-    involvedObject: { kind, namespace, name, uid, apiVersion, resourceVersion },
+    involvedObject: { kind, namespace, name, uid, apiVersion, resourceVersion, ...(fieldPath && { fieldPath }) },
     type,
     reason,
     message,

@@ -29,6 +29,9 @@ const nodeName = "test-node";
 /**
  * Simulates the scheduler and the kubelet for one namespace: binds each pod, reports its steps, and confirms deletion. Continues after an
  * outage of the API server. `stop` waits for the steps in progress and rejects if the API server rejected one.
+ *
+ * Use it only for more pods than one node runs, or with a control plane that the test breaks. It writes no Events. A test of what pods do
+ * belongs in test/real/node, where simulation.test.ts compares these states with real ones.
  */
 export class Kubelet implements AsyncDisposable {
   readonly #access: ClusterAccess;
@@ -77,7 +80,7 @@ export class Kubelet implements AsyncDisposable {
     const deleting = pod.metadata.deletionTimestamp !== undefined;
     const seen = `${pod.metadata.uid} ${deleting ? "deleting" : "plan"}`;
     if (this.#seen.has(seen)) return;
-    const calls = deleting ? [this.#removal(pod)] : this.#calls(pod);
+    const calls = deleting ? [...this.#termination(pod), this.#removal(pod)] : this.#calls(pod);
     if (calls.length > 0) this.#seen.add(seen);
     for (const call of calls) {
       if (!(await this.#patiently(call))) return;
@@ -116,6 +119,21 @@ export class Kubelet implements AsyncDisposable {
       });
     }
     return calls;
+  }
+
+  /** A kubelet reports the end of a pod's container before it confirms the deletion. */
+  #termination(pod: Json): Call[] {
+    const { phase, containerStatuses } = pod["status"];
+    const [container] = containerStatuses ?? [];
+    if (!container || phase === "Succeeded" || phase === "Failed") return [];
+    const now = timestamp();
+    const end = container.state.running
+      ? { exitCode: 143, reason: "Error", startedAt: container.state.running.startedAt, finishedAt: now }
+      : { exitCode: 137, reason: "ContainerStatusUnknown" };
+    const conditions = [{ type: "Ready", status: "False", lastTransitionTime: now }];
+    const ended = { ...container, ready: false, state: { terminated: end } };
+    const patch = { status: { phase: "Failed", conditions, containerStatuses: [ended] } };
+    return [() => this.#access.raw.patch(`${podPath(pod)}/status`, patch, "strategic-merge")];
   }
 
   #removal(pod: Json): Call {
