@@ -69,7 +69,9 @@ function parentInV2(own: string): string {
   const missing = missingIn("cgroup.controllers");
   if (missing.length > 0) throw new Error(`the cgroup ${own} lacks the controllers ${missing.join(", ")}: ${DELEGATE}`);
   if (!existsSync(join(dirname(own), "cgroup.procs"))) {
-    throw new Error(`the cgroup ${own} passes no controllers to children: in a container, run scripts/ci/nest-cgroup.sh`);
+    throw new Error(
+      `the cgroup ${own} passes no controllers to children: in a container, run scripts/ci/nest-cgroup.sh`,
+    );
   }
   const limit = LIMITS_IN_V2.find((file) => existsSync(join(own, file)) && !/^(max|$)/.test(read(own, file)));
   if (limit) throw new Error(`a node would escape the limit ${limit} of the cgroup ${own}: ${DELEGATE}`);

@@ -106,6 +106,8 @@ function startKubelet(access: ClusterAccess): Daemon {
     cgroupDriver: "cgroupfs",
     failSwapOn: false,
     oomScoreAdj: 0,
+    // There is no DNS server, so each lookup fails immediately. Without an address, each pod would get a warning.
+    clusterDNS: ["127.0.0.1"],
     resolvConf: written("/run/resolv.conf", "nameserver 127.0.0.1\n"),
     volumePluginDir: "/run/flex",
     // Otherwise a pull that hangs or fails delays those of other tests.

@@ -32,11 +32,12 @@ export async function pushBusyBox(reference: string): Promise<void> {
   await pushImage(reference, fill, settings);
 }
 
-/** Pushes an image with one layer. `fill` writes its files into a folder, and `settings` are flags of `crane mutate`. */
+/** Pushes an image with one new layer. `fill` writes its files into a folder, and `settings` are flags of `crane mutate`. */
 export async function pushImage(
   reference: string,
   fill: (folder: string) => Promise<void> | void,
   settings: readonly string[],
+  base?: string,
 ): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), "stalewatch-image-"));
   const files = join(work, "files");
@@ -45,7 +46,12 @@ export async function pushImage(
     mkdirSync(files);
     await fill(files);
     await exec("tar", ["--use-compress-program=gzip -1", "--mode=a+rX", "-cf", layer, "-C", files, "."]);
-    await crane("append", "--oci-empty-base", `--new_layer=${layer}`, `--new_tag=${reference}`);
+    await crane(
+      "append",
+      base ? `--base=${base}` : "--oci-empty-base",
+      `--new_layer=${layer}`,
+      `--new_tag=${reference}`,
+    );
     await crane("mutate", reference, ...settings, `--tag=${reference}`);
   } finally {
     rmSync(work, { recursive: true, force: true });

@@ -9,7 +9,9 @@ import { startFaultyRegistries } from "./faulty-registries.ts";
 import { portOf, REGISTRIES } from "./network.ts";
 
 process.on("disconnect", () => process.exit(0));
-onDaemonExit((daemon) => fail(`${basename(daemon.log, ".log")} has exited. The end of ${daemon.log}:\n${daemon.tail()}`));
+onDaemonExit((daemon) =>
+  fail(`${basename(daemon.log, ".log")} has exited. The end of ${daemon.log}:\n${daemon.tail()}`),
+);
 
 try {
   const messages = on(process, "message") as AsyncIterator<[string, Server], never>;

@@ -1,18 +1,19 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { ClusterAccess, type ClusterAddress } from "../cluster-access.ts";
+import { eventually, freePort } from "../daemon.ts";
 import { buildCache, missingLine, missingTools, requireTool, type Tool } from "../suites.ts";
-import { freePort } from "../daemon.ts";
-import { cgroupNames, createCgroups, findHierarchies, type Hierarchy, removeCgroups } from "./cgroups.ts";
+import { cgroupNames, createCgroups, findHierarchies, type Hierarchy, processesIn, removeCgroups } from "./cgroups.ts";
 import { CNI_PLUGINS } from "./components.ts";
 import { pushBusyBox } from "./images.ts";
-import { NodeAccess, type NodeAddress } from "./node-access.ts";
 import { portOf } from "./network.ts";
 
-export const nodeTools: readonly Tool[] = [
+const TOOLS: readonly Tool[] = [
   "openssl",
   "etcd",
   "kube-apiserver",
@@ -34,6 +35,8 @@ export const nodeTools: readonly Tool[] = [
 /** The name of a node's folder and cgroups continues with the ID of the process that has started it. */
 const PREFIX = "stalewatch-node-";
 
+const SEARCH_PATH = [process.env["PATH"], "/usr/sbin", "/sbin"].join(delimiter);
+
 export interface RealNodeOptions {
   /** A folder whose programs replace those of Kubernetes. */
   programs?: string;
@@ -44,13 +47,18 @@ export interface RealNodeOptions {
  * and process IDs, and changes no setting of the machine. Only the API server and the registry can be reached from outside. Its processes
  * end with `stop`, or with the process that has started it.
  */
-export class RealNode extends NodeAccess implements AsyncDisposable {
-  readonly #child: ChildProcess;
-  /** Resolves when the node has ended, with its last words. */
+export class RealNode extends ClusterAccess implements AsyncDisposable {
+  /** Where this machine reaches the registry that pods know as `REGISTRIES.working`. */
+  readonly registry: string;
+  /** Resolves when the node has ended, with the reason if a component has failed. */
   readonly ended: Promise<string>;
+  readonly #hierarchies: readonly Hierarchy[];
+  readonly #child: ChildProcess;
 
-  private constructor(address: NodeAddress, child: ChildProcess) {
+  private constructor(address: ClusterAddress, registry: string, hierarchies: Hierarchy[], child: ChildProcess) {
     super(address);
+    this.registry = registry;
+    this.#hierarchies = hierarchies;
     this.#child = child;
     this.ended = once(child, "exit").then(() => readFileSync(join(address.directory, "node.log"), "utf8").trim());
   }
@@ -65,7 +73,7 @@ export class RealNode extends NodeAccess implements AsyncDisposable {
     try {
       createCgroups(hierarchies, basename(directory));
       const child = isolate(directory, hierarchies, options);
-      const node = new RealNode({ server, registry, directory, hierarchies, pid: child.pid as number }, child);
+      const node = new RealNode({ server, directory }, registry, hierarchies, child);
       const failure = await Promise.race([node.#whenReady(), node.ended]);
       if (failure !== undefined) throw new Error(`the node did not become ready: ${failure}`);
       await pushBusyBox(`${registry}/busybox`);
@@ -76,10 +84,33 @@ export class RealNode extends NodeAccess implements AsyncDisposable {
     }
   }
 
+  /** Runs a command in the network of the node, where it reaches pods and Services. Returns its standard output. */
+  async runInNetwork(command: string, ...args: readonly string[]): Promise<string> {
+    const network = `--net=/proc/${this.#child.pid}/ns/net`;
+    const options = { env: { PATH: SEARCH_PATH }, maxBuffer: 64 << 20 };
+    return (await promisify(execFile)(requireTool("nsenter"), [network, "--", command, ...args], options)).stdout;
+  }
+
+  /** Stops the kubelet without ending it, until the result is disposed. Its containers continue, and the cluster loses the node. */
+  async pauseKubelet(): Promise<Disposable> {
+    const pid = await this.pidOf("kubelet");
+    process.kill(pid, "SIGSTOP");
+    return { [Symbol.dispose]: () => void process.kill(pid, "SIGCONT") };
+  }
+
+  /** Returns the ID that a process of the node has on this machine. Those in the logs belong to the node's own namespace. */
+  pidOf(program: string): Promise<number> {
+    const isProgram = (pid: number): boolean => readFileSync(`/proc/${pid}/comm`, "utf8").trim() === program;
+    // An attempt fails if a process or a cgroup ends while it is read.
+    return eventually(`${program} runs`, () =>
+      processesIn(this.#hierarchies, basename(this.directory)).find(isProgram),
+    );
+  }
+
   /** Ends all processes of the node, and removes its cgroups and files. */
   async stop(options: { keepLogs?: boolean } = {}): Promise<void> {
     this.raw.close();
-    await remove(this.address.hierarchies, basename(this.directory), options);
+    await remove(this.#hierarchies, basename(this.directory), options);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -115,7 +146,7 @@ function checkMachine(): Hierarchy[] {
   if (process.platform !== "linux") throw new Error("a node needs Linux: run this in a virtual machine");
   if (process.getuid?.() !== 0) throw new Error("a node needs root: run this with sudo -E");
   const hierarchies = findHierarchies();
-  const missing = missingTools(nodeTools);
+  const missing = missingTools(TOOLS);
   if (missing.length > 0) throw new Error(missingLine(missing));
   if (!existsSync(CNI_PLUGINS)) throw new Error(`${CNI_PLUGINS} is missing: install containernetworking-plugins`);
   const needed = [import.meta.dirname, buildCache, tmpdir(), process.execPath].map((path) => realpathSync(path));
@@ -126,10 +157,10 @@ function checkMachine(): Hierarchy[] {
 
 function isolate(directory: string, hierarchies: readonly Hierarchy[], { programs }: RealNodeOptions): ChildProcess {
   const cgroups = hierarchies.map(({ controllers, parent }) => `${controllers}:${join(parent, basename(directory))}`);
-  // The control plane must have the version of the kubelet.
+  // The folder of the kubelet has runc, and a control plane of the same version.
   const kubernetes = dirname(realpathSync(requireTool("kubelet")));
   const env = {
-    PATH: [kubernetes, process.env["PATH"], "/usr/sbin", "/sbin"].join(delimiter),
+    PATH: [kubernetes, SEARCH_PATH].join(delimiter),
     KUBEBUILDER_ASSETS: programs ?? kubernetes,
     STALEWATCH_TOOLS: buildCache,
   };

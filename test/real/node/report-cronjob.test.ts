@@ -5,19 +5,13 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import {
-  clusterTools,
-  describeReal,
-  eventually,
-  type Json,
-  Kubelet,
-  packedProduct,
-  sharedCluster,
-} from "./harness/index.ts";
-import { createJob, endOf } from "./jobs.ts";
-import { deployedPermissions } from "./stuck-jobs/findings.ts";
+import { eventually, type Json, packedProduct } from "../harness/index.ts";
+import { useNode } from "../harness/node/index.ts";
+import { endOf } from "../jobs.ts";
+import { deployedPermissions } from "../stuck-jobs/findings.ts";
+import { NodeNamespace } from "./node-namespace.ts";
 
 const cronJob = parse(readFileSync("examples/report-cronjob.yaml", "utf8")) as Json;
 const { spec } = cronJob["spec"].jobTemplate.spec.template;
@@ -41,13 +35,16 @@ async function report(kubeconfig: string, namespace: string, url?: string): Prom
   return posted;
 }
 
-describeReal("the CronJob that reports without Prometheus", clusterTools, () => {
+describe("the CronJob that reports without Prometheus", () => {
+  const node = useNode();
+
   test("is valid, and its pod is restricted", async () => {
-    const cluster = sharedCluster();
+    const cluster = node();
     const namespace = await cluster.namespace("report");
     await cluster.raw.patch(`/api/v1/namespaces/${namespace}`, {
       metadata: { labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
     });
+    await cluster.raw.post(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: "stalewatch" } });
     const [metadata, query] = [{ name: "report" }, "dryRun=All&fieldValidation=Strict"];
     await expect(
       cluster.raw.post(`/apis/batch/v1/namespaces/${namespace}/cronjobs?${query}`, { ...cronJob, metadata }),
@@ -64,12 +61,12 @@ describeReal("the CronJob that reports without Prometheus", clusterTools, () => 
   });
 
   test("posts only if a Job has failed, or if it cannot read the cluster", async () => {
-    const cluster = sharedCluster();
-    const namespace = await cluster.namespace("report");
+    const cluster = node();
+    const namespace = "shop";
+    const shop = await NodeNamespace.create(cluster, namespace);
     const kubeconfig = cluster.kubeconfig({ credentials: await cluster.user("report", deployedPermissions()) });
     expect(await report(kubeconfig, namespace)).toEqual([]);
-    await using _kubelet = new Kubelet(cluster, { namespace, plan: () => ["running", "failed"] });
-    await createJob(cluster, namespace, "export");
+    await shop.createJob("export", { script: "exit 1", spec: { backoffLimit: 0 } });
     await eventually("the Job fails", async () =>
       endOf(await cluster.raw.get(`/apis/batch/v1/namespaces/${namespace}/jobs/export`)),
     );

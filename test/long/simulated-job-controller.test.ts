@@ -1,17 +1,12 @@
-import { expect, test } from "vitest";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../src/testing/index.ts";
-import {
-  type ClusterAccess,
-  clusterTools,
-  describeReal,
-  eventually,
-  type Json,
-  Kubelet,
-  sharedCluster,
-} from "./harness/index.ts";
+import { buildCache, eventually, type Json } from "../real/harness/index.ts";
+import { type RealNode, useNode } from "../real/harness/node/index.ts";
+import { jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
 
-const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] } };
+const SCRIPTS: Readonly<Record<string, string>> = { good: "sleep 1", bad: "sleep 1; exit 1", on: WORKS };
 
 /** Jobs by name. The first word is the outcome of the pods. */
 const scenario: Readonly<Record<string, object>> = {
@@ -79,24 +74,16 @@ async function play(world: ClusterView): Promise<Record<string, unknown>> {
   return Object.fromEntries(told) as Record<string, unknown>;
 }
 
-async function playReal(cluster: ClusterAccess): Promise<Record<string, unknown>> {
-  const namespace = await cluster.namespace("simulation");
-  const jobs = `/apis/batch/v1/namespaces/${namespace}/jobs`;
-  await using _kubelet = new Kubelet(cluster, {
-    namespace,
-    plan: ({ metadata }) => {
-      const end = { good: ["succeeded" as const], bad: ["failed" as const] }[outcomeOf(metadata.name)] ?? [];
-      return ["running", ...end];
-    },
-  });
+async function playReal(cluster: RealNode): Promise<Record<string, unknown>> {
+  const namespace = await NodeNamespace.create(cluster, "simulation");
   for (const [name, spec] of Object.entries(scenario)) {
-    await cluster.raw.post(jobs, { metadata: { name }, spec: { template, ...spec } });
+    await namespace.createJob(name, { script: SCRIPTS[outcomeOf(name)] ?? "", spec });
   }
   return await play({
-    jobs: async () => (await cluster.raw.get(jobs)).items ?? [],
-    events: async () => (await cluster.raw.get(`/api/v1/namespaces/${namespace}/events`)).items ?? [],
-    suspend: (name, suspend) => cluster.raw.patch(`${jobs}/${name}`, { spec: { suspend } }),
-    until: (what, check) => eventually(what, check),
+    jobs: () => namespace.jobs(),
+    events: () => namespace.events(),
+    suspend: (name, suspend) => cluster.raw.patch(`${namespace.batch}/jobs/${name}`, { spec: { suspend } }),
+    until: (what, check) => eventually(what, check, PATIENCE),
   });
 }
 
@@ -106,7 +93,7 @@ async function playSimulated(): Promise<Record<string, unknown>> {
   const outcomes: Readonly<Record<string, string>> = { good: "succeeds 1s", bad: "fails 1s", on: "runs-on" };
   for (const [name, spec] of Object.entries(scenario)) {
     const annotations = { [OUTCOME_ANNOTATION]: outcomes[outcomeOf(name)] };
-    cluster.objects.create(resources.jobs, { metadata: { name, annotations }, spec: { template, ...spec } });
+    cluster.objects.create(resources.jobs, { metadata: { name, annotations }, spec: jobSpecOf({ spec }) });
   }
   return await play({
     jobs: () => Promise.resolve(cluster.objects.list(resources.jobs) as unknown as Json[]),
@@ -121,9 +108,12 @@ async function playSimulated(): Promise<Record<string, unknown>> {
   });
 }
 
-describeReal("simulated Jobs", clusterTools, () => {
+describe("simulated Jobs", () => {
+  // The simulation follows the newest Job controller.
+  const node = useNode({ programs: join(buildCache, "bin") });
+
   test("have the same statuses, conditions and Events as those of kube-controller-manager", async () => {
-    const real = await playReal(sharedCluster());
+    const real = await playReal(node());
     expect(Object.keys(real).sort()).toEqual(Object.keys(scenario).sort());
     expect(await playSimulated()).toEqual(real);
   });

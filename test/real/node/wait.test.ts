@@ -2,30 +2,22 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, describe, test } from "vitest";
 import { parse } from "yaml";
-import { codeBlocks, read } from "../docs/markdown.ts";
-import {
-  type ClusterAccess,
-  clusterTools,
-  describeReal,
-  eventually,
-  Kubelet,
-  packedProduct,
-  type PodStep,
-  sharedCluster,
-} from "./harness/index.ts";
-import { background, createJob } from "./jobs.ts";
+import { codeBlocks, read } from "../../docs/markdown.ts";
+import { eventually, packedProduct } from "../harness/index.ts";
+import { BUSYBOX, type RealNode, useNode } from "../harness/node/index.ts";
+import { type JobDraft, NodeNamespace, PATIENCE } from "./node-namespace.ts";
 
 const USER = "pipeline";
 const RBAC = "rbac.authorization.k8s.io";
-/** Only a saturated machine needs this long. Each step waits for the one before, so none depends on speed. */
-const PATIENCE = { timeoutMs: 120_000 };
+/** No scheduler has this name, so the test decides when the pod gets its node. */
+const UNSCHEDULED: JobDraft = { spec: { backoffLimit: 0 }, pod: { schedulerName: "test" } };
 
-let cluster: ClusterAccess;
-let credentials: ReturnType<ClusterAccess["authority"]["issue"]>;
+let cluster: RealNode;
+let credentials: ReturnType<RealNode["authority"]["issue"]>;
 
 /** A namespace that accepts pods, and in which the user has the Role of the docs. */
-async function createNamespace(): Promise<string> {
-  const namespace = await cluster.namespace("wait");
+async function createNamespace(namespace: string): Promise<NodeNamespace> {
+  const created = await NodeNamespace.create(cluster, namespace);
   const role = codeBlocks(read("docs/wait.md")).find(({ text }) => text.includes("kind: Role"))?.text ?? "";
   const path = `/apis/${RBAC}/v1/namespaces/${namespace}`;
   const { name } = (await cluster.raw.post(`${path}/roles`, parse(role) as object)).metadata;
@@ -34,16 +26,15 @@ async function createNamespace(): Promise<string> {
   await cluster.raw.post(`${path}/rolebindings`, { metadata: { name }, roleRef, subjects });
   const spec = { user: USER, resourceAttributes: { namespace, verb: "list", group: "batch", resource: "jobs" } };
   const isReady = async (): Promise<boolean> => {
-    await cluster.raw.get(`/api/v1/namespaces/${namespace}/serviceaccounts/default`);
     const review = await cluster.raw.post("/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec });
     return review["status"].allowed === true;
   };
-  await eventually("the Role and the default ServiceAccount", isReady, PATIENCE);
-  return namespace;
+  await eventually("the Role applies", isReady, PATIENCE);
+  return created;
 }
 
 /** Starts the installed command, with the namespace in its context. */
-function startWait(namespace: string, ...flags: readonly string[]) {
+function startWait({ name: namespace }: NodeNamespace, ...flags: readonly string[]) {
   const env = { KUBECONFIG: cluster.kubeconfig({ credentials, namespace }) };
   const args = [packedProduct().bin, "wait", "job/migrate", "--request-timeout=2m", ...flags];
   const child = spawn(process.execPath, args, { env });
@@ -61,76 +52,70 @@ function startWait(namespace: string, ...flags: readonly string[]) {
   };
 }
 
-function kubelet(namespace: string, ...steps: readonly PodStep[]): Kubelet {
-  return new Kubelet(cluster, { namespace, plan: () => steps });
-}
-
-describeReal("stalewatch wait with a Role in one namespace", clusterTools, () => {
+describe("stalewatch wait with a Role in one namespace", () => {
+  const node = useNode();
   beforeAll(() => {
-    cluster = sharedCluster();
+    cluster = node();
     credentials = cluster.authority.issue(USER);
   });
 
   describe("ends", { concurrent: true, timeout: 300_000 }, () => {
     // First, because the checks read the Events of a Job only after 30 s.
     test("with 10 at a quota that no pod fits", async ({ expect }) => {
-      const namespace = await createNamespace();
-      const quotas = `/api/v1/namespaces/${namespace}/resourcequotas`;
-      const hard = { pods: "0" };
-      await cluster.raw.post(quotas, { metadata: { name: "small" }, spec: { hard } });
-      await cluster.raw.patch(`${quotas}/small/status`, { status: { hard, used: hard } });
-      const pod = { metadata: { name: "probe" }, spec: { containers: [{ name: "main", image: "example.test/main" }] } };
-      const pods = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
+      const namespace = await createNamespace("quota");
+      await cluster.raw.post(`${namespace.core}/resourcequotas`, {
+        metadata: { name: "small" },
+        spec: { hard: { pods: "0" } },
+      });
+      const pod = { metadata: { name: "probe" }, spec: { containers: [{ name: "main", image: BUSYBOX }] } };
+      const pods = `${namespace.core}/pods?dryRun=All`;
       const applies = async (): Promise<boolean> =>
         (await cluster.raw.exchange("POST", pods, pod)).body.toString().includes("exceeded quota");
       await eventually("the quota applies", applies, PATIENCE);
-      await createJob(cluster, namespace, "migrate");
+      await namespace.createJob("migrate");
       using wait = startWait(namespace, "--fail-fast");
       expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/quota-exceeded[^]*Next:/) });
     });
 
     test("with 0 at the success of a later Job with a TTL of 0", async ({ expect }) => {
-      const namespace = await createNamespace();
+      const namespace = await createNamespace("success");
       using wait = startWait(namespace);
       await wait.printed("not created yet");
-      await using _ = kubelet(namespace, "running", "succeeded");
-      await createJob(cluster, namespace, "migrate", { ttlSecondsAfterFinished: 0 });
+      await namespace.createJob("migrate", { spec: { ttlSecondsAfterFinished: 0 } });
       expect(await wait.result()).toEqual({ exit: 0, output: expect.stringContaining("job/migrate: succeeded") });
     });
 
     test("with 10 at a failure", async ({ expect }) => {
-      const namespace = await createNamespace();
-      await createJob(cluster, namespace, "migrate");
+      const namespace = await createNamespace("failure");
+      await namespace.createJob("migrate", { ...UNSCHEDULED, script: "exit 1" });
       using wait = startWait(namespace);
       await wait.printed("waiting for a node");
-      await using _ = kubelet(namespace, "running", "failed");
+      await namespace.bind(await namespace.podIn("Pending"));
       expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/job-failed[^]*Next:/) });
     });
 
     test("with 10 at a missing image", async ({ expect }) => {
-      const namespace = await createNamespace();
-      await createJob(cluster, namespace, "migrate");
+      const namespace = await createNamespace("image");
+      await namespace.createJob("migrate", { ...UNSCHEDULED, main: { image: `${BUSYBOX}:v9` } });
       using wait = startWait(namespace, "--fail-fast");
       await wait.printed("waiting for a node");
-      await using _ = kubelet(namespace, { waiting: "ErrImagePull", message: "example.test/main:latest: not found" });
+      await namespace.bind(await namespace.podIn("Pending"));
       expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/image-pull[^]*Next:/) });
     });
 
     test("with 1 if the Job is deleted", async ({ expect }) => {
-      const namespace = await createNamespace();
-      await createJob(cluster, namespace, "migrate");
+      const namespace = await createNamespace("deleted");
+      await namespace.createJob("migrate", UNSCHEDULED);
       using wait = startWait(namespace);
       await wait.printed("waiting for a node");
-      await cluster.raw.delete(`/apis/batch/v1/namespaces/${namespace}/jobs/migrate`, background);
+      await namespace.deleteJob("migrate");
       expect(await wait.result()).toEqual({ exit: 1, output: expect.stringContaining("migrate was deleted") });
     });
 
     test("with 10 at the timeout, with a finding below its threshold", async ({ expect }) => {
-      const namespace = await createNamespace();
-      await using _ = kubelet(namespace, { unplaced: "0/3 nodes are available: 3 Insufficient memory." });
-      await createJob(cluster, namespace, "migrate");
-      const isUnplaced = async (): Promise<boolean> =>
-        JSON.stringify(await cluster.raw.get(`/api/v1/namespaces/${namespace}/pods`)).includes("Unschedulable");
+      const namespace = await createNamespace("unschedulable");
+      await namespace.createJob("migrate", { main: { resources: { requests: { memory: "1Pi" } } } });
+      const isUnplaced = async (): Promise<boolean> => JSON.stringify(await namespace.pods()).includes("Unschedulable");
       await eventually("no node fits the pod", isUnplaced, PATIENCE);
       using wait = startWait(namespace, "--timeout=6s");
       const output = expect.stringMatching(/unschedulable[^]*Next:[^]*Timed out after 6s/);
@@ -138,12 +123,12 @@ describeReal("stalewatch wait with a Role in one namespace", clusterTools, () =>
     });
 
     test("with 1 at the timeout if the Job does not exist", async ({ expect }) => {
-      using wait = startWait(await createNamespace(), "--timeout=1s");
+      using wait = startWait(await createNamespace("absent"), "--timeout=1s");
       expect(await wait.result()).toEqual({ exit: 1, output: expect.stringContaining("Timed out after 1s") });
     });
 
     test("by the signal of Ctrl-C", async ({ expect }) => {
-      using wait = startWait(await createNamespace());
+      using wait = startWait(await createNamespace("interrupted"));
       await wait.printed("not created yet");
       wait.child.kill("SIGINT");
       expect(await wait.result()).toEqual({ exit: "SIGINT", output: expect.stringContaining("interrupted") });

@@ -1,45 +1,28 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
-import {
-  type ClusterAccess,
-  clusterTools,
-  describeReal,
-  eventually,
-  Kubelet,
-  lintMetrics,
-  type Rule,
-  sampleOf,
-  sharedCluster,
-  Sidecar,
-} from "./harness/index.ts";
-import { createJob, forEach, jobNames } from "./jobs.ts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type ClusterAccess, eventually, lintMetrics, sampleOf, Sidecar } from "../harness/index.ts";
+import { useNode } from "../harness/node/index.ts";
+import { forEach, jobNames } from "../jobs.ts";
+import { deployedPermissions } from "../stuck-jobs/findings.ts";
+import { NodeNamespace, WORKS } from "./node-namespace.ts";
 
 const jobsCache = { name: "stalewatch", group: "batch", version: "v1", resource: "jobs" };
-
-/** Returns the rules of the ClusterRole in deploy/stalewatch.yaml. */
-function deployedRules(): Rule[] {
-  const manifests = readFileSync(join(import.meta.dirname, "../../deploy/stalewatch.yaml"), "utf8");
-  const objects = parseAllDocuments(manifests).map((document) => document.toJS() as { kind: string; rules?: Rule[] });
-  return objects.find(({ kind }) => kind === "ClusterRole")?.rules ?? [];
-}
 
 interface CachesAnswer {
   caches: { resource: string; storeResourceVersion: string }[];
 }
 
-describeReal("stalewatch run on a real cluster", [...clusterTools, "promtool"], () => {
+describe("stalewatch run on a real cluster", () => {
+  const node = useNode();
   let access: ClusterAccess;
   let sidecar: Sidecar;
-  let namespace: string;
+  let namespace: NodeNamespace;
 
   beforeAll(async () => {
-    access = sharedCluster();
-    namespace = await access.namespace("sidecar");
+    access = node();
+    namespace = await NodeNamespace.create(node(), "sidecar");
     // A healthy Job is reconciled only if it is in a list.
-    await createJob(access, namespace, "listed");
-    const credentials = await access.user("sidecar", deployedRules());
+    await namespace.createJob("listed", { script: WORKS });
+    const credentials = await access.user("sidecar", deployedPermissions());
     sidecar = await Sidecar.start({ kubeconfig: access.kubeconfig({ credentials }) });
     await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
   });
@@ -48,13 +31,11 @@ describeReal("stalewatch run on a real cluster", [...clusterTools, "promtool"], 
   });
 
   test("reports resourceVersions that match the API server", async () => {
-    const path = `/apis/batch/v1/namespaces/${namespace}/jobs`;
-    await using _kubelet = new Kubelet(access, { namespace, plan: () => ["running"] });
     for (let round = 0; round < 5; round += 1) {
       const names = jobNames(6).map((name) => `round-${round}-${name}`);
-      await forEach(names, (name) => createJob(access, namespace, name));
+      await forEach(names, (name) => namespace.createJob(name, { script: WORKS }));
       const last = await eventually("the Jobs are active", async () => {
-        const { items = [] } = await access.raw.get(path);
+        const items = await namespace.jobs();
         return items.every((job) => job["status"].active === 1) && newest(items);
       });
       const stored = await eventually("the sidecar has received the latest write", async () => {

@@ -1,0 +1,174 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { codeBlocks, read } from "../../docs/markdown.ts";
+import { CHART, helm, kubectl } from "../chart/tools.ts";
+import { eventually, type Json, packedProduct, samplesOf } from "../harness/index.ts";
+import { BUSYBOX, crane, pushImage, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
+import { endOf } from "../jobs.ts";
+import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
+
+const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
+const EXAMPLE = "examples/backup";
+const PERIOD_SECONDS = 5;
+
+const node = useNode();
+beforeAll(() => pushStalewatch(`${node().registry}/stalewatch:test`), 600_000);
+
+describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
+  let installed: NodeNamespace;
+  let token: string;
+
+  beforeAll(async () => {
+    installed = await NodeNamespace.create(node(), "stalewatch", RESTRICTED);
+    await kubectl(node(), "create", "serviceaccount", "prometheus");
+    token = (await kubectl(node(), "create", "token", "prometheus")).trim();
+    const values = {
+      image: { repository: `${REGISTRIES.working}/stalewatch`, tag: "test" },
+      prometheus: { namespace: "default", serviceAccount: "prometheus" },
+      config: { thresholds: "/etc/stalewatch/thresholds.yaml" },
+      files: { "thresholds.yaml": "- { check: container-config, warning: 1s }" },
+    };
+    const file = join(node().directory, "values.json");
+    writeFileSync(file, JSON.stringify(values));
+    await helm(
+      "install",
+      "stalewatch",
+      CHART,
+      "-n",
+      "stalewatch",
+      "-f",
+      file,
+      "--wait",
+      `--kubeconfig=${node().kubeconfig()}`,
+    );
+  }, 360_000);
+
+  /** Reaches the sidecar through its Service, and so through kube-proxy. */
+  async function scrape(bearer?: string): Promise<{ status: string; page: string }> {
+    const { clusterIP, ports } = (await node().raw.get(`${installed.core}/services/stalewatch`))["spec"];
+    const flags = ["--silent", "--insecure", "--retry", "30", "--retry-delay", "1", "--retry-connrefused"];
+    const header = bearer === undefined ? [] : ["--header", `Authorization: Bearer ${bearer}`];
+    const url = `https://${clusterIP}:${ports[0].port}/metrics`;
+    const output = await node().runInNetwork("curl", ...flags, ...header, "--write-out", "%{http_code}", url);
+    return { status: output.slice(-3), page: output.slice(0, -3) };
+  }
+
+  function jobsOfSidecar(namespace: string): Promise<string> {
+    const command = ["/usr/local/bin/node", "/app/bin/stalewatch.js", "jobs", "--sidecar=http://localhost:8083"];
+    return installed.kubectl("exec", "deploy/stalewatch", "--", ...command, "-n", namespace);
+  }
+
+  test("is scraped only with the token of Prometheus", async () => {
+    expect((await scrape()).status).toBe("401");
+    expect((await scrape((await kubectl(node(), "create", "token", "default")).trim())).status).toBe("403");
+    const { status, page } = await scrape(token);
+    expect(status).toBe("200");
+    expect(samplesOf(page, "store_resource_version", { resource: "jobs" })).toHaveLength(1);
+  });
+
+  test("reports a Job whose Secret is missing, until the Secret is created", async () => {
+    const shop = await NodeNamespace.create(node(), "shop");
+    const labels = { namespace: "shop", check: "container-config" };
+    const findings = async (): Promise<number[]> => {
+      const { status, page } = await scrape(token);
+      expect(status).toBe("200");
+      return samplesOf(page, "stalewatch_stuck_since_timestamp_seconds", labels);
+    };
+    const poll = { timeout: PATIENCE.timeoutMs, interval: 500 };
+    await shop.createJob("migrate", { main: { envFrom: [{ secretRef: { name: "db" } }] } });
+    await expect.poll(findings, poll).toHaveLength(1);
+    expect(await jobsOfSidecar("shop")).toMatch(
+      /Job\/migrate +warning .*secret "db" not found[^]*Next: Create Secret db/,
+    );
+
+    await shop.kubectl("create", "secret", "generic", "db", "--from-literal=PASSWORD=x");
+    await expect.poll(findings, poll).toEqual([]);
+    await expect.poll(async () => (await shop.jobs()).map(endOf), poll).toEqual(["Complete"]);
+    await expect.poll(() => jobsOfSidecar("shop"), poll).toContain("1 of 1 Job healthy");
+  });
+
+  test("has run without a restart and with all permissions that it needs", async () => {
+    const [pod] = await installed.pods();
+    expect(pod?.["status"].containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
+    expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"/i);
+  });
+});
+
+describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () => {
+  let deployed: NodeNamespace;
+
+  beforeAll(async () => {
+    const reference = `${node().registry}/backup-controller:test`;
+    const settings = ["--workdir=/controller", "--entrypoint=/usr/local/bin/node", "--cmd=main.ts"];
+    await pushImage(reference, copyController, settings, `${node().registry}/stalewatch:test`);
+    // The Jobs of a Backup run the default command of their image.
+    await crane("mutate", `${node().registry}/busybox`, "--cmd=sleep,2", `--tag=${node().registry}/busybox:backup`);
+    deployed = await NodeNamespace.create(node(), "backup-controller", RESTRICTED);
+    await apply("crd.yaml", "minimum: 60", `minimum: ${PERIOD_SECONDS}`);
+    await kubectl(node(), "wait", "--for=condition=Established", "crd/backups.example.com");
+    await apply("deploy.yaml", "registry.example/backup-controller:v1", `${REGISTRIES.working}/backup-controller:test`);
+    await deployed.kubectl("rollout", "status", "deploy/backup-controller", "--timeout=4m");
+  }, 600_000);
+
+  async function apply(name: string, text: string, replacement: string): Promise<void> {
+    const manifests = readFileSync(join(EXAMPLE, name), "utf8");
+    expect(manifests).toContain(text);
+    writeFileSync(join(node().directory, name), manifests.replace(text, replacement));
+    await kubectl(node(), "apply", "-f", join(node().directory, name));
+  }
+
+  async function leader(): Promise<Json | undefined> {
+    const lease = await node().raw.get(
+      "/apis/coordination.k8s.io/v1/namespaces/backup-controller/leases/backup-controller",
+    );
+    return (await deployed.pods()).find(({ metadata }) => lease["spec"].holderIdentity?.startsWith(metadata.name));
+  }
+
+  test("starts one Job per period, also while its leader is deleted", async () => {
+    const photos = await NodeNamespace.create(node(), "photos");
+    const started = (count: number): Promise<Json[]> =>
+      eventually(
+        `${count} Jobs exist`,
+        async () => {
+          const jobs = await photos.jobs();
+          return jobs.length >= count && jobs;
+        },
+        PATIENCE,
+      );
+    expect(await deployed.pods()).toHaveLength(2);
+    const first = await eventually("a pod leads", leader, PATIENCE);
+    await node().raw.post("/apis/example.com/v1/namespaces/photos/backups", {
+      apiVersion: "example.com/v1",
+      kind: "Backup",
+      metadata: { name: "photos" },
+      spec: { image: `${BUSYBOX}:backup`, everySeconds: PERIOD_SECONDS },
+    });
+    await started(2);
+    await deployed.kubectl("delete", "pod", first.metadata.name);
+    const second = await eventually("another pod leads", leader, PATIENCE);
+    expect(second.metadata.name).not.toBe(first.metadata.name);
+
+    const jobs = await started((await photos.jobs()).length + 1);
+    const runs = jobs.toSorted((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp));
+    for (const [index, run] of runs.slice(1).entries()) {
+      const previous = runs[index] as Json;
+      expect(endOf(previous)).toBe("Complete");
+      const pauseMs = Date.parse(run.metadata.creationTimestamp) - Date.parse(previous["status"].completionTime);
+      expect(pauseMs).toBeGreaterThanOrEqual(PERIOD_SECONDS * 1_000);
+    }
+  });
+});
+
+/** The files that the Dockerfile of the example puts into its image. */
+function copyController(root: string): void {
+  const folder = join(root, "controller");
+  cpSync(join(packedProduct().project, "node_modules"), join(folder, "node_modules"), {
+    recursive: true,
+    verbatimSymlinks: true,
+  });
+  for (const name of ["backup.ts", "controller.ts", "plan.ts"]) cpSync(join(EXAMPLE, name), join(folder, name));
+  const main = codeBlocks(read("docs/runtime.md")).find(({ text }) => text.includes("leaderElection"));
+  writeFileSync(join(folder, "main.ts"), main?.text ?? "");
+  writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+}
