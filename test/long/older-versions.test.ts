@@ -1,32 +1,23 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, test } from "vitest";
 import { OLDER_VERSIONS, useKubernetes } from "../real/harness/index.ts";
+import { describeOrdinaryCluster } from "../real/ordinary-cluster/suite.ts";
+import { describeHealthyControllers } from "../real/silent-controllers/healthy.ts";
+import { controllerManager, kopf, scheduler } from "../real/silent-controllers/programs.ts";
+import { describeSilentControllers } from "../real/silent-controllers/suite.ts";
+import { expectToPass } from "./other-suites.ts";
 
-const root = join(import.meta.dirname, "../..");
+const programs = [controllerManager, scheduler, kopf];
 
-const SUITES = [
-  { part: "the checks of Jobs", files: ["stuck-jobs"] },
-  { part: "controllers", files: ["silent-controllers", "healthy-controllers"] },
-  { part: "the ordinary cluster", files: ["ordinary-cluster"] },
-];
-
-/** The library is tested with the newest of the older versions. */
-const LIBRARY_SUITES = [
-  { part: "the contract", files: ["contract"] },
-  { part: "the library", files: ["cache", "projection", "read-your-writes", "election", "documented-controllers"] },
-];
-
+// At their full length, these suites would take three hours per version.
 describe.each(OLDER_VERSIONS)("Kubernetes %s", (version) => {
   useKubernetes(version);
 
-  // The suites need the global setup of test/real, so they run in another process.
-  const suites = version === OLDER_VERSIONS.at(-1) ? [...SUITES, ...LIBRARY_SUITES] : SUITES;
-  test.each(suites)("passes the tests of $part", async ({ files }) => {
-    const paths = files.map((file) => `test/real/${file}.test.ts`);
-    const env = { ...process.env, STALEWATCH_REQUIRE_REAL: "1" };
-    const child = spawn("npm", ["run", "test:real", "--", ...paths], { cwd: root, env, stdio: "inherit" });
-    expect(await once(child, "exit")).toEqual([0, null]);
+  describeSilentControllers({ programs, realTime: false });
+  describeHealthyControllers({ programs, realTime: false, rounds: 1, roundMs: 180_000, pods: 50 });
+  describeOrdinaryCluster({
+    quiet: { seconds: 70, restartsAt: [] },
+    busy: { seconds: 60, restartsAt: [15], jobEveryMs: 3_000 },
   });
+
+  test("passes the tests of the checks of Jobs", () => expectToPass("real", ["stuck-jobs"]));
 });

@@ -41,7 +41,7 @@ describeReal(`a quiet Kubernetes ${OLDEST} with ${PODS} pods`, clusterTools, () 
     await forEach(jobNames(PODS), create, { atOnce: 4 });
     const credentials = await cluster.user("stalewatch", deployedPermissions());
     const sidecar = stack.use(await Sidecar.start({ kubeconfig: cluster.kubeconfig({ credentials }) }));
-    health = new HealthWatch(sidecar, cluster);
+    health = new HealthWatch(sidecar);
     await health.settle(180_000);
   }, 600_000);
   afterAll(() => stack.disposeAsync());

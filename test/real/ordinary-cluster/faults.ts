@@ -93,21 +93,14 @@ export interface Outcome {
   readonly alerted: number;
 }
 
-export interface Patience {
-  readonly seconds: number;
-  /** If false, the run ends when the sidecar has found all faults. */
-  readonly awaitsAlerts: boolean;
-}
+/** How long to wait for each finding and alert. */
+export const PATIENCE_SECONDS = 360;
 
 /** For the clients to reconnect through the proxies. */
 const SETTLE_MS = 120_000;
 
 /** Injects all faults at once. A TCP balancer cannot freeze a single watch, so each API server first gets a proxy. */
-export async function findFaults(
-  scene: Scene,
-  faults: readonly Fault[],
-  patience: Patience,
-): Promise<Map<Fault, Outcome>> {
+export async function findFaults(scene: Scene, faults: readonly Fault[]): Promise<Map<Fault, Outcome>> {
   const { cluster, monitoring } = scene;
   await using stack = new AsyncDisposableStack();
   const proxies: FreezingProxy[] = [];
@@ -130,7 +123,7 @@ export async function findFaults(
     const from = Date.now();
     const isFound = await fault.inject(scene);
     const secondsUntil = async (what: string, holds: () => Promise<boolean>): Promise<number> => {
-      const wait = { timeoutMs: patience.seconds * 1_000, everyMs: 1_000 };
+      const wait = { timeoutMs: PATIENCE_SECONDS * 1_000, everyMs: 1_000 };
       const seconds = await eventually(what, holds, wait).then(
         () => (Date.now() - from) / 1_000,
         () => Infinity,
@@ -142,7 +135,7 @@ export async function findFaults(
       (await monitoring.prometheus.query(`ALERTS{alertstate="firing", ${alert}}`)).length > 0;
     const [found, alerted] = await Promise.all([
       secondsUntil("found", isFound),
-      patience.awaitsAlerts && alert ? secondsUntil("alert", fires) : Infinity,
+      alert ? secondsUntil("alert", fires) : Infinity,
     ]);
     return { found, alerted };
   };

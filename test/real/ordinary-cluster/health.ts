@@ -1,5 +1,5 @@
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
-import { type ClusterAccess, pause, type Sidecar, stalewatch } from "../harness/index.ts";
+import { pause, type Sidecar, stalewatch } from "../harness/index.ts";
 import { isHealthy, type Reading } from "../lag-proof/true-lag.ts";
 
 const SAMPLE_EVERY_MS = 2_000;
@@ -12,8 +12,6 @@ const SETTLED_MS = 20_000;
 
 /** Time that clients get to reconnect and catch up after a disturbance. */
 const RECOVERY_MS = 30_000;
-/** An API server that needs this long for a consistent read lacks CPU time. */
-const OVERLOADED_MS = 2_000;
 
 /** Something that the sidecar must not say about a healthy cluster. */
 interface Doubt {
@@ -44,14 +42,11 @@ export async function cachesOf(sidecar: Sidecar): Promise<Reading[]> {
 /** Looks at a healthy cluster through all answers of a sidecar, and collects everything that is not an all-clear. */
 export class HealthWatch {
   readonly #sidecar: Sidecar;
-  readonly #witness: ClusterAccess | undefined;
   #restarts = 0;
   #disturbedUntil = 0;
 
-  /** With a `witness`, the time in which that cluster is slow does not count either. For machines that run other suites too. */
-  constructor(sidecar: Sidecar, witness?: ClusterAccess) {
+  constructor(sidecar: Sidecar) {
     this.#sidecar = sidecar;
-    this.#witness = witness;
   }
 
   /** Waits for an all-clear that lasts. Does not fail without one, because the next phase shows what is missing. */
@@ -89,7 +84,7 @@ export class HealthWatch {
       const shares = [...states].map(([state, count]) => `${((100 * count) / total).toFixed(1)} % ${state}`);
       return (
         `${name}, ${Math.round((Date.now() - from) / 1_000)} s: doubts in ${judged.doubtful} of ${judged.samples} samples, and in ` +
-        `${excused.doubtful} of ${excused.samples} during a restart or an overload. ` +
+        `${excused.doubtful} of ${excused.samples} during a restart. ` +
         `${Math.round(total / judged.samples)} caches: ${shares.join(", ")}`
       );
     };
@@ -100,10 +95,8 @@ export class HealthWatch {
     for (let count = 0, reportedAt = from; !isOver(); count += 1) {
       const next = pause(SAMPLE_EVERY_MS);
       const wasDisturbed = this.#isDisturbed();
-      const [{ caches, doubts }] = await Promise.all([
-        this.#sample(judged.samples % COMMAND_EVERY === 0 && (!wasDisturbed || count % COMMAND_EVERY === 0)),
-        this.#noteOverload(),
-      ]);
+      const withCommand = judged.samples % COMMAND_EVERY === 0 && (!wasDisturbed || count % COMMAND_EVERY === 0);
+      const { caches, doubts } = await this.#sample(withCommand);
       if (wasDisturbed || this.#isDisturbed()) excused.add(doubts);
       else {
         for (const { what, detail } of judged.add(doubts)) progress(`${name}: VIOLATION ${what}: ${detail}`);
@@ -125,14 +118,6 @@ export class HealthWatch {
 
   #isDisturbed(): boolean {
     return this.#restarts > 0 || Date.now() < this.#disturbedUntil;
-  }
-
-  async #noteOverload(): Promise<void> {
-    if (!this.#witness) return;
-    const from = Date.now();
-    // A request fails if a restart breaks its connection.
-    await this.#witness.version("/api/v1/namespaces").catch(() => undefined);
-    if (Date.now() - from > OVERLOADED_MS) this.#disturbedUntil = Date.now() + RECOVERY_MS;
   }
 
   async #sample(withCommand: boolean): Promise<{ caches: readonly Reading[]; doubts: readonly Doubt[] }> {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, kubernetesMinor, pause, usageOf } from "../harness/index.ts";
 import { TARGET } from "../lag-proof/proof.ts";
-import { type Fault, faultsOfThisVersion, findFaults, type Outcome, type Patience } from "./faults.ts";
+import { type Fault, faultsOfThisVersion, findFaults, type Outcome, PATIENCE_SECONDS } from "./faults.ts";
 import { cachesOf, HealthWatch, type Phase, progress } from "./health.ts";
 import { keepBusy, type Scene, startScene } from "./scene.ts";
 
@@ -14,9 +14,6 @@ interface PhasePlan {
 export interface OrdinaryOptions {
   readonly quiet: PhasePlan;
   readonly busy: PhasePlan & { readonly jobEveryMs: number };
-  readonly faults: Patience;
-  /** If true, other suites may take the CPU: samples do not count while the cluster is slow, and a dead watch has no deadline of its own. */
-  readonly sharesMachine: boolean;
 }
 
 /** From the first change that the watch has missed. */
@@ -27,7 +24,7 @@ const SETUP_MS = 900_000;
 const GRACE_MS = 30_000;
 
 /** A healthy cluster gets an all-clear and no alert while its API servers restart. Afterwards, each fault is found. */
-export function describeOrdinaryCluster({ quiet, busy, faults: patience, sharesMachine }: OrdinaryOptions): void {
+export function describeOrdinaryCluster({ quiet, busy }: OrdinaryOptions): void {
   const name = `an ordinary cluster, quiet for ${quiet.seconds} s and busy for ${busy.seconds} s`;
   describeReal(name, [...clusterTools, "prometheus", "prometheus-alertmanager"], () => {
     const summary: string[] = [];
@@ -75,7 +72,7 @@ export function describeOrdinaryCluster({ quiet, busy, faults: patience, sharesM
       progress(
         `the sidecar runs at ${scene.sidecar.urls.status}, and Prometheus at ${scene.monitoring.prometheus.url}`,
       );
-      health = new HealthWatch(scene.sidecar, sharesMachine ? scene.cluster : undefined);
+      health = new HealthWatch(scene.sidecar);
       await health.settle(SETTLE_MS);
     }, SETUP_MS);
     afterAll(async () => {
@@ -109,15 +106,13 @@ export function describeOrdinaryCluster({ quiet, busy, faults: patience, sharesM
       expect(firing).toEqual([]);
     });
 
-    test("then each fault is found", { timeout: patience.seconds * 1_000 + SETUP_MS }, async () => {
-      const outcomes = await findFaults(scene, faultsOfThisVersion(), patience);
+    test("then each fault is found", { timeout: PATIENCE_SECONDS * 1_000 + SETUP_MS }, async () => {
+      const outcomes = await findFaults(scene, faultsOfThisVersion());
       for (const [fault, outcome] of outcomes) report(lineOf(fault, outcome));
       report(`alerts that fired: ${(await alerts("firing")).join(" ") || "none"}`);
       for (const [{ name: fault, freezes, alert }, { found, alerted }] of outcomes) {
-        expect
-          .soft(found, fault)
-          .toBeLessThanOrEqual(freezes && !sharesMachine ? DEAD_WATCH_SECONDS : patience.seconds);
-        if (alert && patience.awaitsAlerts) expect.soft(alerted, `alert for ${fault}`).toBeLessThan(Infinity);
+        expect.soft(found, fault).toBeLessThanOrEqual(freezes ? DEAD_WATCH_SECONDS : PATIENCE_SECONDS);
+        if (alert) expect.soft(alerted, `alert for ${fault}`).toBeLessThan(Infinity);
       }
     });
   });

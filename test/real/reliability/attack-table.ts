@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { constants, setPriority } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -15,6 +14,7 @@ import { printTable, type Table } from "./table.ts";
 
 /** They make /metrics and /api/v1/jobs large. */
 const JOBS = 6_000;
+const ATTACK_MS = 20_000;
 const GOAL = { memoryBytes: 512 * 1_000_000, healthMs: 100 };
 
 interface Result {
@@ -23,7 +23,7 @@ interface Result {
   readonly healthMs: number;
 }
 
-async function measure(cluster: RealCluster, attack: Attack, seconds: number): Promise<Result> {
+async function measure(cluster: RealCluster, attack: Attack): Promise<Result> {
   const target = createServer(attack.target).listen(0, "127.0.0.1");
   await once(target, "listening");
   const args = attack.target
@@ -39,9 +39,8 @@ async function measure(cluster: RealCluster, attack: Attack, seconds: number): P
     join(import.meta.dirname, "health-probe.ts"),
     `${sidecar.urls.health}/healthz`,
   ]);
-  for (const { pid } of [sidecar, probe]) if (pid !== undefined) preferToOtherSuites(pid);
-  const over = AbortSignal.timeout(seconds * 1_000);
-  const [otherMemory] = await Promise.all([attack.run?.(sidecar, over), pause(seconds * 1_000)]);
+  const over = AbortSignal.timeout(ATTACK_MS);
+  const [otherMemory] = await Promise.all([attack.run?.(sidecar, over), pause(ATTACK_MS)]);
   probe.stdin.end();
   const times = JSON.parse(await text(probe.stdout)) as number[];
   target.closeAllConnections();
@@ -50,18 +49,8 @@ async function measure(cluster: RealCluster, attack: Attack, seconds: number): P
   return { memoryBytes: Math.max(usageOf(sidecar.pid).maximumResidentBytes, otherMemory ?? 0), healthMs };
 }
 
-/** CI runs other suites at the same time. Without a higher priority, a health check would measure how long they hold the cores. */
-function preferToOtherSuites(pid: number): void {
-  try {
-    setPriority(pid, constants.priority.PRIORITY_HIGHEST);
-  } catch (thrown) {
-    // Only root may raise a priority.
-    if (!/EACCES|EPERM/.test(String(thrown))) throw thrown;
-  }
-}
-
 /** Defines one test per attack. Prints a table of the results. */
-export function attackTable({ quick = false }: { quick?: boolean } = {}): void {
+export function attackTable(): void {
   describeReal(`a sidecar with ${JOBS} stuck Jobs under attack`, clusterTools, () => {
     const table: Table = [["attack", "memory", "median of /healthz", "goals met"]];
     let cluster: RealCluster;
@@ -74,8 +63,8 @@ export function attackTable({ quick = false }: { quick?: boolean } = {}): void {
       printTable(table);
     });
 
-    test.each(attacks.filter(({ isQuick }) => isQuick || !quick))("$name", async (attack) => {
-      const { memoryBytes, healthMs } = await measure(cluster, attack, quick ? 5 : 20);
+    test.each(attacks)("$name", async (attack) => {
+      const { memoryBytes, healthMs } = await measure(cluster, attack);
       const healthLimitMs = attack.healthMs ?? GOAL.healthMs;
       const isMet = memoryBytes <= GOAL.memoryBytes && healthMs <= healthLimitMs;
       const memory = `${Math.round(memoryBytes / 1_000_000)} MB`;

@@ -8,8 +8,6 @@ import { readYamlBombs } from "./yaml-bombs.ts";
 
 export interface Attack {
   readonly name: string;
-  /** CI runs these, for 5 s each. */
-  readonly isQuick?: true;
   /** Limit for the median duration of a health check, if docs/api.md promises less than for other attacks. */
   readonly healthMs?: number;
   /** Attacks the sidecar until the signal aborts. Resolves with the maximum memory of other processes, if it starts any. */
@@ -50,7 +48,6 @@ export const attacks: readonly Attack[] = [
   },
   {
     name: "200 clients that do not read the answer",
-    isQuick: true,
     run: ({ urls }, signal) =>
       crowd(200, signal, async () => {
         using client = await RawClient.open(urls.metrics);
@@ -81,7 +78,6 @@ export const attacks: readonly Attack[] = [
   },
   {
     name: "a target with an endless response",
-    isQuick: true,
     target: (_request, response) => void pipeline(endless(otherMetrics), response).catch(() => {}),
   },
   {

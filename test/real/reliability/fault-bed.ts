@@ -141,8 +141,6 @@ export class FaultBed implements AsyncDisposable {
 
 export interface Fault {
   readonly name: string;
-  /** CI runs these, for 5 s each. */
-  readonly isQuick?: true;
   /** Duration. Defaults to 20. */
   readonly seconds?: number;
   /** The sidecar connects through an HTTP proxy, or with a client certificate. By default, it uses a TCP proxy and a token. */

@@ -16,13 +16,13 @@ interface Result {
   readonly memoryBytes: number;
 }
 
-async function measure(bed: FaultBed, fault: Fault, faultSeconds: number): Promise<Result> {
+async function measure(bed: FaultBed, fault: Fault): Promise<Result> {
   await bed.prepare(fault);
   const before = bed.logLines().length;
   const over = new AbortController();
   const changing = bed.changes.run(over.signal);
   await fault.begin(bed);
-  await pause(faultSeconds * 1_000);
+  await pause((fault.seconds ?? 20) * 1_000);
   await fault.end(bed);
   const ended = performance.now();
   over.abort();
@@ -45,7 +45,7 @@ async function measure(bed: FaultBed, fault: Fault, faultSeconds: number): Promi
 }
 
 /** Defines one test per fault. Prints a table of the results. */
-export function faultMatrix({ quick = false }: { quick?: boolean } = {}): void {
+export function faultMatrix(): void {
   describeReal("caches after a fault", clusterTools, () => {
     const table: Table = [["fault", "recovery", "log lines", "memory", "goals met"]];
     let bed: FaultBed;
@@ -57,8 +57,8 @@ export function faultMatrix({ quick = false }: { quick?: boolean } = {}): void {
       printTable(table);
     });
 
-    test.each(faults.filter(({ isQuick }) => isQuick || !quick))("$name", async (fault) => {
-      const { seconds, logLines, memoryBytes } = await measure(bed, fault, quick ? 5 : (fault.seconds ?? 20));
+    test.each(faults)("$name", async (fault) => {
+      const { seconds, logLines, memoryBytes } = await measure(bed, fault);
       const isMet = seconds <= GOAL.seconds && logLines.length <= GOAL.logLines;
       const time = seconds === Infinity ? `more than ${LIMIT_SECONDS} s` : `${seconds.toFixed(1)} s`;
       const memory = `${Math.round(memoryBytes / 1_000_000)} MB`;

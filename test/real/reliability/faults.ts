@@ -12,7 +12,6 @@ export const faults: readonly Fault[] = [
   },
   {
     name: "API server killed",
-    isQuick: true,
     begin: ({ cluster }) => cluster.killApiServer(),
     end: ({ cluster }) => cluster.startApiServer(),
   },
@@ -37,7 +36,7 @@ export const faults: readonly Fault[] = [
   },
   unavailable(429),
   unavailable(500),
-  { ...unavailable(503), isQuick: true },
+  unavailable(503),
   {
     name: "clock of the sidecar one hour ahead",
     begin: ({ sidecar }) => sidecar.setClockAhead(HOUR * 1_000),

@@ -1,3 +1,0 @@
-import { noFalseAlarm } from "./no-false-alarm/suite.ts";
-
-noFalseAlarm(300);

@@ -1,5 +1,0 @@
-import { attackTable } from "./reliability/attack-table.ts";
-import { faultMatrix } from "./reliability/fault-matrix.ts";
-
-faultMatrix({ quick: true });
-attackTable({ quick: true });
