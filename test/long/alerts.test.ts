@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, eventually, pause } from "../real/harness/index.ts";
 import { createJob, forEach, jobNames } from "../real/jobs.ts";
-import { faults, oldJobs } from "../real/alerts/faults.ts";
-import { loadGrafana } from "../real/alerts/grafana.ts";
-import { MonitoredCluster } from "../real/alerts/monitored-cluster.ts";
+import { faults, oldJobs } from "./alerts/faults.ts";
+import { loadGrafana } from "./alerts/grafana.ts";
+import { MonitoredCluster } from "./alerts/monitored-cluster.ts";
 import { headOf, type Monitoring, startMonitoring, textOf } from "../real/alerts/monitoring.ts";
-import { firstRows, panelQueries, resultsOf } from "../real/alerts/panels.ts";
-import { DashboardReader, testDashboards } from "../real/alerts/reader.ts";
+import { firstRows, panelQueries, resultsOf } from "./alerts/panels.ts";
+import { DashboardReader, testDashboards } from "./alerts/reader.ts";
 
 const WAIT = { timeoutMs: 300_000, everyMs: 250 };
 

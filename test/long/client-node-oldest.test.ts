@@ -1,5 +1,5 @@
 import { test } from "vitest";
-import { expectOneJob } from "../real/client-node-versions.ts";
+import { expectOneJob } from "./client-node-versions.ts";
 import { InstalledPackage } from "../real/installed-package.ts";
 
 test("a controller on client-node 0.17 waits for its own writes", async () => {

@@ -1,5 +1,5 @@
-import { describeHealthyControllers } from "../real/silent-controllers/healthy.ts";
-import { controllerManager, externalSecrets, kopf, scheduler } from "../real/silent-controllers/programs.ts";
+import { describeHealthyControllers } from "./silent-controllers/healthy.ts";
+import { controllerManager, externalSecrets, kopf, scheduler } from "./silent-controllers/programs.ts";
 
 const programs = [controllerManager, scheduler, kopf, externalSecrets];
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ruleFile } from "../../src/monitor/mixin/index.ts";
 import { clusterTools, describeReal, eventually } from "../real/harness/index.ts";
-import { GoControllers } from "../real/go-controllers/programs.ts";
+import { GoControllers } from "./go-controllers/programs.ts";
 
 const TOOLS = [...clusterTools, "kube-scheduler", "resync-peer", "prometheus"] as const;
 const JOBS = 5_000;

@@ -10,9 +10,9 @@ import {
 } from "../real/harness/index.ts";
 import { endOf } from "../real/jobs.ts";
 import { deployedPermissions, type Finding } from "../real/stuck-jobs/findings.ts";
-import { lives } from "../real/healthy-load/lives.ts";
-import { LoadNamespace } from "../real/healthy-load/load-namespace.ts";
-import { JOBS, load } from "../real/healthy-load/load.ts";
+import { lives } from "./healthy-load/lives.ts";
+import { LoadNamespace } from "./healthy-load/load-namespace.ts";
+import { JOBS, load } from "./healthy-load/load.ts";
 
 /** An hour: each workload runs twelve times. */
 const SECONDS = 3_600;

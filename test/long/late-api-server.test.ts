@@ -1,4 +1,4 @@
-import { describeLateApiServer } from "../real/late-api-server/suite.ts";
+import { describeLateApiServer } from "./late-api-server/suite.ts";
 
 const featureGates = ["ConsistentListFromCacheSkipTimeoutFallback"];
 

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal } from "../real/harness/index.ts";
-import { isHealthy, type Reading } from "../real/lag-proof/true-lag.ts";
-import { FORBIDDEN, type Idle, watchIdle } from "../real/no-false-alarm/idle.ts";
+import { isHealthy, type Reading } from "./lag-proof/true-lag.ts";
+import { FORBIDDEN, type Idle, watchIdle } from "./no-false-alarm/idle.ts";
 
 /** An hour: each watch times out and restarts several times. */
 const SECONDS = 3_600;

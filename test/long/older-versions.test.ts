@@ -1,9 +1,9 @@
 import { describe, test } from "vitest";
 import { OLDER_VERSIONS, useKubernetes } from "../real/harness/index.ts";
-import { describeOrdinaryCluster } from "../real/ordinary-cluster/suite.ts";
-import { describeHealthyControllers } from "../real/silent-controllers/healthy.ts";
-import { controllerManager, kopf, scheduler } from "../real/silent-controllers/programs.ts";
-import { describeSilentControllers } from "../real/silent-controllers/suite.ts";
+import { describeOrdinaryCluster } from "./ordinary-cluster/suite.ts";
+import { describeHealthyControllers } from "./silent-controllers/healthy.ts";
+import { controllerManager, kopf, scheduler } from "./silent-controllers/programs.ts";
+import { describeSilentControllers } from "./silent-controllers/suite.ts";
 import { expectToPass } from "./other-suites.ts";
 
 const programs = [controllerManager, scheduler, kopf];

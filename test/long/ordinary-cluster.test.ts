@@ -1,4 +1,4 @@
-import { describeOrdinaryCluster } from "../real/ordinary-cluster/suite.ts";
+import { describeOrdinaryCluster } from "./ordinary-cluster/suite.ts";
 
 /** Each API server restarts once in each half hour. */
 const halfHour = { seconds: 1_800, restartsAt: [300, 900, 1_500] };

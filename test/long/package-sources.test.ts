@@ -2,8 +2,8 @@ import { chmodSync, existsSync, globSync, mkdirSync, readdirSync, utimesSync, wr
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packedProduct } from "../real/harness/packed-product.ts";
-import { Machine, NODE_20, pin, type Shell } from "../real/installation/machine.ts";
-import { loadEntryPoints, loads } from "../real/installation/programs.ts";
+import { Machine, NODE_20, pin, type Shell } from "./installation/machine.ts";
+import { loadEntryPoints, loads } from "./installation/programs.ts";
 
 const machine = new Machine();
 let node20: string;

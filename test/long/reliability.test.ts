@@ -1,5 +1,5 @@
-import { attackTable } from "../real/reliability/attack-table.ts";
-import { faultMatrix } from "../real/reliability/fault-matrix.ts";
+import { attackTable } from "./reliability/attack-table.ts";
+import { faultMatrix } from "./reliability/fault-matrix.ts";
 
 faultMatrix();
 attackTable();

@@ -13,7 +13,7 @@ import {
   stalewatch,
 } from "../real/harness/index.ts";
 import { forEach } from "../real/jobs.ts";
-import { externalSecret, externalSecrets, SECRETS } from "../real/silent-controllers/programs.ts";
+import { externalSecret, externalSecrets, SECRETS } from "./silent-controllers/programs.ts";
 
 const OBJECTS = 60;
 const REFRESH_SECONDS = 30;

@@ -1,8 +1,8 @@
 // Overloads real controllers, asks `stalewatch tune` for the limit, and restarts them with the settings that it has printed.
 import { randomInt } from "node:crypto";
 import { afterAll, beforeAll, test } from "vitest";
-import { loadGrafana } from "../real/alerts/grafana.ts";
-import { emptySyncPeriodPanels } from "../real/alerts/panels.ts";
+import { loadGrafana } from "./alerts/grafana.ts";
+import { emptySyncPeriodPanels } from "./alerts/panels.ts";
 import {
   clusterTools,
   describeReal,
@@ -21,7 +21,7 @@ import {
   RATE_LIMIT,
   SLOW_API_SERVER,
   WORKERS,
-} from "../real/tune/overloads.ts";
+} from "./tune/overloads.ts";
 
 /** Enough scrapes for advice, and enough resyncs to find a period. */
 const OVERLOADED_SECONDS = 60;

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { freePort, type RealCluster } from "../../real/harness/index.ts";
-import { workload } from "../../real/silent-controllers/programs.ts";
+import { workload } from "../silent-controllers/programs.ts";
 import { ASKED, type Program, shows, THRESHOLD_SECONDS } from "./operator.ts";
 
 const SOURCE = "source.toolkit.fluxcd.io";
