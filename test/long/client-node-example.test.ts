@@ -165,7 +165,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
       });
       return true;
     };
-    // While other clusters start, these changes can take seconds. The informer is then not yet that far behind.
+    // On a busy machine, these changes can take seconds. The informer is then not yet that far behind.
     await eventually("the command shows that only Jobs are late", look, WAIT);
     expect(await firing()).toEqual(["StalewatchStaleSkips"]);
     proxy.delayMs = 0;

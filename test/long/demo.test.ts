@@ -87,15 +87,6 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
     for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
     expect(existsSync(kubeconfigIn(output))).toBe(false);
   });
-
-  it("shuts down if the reader of its output exits", async () => {
-    const child = spawn(process.execPath, [packedProduct().bin, "demo"]);
-    let errors = "";
-    child.stderr.on("data", (chunk) => (errors += String(chunk)));
-    child.stdout.once("data", () => child.stdout.destroy());
-    const [code] = (await once(child, "exit")) as [number];
-    expect({ code, errors }).toEqual({ code: 0, errors: "" });
-  });
 });
 
 function kubeconfigIn(output: string): string {

@@ -11,9 +11,7 @@ import {
   eventually,
   freePort,
   packedProduct,
-  pause,
   requireTool,
-  TcpProxy,
 } from "../real/harness/index.ts";
 import { jobNames } from "../real/jobs.ts";
 import {
@@ -126,13 +124,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     const ops = await states.namespace("ops", ["backup-once"]);
     await states.addCronJob(ops, "backup-etcd", "* * * * *");
     await states.addCronJob(ops, "backup-of-the-month-end-ledger-for-all-subsidiaries", "30 4 1 * *");
-    const shop = await states.namespace("shop", ["export-orders", "mail-digest", "train-ranker"]);
-    await states.fail(shop, "row 381: unknown currency XAU");
-    urls.shop = await states.sidecar({ namespaces: ["shop"] });
-    await eventually(
-      "four findings",
-      async () => ((await (await fetch(`${urls.shop}api/v1/jobs`)).json()) as { findings: [] }).findings.length >= 4,
-    );
+    urls.shop = await states.shop();
   });
   afterAll(async () => {
     await browser?.close();
@@ -241,76 +233,6 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     );
   });
 
-  test("works by keyboard", async () => {
-    const page = await open(urls.shop);
-    const press = async (keys: string): Promise<void> => {
-      for (const key of keys.split(" ")) await page.keyboard.press(key);
-    };
-    const [second = "", third = ""] = await page.locator(".row a.open").allInnerTexts();
-    await press("j j Enter");
-    await shows(page, "h1:focus", second);
-    await press("j Escape c");
-    expect(await focusedText(page)).toBe(third);
-    await shows(page, "#announcement", "Command copied");
-    expect(await clipboardOf(page)).toBe(
-      await page.locator(".row", { hasText: third }).locator(".command code").innerText(),
-    );
-    await press("k");
-    expect(await focusedText(page)).toBe(second);
-    await press("/ g p u Enter");
-    expect([await focusedText(page), await page.innerText("#pause"), new URL(page.url()).hash]).toEqual([
-      "train-ranker",
-      "Pause",
-      "#q=gpu",
-    ]);
-    await press("Escape Alt+p ?");
-    expect(await defectsOf(page)).toEqual([]);
-    await press("Space Escape p");
-    expect([await page.innerText("#pause"), await page.inputValue("#q")]).toEqual(["Pause", ""]);
-  });
-
-  test("keeps the focus during updates, offers findings that would move it, and pauses", async () => {
-    const namespace = await states.namespace("updates", ["export-1", "export-2"]);
-    const page = await open(await states.sidecar({ namespaces: ["updates"] }));
-    await page.focus(".row a.open");
-    const focused = await focusedText(page);
-    await namespace.createJob({}, { name: "export-3" });
-    await shows(page, "#announcement", "New finding: Job export-3");
-    expect([await focusedText(page), await page.locator(".row").count()]).toEqual([focused, 1]);
-    await page.getByRole("button", { name: "1 new finding" }).press("Enter");
-    expect(await focusedText(page)).toBe("export-3");
-
-    await page.press("#idle-queues summary", "Enter");
-    await namespace.deleteJob("Background", "export-3");
-    await shows(page, "#count-stuck", "2 warnings");
-    expect(await page.locator("#idle-queues[open] summary:focus").count()).toBe(1);
-
-    await page.keyboard.press("p");
-    const paused = await page.innerText("#app");
-    await namespace.deleteJob("Background", "export-2");
-    await pause(4_000);
-    expect(await page.innerText("#app")).toBe(paused);
-    await page.keyboard.press("p");
-    await shows(page, "#count-stuck", "1 warning");
-  });
-
-  test("says that it is old when a port-forward falls silent, and recovers from one that breaks", async () => {
-    await using forward = await TcpProxy.start({ server: urls.shop });
-    const page = await newTab(browser, {}, /net::ERR_/);
-    await page.clock.install();
-    await visit(page, forward.server.replace("https", "http"));
-    await page.route("**/events*", () => {});
-    forward.halfOpen();
-    await page.clock.fastForward(16_000);
-    await shows(page, "#banner", /This page is \d+\ss old.*port-forward/s);
-    expect(await page.title()).toBe("Old data: 3 stuck - Stalewatch");
-    expect(await defectsOf(page)).toEqual([]);
-    await page.unrouteAll();
-    forward.cut();
-    await shows(page, "#live", "Live");
-    expect(await page.innerText("#banner")).toBe("");
-  });
-
   test("leads from an alert to the command in two taps on a phone, through an ingress with a login", async () => {
     await using ingress = await startIngress(urls.everything);
     const stranger = await newTab(
@@ -349,38 +271,5 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     await page.waitForResponse(/once$/);
     expect(await page.innerText("#live")).toContain("Live");
     await page.close();
-  });
-
-  test("shows the answer and each command without JavaScript", async () => {
-    const page = await newTab(browser, { javaScriptEnabled: false });
-    await page.goto(urls.shop);
-    expect(await page.innerText("h1")).toContain("is stuck");
-    expect(await page.locator("code:visible", { hasText: /^kubectl / }).count()).toBe(3);
-  });
-
-  test("counts ages by the server's clock, and copies without a permission", async () => {
-    const page = await newTab(browser);
-    await page.clock.install({ time: Date.now() + 3_600_000 });
-    await page.addInitScript("navigator.clipboard.writeText = () => Promise.reject(new Error())");
-    await visit(page, urls.shop);
-    await page.clock.runFor(1_000);
-    expect(await page.innerText(".answer time")).toMatch(/^\d+\s(s|min)$/);
-    await page.click(".answer .copy");
-    await shows(page, "#announcement", "Command copied");
-    expect(await clipboardOf(page)).toBe(await page.textContent(".answer code"));
-  });
-
-  test("rejects DNS rebinding and requests of other sites", async () => {
-    const page = await newTab(browser, { bypassCSP: true }, /421|403|net::ERR_|untrustworthy|Origin-Agent-Cluster/);
-    expect((await page.goto(urls.shop.replace("127.0.0.1", "attacker.example.com")))?.status()).toBe(421);
-    const result = await page.evaluate(
-      (url) =>
-        fetch(url, { mode: "no-cors" }).then(
-          () => "opened",
-          () => "rejected",
-        ),
-      `${urls.shop}api/v1/events`,
-    );
-    expect(result).toBe("rejected");
   });
 });

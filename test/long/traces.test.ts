@@ -97,3 +97,29 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
 function linksOf(span: JaegerSpan): string[] {
   return span.references.filter(({ refType }) => refType === "FOLLOWS_FROM").map(({ spanID }) => spanID);
 }
+
+describeReal("Jaeger", ["jaeger"], () => {
+  test("accepts OTLP and returns links as references", async () => {
+    await using jaeger = await Jaeger.start();
+    const linked = { traceId: "0af7651916cd43dd8448eb211c80319c", spanId: "b7ad6b7169203331" };
+    const span = {
+      traceId: "5b8aa5a2d2c872e8321cf37308d69df2",
+      spanId: "051581bf3cb55c13",
+      name: "pass",
+      kind: 5,
+      startTimeUnixNano: `${Date.now()}000000`,
+      endTimeUnixNano: `${Date.now() + 1}000000`,
+      links: [linked],
+    };
+    const service = { attributes: [{ key: "service.name", value: { stringValue: "harness" } }] };
+    await fetch(`${jaeger.endpoint}/v1/traces`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ resourceSpans: [{ resource: service, scopeSpans: [{ spans: [span] }] }] }),
+    });
+    const spans = await eventually("the span arrives", async () => (await jaeger.spans("harness")).at(0));
+    expect(spans.references).toMatchObject([
+      { refType: "FOLLOWS_FROM", traceID: linked.traceId, spanID: linked.spanId },
+    ]);
+  });
+});

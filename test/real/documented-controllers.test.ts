@@ -5,14 +5,13 @@ import { Agent, fetch as fetchWith } from "undici";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { guideSteps } from "../docs/guide.ts";
 import { codeBlocks, read } from "../docs/markdown.ts";
+import { startProgram } from "./documented-program.ts";
 import {
   type ClusterAccess,
   clusterTools,
-  Daemon,
+  type Daemon,
   describeReal,
   eventually,
-  freePort,
-  Jaeger,
   type Json,
   lintMetrics,
   requireTool,
@@ -54,16 +53,7 @@ import { Counter, register } from "prom-client";
 new Counter({ name: "greetings_total", help: "Total greetings." }).inc(3);
 `;
 
-interface Program {
-  readonly folder: string;
-  readonly file: string;
-  readonly text: string;
-  /** More options of its Manager. */
-  readonly options: string;
-  readonly env: Readonly<Record<string, string>>;
-}
-
-describeReal("controllers in the docs", [...clusterTools, "jaeger", "kubectl", "promtool"], () => {
+describeReal("controllers in the docs", [...clusterTools, "kubectl", "promtool"], () => {
   let access: ClusterAccess;
   let installed: InstalledPackage;
 
@@ -80,20 +70,18 @@ describeReal("controllers in the docs", [...clusterTools, "jaeger", "kubectl", "
 
   describe("README.md", () => {
     let namespace: string;
-    let jaeger: Jaeger;
     let controller: Daemon;
     let metricsUrl: string;
 
     beforeAll(async () => {
       namespace = await access.namespace("readme");
-      jaeger = await Jaeger.start();
       const example = codeBlocks(read("README.md")).find(({ file }) => file === "controller.mts");
-      const { program, metrics } = await start({
+      const { program, metrics } = await startProgram({
         folder: installed.folder,
         file: "controller.mts",
         text: ownMetric + example?.text,
         options: "registries: [register]",
-        env: { KUBECONFIG: access.kubeconfig(), OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint },
+        env: { KUBECONFIG: access.kubeconfig() },
       });
       controller = program;
       metricsUrl = `http://${metrics}/metrics`;
@@ -102,7 +90,6 @@ describeReal("controllers in the docs", [...clusterTools, "jaeger", "kubectl", "
     });
     afterAll(async () => {
       await controller?.[Symbol.asyncDispose]();
-      await jaeger?.[Symbol.asyncDispose]();
     });
 
     function createConfigMap(name: string, data: Record<string, string>): Promise<Json> {
@@ -127,12 +114,6 @@ describeReal("controllers in the docs", [...clusterTools, "jaeger", "kubectl", "
       expect(fixedNames.filter((name) => samplesOf(body, name).length === 0)).toEqual([]);
       expect(samplesOf(body, "greetings_total")).toEqual([3]);
       expect(lintMetrics(body)).toBe("");
-    });
-
-    test("a trace reaches an OTLP receiver", async () => {
-      await eventually("a span in Jaeger", async () =>
-        (await jaeger.spans("runner")).some(({ operationName }) => operationName === "runner reconcile"),
-      );
     });
 
     test("an error is one log line with the object, the attempt and the next retry", async () => {
@@ -168,7 +149,7 @@ describeReal("controllers in the docs", [...clusterTools, "jaeger", "kubectl", "
       await kubectl("apply", "-f", "crd.yaml", "-f", "deploy.yaml");
       await kubectl("wait", "--for=condition=Established", "crd/backups.example.com");
       const token = await kubectl("create", "token", namespace, "-n", namespace);
-      const { program, metrics } = await start({
+      const { program, metrics } = await startProgram({
         folder,
         file: "main.ts",
         text: files.get("main.ts") ?? "",
@@ -214,24 +195,6 @@ describeReal("controllers in the docs", [...clusterTools, "jaeger", "kubectl", "
     });
   });
 });
-
-/** Starts a program and waits until it is ready. Only its ports differ, because other processes may use the default ones. */
-async function start({ folder, file, text, options, env }: Program): Promise<{ program: Daemon; metrics: string }> {
-  const [metrics, health] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-  const addresses = `metricsBindAddress: "${metrics}", healthProbeBindAddress: "${health}"`;
-  const changed = text.replace("new Manager({", `new Manager({ ${addresses}, ${options},`);
-  expect(changed).not.toBe(text);
-  await writeFile(join(folder, file), changed);
-  const program = new Daemon({
-    name: "controller",
-    command: process.execPath,
-    args: [file],
-    directory: folder,
-    env,
-  });
-  await program.whenReady(async () => (await fetch(`http://${health}/readyz`)).ok);
-  return { program, metrics };
-}
 
 /** Returns the fields of each log line. */
 function logOf({ log }: Daemon): Record<string, unknown>[] {

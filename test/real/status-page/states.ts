@@ -4,7 +4,7 @@ import { noopLog } from "../../../src/runtime/base/index.ts";
 import { startExternalController } from "../../../src/demo/external-controller.ts";
 import { targetOf } from "../../../src/demo/stage.ts";
 import { loadCluster } from "../../../src/index.ts";
-import { Kubelet, type PodStep, RealCluster, Sidecar } from "../harness/index.ts";
+import { eventually, Kubelet, type PodStep, RealCluster, Sidecar } from "../harness/index.ts";
 import { forEach, jobNames, jobSpec } from "../jobs.ts";
 import { podStatus, TestNamespace, timestamp } from "../stuck-jobs/test-namespace.ts";
 import { Webhooks } from "../stuck-jobs/webhooks.ts";
@@ -50,6 +50,18 @@ export class PageCluster implements AsyncDisposable {
       ),
     );
     return namespace;
+  }
+
+  /** Creates the namespace shop with three stuck Jobs and a failed one. Returns the address of a page that has found them. */
+  async shop(): Promise<string> {
+    const shop = await this.namespace("shop", ["export-orders", "mail-digest", "train-ranker"]);
+    await this.fail(shop, "row 381: unknown currency XAU");
+    const url = await this.sidecar({ namespaces: ["shop"] });
+    await eventually(
+      "four findings",
+      async () => ((await (await fetch(`${url}api/v1/jobs`)).json()) as { findings: [] }).findings.length >= 4,
+    );
+    return url;
   }
 
   /** Adds a Job that fails with this termination message. */
