@@ -1,16 +1,19 @@
 import { defineConfig } from "vitest/config";
+import { packedLibrary } from "./test/real/harness/packed-library.ts";
+import { projectsOf } from "./test/real/harness/projects.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
+  plugins: [packedLibrary],
   resolve: { conditions: sourceConditions },
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
-    include: ["test/long/**/*.test.ts"],
     globalSetup: ["test/real/harness/packed-product.ts"],
     fileParallelism: false,
     maxConcurrency: 10,
     testTimeout: 2 * 3_600_000,
-    hookTimeout: 120_000,
+    hookTimeout: 600_000, // some hooks install packages
+    projects: projectsOf("long"),
   },
 });
 

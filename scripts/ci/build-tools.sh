@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Puts the programs that .ci/run needs into ${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin, except those that Debian has. With --all, it
-# adds the peers that only `npm run test:long` and `npm run bench` start. Needs Go, npm, Python with venv, and micromamba.
-# Skips what is up to date.
+# Puts the programs that .ci/run needs into ${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}, except those that Debian has. Needs Go and
+# micromamba. With --all, it adds the newest Kubernetes and the peers that only `npm run test:long` and `npm run bench` start, and also needs
+# npm and Python with venv. Skips what is up to date.
 set -euo pipefail
 
 if [ "$*" != "" ] && [ "$*" != --all ]; then
@@ -89,11 +89,15 @@ operator_crds() {
 for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6; do
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
-provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
-provide grafana-data "$(sha256sum <"$tools/grafana/package-lock.json" | cut -c1-64)" from_npm grafana-data grafana
 operator=github.com/prometheus-operator/prometheus-operator@v0.94.0
 crds=(prometheuses prometheusagents prometheusrules servicemonitors podmonitors thanosrulers)
 provide operator-crds "$operator ${crds[*]}" operator_crds "$operator" "${crds[@]}"
+"$tools/../scripts/install-kubernetes.sh" >/dev/null
+build etcd real-components go.etcd.io/etcd/server/v3
+
+[ "$*" = --all ] || exit 0
+provide kopf kopf==1.45.2 from_pypi kopf kopf==1.45.2
+provide grafana-data "$(sha256sum <"$tools/grafana/package-lock.json" | cut -c1-64)" from_npm grafana-data grafana
 
 kubernetes="$(sed -n 's|^\tk8s.io/kubernetes \(v[0-9.]*\)$|\1|p' "$tools/real-components/go.mod")"
 component=k8s.io/component-base/version
@@ -101,7 +105,6 @@ component=k8s.io/component-base/version
 stamps="-X $component.gitVersion=$kubernetes -X $component.gitMajor=$(cut -d. -f1 <<<"${kubernetes#v}") -X $component.gitMinor=$(cut -d. -f2 <<<"$kubernetes")"
 stamps+=" -X $component.gitCommit=unknown -X $component.buildDate=2026-01-01T00:00:00Z -X k8s.io/client-go/pkg/version.gitVersion=$kubernetes"
 
-build etcd real-components go.etcd.io/etcd/server/v3
 for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
   build "$name" real-components "k8s.io/kubernetes/cmd/$name" "$stamps"
 done
@@ -110,8 +113,6 @@ build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
 # Without service discovery, whose cloud clients take most of the time to build.
 prometheus=github.com/prometheus/prometheus/cmd/prometheus@v0.316.0
 provide prometheus-3 "$prometheus" from_module prometheus-3 "$prometheus" remove_all_sd
-
-[ "$*" = --all ] || exit 0
 build informer-bench real-components ./cmd/informer-bench
 metrics=k8s.io/kube-state-metrics/v2@v2.20.0
 provide kube-state-metrics "$metrics" from_module kube-state-metrics "$metrics" ""

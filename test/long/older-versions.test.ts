@@ -1,11 +1,13 @@
 import { describe, test } from "vitest";
 import { OLDER_VERSIONS, useKubernetes } from "../real/harness/index.ts";
+import { CI_KUBERNETES } from "../real/harness/versions.ts";
 import { describeOrdinaryCluster } from "./ordinary-cluster/suite.ts";
 import { describeHealthyControllers } from "./silent-controllers/healthy.ts";
 import { controllerManager, kopf, scheduler } from "./silent-controllers/programs.ts";
 import { describeSilentControllers } from "./silent-controllers/suite.ts";
 import { expectToPass } from "./other-suites.ts";
 
+const LIBRARY_SUITES = ["consistency-wait", "election", "half-open-connections", "readme-trace"];
 const programs = [controllerManager, scheduler, kopf];
 
 // At their full length, these suites would take three hours per version.
@@ -19,5 +21,8 @@ describe.each(OLDER_VERSIONS)("Kubernetes %s", (version) => {
     busy: { seconds: 60, restartsAt: [15], jobEveryMs: 3_000 },
   });
 
-  test("passes the tests of the checks of Jobs", () => expectToPass("real", ["stuck-jobs"]));
+  // CI runs all of test/real with that version.
+  if (version === CI_KUBERNETES)
+    test("passes the long tests of the library", () => expectToPass("long", LIBRARY_SUITES));
+  else test("passes the tests of the checks of Jobs", () => expectToPass("real", ["stuck-jobs"]));
 });

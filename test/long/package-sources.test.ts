@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => machine[Symbol.dispose]());
 
-/** test/real/install.test.ts covers the installation in a project. */
+/** test/long/node-versions.test.ts covers the installation in a project. */
 describe("other ways to install with Node 20", () => {
   let url: string;
 

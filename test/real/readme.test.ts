@@ -25,7 +25,7 @@ const printed = blocks
 const RUN_ELSEWHERE = [
   "npm ci && npm run demo", // .ci/run
   "npm ci && npm test",
-  "npm ci && npm run executable", // release-files.test.ts
+  "npm ci && npm run executable", // test/long/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
   "npm run image -- ",
   "helm install ", // chart.test.ts

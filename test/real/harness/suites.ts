@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { describe } from "vitest";
 
-/** Programs that suites in test/real start. `.ci/run` installs or builds them. */
+/** Programs that suites in test/real and test/long start. install-packages.sh and build-tools.sh in scripts/ci provide them. */
 export type Tool =
   | "etcd"
   | "kube-apiserver"
@@ -71,7 +71,7 @@ export function missingTools(needs: readonly Tool[]): Tool[] {
 }
 
 export function missingLine(missing: readonly Tool[]): string {
-  return `${missing.join(", ")} not found in KUBEBUILDER_ASSETS, the build cache or PATH: run scripts/ci/build-tools.sh --all, or install the packages that .ci/run names`;
+  return `${missing.join(", ")} not found in KUBEBUILDER_ASSETS, the build cache or PATH: run scripts/ci/install-packages.sh and scripts/ci/build-tools.sh, both with --all for test/long and the benchmarks`;
 }
 
 function isExecutable(path: string): boolean {

@@ -3,8 +3,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, vi } from "vitest";
 import { missingTools, requireTool } from "./suites.ts";
 
-/** Tested besides the version that scripts/ci/build-tools.sh builds. docs/releases.md names them. */
-export const OLDER_VERSIONS = ["1.29.4", "1.31.4", "1.34.3"] as const;
+/** The version of `npm run test:real`. scripts/install-kubernetes.sh reads this line. */
+export const CI_KUBERNETES = "1.34.3";
+
+/** Tested besides the version that `scripts/ci/build-tools.sh --all` builds. docs/releases.md names them. */
+export const OLDER_VERSIONS: readonly [string, ...string[]] = ["1.29.4", "1.31.4", CI_KUBERNETES];
 
 const INSTALL_MS = 600_000;
 
