@@ -1,34 +1,30 @@
-# Runs, times and counts the steps of .ci/run. Steps may run concurrently: each prints its output when it has ended.
+# Runs, times and counts the steps of .ci/run, one at a time. Each prints its output when it has ended.
 # shellcheck shell=bash
 
 DEADLINE=5280 # seconds until all remaining steps fail
 scratch="$(mktemp -d)"
 export TMPDIR="$scratch/tmp" # collects what tests leave behind after a failure
-mkdir "$TMPDIR" "$scratch/running"
+mkdir "$TMPDIR"
 : >"$scratch/results"
 
-# Stops the steps that are running, with all that they have started.
-stop_steps() {
-  local file
-  touch "$scratch/stopping"
-  for file in "$scratch"/running/*; do [ -e "$file" ] && kill -TERM "${file##*/}" 2>/dev/null; done
-  wait
-}
-trap 'stop_steps; exit 130' INT TERM
+running="" # the process of the current step
+trap '[ -z "$running" ] || kill -TERM "$running" 2>/dev/null; wait; exit 130' INT TERM
 
 # limited LOG SECONDS COMMAND...: runs the command in its own process group, which ends with it.
 limited() {
-  local log="$1" seconds="$2" left=$((DEADLINE - SECONDS)) pid status
+  local log="$1"
+  local seconds="$2"
+  local left=$((DEADLINE - SECONDS))
+  local status
   shift 2
-  [ -e "$scratch/stopping" ] && exit 130
   [ "$left" -lt "$seconds" ] && seconds=$((left > 1 ? left : 1))
+  # Bash runs a trap during `wait`, but not during a command in the foreground.
   timeout --kill-after=15 "$seconds" "$@" >"$log" 2>&1 &
-  pid=$!
-  touch "$scratch/running/$pid"
-  wait "$pid"
+  running=$!
+  wait "$running"
   status=$?
-  kill -KILL -- "-$pid" 2>/dev/null
-  rm "$scratch/running/$pid"
+  kill -KILL -- "-$running" 2>/dev/null
+  running=""
   [ "$status" -eq 124 ] && echo "timed out after $seconds s" >>"$log"
   return "$status"
 }
@@ -36,13 +32,10 @@ limited() {
 # record NAME LOG FROM PASSED FAILED
 record() {
   local took=$((SECONDS - $3))
-  {
-    flock 9
-    echo "=== $1"
-    cat "$2"
-    echo "--- $1: $4 passed, $5 failed, $took s"
-    printf '%s\t%s\t%s\t%s\t%s\n' "$1" "$3" "$took" "$4" "$5" >&9
-  } 9>>"$scratch/results"
+  echo "=== $1"
+  cat "$2"
+  echo "--- $1: $4 passed, $5 failed, $took s"
+  printf '%s\t%s\t%s\t%s\n' "$1" "$took" "$4" "$5" >>"$scratch/results"
 }
 
 # check NAME SECONDS COMMAND...: counts as one.
@@ -67,13 +60,13 @@ suite() {
 
 # Prints the times and the totals. Fails if a step has failed, and then keeps the logs.
 summarize() {
-  sort -t $'\t' -k2,2n -s "$scratch/results" | awk -F '\t' -v total="$SECONDS" -v logs="$scratch" '
-    BEGIN { printf "=== %-28s %8s %8s\n", "STEP", "START", "SECONDS" }
-    { printf "    %-28s %8d %8d%s\n", $1, $2, $3, $5 ? "  FAILED" : ""; passed += $4; failed += $5 }
+  awk -F '\t' -v total="$SECONDS" -v logs="$scratch" '
+    BEGIN { printf "=== %-28s %8s\n", "STEP", "SECONDS" }
+    { printf "    %-28s %8d%s\n", $1, $2, $4 ? "  FAILED" : ""; passed += $3; failed += $4 }
     END {
       printf "=== %d s\n", total
       if (failed) print "reports and logs: " logs
       printf "%d passed, %d failed\n", passed, failed
       exit failed > 0
-    }' && rm -rf "$scratch"
+    }' "$scratch/results" && rm -rf "$scratch"
 }
