@@ -9,6 +9,9 @@ jobs:
   test:
     uses: ./.github/workflows/test.yaml
 
+  long:
+    uses: ./.github/workflows/long.yaml
+
   executable:
     strategy:
       matrix:
@@ -31,7 +34,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [test, executable]
+    needs: [test, long, executable]
     runs-on: ubuntu-24.04
     environment: release
     timeout-minutes: 60

@@ -9,8 +9,10 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    # .ci/run needs Debian 12 and root.
-    container: node:24-bookworm
+    # .ci/run needs Debian 12, root and cgroups.
+    container:
+      image: node:24-bookworm
+      options: --privileged
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
@@ -26,6 +28,6 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/stalewatch
-          key: tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh') }}
+          key: tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
           restore-keys: tools-
       - run: git config --global --add safe.directory "$PWD" && .ci/run
