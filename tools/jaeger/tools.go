@@ -1,6 +1,6 @@
 //go:build tools
 
-// Package tools pins the trace backend that test/real uses.
+// Package tools pins the trace backend that test/long uses.
 package tools
 
 import _ "github.com/jaegertracing/jaeger/cmd/all-in-one"

@@ -1,6 +1,6 @@
 //go:build tools
 
-// Package tools pins the components that test/real starts. None of them is part of stalewatch.
+// Package tools pins the components that test/real and test/long start. None of them is part of stalewatch.
 package tools
 
 import (
