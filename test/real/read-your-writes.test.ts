@@ -6,6 +6,7 @@ import { owners, runExample } from "./read-your-writes/example.ts";
 const SLOW = { timeout: 400_000 };
 /** Minimum number of owners whose update arrives before the child. On a busy machine, some arrive later. */
 const early = owners / 4;
+
 describeReal("the consistency gate with watches that are 500 ms late", clusterTools, () => {
   test("if enabled, each owner has exactly one child, and metrics count the skipped reconciles", SLOW, async () => {
     const { children, page } = await runExample(sharedCluster(), "");
