@@ -2,8 +2,8 @@ import { chmodSync, existsSync, globSync, mkdirSync, readdirSync, utimesSync, wr
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packedProduct } from "../real/harness/packed-product.ts";
-import { Machine, NODE_20, pin, type Shell } from "../real/installation/machine.ts";
-import { loadEntryPoints, loads } from "../real/installation/programs.ts";
+import { Machine, NODE_20, pin, type Shell } from "./installation/machine.ts";
+import { loadEntryPoints, loads } from "./installation/programs.ts";
 
 const machine = new Machine();
 let node20: string;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => machine[Symbol.dispose]());
 
-/** test/real/install.test.ts covers the installation in a project. */
+/** test/long/node-versions.test.ts covers the installation in a project. */
 describe("other ways to install with Node 20", () => {
   let url: string;
 
