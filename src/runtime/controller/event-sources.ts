@@ -6,7 +6,6 @@ import {
   keyOf,
   type KubeObject,
   refOf,
-  requireKey,
   type Resource,
   resourceName,
 } from "../kube/index.ts";
@@ -17,6 +16,7 @@ import { resolveController } from "./metadata.ts";
 import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import type { TriggerLinks } from "./reconcile/tracing.ts";
+import { type InvalidReferences, keyOfTarget } from "./references.ts";
 import type { LostTriggerDetector } from "./requeue/lost-triggers.ts";
 import type { OwnChanges } from "./requeue/own-changes.ts";
 
@@ -32,6 +32,7 @@ export interface EventSourcesOptions {
   readonly sourcesOf: (key: string) => EventSources | undefined;
   readonly caches: ControllerCaches;
   readonly queue: PriorityQueue;
+  readonly invalidReferences: InvalidReferences;
   readonly gate: ConsistencyGate;
   readonly lostTriggers: LostTriggerDetector;
   readonly ownChanges: OwnChanges;
@@ -154,8 +155,9 @@ export class EventSources {
     try {
       for (const object of statesOf(event)) {
         for (const ref of immediateResult(watch.map(object, this.#mapContext))) {
-          const key = requireKey(ref);
-          if (!isShared || refOf(key).namespace === namespace) keys.push(key);
+          const key = keyOfTarget(ref);
+          if (key === undefined) this.#sources.invalidReferences.report("map");
+          else if (!isShared || refOf(key).namespace === namespace) keys.push(key);
         }
       }
     } catch (thrown) {

@@ -24,6 +24,7 @@ import type { RateLimiter } from "./queue/rate-limiter.ts";
 import type { QueueEntry, QueueStatus, Trigger, TriggerType, WaitingEntry } from "./queue/triggers.ts";
 import { type FailedReconcile, type ReconcileCompletion, ReconcileMetrics } from "./reconcile/completion.ts";
 import { TriggerLinks, type WriteSpans } from "./reconcile/tracing.ts";
+import { InvalidReferences } from "./references.ts";
 import type { Interval } from "./requeue/intervals.ts";
 import type { FallbackType, RecoveredTrigger } from "./requeue/lost-triggers.ts";
 import { type IntervalAccount, RequeueTracker } from "./requeue/tracker.ts";
@@ -112,6 +113,7 @@ export class RunningController {
   readonly #requeues: RequeueTracker;
   readonly #metrics: ReconcileMetrics;
   readonly #recorder: EventRecorder;
+  readonly #invalidReferences: InvalidReferences;
   readonly #stop: AbortController = new AbortController();
   readonly #running: Map<string, number> = new Map();
   readonly #syncPeriodMs: number;
@@ -146,6 +148,7 @@ export class RunningController {
     });
     this.#metrics = new ReconcileMetrics(name, concurrency, env.meter);
     this.#recorder = new EventRecorder({ client, component: name, env });
+    this.#invalidReferences = new InvalidReferences(name, env.log);
     const shared: PartitionOptions = {
       controller: name,
       resource,
@@ -155,6 +158,7 @@ export class RunningController {
       client,
       queue: this.#queue,
       recorder: this.#recorder,
+      invalidReferences: this.#invalidReferences,
       triggerLinks: new TriggerLinks(),
       writeSpans,
       metrics: this.#metrics,
@@ -170,9 +174,10 @@ export class RunningController {
     this.#whole = this.#partitions.get(undefined);
   }
 
-  /** Enqueues a key without an event. */
-  enqueue(key: string): void {
-    this.#partitionOf(key)?.enqueue(key);
+  /** Enqueues a key without an event. Undefined represents an invalid reference. */
+  enqueue(key: string | undefined): void {
+    if (key === undefined) this.#invalidReferences.report("enqueue");
+    else this.#partitionOf(key)?.enqueue(key);
   }
 
   /** Whether the caches of at least one partition have synced. */

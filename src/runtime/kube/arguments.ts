@@ -1,6 +1,5 @@
 import { isRecord, requireKnownOptions, StalewatchError } from "../base/index.ts";
 import type { DeleteCollectionOptions, ListOptions, Scope, WatchOptions, Writer } from "./api.ts";
-import { keyOf, type ObjectRef } from "./objects.ts";
 import { type Resource, resourceName } from "./resource.ts";
 import { parseFieldSelector } from "./selectors.ts";
 
@@ -44,18 +43,6 @@ export function requireArguments(method: MethodName, resource: unknown, ...args:
   const { call, accepts } = METHODS[method];
   if (isRecord(resource) && typeof resource["resource"] === "string" && accepts(...args)) return;
   throw new StalewatchError("BAD_ARGUMENTS", `invalid arguments of ${method}`, `call ${call}`);
-}
-
-/** Returns the key for a work queue. Throws `BAD_ARGUMENTS` for anything but a key or a reference. */
-export function requireKey(target: ObjectRef | string): string {
-  if (typeof target === "string") {
-    if (/^(?:[^/]+\/)?[^/]+$/.test(target)) return target;
-  } else if (isRef(target) && typeof (target.namespace ?? "") === "string") return keyOf(target);
-  throw new StalewatchError(
-    "BAD_ARGUMENTS",
-    "invalid reference to an object to reconcile",
-    'use object.metadata, { namespace, name } or a key such as "namespace/name"',
-  );
 }
 
 const SCOPE = { namespace: true, labelSelector: true, fieldSelector: true } as const;

@@ -1,7 +1,7 @@
 // kube/: the API client, resource types and wire formats.
 // Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
 export * from "./api.ts";
-export { requireArguments, requireKey, requireSelection } from "./arguments.ts";
+export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";
 export { loadCluster } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";

@@ -32,26 +32,45 @@ test.each([
   "a/b/c",
   {},
   { name: undefined },
-  { namespace: 1, name: "a" },
+  { namespace: "shop", name: undefined },
+  { namespace: "shop", name: "" },
+  { namespace: {}, name: "a" },
   { metadata: { name: "a" } },
-])("%j in enqueue or from a map is reported, and the controller continues", async (bad) => {
+])("%j in enqueue or from a map is logged once, and only that reference is ignored", async (bad) => {
   await using rig = await Rig.make();
   const keys: string[] = [];
   const controller = new Controller("runner", {
     for: runs,
-    watches: [defineWatch(resources.configMaps, () => [bad as never])],
+    watches: [defineWatch(resources.configMaps, () => [bad as never, { namespace: "shop", name: "a" }])],
     reconcile: ({ key }) => void keys.push(key),
   });
-  const error = expect.objectContaining({ code: "BAD_ARGUMENTS" }) as Error;
-  expect(() => controller.enqueue(bad as never)).toThrow(error);
-  await rig.run(controller);
-  expect(() => controller.enqueue(bad as never)).toThrow(error);
-  rig.cluster.objects.create(resources.configMaps, { metadata: { name: "settings" } });
-  await rig.settle();
-  expect(rig.lines).toContainEqual(expect.objectContaining({ message: "Callback failed", callback: "map" }));
+  const problems = (): unknown[] => rig.lines.filter(({ level }) => level === "warn" || level === "error");
+  const ignored = { message: "Ignoring invalid reference to an object to reconcile", controller: "runner" };
   rig.createRun("a");
+  controller.enqueue(bad as never);
+  await rig.run(controller);
+  expect(problems()).toMatchObject([{ ...ignored, origin: "enqueue" }]);
+  controller.enqueue(bad as never);
+  for (const name of ["first", "second"]) {
+    rig.cluster.objects.create(resources.configMaps, { metadata: { name } });
+    await rig.settle();
+  }
+  expect(problems()).toMatchObject([
+    { ...ignored, origin: "enqueue" },
+    { ...ignored, origin: "map" },
+  ]);
+  expect(keys).toEqual(["shop/a", "shop/a", "shop/a"]);
+});
+
+test("enqueue takes a name of digits as a number", async () => {
+  await using rig = await Rig.make();
+  const keys: string[] = [];
+  const controller = new Controller("runner", { for: runs, reconcile: ({ key }) => void keys.push(key) });
+  rig.createRun("7");
+  await rig.run(controller);
+  controller.enqueue({ namespace: "shop", name: 7 as never });
   await rig.settle();
-  expect(keys).toEqual(["shop/a"]);
+  expect(keys).toEqual(["shop/7", "shop/7"]);
 });
 
 test("an undecodable object is neither reconciled nor deleted, and is reconciled once it can be decoded", async () => {
