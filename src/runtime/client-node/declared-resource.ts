@@ -1,4 +1,4 @@
-import { type Log, StalewatchError } from "../base/index.ts";
+import type { Log } from "../base/index.ts";
 import {
   defineResource,
   groupVersionOf,
@@ -10,6 +10,9 @@ import {
   resourceName,
 } from "../kube/index.ts";
 import type { InformerSource, SourceByKind } from "./api.ts";
+
+const GROUP = /^[a-z\d.-]*$/;
+const PLURAL = /^[a-z\d-]+$/;
 
 /** Returns the source with a whole resource type. The plural follows the rules of English, as nearly all do. */
 export function withResource<S extends Pick<InformerSource, "resource">>(source: S | SourceByKind<S>): S {
@@ -29,6 +32,18 @@ function pluralOf(kind: string): string {
   return /(s|x|z|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`;
 }
 
+/** Returns `batch` for `Batch`, `batch/v1` or `/apis/batch`. */
+function groupMeantBy(text: string): string {
+  const parts = text.toLowerCase().match(/[a-z\d.-]+/g) ?? [];
+  return parts.find((part) => !/^(?:apis?|v\d+(?:(?:alpha|beta)\d+)?)$/.test(part)) ?? "";
+}
+
+/** Returns `jobs` for `Jobs`, `jobs.batch` or `Job`. */
+function pluralMeantBy({ kind, resource }: InformerSource["resource"]): string {
+  const [name = ""] = resource.toLowerCase().split(".");
+  return PLURAL.test(name) && name !== kind.toLowerCase() ? name : pluralOf(kind);
+}
+
 /**
  * What an application says that its informer contains. The gate matches writes with that, so a mistake turns it off. Each kind of
  * difference from the real objects is logged once.
@@ -41,7 +56,7 @@ export class DeclaredResource {
   readonly #log: Log;
   readonly #reported: Set<string> = new Set();
 
-  /** Throws `BAD_CONTROLLER` for names that no resource type can have. */
+  /** Logs names that no resource type can have. The informer has its own URL, so the controller still gets its objects. */
   constructor(controller: string, { resource: declared, scope = {} }: InformerSource, log: Log) {
     const { group, version, kind, resource, namespaced = true } = declared;
     this.#resource = defineResource({ group, version, kind, resource, namespaced });
@@ -49,12 +64,8 @@ export class DeclaredResource {
     this.#namespace = scope.namespace;
     this.#matchesSelector = parseLabelSelector(scope.labelSelector ?? "");
     this.#log = log;
-    if (/^[a-z\d.-]*$/.test(group) && /^[a-z\d-]+$/.test(resource)) return;
-    throw new StalewatchError(
-      "BAD_CONTROLLER",
-      `a source of controller ${controller} has an invalid group ${JSON.stringify(group)} or plural ${JSON.stringify(resource)}`,
-      'pass resource: { apiVersion, kind } as in a manifest, or names as in a URL, such as group: "batch" and resource: "jobs"',
-    );
+    if (!GROUP.test(group)) this.#report("type", `declare its group as group: "${groupMeantBy(group)}"`);
+    if (!PLURAL.test(resource)) this.#report("plural", `declare its plural as resource: "${pluralMeantBy(declared)}"`);
   }
 
   get resource(): Resource {
@@ -68,23 +79,23 @@ export class DeclaredResource {
     // The items in a list of a built-in type have neither field.
     const { apiVersion, kind } = typeOf(object);
     if (apiVersion && kind && !this.#isType(groupVersionOf(apiVersion).group, kind))
-      this.#report("type", object, `declare resource: { apiVersion: "${apiVersion}", kind: "${kind}" }`);
+      this.#report("type", `declare resource: { apiVersion: "${apiVersion}", kind: "${kind}" }`, object);
     const isOutside = this.#namespace && metadata.namespace && metadata.namespace !== this.#namespace;
     if (isOutside || !this.#matchesSelector(metadata.labels))
-      this.#report("scope", object, "declare the informer's own namespace and selectors in scope");
+      this.#report("scope", "declare the informer's own namespace and selectors in scope", object);
   }
 
   /** Call it for the response to any write. Only the URL of a write shows the plural. */
   written({ group, resource }: Resource, object: KubeObject): void {
     if (resource !== this.#resource.resource && this.#isType(group, typeOf(object).kind))
-      this.#report("plural", object, `declare its plural as resource: "${resource}"`);
+      this.#report("plural", `declare its plural as resource: "${resource}"`, object);
   }
 
   #isType(group: string, kind: string | undefined): boolean {
     return group === this.#resource.group && kind === this.#resource.kind;
   }
 
-  #report(wrong: "type" | "plural" | "scope", { metadata }: KubeObject, remedy: string): void {
+  #report(wrong: "type" | "plural" | "scope", remedy: string, object?: KubeObject): void {
     if (this.#reported.has(wrong)) return;
     this.#reported.add(wrong);
     this.#log.error(
@@ -93,7 +104,7 @@ export class DeclaredResource {
         controller: this.#controller,
         resource: resourceName(this.#resource),
         kind: this.#resource.kind,
-        object: keyOf(metadata),
+        ...(object && { object: keyOf(object.metadata) }),
         remedy,
       },
     );

@@ -40,7 +40,7 @@ export {
   resolveController,
   setOwner,
 } from "./metadata.ts";
-export { controllerMetrics, unattributedWrites, writeMetrics } from "./metrics.ts";
+export { controllerMetrics, electionMetrics, unattributedWrites, writeMetrics } from "./metrics.ts";
 export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";
 export { workqueueMetrics } from "./queue/metrics.ts";
 export { type AddOptions, LOW_PRIORITY, PriorityQueue, type PriorityQueueOptions } from "./queue/priority-queue.ts";

@@ -235,6 +235,8 @@ export const writeMetrics: readonly MetricDefinition[] = [
   eventsTotal,
 ];
 
+export const electionMetrics: readonly MetricDefinition[] = [masterStatus, slowpathTotal];
+
 export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
@@ -256,6 +258,5 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   requeueIntervalSeconds,
   requeueDelaySeconds,
   requeueLatenessSeconds,
-  masterStatus,
-  slowpathTotal,
+  ...electionMetrics,
 ];

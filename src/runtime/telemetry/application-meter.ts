@@ -1,5 +1,5 @@
 import { isAsyncFunction } from "node:util/types";
-import { Burst, type Env, getOrCreate, type MetricDefinition, StalewatchError, version } from "../base/index.ts";
+import { Burst, type Env, getOrCreate, type MetricDefinition, version } from "../base/index.ts";
 import { buildInfo } from "./catalog.ts";
 import { contentTypes, counterName, type FamilyValues, withGoBounds } from "./format.ts";
 import type { Scrape } from "./prometheus-meter.ts";
@@ -33,10 +33,17 @@ export class ApplicationMeter extends RegistryMeter {
     this.gauge(buildInfo).labels({ version, node_version: process.version }).set(1);
   }
 
-  /** Returns the meter that all controllers with this registry share, or all without one. Throws `UNSUPPORTED_VERSION`. */
+  /** Returns the meter that all controllers with this registry share, or all without one. A registry that is too old gets no metrics. */
   static of(given: ApplicationRegistry | undefined, env: Pick<Env, "clock" | "log">): ApplicationMeter {
     const registry = given ?? NO_REGISTRY;
-    return getOrCreate(meters, registry, () => new ApplicationMeter(requireAsynchronous(registry), env));
+    return getOrCreate(meters, registry, () => {
+      if (!isSynchronous(registry)) return new ApplicationMeter(registry, env);
+      env.log.error("Skipping registry that reads its metrics synchronously", {
+        code: "UNSUPPORTED_VERSION",
+        remedy: "use prom-client 13 or newer, or omit registry",
+      });
+      return ApplicationMeter.of(undefined, env);
+    });
   }
 
   /** Returns the metrics of this meter, without those of the application. */
@@ -65,14 +72,9 @@ export class ApplicationMeter extends RegistryMeter {
 }
 
 /** An older registry would fail on the promises of our metrics in each scrape, and lose those of the application too. */
-function requireAsynchronous(registry: ApplicationRegistry & { metrics?: () => unknown }): ApplicationRegistry {
+function isSynchronous(registry: ApplicationRegistry & { metrics?: () => unknown }): boolean {
   // A call runs the collectors of the application, so it is the last resort.
   const text = isAsyncFunction(registry.metrics) ? undefined : registry.metrics?.();
   if (text instanceof Promise) text.catch(() => {}); // the application sees that error in its own scrapes
-  if (typeof text !== "string") return registry;
-  throw new StalewatchError(
-    "UNSUPPORTED_VERSION",
-    "the registry reads its metrics synchronously, as prom-client 12 and older do",
-    "use prom-client 13 or newer, or omit registry",
-  );
+  return typeof text === "string";
 }

@@ -266,17 +266,22 @@ describe("a declared resource", () => {
     expect(withResource({ resource: { apiVersion: "v1", kind } }).resource).toMatchObject({ group: "", resource });
   });
 
-  it.each([{ group: "batch/v1" }, { resource: "Jobs" }])("with %o is rejected", async (wrong) => {
-    await using cluster = await EmbeddedCluster.start();
-    const list = () => batchOf(cluster).listJobForAllNamespaces();
-    const source = {
-      informer: informerOf(cluster, "/apis/batch/v1/jobs", list),
-      list,
-      resource: { ...jobs, ...wrong },
-    };
-    expect(() => new InformerController("report", { for: source, reconcile() {}, registry: new Registry() })).toThrow(
-      /controller report has an invalid group .* or plural .*apiVersion, kind/,
-    );
+  it.each([
+    [{ group: "batch/v1" }, /wrong type.*group: \\"batch\\"/],
+    [{ group: "Batch" }, /wrong type.*group: \\"batch\\"/],
+    [{ group: "/apis/batch" }, /wrong type.*group: \\"batch\\"/],
+    [{ group: "/api/v1" }, /wrong type.*group: \\"\\"/],
+    [{ resource: "Jobs" }, /wrong plural.*resource: \\"jobs\\"/],
+    [{ resource: "Job" }, /wrong plural.*resource: \\"jobs\\"/],
+    [{ resource: "jobs.batch" }, /wrong plural.*resource: \\"jobs\\"/],
+    [{ resource: "" }, /wrong plural.*resource: \\"jobs\\"/],
+  ])("with %o is logged once with the right value, and the controller runs", async (wrong, message) => {
+    await using app = await application({ jobs: { resource: { ...jobs, ...wrong } } });
+    expect(app.warnings).toEqual([expect.stringMatching(message)]);
+    app.touch("a");
+    await app.advance(1_000);
+    expect(app.created()).toEqual(["a"]);
+    expect(app.warnings).toHaveLength(1);
   });
 
   it.each([

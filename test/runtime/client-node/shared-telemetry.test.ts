@@ -57,18 +57,39 @@ it.each([
   expect(warn.mock.calls.filter(([message]) => /OpenTelemetry|OTLP/.test(message))).toEqual([]);
 });
 
-it("a registry is rejected only if it reads its metrics synchronously", () => {
+it.each([
+  ["synchronously", () => "", false],
+  ["asynchronously", () => Promise.resolve(""), true],
+])("a controller runs with a registry that reads its metrics %s", async (_, metrics, isSupported) => {
   const registerMetric = vi.fn<() => void>();
-  const create = (metrics: () => unknown) => () => {
-    const registry = { registerMetric, getSingleMetric() {}, metrics };
-    return new InformerController("report", { for: source, reconcile() {}, registry });
-  };
-  expect(create(() => "")).toThrow(
-    expect.objectContaining({
-      code: "UNSUPPORTED_VERSION",
-      remedy: expect.stringContaining("prom-client 13 or newer"),
-    }),
-  );
-  expect(registerMetric).not.toHaveBeenCalled();
-  expect(create(() => Promise.resolve(""))).not.toThrow();
+  const error = vi.fn<typeof noopLog.error>();
+  const registry = { registerMetric, getSingleMetric() {}, metrics };
+  const env = { log: { ...noopLog, error } };
+  const stop = new AbortController();
+  await new InformerController("report", { for: source, reconcile: () => stop.abort(), registry, env }).run(stop);
+  const unsupported = { code: "UNSUPPORTED_VERSION", remedy: "use prom-client 13 or newer, or omit registry" };
+  expect(error.mock.calls.map(([, fields]) => fields)).toEqual(isSupported ? [] : [unsupported]);
+  expect(registerMetric.mock.calls.length > 0).toBe(isSupported);
+});
+
+it("a registry that is merged before run has all metrics of the controller, and none of an election", async () => {
+  const registry = new Registry();
+  const stop = new AbortController();
+  const pages: string[] = [];
+  const controller = new InformerController("report", {
+    for: source,
+    registry,
+    async reconcile() {
+      pages.push(await merged.metrics());
+      stop.abort();
+    },
+  });
+  const merged = Registry.merge([registry, new Registry()]);
+  await controller.run(stop);
+  expect(merged.getMetricsAsArray()).toEqual(registry.getMetricsAsArray());
+  expect(pages[0]).toMatch(/^store_resource_version\{.*resource="jobs".*\} 1$/m);
+  expect(pages[0]).toMatch(/^stale_sync_skips_total\{.*resource="jobs".*\} 0$/m);
+  expect(pages[0]).toContain("# TYPE rest_client_requests_total counter");
+  expect(pages[0]).toContain("# TYPE stalewatch_unattributed_writes_total counter");
+  expect(pages[0]).not.toContain("leader_election");
 });

@@ -1,0 +1,21 @@
+import type { Meter, MetricDefinition } from "../base/index.ts";
+import { cacheMetrics } from "../cache/index.ts";
+import { controllerMetrics, electionMetrics, workqueueMetrics } from "../controller/index.ts";
+import { invalidObjectsTotal, requestDurationSeconds, requestsTotal } from "../kube/index.ts";
+import { tuningMetrics } from "../tuning/index.ts";
+
+/** What an `InformerController` can record. It leaves the names of other metrics, such as those of an election, to the application. */
+const METRICS: readonly MetricDefinition[] = [
+  requestsTotal,
+  requestDurationSeconds,
+  invalidObjectsTotal,
+  ...cacheMetrics,
+  ...workqueueMetrics,
+  ...controllerMetrics.filter((metric) => !electionMetrics.includes(metric)),
+  ...tuningMetrics,
+];
+
+/** Creates each family before its first value, because `Registry.merge` copies only those that exist. */
+export function registerMetrics(meter: Meter): void {
+  for (const metric of METRICS) meter[metric.type](metric);
+}
