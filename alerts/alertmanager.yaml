@@ -38,6 +38,20 @@ route:
             - job
             - controller
             - owner_name
+        - matchers:
+            - alertname="StalewatchJobsBlocked"
+            - cause="manager Kueue"
+          group_by:
+            - cluster
+            - alertname
+            - cause
+    - matchers:
+        - alertname="StalewatchJobsBlocked"
+        - cause="manager Kueue"
+      group_by:
+        - cluster
+        - alertname
+        - cause
     - matchers:
         - namespace=~"shop|shop-.+"
       receiver: team-shop

@@ -169,6 +169,18 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       ]);
     });
 
+    test("Kueue raises an alert in each namespace, and one notification in each cluster", async () => {
+      const ignored = ["shop", "data"].flatMap((team) => {
+        const job = stuck({ namespace: team, cause: "manager Kueue" });
+        return [job, series("stalewatch_finding_labels_info", { ...job.labels, label_team: team }, 1)];
+      });
+      const byMinute = fired({ dev: ignored, prod: ignored });
+      expect(await deliver(config, byMinute, "site namespace")).toEqual([
+        "platform: dev data, dev shop",
+        "platform: prod data, prod shop",
+      ]);
+    });
+
     test.each(["StalewatchDown", "StalewatchApiServerUnreachable"])(
       "%s inhibits the alerts of all teams, in its own cluster only",
       async (alertname) => {

@@ -1,4 +1,4 @@
-import { ownerLabelName } from "../../findings/index.ts";
+import { KUEUE_CAUSE, ownerLabelName } from "../../findings/index.ts";
 import { type Matcher, named, withSeverity } from "./matchers.ts";
 
 /** A route inherits what it does not set. The first child that matches takes the alert. */
@@ -26,6 +26,11 @@ export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]):
   const groupBy = [clusterLabel, ...CAUSE, ...names];
   // Only the name of its lease shows which program has no leader.
   const leases: Route = { matchers: [named("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
+  // Kueue raises an alert in each namespace, but no team can fix it.
+  const kueue: Route = {
+    matchers: [named("JobsBlocked"), ["cause", "=", KUEUE_CAUSE]],
+    groupBy: [clusterLabel, "alertname", "cause"],
+  };
   const [teamLabel] = names;
   const teams = TEAMS.map((team): Route => ({
     matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
@@ -39,7 +44,8 @@ export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]):
     repeatInterval: "24h",
     routes: [
       { matchers: [withSeverity("info")], receiver: "nobody" },
-      { matchers: [withSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases] },
+      { matchers: [withSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases, kueue] },
+      kueue,
       ...teams,
       leases,
     ],

@@ -1,4 +1,4 @@
-import { DEFAULT_SCHEDULER, KUEUE, KUEUE_CAUSE, LEFT_BY_KUEUE, schedulerCause } from "../../findings/index.ts";
+import { DEFAULT_SCHEDULER, KUEUE, LEFT_BY_KUEUE, schedulerCause } from "../../findings/index.ts";
 import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";
 
@@ -35,11 +35,11 @@ function ownersWith(matchers: string): string {
 }
 
 const AFFECTED = "cluster=%q, cause=%q";
-const SCHEDULERS = `${schedulerCause(DEFAULT_SCHEDULER)}|${KUEUE_CAUSE}`;
+const SCHEDULER = schedulerCause(DEFAULT_SCHEDULER);
 /** Causes that raise one alert in each namespace. */
-export const PER_NAMESPACE: string = `cause!="", cause!~"${SCHEDULERS}", severity="warning"`;
+export const PER_NAMESPACE: string = `cause!="", cause!="${SCHEDULER}", severity="warning"`;
 /** Causes that raise one alert for the whole cluster. */
-export const CLUSTER_WIDE: readonly string[] = ['cause!="", severity="critical"', `cause=~"${SCHEDULERS}"`];
+export const CLUSTER_WIDE: readonly string[] = ['cause!="", severity="critical"', `cause="${SCHEDULER}"`];
 const EFFECTS =
   'stalewatch_stuck_since_timestamp_seconds{cluster=%q, object_namespace=%q, owner_name=%q, caused_by!=""}';
 const WITHOUT_LEADER =
@@ -118,7 +118,7 @@ owner:stalewatch_old_finding:group`,
     },
     {
       name: "StalewatchJobsBlocked",
-      // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler or Kueue, is sent once for the cluster.
+      // A warning goes to the team of each namespace. A critical alert, or one about kube-scheduler, is sent once for the cluster.
       expr: unlessNotAnswering(
         "StalewatchJobsBlocked",
         undefined,

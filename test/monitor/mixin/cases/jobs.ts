@@ -69,10 +69,6 @@ export const jobCases: readonly RuleCase[] = [
         finding: stuck(UNSCHEDULED),
         other: stuck({ ...UNSCHEDULED, namespace: "data" }),
       },
-      "Kueue affects two namespaces": {
-        finding: stuck({ cause: "manager Kueue" }),
-        other: stuck({ cause: "manager Kueue", namespace: "data" }),
-      },
       "a stale cache cannot explain the cause": { cache: cacheState({}) },
       "the cache is fresh": ignoredWith({ state: "fresh" }),
       "the cache is not lagging": ignoredWith({}, 0),
@@ -99,6 +95,11 @@ export const jobCases: readonly RuleCase[] = [
         leftBy("kueue", "kueue-quota-leak", { check: "write-loop" }),
         "StalewatchJobsBlocked",
         "StalewatchWriteLoop",
+      ],
+      "Kueue affects two namespaces": [
+        { finding: stuck({ cause: "manager Kueue" }), other: stuck({ cause: "manager Kueue", namespace: "data" }) },
+        "StalewatchJobsBlocked",
+        "StalewatchJobsBlocked",
       ],
       "a warning affects two namespaces": [
         { other: stuck({ namespace: "data", cause: "quota shop/compute" }) },
