@@ -53,7 +53,7 @@ serviceAccount:
   existing: ""
 rbac:
   # The groups of operator-types.yaml that the role covers, such as [kueue.x-k8s.io], or [] for none.
-  # auto means all of them, but in mode namespace only those that the cluster serves.
+  # auto means all of them, but in mode namespace, if Helm knows the cluster, only those that it serves or the Role already has.
   apiGroups: auto
   # More rules for the role, as `controllers` and the flags `target`, `owners` and `watch-resource` need them.
   # Each type with a status that the role covers is checked. `stalewatch doctor` prints the rules for the rest of your cluster.

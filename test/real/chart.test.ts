@@ -134,7 +134,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["{mode: namespace, rbac: {apiGroups: [argoproj.io]}}", ["argoproj.io"]],
     ["{mode: cluster, rbac: {apiGroups: [argoproj.io]}}", ["argoproj.io"]],
   ])("with %s and cert-manager, grant the operators %j", async (values, groups) => {
-    const objects = objectsOf(await template("-f", fileWith(values), "--api-versions=cert-manager.io/v1"));
+    const objects = objectsOf(await template("-f", fileWith(values), "--api-versions=batch/v1/Job,cert-manager.io/v1"));
     const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
     const granted = rules.flatMap((rule) => (rule["apiGroups"] ?? []) as string[]);
     expect(granted.filter((group) => group.includes(".") && !group.endsWith(".k8s.io"))).toEqual(groups);
@@ -145,8 +145,12 @@ describeReal("the templates of the chart", ["helm"], () => {
     expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["shop"]));
   });
 
-  test("grant every built-in profile in mode namespace, except those of cluster-scoped types", async () => {
-    const served = builtInProfiles.map(({ group }) => `--api-versions=${group}/v1`);
+  test.each([
+    ["without a cluster", []],
+    ["with one more API version", ["monitoring.coreos.com/v1"]],
+    ["with all operators", ["batch/v1/Job", ...builtInProfiles.map(({ group }) => `${group}/v1`)]],
+  ])("grant every built-in profile in mode namespace %s, except those of cluster-scoped types", async (_, versions) => {
+    const served = versions.map((version) => `--api-versions=${version}`);
     const role = objectsOf(await template("-f", valuesOf("namespace"), ...served)).find(({ kind }) => kind === "Role");
     const rules = role?.["rules"] as { apiGroups: string[]; resources: string[] }[];
     const missing = builtInProfiles.filter(
@@ -392,6 +396,17 @@ describeReal(
         "not currently held",
       );
       await helm("uninstall", "stalewatch", ...where);
+    });
+
+    test("keeps the operators of a Role in an upgrade, also if they are not installed", async () => {
+      const args = ["stalewatch", CHART, "--set=mode=namespace"];
+      await helmInShop("install", ...args, "--set=rbac.apiGroups={argoproj.io}");
+      onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
+      await helmInShop("upgrade", ...args);
+      const rules = (await cluster.raw.get(`${RBAC}/namespaces/shop/roles/stalewatch`))["rules"] as Json[];
+      const groups = rules.flatMap((rule) => rule["apiGroups"] as string[]);
+      expect(groups).toContain("argoproj.io");
+      expect(groups).not.toContain("cert-manager.io");
     });
 
     test("names the setting for a Prometheus that overwrites the namespace, as doctor does", async () => {

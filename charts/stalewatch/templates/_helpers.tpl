@@ -86,15 +86,21 @@ stalewatch: {{ .Release.Name | quote }}
 
 {{/*
 The resources of operators that the role covers, by API group, as JSON. Users can grant only what they hold, and the admin of a namespace
-holds nothing for a type that is not installed.
+holds nothing for a type that is not installed. So if Helm knows the types of the cluster, a Role gets only those, and keeps what it has.
+Without a cluster, Helm knows some API versions but no kinds.
 */}}
 {{- define "stalewatch.operatorTypes" -}}
 {{- $clusterWide := ne .Values.mode "namespace" }}
 {{- $all := .Files.Get "operator-types.yaml" | fromYaml }}
 {{- $wanted := .Values.rbac.apiGroups }}
 {{- if not (kindIs "slice" $wanted) }}
-  {{- $wanted = ternary (keys $all) list $clusterWide }}
-  {{- range .Capabilities.APIVersions }}{{ $wanted = append $wanted (splitList "/" . | first) }}{{ end }}
+  {{- $wanted = keys $all }}
+  {{- if and (not $clusterWide) (.Capabilities.APIVersions.Has "batch/v1/Job") }}
+    {{- $wanted = list }}
+    {{- range .Capabilities.APIVersions }}{{ $wanted = append $wanted (splitList "/" . | first) }}{{ end }}
+    {{- $role := lookup "rbac.authorization.k8s.io/v1" "Role" .Release.Namespace (include "stalewatch.name" .) }}
+    {{- range $role.rules }}{{ $wanted = concat $wanted (.apiGroups | default list) }}{{ end }}
+  {{- end }}
 {{- end }}
 {{- $types := dict }}
 {{- range $group, $scopes := $all }}
