@@ -1,6 +1,6 @@
 // Packs this checkout, and saves its stored files, names and programs in test/released/NAME. Later releases are tested against them.
 // Usage: node scripts/freeze-release.ts NAME. An absolute path instead of a name writes the folder elsewhere.
-// It needs Helm, and never overwrites a release.
+// It needs Helm and promtool, and never overwrites a release.
 //
 // names.json lists the promised names and declarations, and the release itself writes recordings/ and state-dir/. Before you run this, put
 // new settings into NAME/config/, and a program for each new entry point into NAME/programs/. The other files of these two folders are

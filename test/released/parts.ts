@@ -1,5 +1,6 @@
+import { alertLabels } from "./alerts.ts";
 import { checks, monitoring, reference } from "./catalogs.ts";
-import { chart } from "./chart.ts";
+import { chart, permissions } from "./chart.ts";
 import { commands, exitCodes } from "./commands.ts";
 import { declarations } from "./declarations.ts";
 import { dumps } from "./dumps.ts";
@@ -29,6 +30,8 @@ const OBSERVERS: Readonly<Record<string, Observer>> = {
   recordedControllers,
   dumps,
   chart,
+  permissions,
+  alertLabels,
 };
 
 export const PARTS: readonly string[] = Object.keys(OBSERVERS);
