@@ -1,13 +1,11 @@
-import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
 import { projectsOf } from "./test/real/harness/projects.ts";
-import { buildCache } from "./test/real/harness/suites.ts";
-import { CI_KUBERNETES } from "./test/real/harness/versions.ts";
+import { ciKubernetesFolder } from "./test/real/harness/suites.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
 // `test.env` would not reach the global setup.
-process.env["KUBEBUILDER_ASSETS"] ??= join(buildCache, `kubernetes-${CI_KUBERNETES}/bin`);
+process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
@@ -18,7 +16,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     fileParallelism: false,
     testTimeout: 120_000,
     hookTimeout: 600_000, // some hooks install packages
-    projects: projectsOf("real"),
+    projects: [
+      ...projectsOf("real"),
+      { extends: true, test: { name: "node", include: ["test/real/node/*.test.ts"], maxConcurrency: 10 } },
+    ],
   },
 });
 

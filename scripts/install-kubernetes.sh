@@ -4,7 +4,7 @@
 # It goes into ${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}, and only the first run needs micromamba.
 set -euo pipefail
 
-versions="$(dirname "${BASH_SOURCE[0]}")/../test/real/harness/versions.ts"
+versions="$(dirname "${BASH_SOURCE[0]}")/../test/real/harness/suites.ts"
 ci_version="$(sed -n 's|^export const CI_KUBERNETES = "\(.*\)";$|\1|p' "$versions")"
 version="${1:-${ci_version:?cannot find CI_KUBERNETES in $versions}}"
 prefix="${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/kubernetes-$version"

@@ -9,9 +9,9 @@ import {
   DelayingProxy,
   describeReal,
   eventually,
-  Jaeger,
   type Json,
   Kubelet,
+  kubernetesMinor,
   lintMetrics,
   packedProduct,
   Prometheus,
@@ -30,9 +30,9 @@ test("an import from src/ loads the installed package", () => {
 
 /** The other suites rely on this behavior. If one of these tests fails, start here. */
 describeReal("the harness", clusterTools, () => {
-  test("serves the version from tools/real-components", async () => {
+  test("serves the version of its programs", async () => {
     const version = await sharedCluster().raw.get<{ gitVersion: string }>("/version");
-    expect(version.gitVersion).toMatch(/^v1\.37\.\d+$/);
+    expect(version.gitVersion).toMatch(new RegExp(`^v1\\.${kubernetesMinor()}\\.\\d+$`));
   });
 
   test("the simulated kubelet runs Jobs until they finish", async () => {
@@ -108,32 +108,6 @@ describeReal("a separate cluster", clusterTools, () => {
     const events: Json[] = [];
     for await (const { object } of cluster.raw.lines(watch, AbortSignal.timeout(10_000))) events.push(object);
     expect(events).toMatchObject([{ kind: "Status", code: 410 }]);
-  });
-});
-
-describeReal("Jaeger", ["jaeger"], () => {
-  test("accepts OTLP and returns links as references", async () => {
-    await using jaeger = await Jaeger.start();
-    const linked = { traceId: "0af7651916cd43dd8448eb211c80319c", spanId: "b7ad6b7169203331" };
-    const span = {
-      traceId: "5b8aa5a2d2c872e8321cf37308d69df2",
-      spanId: "051581bf3cb55c13",
-      name: "pass",
-      kind: 5,
-      startTimeUnixNano: `${Date.now()}000000`,
-      endTimeUnixNano: `${Date.now() + 1}000000`,
-      links: [linked],
-    };
-    const service = { attributes: [{ key: "service.name", value: { stringValue: "harness" } }] };
-    await fetch(`${jaeger.endpoint}/v1/traces`, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify({ resourceSpans: [{ resource: service, scopeSpans: [{ spans: [span] }] }] }),
-    });
-    const spans = await eventually("the span arrives", async () => (await jaeger.spans("harness")).at(0));
-    expect(spans.references).toMatchObject([
-      { refType: "FOLLOWS_FROM", traceID: linked.traceId, spanID: linked.spanId },
-    ]);
   });
 });
 

@@ -12,7 +12,6 @@ export type Tool =
   | "kube-proxy"
   | "kubelet"
   | "containerd"
-  | "runc"
   | "busybox"
   | "ip"
   | "iptables"
@@ -49,6 +48,10 @@ export const clusterTools: readonly Tool[] = ["openssl", "etcd", "kube-apiserver
 
 /** The folder that scripts/ci/build-tools.sh fills. */
 export const buildCache: string = process.env["STALEWATCH_TOOLS"] ?? join(homedir(), ".cache/stalewatch");
+
+/** The version of `npm run test:real`, and of each real kubelet. scripts/install-kubernetes.sh reads this line. */
+export const CI_KUBERNETES = "1.34.3";
+export const ciKubernetesFolder: string = join(buildCache, `kubernetes-${CI_KUBERNETES}/bin`);
 
 /** Finds a program in KUBEBUILDER_ASSETS (as envtest does), in the build cache or in PATH. */
 function findTool(tool: Tool): string | undefined {

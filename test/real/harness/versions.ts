@@ -1,10 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, vi } from "vitest";
-import { missingTools, requireTool } from "./suites.ts";
-
-/** The version of `npm run test:real`. scripts/install-kubernetes.sh reads this line. */
-export const CI_KUBERNETES = "1.34.3";
+import { CI_KUBERNETES, missingTools, requireTool } from "./suites.ts";
 
 /** Tested besides the version that `scripts/ci/build-tools.sh --all` builds. docs/releases.md names them. */
 export const OLDER_VERSIONS: readonly [string, ...string[]] = ["1.29.4", "1.31.4", CI_KUBERNETES];

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { basename, delimiter, dirname, join } from "node:path";
+import { basename, delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { ClusterAccess, type ClusterAddress } from "../cluster-access.ts";
 import { eventually, freePort } from "../daemon.ts";
-import { buildCache, missingLine, missingTools, requireTool, type Tool } from "../suites.ts";
+import { buildCache, ciKubernetesFolder, missingLine, missingTools, requireTool, type Tool } from "../suites.ts";
 import { cgroupNames, createCgroups, findHierarchies, type Hierarchy, processesIn, removeCgroups } from "./cgroups.ts";
 import { CNI_PLUGINS } from "./components.ts";
 import { pushBusyBox } from "./images.ts";
@@ -16,14 +16,7 @@ import { portOf } from "./network.ts";
 const TOOLS: readonly Tool[] = [
   "openssl",
   "etcd",
-  "kube-apiserver",
-  "kube-controller-manager",
-  "kube-scheduler",
-  "kube-proxy",
-  "kubelet",
-  "kubectl",
   "containerd",
-  "runc",
   "crane",
   "busybox",
   "ip",
@@ -147,6 +140,7 @@ function checkMachine(): Hierarchy[] {
   if (process.getuid?.() !== 0) throw new Error("a node needs root: run this with sudo -E");
   const hierarchies = findHierarchies();
   const missing = missingTools(TOOLS);
+  if (!existsSync(join(ciKubernetesFolder, "kubelet"))) missing.push("kubelet");
   if (missing.length > 0) throw new Error(missingLine(missing));
   if (!existsSync(CNI_PLUGINS)) throw new Error(`${CNI_PLUGINS} is missing: install containernetworking-plugins`);
   const needed = [import.meta.dirname, buildCache, tmpdir(), process.execPath].map((path) => realpathSync(path));
@@ -157,11 +151,9 @@ function checkMachine(): Hierarchy[] {
 
 function isolate(directory: string, hierarchies: readonly Hierarchy[], { programs }: RealNodeOptions): ChildProcess {
   const cgroups = hierarchies.map(({ controllers, parent }) => `${controllers}:${join(parent, basename(directory))}`);
-  // The folder of the kubelet has runc, and a control plane of the same version.
-  const kubernetes = dirname(realpathSync(requireTool("kubelet")));
   const env = {
-    PATH: [kubernetes, SEARCH_PATH].join(delimiter),
-    KUBEBUILDER_ASSETS: programs ?? kubernetes,
+    PATH: [ciKubernetesFolder, SEARCH_PATH].join(delimiter),
+    KUBEBUILDER_ASSETS: programs ?? ciKubernetesFolder,
     STALEWATCH_TOOLS: buildCache,
   };
   const log = openSync(join(directory, "node.log"), "w");
