@@ -1,0 +1,112 @@
+import { eventually } from "../real/harness/index.ts";
+import { BUSYBOX } from "../real/harness/node/index.ts";
+import { FATAL, type Fault, mounting, NO_RETRY, withConfigMap } from "../real/node/faults/fault.ts";
+import { describeFaults } from "../real/node/faults/suite.ts";
+import { container, type NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
+
+const ADMISSION = "/apis/admissionregistration.k8s.io/v1";
+
+/** Resolves when the API server rejects pods without the label `team` in this namespace. */
+async function requireTeam({ node, name, core }: NodeNamespace): Promise<void> {
+  const metadata = { name: "require-team" };
+  const resourceRules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }];
+  const validations = [{ expression: "'team' in object.metadata.labels", message: "pods need the label team" }];
+  const policy = { matchConstraints: { resourceRules }, validations };
+  await node.raw.post(`${ADMISSION}/validatingadmissionpolicies`, { metadata, spec: policy });
+  const matchResources = { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } };
+  const binding = { policyName: metadata.name, validationActions: ["Deny"], matchResources };
+  await node.raw.post(`${ADMISSION}/validatingadmissionpolicybindings`, { metadata, spec: binding });
+  const pod = { metadata: { name: "probe" }, spec: { containers: [container("main", "true")] } };
+  const applies = async (): Promise<boolean> =>
+    (await node.raw.exchange("POST", `${core}/pods?dryRun=All`, pod)).body.includes(metadata.name);
+  await eventually("the policy applies", applies, PATIENCE);
+}
+
+const faults: readonly Fault[] = [
+  {
+    name: "secret-volume",
+    ...mounting({ secret: { secretName: "tls" } }),
+    answer: /^volume-mount: .*secret "tls" not found Next: Create Secret tls/,
+  },
+  {
+    name: "configmap-key-volume",
+    before: withConfigMap("settings", { data: { "app.yml": "x" } }),
+    ...mounting({ configMap: { name: "settings", items: [{ key: "app.yaml", path: "app.yaml" }] } }),
+    answer: /^volume-mount: .*non-existent config key: app.yaml Next: Add key app.yaml/,
+  },
+  {
+    name: "hostpath-missing",
+    ...mounting({ hostPath: { path: "/srv/no-such-exports", type: "Directory" } }, { readOnly: true }),
+    answer: /^volume-mount: .*is not a directory Next: Create \/srv\/no-such-exports on the node/,
+  },
+  {
+    name: "runtime-handler",
+    before: ({ node }) =>
+      node.raw.post("/apis/node.k8s.io/v1/runtimeclasses", { metadata: { name: "gvisor" }, handler: "runsc" }),
+    pod: { runtimeClassName: "gvisor" },
+    answer: /no runtime for "runsc" is configured Next: Install runtime runsc/,
+  },
+  {
+    name: "emptydir-limit",
+    script: `dd if=/dev/zero of=/v/f bs=1M count=20; ${WORKS}`,
+    ...mounting({ emptyDir: { sizeLimit: "5Mi" } }),
+    spec: NO_RETRY,
+    answer: /^job-failed: The pod was evicted: .*"v" exceeds the limit "5Mi".* Next: Raise the pod's storage limit/,
+  },
+  {
+    name: "ephemeral-limit",
+    script: `dd if=/dev/zero of=/tmp/f bs=1M count=20; ${WORKS}`,
+    main: { resources: { limits: { "ephemeral-storage": "5Mi" } } },
+    spec: NO_RETRY,
+    answer: /^job-failed: The pod was evicted: .*5Mi.* Next: Raise the pod's storage limit/,
+  },
+  {
+    name: "job-deadline",
+    script: WORKS,
+    spec: { activeDeadlineSeconds: 120 },
+    answer: /^job-failed: The Job exceeded its deadline of 2m Next: .*raise activeDeadlineSeconds/,
+  },
+  {
+    name: "deadline-no-image",
+    main: { image: `${BUSYBOX}:v8` },
+    spec: { activeDeadlineSeconds: 120 },
+    answer: /^job-failed: .*while its pod could not start: Failed to pull image .* Next: Push the image/,
+  },
+  { name: "admission-policy", before: requireTeam, answer: /^admission-denied: .*require-team/ },
+  {
+    name: "namespace-terminating",
+    script: WORKS,
+    metadata: { finalizers: ["example.com/archive"] },
+    async after(namespace) {
+      await namespace.podIn("Running");
+      await namespace.node.raw.delete(namespace.core);
+    },
+    answer: /^job-deletion-blocked: .*example.com\/archive/m,
+  },
+  {
+    name: "cron-forbid-hangs",
+    script: WORKS,
+    cronJob: { concurrencyPolicy: "Forbid" },
+    answer: /^run-blocked: Job work-\d+ is still active.* Next: Read the log of the Job/m,
+  },
+  {
+    name: "cron-fails",
+    script: FATAL,
+    spec: NO_RETRY,
+    cronJob: { concurrencyPolicy: "Forbid" },
+    answer: /^job-failed: No success in 2 runs: Container main exited with code 1 .* Next: .* logs work-/,
+  },
+  {
+    name: "ok-slow-init",
+    pod: { initContainers: [container("download", "sleep 120")] },
+    healthyWith: /"phase":"Succeeded"/,
+  },
+  {
+    name: "ok-sequential",
+    script: "sleep 20",
+    spec: { completionMode: "Indexed", completions: 5, parallelism: 1 },
+    healthyWith: /("phase":"Succeeded".*){5}/,
+  },
+];
+
+describeFaults("faults of Jobs that take minutes on a real node", faults);

@@ -1,0 +1,35 @@
+import type { JobDraft, NodeNamespace } from "../node-namespace.ts";
+
+/** A Job `work` in a namespace of its own, and the right answer. The answers are model-labelled. */
+export interface Fault extends JobDraft {
+  /** Also the name of the namespace. */
+  readonly name: string;
+  /** If set, a CronJob `work` with this spec creates the Jobs. */
+  readonly cronJob?: object;
+  /** Runs before the Job is created, and after it. */
+  before?(namespace: NodeNamespace): Promise<unknown>;
+  after?(namespace: NodeNamespace): Promise<unknown>;
+  /** If true, the Job is deleted, so only a sidecar has the answer. */
+  readonly needsSidecar?: boolean;
+  /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding. */
+  readonly answer?: RegExp;
+  /** For a healthy Job instead: matches the statuses of its pods once the odd thing has happened. It must then have no finding. */
+  readonly healthyWith?: RegExp;
+}
+
+export const FATAL = "echo 'FATAL: password authentication failed for user app' >&2; exit 1";
+export const ALLOCATES = "dd if=/dev/zero of=/dev/null bs=100M count=1";
+export const SMALL = { resources: { limits: { memory: "32Mi" } } };
+export const NO_RETRY = { backoffLimit: 0 };
+
+/** Mounts this source at /v. */
+export function mounting(source: object, mount: object = {}): JobDraft {
+  return {
+    main: { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] },
+    pod: { volumes: [{ name: "v", ...source }] },
+  };
+}
+
+export function withConfigMap(name: string, content: object): (namespace: NodeNamespace) => Promise<unknown> {
+  return ({ node, core }) => node.raw.post(`${core}/configmaps`, { metadata: { name }, ...content });
+}

@@ -1,0 +1,101 @@
+import { ARCHITECTURE, BUSYBOX, crane, REGISTRIES } from "../../harness/node/index.ts";
+import { container, WORKS } from "../node-namespace.ts";
+import { type Fault, mounting, withConfigMap } from "./fault.ts";
+
+/** Jobs whose main container never starts. */
+export const notStarting: readonly Fault[] = [
+  {
+    name: "missing-tag",
+    main: { image: `${BUSYBOX}:v9` },
+    answer: /^image-pull: .*busybox:v9 .*not found in the registry Next: Push the image/,
+  },
+  {
+    name: "registry-refused",
+    main: { image: `${REGISTRIES.refusing}/app:v1` },
+    answer: /^image-pull: .*dial tcp 127.0.0.1:5999.* Next: Check the registry's address/,
+  },
+  {
+    name: "registry-401",
+    main: { image: `${REGISTRIES.unauthorized}/app:v1` },
+    answer: /^image-pull: .*unauthorized Next: Give the pod a valid pull secret/,
+  },
+  {
+    name: "pull-secret-typo",
+    main: { image: `${REGISTRIES.unauthorized}/app:v2` },
+    pod: { imagePullSecrets: [{ name: "regcerd" }] },
+    answer: /^image-pull: .*unauthorized Next: Check that pull secret regcerd exists/,
+  },
+  {
+    name: "registry-429",
+    main: { image: `${REGISTRIES.limited}/app:v1` },
+    answer: /^image-pull: .*rate limited Next: Add a pull secret with a higher limit/,
+  },
+  {
+    name: "invalid-name",
+    main: { image: `${REGISTRIES.working}/MyApp:v1` },
+    answer: /^image-pull: .*must be lowercase Next: Correct the name of the image/,
+  },
+  {
+    name: "pull-never",
+    main: { image: `${REGISTRIES.working}/local:v1`, imagePullPolicy: "Never" },
+    answer: /^image-pull: .*pull policy of Never Next: Load the image onto the node/,
+  },
+  {
+    name: "wrong-platform",
+    main: { image: `${REGISTRIES.working}/foreign:v1` },
+    async before({ node: { registry } }) {
+      const platform = ARCHITECTURE === "arm64" ? "linux/amd64" : "linux/arm64";
+      await crane("mutate", `${registry}/busybox`, `--set-platform=${platform}`, `--tag=${registry}/foreign:single`);
+      await crane("index", "append", `--manifest=${registry}/foreign:single`, `--tag=${registry}/foreign:v1`);
+    },
+    answer: /^image-pull: .*not built for the platform of the node Next: Build the image/,
+  },
+  {
+    name: "secret-env",
+    main: { envFrom: [{ secretRef: { name: "db" } }] },
+    answer: /^container-config: .*secret "db" not found Next: Create Secret db/,
+  },
+  {
+    name: "configmap-key-env",
+    before: withConfigMap("settings", { data: { URL: "x" } }),
+    main: { env: [{ name: "URL", valueFrom: { configMapKeyRef: { name: "settings", key: "url" } } }] },
+    answer: /^container-config: .*couldn't find key url .* Next: Add key url to ConfigMap settings/,
+  },
+  {
+    name: "subpath-expr",
+    ...mounting({ emptyDir: {} }, { subPathExpr: "$(RUN_ID)" }),
+    answer: /^container-config: .*missing value for RUN_ID Next: Correct what the message names/,
+  },
+  {
+    name: "non-root",
+    main: { securityContext: { runAsNonRoot: true } },
+    answer: /^container-config: .*runAsNonRoot .* Next: Set a runAsUser/,
+  },
+  {
+    name: "seccomp",
+    main: { securityContext: { seccompProfile: { type: "Localhost", localhostProfile: "profiles/audit.json" } } },
+    answer: /^container-config: .*cannot load seccomp profile .* Next: Install the profile on the node/,
+  },
+  {
+    name: "claim-unbound",
+    ...mounting({ persistentVolumeClaim: { claimName: "data" } }),
+    before: ({ node, core }) =>
+      node.raw.post(`${core}/persistentvolumeclaims`, {
+        metadata: { name: "data" },
+        spec: { accessModes: ["ReadWriteOnce"], storageClassName: "fast", resources: { requests: { storage: "1Gi" } } },
+      }),
+    answer: /^volume-mount: The pod waits for a volume claim.* Next: .*its StorageClass must exist/,
+  },
+  {
+    name: "hostport",
+    script: WORKS,
+    main: { ports: [{ containerPort: 9099, hostPort: 9099 }] },
+    spec: { parallelism: 2, completions: 2 },
+    answer: /^unschedulable: .*free ports.* Next: Remove the hostPort/,
+  },
+  {
+    name: "init-waits",
+    pod: { initContainers: [container("wait-for-db", WORKS)] },
+    answer: /^init-container: Init container wait-for-db has not completed Next: .* logs \S+ -c wait-for-db/,
+  },
+];
