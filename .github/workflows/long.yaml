@@ -54,7 +54,8 @@ jobs:
     # Some suites need root, namespaces and cgroups.
     container:
       image: node:24-bookworm
-      options: --privileged
+      # The node's overlay file systems cannot be on that of the container.
+      options: --privileged --volume /tmp
     timeout-minutes: 300
     steps:
       - uses: actions/checkout@v5
@@ -69,6 +70,7 @@ jobs:
           path: ~/.cache/stalewatch
           key: ${{ needs.tools.outputs.cache-key }}
           fail-on-cache-miss: true
+      - run: scripts/ci/nest-cgroup.sh
       - run: git config --global --add safe.directory "$PWD" && scripts/ci/install-packages.sh --all && npm ci
       - run: PATH="$PATH:$HOME/.cache/stalewatch/bin" npm run test:long -- "test/long/$SUITE.test.ts"
         env:

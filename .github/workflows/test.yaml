@@ -12,7 +12,8 @@ jobs:
     # .ci/run needs Debian 12, root and cgroups.
     container:
       image: node:24-bookworm
-      options: --privileged
+      # The node's overlay file systems cannot be on that of the container.
+      options: --privileged --volume /tmp
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
@@ -30,4 +31,5 @@ jobs:
           path: ~/.cache/stalewatch
           key: tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
           restore-keys: tools-
+      - run: scripts/ci/nest-cgroup.sh
       - run: git config --global --add safe.directory "$PWD" && .ci/run

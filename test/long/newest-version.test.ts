@@ -11,4 +11,9 @@ describeReal("the newest Kubernetes", [...clusterTools, "kubectl"], () => {
     vi.stubEnv("KUBEBUILDER_ASSETS", join(buildCache, "bin"));
     await expectToPass("real", suitesIn("real", /\bclusterTools\b|"kubectl"/));
   });
+
+  test("passes the suites of the commands on a real node", async () => {
+    vi.stubEnv("KUBEBUILDER_ASSETS", join(buildCache, "bin"));
+    await expectToPass("real", ["node/failed-jobs", "node/report-cronjob", "node/sidecar", "node/wait"]);
+  });
 });

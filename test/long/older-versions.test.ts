@@ -1,6 +1,6 @@
 import { describe, test } from "vitest";
 import { OLDER_VERSIONS, useKubernetes } from "../real/harness/index.ts";
-import { CI_KUBERNETES } from "../real/harness/versions.ts";
+import { CI_KUBERNETES } from "../real/harness/suites.ts";
 import { describeOrdinaryCluster } from "./ordinary-cluster/suite.ts";
 import { describeHealthyControllers } from "./silent-controllers/healthy.ts";
 import { controllerManager, kopf, scheduler } from "./silent-controllers/programs.ts";

@@ -111,13 +111,6 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
     await deployed.kubectl("rollout", "status", "deploy/backup-controller", "--timeout=4m");
   }, 600_000);
 
-  async function apply(name: string, text: string, replacement: string): Promise<void> {
-    const manifests = readFileSync(join(EXAMPLE, name), "utf8");
-    expect(manifests).toContain(text);
-    writeFileSync(join(node().directory, name), manifests.replace(text, replacement));
-    await kubectl(node(), "apply", "-f", join(node().directory, name));
-  }
-
   async function leader(): Promise<Json | undefined> {
     const lease = await node().raw.get(
       "/apis/coordination.k8s.io/v1/namespaces/backup-controller/leases/backup-controller",
@@ -171,4 +164,12 @@ function copyController(root: string): void {
   const main = codeBlocks(read("docs/runtime.md")).find(({ text }) => text.includes("leaderElection"));
   writeFileSync(join(folder, "main.ts"), main?.text ?? "");
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+}
+
+/** Applies a manifest of the example with one change. */
+async function apply(name: string, text: string, replacement: string): Promise<void> {
+  const manifests = readFileSync(join(EXAMPLE, name), "utf8");
+  expect(manifests).toContain(text);
+  writeFileSync(join(node().directory, name), manifests.replace(text, replacement));
+  await kubectl(node(), "apply", "-f", join(node().directory, name));
 }

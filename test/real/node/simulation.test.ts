@@ -3,6 +3,7 @@ import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { eventually, type Json, Kubelet, type PodStep } from "../harness/index.ts";
 import { BUSYBOX, useNode } from "../harness/node/index.ts";
+import { forEach } from "../jobs.ts";
 import { type JobDraft, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
 
 /** One Job with one pod. The Job is deleted when the status of the pod contains `until`. */
@@ -159,9 +160,10 @@ describe("a simulated kubelet and a real one", () => {
   const real = new Map<string, Life>();
 
   beforeAll(async () => {
-    const play = async (scenario: Scenario): Promise<unknown> =>
-      real.set(scenario.name, await playOnNode(await NodeNamespace.create(node(), scenario.name), scenario));
-    await Promise.all(SCENARIOS.map(play));
+    await forEach(SCENARIOS, async (scenario) => {
+      const namespace = await NodeNamespace.create(node(), scenario.name);
+      real.set(scenario.name, await playOnNode(namespace, scenario));
+    });
   }, 300_000);
 
   test.for(SCENARIOS)("$name: simulateJobs gives the same states and Events in the same order", async (scenario) => {

@@ -24,10 +24,10 @@ const DELEGATE = "run the command with: systemd-run --scope -p Delegate=yes -p T
 export function findHierarchies(files: ProcessFiles = ownFiles()): Hierarchy[] {
   const mounted = mountedHierarchies(files);
   const version1 = mounted.filter(({ controllers }) => controllers !== "unified");
-  const present = version1.flatMap(({ controllers }) => controllers.split(","));
+  const present = new Set(version1.flatMap(({ controllers }) => controllers.split(",")));
   const unified = mounted.find(({ controllers }) => controllers === "unified");
-  if (unified && !present.includes("memory")) return [{ ...unified, parent: parentInV2(unified.parent) }];
-  const missing = NEEDED_IN_V1.filter((controller) => !present.includes(controller));
+  if (unified && !present.has("memory")) return [{ ...unified, parent: parentInV2(unified.parent) }];
+  const missing = NEEDED_IN_V1.filter((controller) => !present.has(controller));
   if (missing.length > 0) throw new Error(`the kubelet needs the cgroup hierarchies ${missing.join(", ")}: mount them`);
   return version1;
 }

@@ -31,7 +31,7 @@ const PREFIX = "stalewatch-node-";
 const SEARCH_PATH = [process.env["PATH"], "/usr/sbin", "/sbin"].join(delimiter);
 
 export interface RealNodeOptions {
-  /** A folder whose programs replace those of Kubernetes. */
+  /** A folder whose programs replace the usual ones, such as a newer control plane. Defaults to KUBEBUILDER_ASSETS. */
   programs?: string;
 }
 
@@ -153,7 +153,7 @@ function isolate(directory: string, hierarchies: readonly Hierarchy[], { program
   const cgroups = hierarchies.map(({ controllers, parent }) => `${controllers}:${join(parent, basename(directory))}`);
   const env = {
     PATH: [ciKubernetesFolder, SEARCH_PATH].join(delimiter),
-    KUBEBUILDER_ASSETS: programs ?? ciKubernetesFolder,
+    KUBEBUILDER_ASSETS: programs ?? process.env["KUBEBUILDER_ASSETS"] ?? ciKubernetesFolder,
     STALEWATCH_TOOLS: buildCache,
   };
   const log = openSync(join(directory, "node.log"), "w");
