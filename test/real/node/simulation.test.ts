@@ -79,7 +79,8 @@ async function playOnNode(namespace: NodeNamespace, scenario: Scenario, pod: obj
     watches.push(watch(`${path}?watch=true&resourceVersion=${await namespace.node.version(path)}`));
   }
   const watchesEnded = Promise.allSettled(watches);
-  await namespace.createJob("work", { ...scenario.job, pod });
+  // The volume of the token gets a FailedMount whenever the kubelet needs more than a second to watch its ConfigMap.
+  await namespace.createJob("work", { ...scenario.job, pod: { automountServiceAccountToken: false, ...pod } });
   await eventually(`the pod reaches ${scenario.until}`, () => hasReached(life, scenario), PATIENCE);
   await namespace.deleteJob("work");
   await eventually("the pod is gone", () => life.isOver, PATIENCE);
