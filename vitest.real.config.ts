@@ -7,6 +7,12 @@ import { sourceConditions } from "./vitest.config.ts";
 // `test.env` would not reach the global setup.
 process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 
+/** For suites that share nothing. More would starve each other on the two cores of CI. */
+const ONE_PER_CORE = { fileParallelism: true, maxWorkers: 2, sequence: { groupOrder: 1 } };
+
+/** Abandons a node, which the start of another one would remove. */
+const HARNESS = "test/real/node/harness.test.ts";
+
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
   resolve: { conditions: sourceConditions },
@@ -17,8 +23,18 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     testTimeout: 120_000,
     hookTimeout: 600_000, // some hooks install packages
     projects: [
-      ...projectsOf("real"),
-      { extends: true, test: { name: "node", include: ["test/real/node/*.test.ts"], maxConcurrency: 10 } },
+      ...projectsOf("real", ONE_PER_CORE),
+      {
+        extends: true,
+        test: {
+          name: "node",
+          include: ["test/real/node/*.test.ts"],
+          exclude: [HARNESS],
+          maxConcurrency: 10,
+          ...ONE_PER_CORE,
+        },
+      },
+      { extends: true, test: { name: "harness", include: [HARNESS] } },
     ],
   },
 });

@@ -12,11 +12,14 @@ export function suitesIn(folder: "real" | "long", source: RegExp = /^/): string[
     .toSorted();
 }
 
-/** Vitest starts the shared cluster only if it runs a suite of the project `shared`. The suite's own file must call `sharedCluster`. */
-export function projectsOf(folder: "real" | "long"): TestProjectInlineConfiguration[] {
+/**
+ * Vitest starts the shared cluster only if it runs a suite of the project `shared`. The suite's own file must call `sharedCluster`.
+ * `separate` are options for the other suites.
+ */
+export function projectsOf(folder: "real" | "long", separate: object = {}): TestProjectInlineConfiguration[] {
   const shared = suitesIn(folder, /\bsharedCluster\(/).map((suite) => `test/${folder}/${suite}.test.ts`);
   return [
     { extends: true, test: { name: "shared", include: shared, globalSetup: ["test/real/harness/global-setup.ts"] } },
-    { extends: true, test: { name: "separate", include: [`test/${folder}/*.test.ts`], exclude: shared } },
+    { extends: true, test: { name: "separate", include: [`test/${folder}/*.test.ts`], exclude: shared, ...separate } },
   ];
 }

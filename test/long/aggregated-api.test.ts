@@ -11,7 +11,7 @@ import {
   eventually,
   sharedCluster,
   stalewatch,
-} from "./harness/index.ts";
+} from "../real/harness/index.ts";
 
 const GROUP = "/apis/aggregated.example.com/v1";
 const API_SERVICE = "/apis/apiregistration.k8s.io/v1/apiservices";
