@@ -1,6 +1,6 @@
 import { type ClusterView, Snapshot } from "../../src/monitor/objects/index.ts";
-import type { LastWords } from "../../src/monitor/objects/cluster-view.ts";
-import { lastWordsIn } from "../../src/monitor/objects/run-events.ts";
+import type { LastWords } from "../../src/monitor/objects/cluster/cluster-view.ts";
+import { lastWordsIn } from "../../src/monitor/objects/job/run-events.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
 import { observedAt, type Since } from "../../src/monitor/findings/index.ts";
 

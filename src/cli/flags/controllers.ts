@@ -1,6 +1,6 @@
 import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import { checkProfile, frameworks, type Profile } from "../../monitor/profiles/index.ts";
-import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/objects/index.ts";
+import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";
 import { splitPaths } from "./lists.ts";

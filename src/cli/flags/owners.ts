@@ -1,15 +1,12 @@
 import { isRecord, omitUndefined } from "../../runtime/base/index.ts";
 import {
   captfOwners,
-  checkPattern,
   genericOwner,
   type OwnerOptions,
   type OwnerRules,
   type OwnerSchedule,
-  parseInterval,
-  parsePath,
-  parseTest,
 } from "../../monitor/objects/index.ts";
+import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
 import { isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
 import type { Flag, ParseContext } from "./definition.ts";
 import { splitPaths } from "./lists.ts";

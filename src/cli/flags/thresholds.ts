@@ -69,7 +69,7 @@ function checkOf(entry: Entry, onDeprecated: OnDeprecated): string {
   const typed = underDeprecatedKey ?? entry.required("check");
   const id = renamedCheck(typed) ?? typed;
   if (id !== typed) onDeprecated(typed, id);
-  const ids = allChecks.map((check) => check.id);
+  const ids: readonly string[] = allChecks.map((check) => check.id);
   if (ids.includes(id)) return id;
   throw unknownName(`${entry.where}: unknown check`, id, ids, "run stalewatch explain to list all checks");
 }

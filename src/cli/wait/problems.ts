@@ -1,4 +1,4 @@
-import { type Finding, needsAttention } from "../../monitor/findings/index.ts";
+import { type CheckId, type Finding, needsAttention } from "../../monitor/findings/index.ts";
 
 // Decides which findings end a wait. Thresholds are made for alerts, and are longer than most pipelines.
 
@@ -8,7 +8,7 @@ const PASSING_SECONDS = 5;
 const ROLLOUT_SECONDS = 30;
 
 interface Lasting {
-  readonly check: string;
+  readonly check: CheckId;
   readonly afterSeconds: number;
   /** Defaults to all. */
   readonly reason?: RegExp;

@@ -1,12 +1,12 @@
 import { formatDuration } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
-import type { AgeThresholds, RawFinding } from "../findings/index.ts";
+import type { AgeThresholds, CheckId, RawFinding } from "../findings/index.ts";
 import type { ClusterView } from "../objects/index.ts";
 
 /** Describes a check for users: in docs/checks.md, and in `stalewatch explain`. */
 export interface CheckInfo {
   /** Stable id that says what is wrong, such as `image-pull`. */
-  readonly id: string;
+  readonly id: CheckId;
   /** A few words for alerts and tables. */
   readonly title: string;
   /** The problem in one sentence. */

@@ -1,5 +1,6 @@
 import { compareText } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject, Pod } from "../../runtime/kube/index.ts";
+import type { CheckId } from "./check-ids.ts";
 import type { Since } from "./since.ts";
 import type { AgeThresholds, Severity } from "./thresholds.ts";
 
@@ -54,8 +55,8 @@ export type FindingState = "stuck" | "pending" | "queued" | "failed";
 
 /** What every finding has, whether it is about an object, a controller or a cache. */
 export interface FindingCore {
-  /** Id of the check, such as `image-pull`. */
-  readonly check: string;
+  /** `lag` is the finding of a cache. */
+  readonly check: CheckId | "lag";
   readonly reason: string;
   readonly severity: Severity;
   /** An object of the cluster, or one of the kind `Controller` or `APIServer`, which has no namespace. */
@@ -68,13 +69,14 @@ export interface FindingCore {
   readonly message: string;
   readonly next: readonly NextStep[];
   /** The finding that this one follows from. This one is listed, but raises no alert. */
-  readonly causedBy?: FindingCore["object"] & { readonly check: string };
+  readonly causedBy?: FindingCore["object"] & Pick<FindingCore, "check">;
   /** An annotation silences the finding until then (RFC 3339). It is listed, but raises no alert. */
   readonly silencedUntil?: string;
 }
 
 /** A problem of one object: an entry of `/api/v1/jobs` and `stalewatch jobs -o json`. Its times have whole seconds. */
 export interface Finding extends FindingCore {
+  readonly check: CheckId;
   readonly state: FindingState;
   /** Names the object and the problem: "Job nightly-export-1 is stuck: its image cannot be pulled". */
   readonly headline: string;

@@ -1,5 +1,6 @@
 // findings/: what a finding is: its age, severity, text and root cause.
 // Start with finding.ts.
+export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
 export {

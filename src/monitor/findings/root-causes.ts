@@ -16,7 +16,7 @@ import {
 const FOLLOWS_FROM_RUN: ReadonlySet<string> = new Set(["JobAlreadyActive", "JobsNotStarting"]);
 
 /** Checks of Jobs that may have finished, and then block nothing. */
-const OF_FINISHED_JOBS: ReadonlySet<string> = new Set([
+const OF_FINISHED_JOBS: ReadonlySet<FindingCore["check"]> = new Set([
   "ttl-ignored",
   "tracking-finalizer",
   "job-deletion-blocked",

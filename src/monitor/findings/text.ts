@@ -1,5 +1,6 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
+import type { CheckId } from "./check-ids.ts";
 import type { NextStep } from "./finding.ts";
 import { jsonWord, kubectl, shell } from "./shell.ts";
 
@@ -108,7 +109,7 @@ export const KUEUE = "kueue";
 export const KUEUE_CAUSE = "manager Kueue";
 
 /** Checks of work that Kueue has left undone, whether it has stopped or has missed one object. */
-export const LEFT_BY_KUEUE: readonly string[] = ["kueue-suspended", "kueue-quota-leak"];
+export const LEFT_BY_KUEUE: readonly CheckId[] = ["kueue-suspended", "kueue-quota-leak"];
 
 export const READ_KUEUE_LOG: NextStep = {
   text: "Read the log of Kueue.",

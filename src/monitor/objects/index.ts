@@ -1,6 +1,6 @@
 // objects/: what Jobs, pods, CronJobs, leases and owners say about their state.
-// Start with cluster-view.ts, which is all that a check can read.
-export { annotationNames } from "./annotations.ts";
+// Start with cluster/cluster-view.ts, which is all that a check can read.
+export { annotationNames } from "./cluster/annotations.ts";
 export { pullProblem } from "./causes/images.ts";
 export { autoscalerRefusal, NO_VICTIMS } from "./causes/scheduling.ts";
 export { stepsForCause } from "./causes/steps.ts";
@@ -14,10 +14,10 @@ export {
   type ObjectReader,
   type PodFailure,
   type Workload,
-} from "./cluster-view.ts";
-export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./container-exit.ts";
-export { isTimeZone, Schedule } from "./cron-schedule.ts";
-export { type CronJobRun, runOf, scheduledMs, timeOf } from "./cronjob-run.ts";
+} from "./cluster/cluster-view.ts";
+export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./pod/container-exit.ts";
+export { isTimeZone, Schedule } from "./cronjob/cron-schedule.ts";
+export { type CronJobRun, runOf, scheduledMs, timeOf } from "./cronjob/cronjob-run.ts";
 export {
   type ActiveRun,
   activeRuns,
@@ -31,25 +31,11 @@ export {
   lastRun,
   observedFacts,
   presentFacts,
-} from "./cronjob.ts";
-export { failureStreak } from "./failure-streak.ts";
-export { describeFailure, lastCrashIn, needsEvents, remedyForEviction } from "./job-failure.ts";
-export * from "./job.ts";
-export * from "./kueue.ts";
-export { MAX_DEPTH, shallow } from "./language/nesting.ts";
-export { parsePath, parseTest, type Path, type Test } from "./language/paths.ts";
-export { checkPattern, matcherOf, type OnDoubt } from "./language/patterns.ts";
-export {
-  invalidInterval,
-  JITTER,
-  latestTimeAt,
-  millisecondsOf,
-  nextRun,
-  parseInterval,
-  timeIn,
-  timesAt,
-} from "./language/schedules.ts";
-export { textOf } from "./language/steps.ts";
+} from "./cronjob/cronjob.ts";
+export { failureStreak } from "./cronjob/failure-streak.ts";
+export { describeFailure, lastCrashIn, needsEvents, remedyForEviction } from "./job/failure.ts";
+export * from "./job/job.ts";
+export * from "./job/kueue.ts";
 export {
   acquiredSince,
   HOLDER_GRACE_MS,
@@ -58,7 +44,7 @@ export {
   holderPodState,
   leaseClassOf,
   NODE_LEASES,
-} from "./lease.ts";
+} from "./cluster/lease.ts";
 export {
   graceEndOf,
   hasLostNode,
@@ -72,9 +58,9 @@ export {
   nodeCause,
   nodeClause,
   nodeOf,
-} from "./lingering-pods.ts";
-export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./manual-selector.ts";
-export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./overdue-run.ts";
+} from "./pod/lingering.ts";
+export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./job/manual-selector.ts";
+export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./cronjob/overdue-run.ts";
 export { ownerSchedule } from "./owners/fields.ts";
 export {
   isBuiltIn,
@@ -111,9 +97,9 @@ export {
   latestFirst,
   LOOKUP_AFTER_MS,
   SLOW_WORK_MS,
-} from "./pod-events.ts";
-export { failureOf, laterFailure } from "./pod-failure.ts";
-export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod-step.ts";
+} from "./pod/events.ts";
+export { failureOf, laterFailure } from "./pod/failure.ts";
+export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod/waiting.ts";
 export {
   byName,
   claimProblem,
@@ -127,13 +113,13 @@ export {
   TRACKING_FINALIZER,
   unnoticedPods,
   unschedulablePods,
-} from "./pod.ts";
-export * from "./rejected-pods.ts";
-export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, stemOfEvent } from "./run-events.ts";
-export { historyAround, historyOf, runsOf } from "./run-history.ts";
-export { hasOnlyRandomName, isOwnerless, namePrefixOf, seriesOf } from "./series.ts";
-export { Snapshot } from "./snapshot.ts";
-export { describeStep } from "./step-text.ts";
-export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./unsuccessful-runs.ts";
-export { type WaitingContainer, waitingContainers, waitingLine } from "./waiting-containers.ts";
-export { movingLine } from "./waiting-line.ts";
+} from "./pod/pod.ts";
+export * from "./job/rejected-pods.ts";
+export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, stemOfEvent } from "./job/run-events.ts";
+export { historyAround, historyOf, runsOf } from "./job/run-history.ts";
+export { hasOnlyRandomName, isOwnerless, namePrefixOf, seriesOf } from "./job/series.ts";
+export { Snapshot } from "./cluster/snapshot.ts";
+export { describeStep } from "./pod/waiting-text.ts";
+export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";
+export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
+export { movingLine } from "./job/waiting-line.ts";

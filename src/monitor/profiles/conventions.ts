@@ -1,6 +1,6 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
 import { shortened } from "../findings/index.ts";
-import { textOf, timeIn } from "../objects/index.ts";
+import { textOf, timeIn } from "../language/index.ts";
 import type { Digest } from "./digest.ts";
 
 // The conventions that the objects of most operators follow. Each function takes the JSON of one object.

@@ -1,6 +1,6 @@
 import { parseDuration, StalewatchError } from "../../runtime/base/index.ts";
 import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from "../../runtime/kube/index.ts";
-import { matcherOf } from "../objects/index.ts";
+import { matcherOf } from "../language/index.ts";
 import { builtInProfiles, profileByConventions } from "./built-in.ts";
 import type { Digest } from "./digest.ts";
 import type { Profile } from "./profile.ts";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import type { ObjectMeta } from "../../runtime/kube/index.ts";
+import { annotationNames } from "../objects/index.ts";
 import {
-  annotationNames,
   invalidInterval,
   matcherOf,
   millisecondsOf,
@@ -16,7 +16,7 @@ import {
   textOf,
   timeIn,
   timesAt,
-} from "../objects/index.ts";
+} from "../language/index.ts";
 import { KOPF_SPEC } from "./built-in.ts";
 import {
   downSinceIn,

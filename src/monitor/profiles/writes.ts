@@ -1,5 +1,5 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
-import { textOf, timeIn } from "../objects/index.ts";
+import { textOf, timeIn } from "../language/index.ts";
 
 // What `metadata.managedFields` says about who wrote an object, and when.
 

@@ -12,7 +12,7 @@ import {
   type ServedTypes,
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
-import { matcherOf } from "../objects/index.ts";
+import { matcherOf } from "../language/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile, profileFor, type ServedType } from "../profiles/index.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions, whyNotInNamespaces } from "./unchecked.ts";
 import { pluralOf, type Unread } from "./unread.ts";

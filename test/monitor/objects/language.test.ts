@@ -4,7 +4,8 @@ import { describe, expect, it } from "vitest";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { ownersFlag } from "../../../src/cli/flags/owners.ts";
 import { profiledType, profileFor } from "../../../src/monitor/profiles/index.ts";
-import { genericOwner, matcherOf, ownerResource, parseTest, textAt } from "../../../src/monitor/objects/index.ts";
+import { genericOwner, ownerResource, textAt } from "../../../src/monitor/objects/index.ts";
+import { matcherOf, parseTest } from "../../../src/monitor/language/index.ts";
 import { JsonObjects } from "../../../src/runtime/kube/index.ts";
 import { folderOf } from "../sources/files.ts";
 

@@ -1,5 +1,5 @@
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
-import { matcherOf } from "../../objects/index.ts";
+import { matcherOf } from "../../language/index.ts";
 import { domainOf, isOfKubernetes } from "../../profiles/index.ts";
 
 // How the names of Leases, workloads, field managers and API groups show that they belong to one program.

@@ -1,4 +1,4 @@
-import { JITTER } from "../../objects/index.ts";
+import { JITTER } from "../../language/index.ts";
 import { type Digest, isOfKubernetes, type Profile, type ProfiledType, type Run } from "../../profiles/index.ts";
 import type { Habits } from "./habits.ts";
 import { covers, FIRST_SEEN, isSeen, type Need, needOf, PRECISION_MS, type Start } from "./starts.ts";

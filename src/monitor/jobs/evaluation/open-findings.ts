@@ -6,6 +6,7 @@ import {
   byAge,
   bySeverity,
   causeLabel,
+  type CheckId,
   defaultThresholds,
   type Finding,
   messageLabel,
@@ -137,7 +138,7 @@ function byKey(a: Finding["object"], b: Finding["object"]): number {
 }
 
 /** Their cause only groups rows. Each owner may need a fix of its own, so the label stays empty and each has its alert. */
-const ALERTS_PER_OWNER: ReadonlySet<string> = new Set(["image-pull", "unschedulable"]);
+const ALERTS_PER_OWNER: ReadonlySet<CheckId> = new Set(["image-pull", "unschedulable"]);
 
 function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
   const { check, reason, severity, owner, object, cause = "" } = finding;

@@ -1,6 +1,6 @@
 // Steps for a pod that the API server rejects.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
-import { readQuota, rejectedBy, requiredResources, violations } from "../rejected-pods.ts";
+import { readQuota, rejectedBy, requiredResources, violations } from "../job/rejected-pods.ts";
 import { changeTemplate, inNamespace, type Rule, stepsByRules, type Subject } from "./rule.ts";
 
 export function admissionSteps(message: string, subject: Subject): readonly NextStep[] {

@@ -1,7 +1,7 @@
 import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import { kubectl, type NextStep, printObject, shell } from "../../findings/index.ts";
-import { isDeleting } from "../job.ts";
-import { checkNode } from "../lingering-pods.ts";
+import { isDeleting } from "../job/job.ts";
+import { checkNode } from "../pod/lingering.ts";
 
 /** The subject of a message: a pod that exists, or else its Job. */
 export type Subject =

@@ -1,7 +1,7 @@
 // Steps for a pod that fits no node. The scheduler counts each node once, for its first obstacle.
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
-import { eventLine, latestFirst } from "../pod-events.ts";
+import { eventLine, latestFirst } from "../pod/events.ts";
 import { inNamespace, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
 import { CLAIMS, claimSteps } from "./volumes.ts";
 

@@ -1,7 +1,6 @@
 // Compiles the paths of `OwnerRules`. A file of `--owners` may have any text as a path, so what is not understood is read as dotted keys.
 import { getOrCreate } from "../../../runtime/base/index.ts";
-import { literalPath, parsePath, parseTest, type Path } from "../language/paths.ts";
-import { type Interval, parseInterval } from "../language/schedules.ts";
+import { type Interval, literalPath, parseInterval, parsePath, parseTest, type Path } from "../../language/index.ts";
 import type { OwnerRules, OwnerSchedule } from "./rules.ts";
 
 export interface CompiledSchedule {

@@ -10,11 +10,10 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { annotationNames } from "../annotations.ts";
-import type { ClusterView } from "../cluster-view.ts";
+import { annotationNames } from "../cluster/annotations.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
 import { type NextStep, quoted, readEvents, type Since, sinceOf } from "../../findings/index.ts";
-import { shallow } from "../language/nesting.ts";
-import { fieldOf } from "../language/paths.ts";
+import { fieldOf, shallow } from "../../language/index.ts";
 import { ownerPath, pathsOf } from "./fields.ts";
 import type { OwnerRules } from "./rules.ts";
 

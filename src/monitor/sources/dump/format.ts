@@ -1,6 +1,6 @@
 import { decodeText, isRecord, withoutPaste } from "../../../runtime/base/index.ts";
 import { apiVersionOf, groupVersionOf, type Resource, withFallbacks } from "../../../runtime/kube/index.ts";
-import { MAX_DEPTH } from "../../objects/index.ts";
+import { MAX_DEPTH } from "../../language/index.ts";
 import type { Bytes } from "./bytes.ts";
 
 /** An object in a file, as parsed JSON or YAML. */

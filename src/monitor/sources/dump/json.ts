@@ -1,7 +1,7 @@
 import { Assembler } from "stream-json/core/assembler.js";
 import { jsonParser, type Token } from "stream-json/core/parser.js";
 import { messageOf } from "../../../runtime/base/index.ts";
-import { MAX_DEPTH } from "../../objects/index.ts";
+import { MAX_DEPTH } from "../../language/index.ts";
 import {
   MAX_OBJECT_LENGTH,
   MAX_VALUES,

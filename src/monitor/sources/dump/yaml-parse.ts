@@ -15,7 +15,7 @@ import {
   type YAMLException,
 } from "js-yaml";
 import { yamlProblem } from "../../../runtime/base/index.ts";
-import { MAX_DEPTH } from "../../objects/index.ts";
+import { MAX_DEPTH } from "../../language/index.ts";
 import { MAX_OBJECT_LENGTH, type Parsed, TOO_DEEP } from "./format.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { PasteFilter } from "../../../runtime/base/index.ts";
-import { MAX_DEPTH } from "../../objects/index.ts";
+import { MAX_DEPTH } from "../../language/index.ts";
 import { type Bytes, decompressed } from "../dump/bytes.ts";
 import { MAX_OBJECT_LENGTH, MAX_VALUES } from "../dump/format.ts";
 import { textPieces } from "../dump/text.ts";

@@ -1,0 +1,44 @@
+import type { CronJob } from "../../../runtime/kube/index.ts";
+import { CRONJOB_SUSPENDED, infoAfter, kubectl, nameOf, patchCronJob, quoted, rfc3339 } from "../../findings/index.ts";
+import { annotationNames, isTemplate, lastRun } from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+export const cronJobSuspended: Check<CronJob> = {
+  id: CRONJOB_SUSPENDED,
+  title: "CronJob is suspended",
+  description: "A CronJob that used to run is suspended.",
+  detects: "`spec.suspend` is true, and the last scheduled run was due at least an hour ago.",
+  healthyCase: "The CronJob has never had a scheduled run. It is a template for runs that users or programs start.",
+  explanation:
+    "A user or a program suspended the CronJob and has not resumed it. The API does not say when, so the age counts from the last scheduled run. The suspension may be intended: with the severity `info`, it raises no alert and does not change the exit code.",
+  remedy: [
+    "Ask the CronJob's owner whether it is still needed.",
+    "Set `spec.suspend` to false to resume it, or delete it.",
+    `To get a warning if it is forgotten, set the annotation \`${annotationNames.succeedWithin}\`.`,
+  ],
+  thresholds: infoAfter(60 * 60_000),
+  sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
+  reasons: { CronJobSuspended: "it is suspended" },
+  evaluate(cronJob) {
+    const { metadata, spec, status } = cronJob;
+    const since = spec.suspend === true && !isTemplate(cronJob) ? lastRun(cronJob) : undefined;
+    if (!since) return undefined;
+    return {
+      reason: "CronJobSuspended",
+      ...since,
+      isNormalWhileYoung: true,
+      headline: `CronJob ${quoted(metadata.name)} is suspended`,
+      message: `The CronJob is suspended, and has had no scheduled run since ${rfc3339(since.sinceMs)}`,
+      evidence: [
+        `${nameOf("CronJob", cronJob)}: spec.suspend true, schedule "${quoted(spec.schedule)}", lastSuccessfulTime ${quoted(status.lastSuccessfulTime) || "not set"}`,
+      ],
+      next: [
+        {
+          text: "Find out who suspended it.",
+          command: kubectl(cronJob)`get cronjob ${metadata.name} -o yaml --show-managed-fields`,
+        },
+        patchCronJob(cronJob, "Resume it.", { suspend: false }),
+      ],
+    };
+  },
+};

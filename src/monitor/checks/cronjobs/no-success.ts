@@ -1,0 +1,80 @@
+import type { CronJob, DeepReadonly } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import {
+  nameOf,
+  type NextStep,
+  patchCronJob,
+  quoted,
+  readEvents,
+  rfc3339,
+  runByHand,
+  warningAfter,
+} from "../../findings/index.ts";
+import { observedFacts, ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "../../objects/index.ts";
+
+export const noSuccess: Check<CronJob> = {
+  id: "no-success",
+  title: "Runs of a CronJob do not succeed",
+  description: "A CronJob starts runs that do not succeed, and their Jobs no longer exist.",
+  detects:
+    "Runs have started since the last success, and their Jobs no longer exist. One run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise it takes two.",
+  healthyCase:
+    "The last run has succeeded, the CronJob is suspended, its first run after a suspension is active, or a user or `Replace` has deleted a single run.",
+  explanation:
+    "The history limit or a TTL deletes failed Jobs, and `concurrencyPolicy: Replace` deletes a run that is still active when the next one is due. No failed Job remains, but `status.lastSuccessfulTime` falls behind `status.lastScheduleTime`. The finding ends when a run succeeds.",
+  remedy: [
+    "If `Replace` deletes the runs, set `concurrencyPolicy: Forbid` or a longer interval.",
+    "Otherwise keep the next failed Job: set `failedJobsHistoryLimit` to 1 or more, and remove or increase `ttlSecondsAfterFinished`.",
+    "To see the failure now, use `kubectl create job NAME --from=cronjob/CRONJOB` and read the log of that Job.",
+  ],
+  thresholds: warningAfter(0),
+  sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
+  reasons: {
+    RunsReplaced: "each run is replaced before it finishes",
+    RunsDeleted: "its runs do not succeed, and their Jobs are deleted",
+  },
+  evaluate(cronJob, cluster, now) {
+    const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
+    if (!runs) return undefined;
+    const { since, count, successMs, deletedBy } = runs;
+    const { why, step } = explain(cronJob, deletedBy);
+    const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;
+    return {
+      reason: deletedBy === "replace" ? "RunsReplaced" : "RunsDeleted",
+      ...since,
+      message: `Runs start, but none has succeeded${successMs === undefined ? "" : ` since ${rfc3339(successMs)}`}: ${why}`,
+      evidence: [
+        `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(lastScheduleTime)}, lastSuccessfulTime ${quoted(lastSuccessfulTime) || "not set"}`,
+        `runs that were due, and whose Jobs no longer exist: ${count}`,
+      ],
+      next: [step, readEvents("CronJob", cronJob)],
+    };
+  },
+};
+
+interface Explanation {
+  readonly why: string;
+  readonly step: NextStep;
+}
+
+function explain(cronJob: DeepReadonly<CronJob>, deletedBy: UnsuccessfulRuns["deletedBy"]): Explanation {
+  if (deletedBy === "replace") {
+    return {
+      why: "concurrencyPolicy Replace deletes each one that is still active when the next is due",
+      step: patchCronJob(cronJob, "Let a run finish: use Forbid, or a longer interval.", {
+        concurrencyPolicy: "Forbid",
+      }),
+    };
+  }
+  if (deletedBy === "historyLimit") {
+    return {
+      why: "failedJobsHistoryLimit 0 deletes the failed Jobs",
+      step: patchCronJob(cronJob, "Keep the next failed Job, so that it shows why.", { failedJobsHistoryLimit: 1 }),
+    };
+  }
+  const ttl = ttlOf(cronJob);
+  return {
+    why: ttl === undefined ? "their Jobs were deleted" : `ttlSecondsAfterFinished ${ttl} deletes the failed Jobs`,
+    step: runByHand(cronJob, "Start a run, and read its log."),
+  };
+}

@@ -1,0 +1,147 @@
+import { formatDuration, omitUndefined } from "../../../runtime/base/index.ts";
+import type { CronJob, DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import type { Check, CheckInfo } from "../definition.ts";
+import {
+  firstLines,
+  kubectl,
+  nameOf,
+  quoted,
+  type NextStep,
+  type RawFinding,
+  readEvents,
+  readLog,
+  rfc3339,
+  warningAfter,
+} from "../../findings/index.ts";
+import {
+  activeRuns,
+  type ClusterView,
+  CONTROLLER_GRACE_MS,
+  type CronJobFacts,
+  cronJobOf,
+  firstDue,
+  historyOf,
+  isBlocked,
+  observedFacts,
+  type OverdueRun,
+  overdueRun,
+  presentFacts,
+} from "../../objects/index.ts";
+
+const info: CheckInfo = {
+  id: "run-blocked",
+  title: "Previous run blocks the CronJob",
+  description: "An unfinished run blocks the next one (`concurrencyPolicy: Forbid`).",
+  detects: "`concurrencyPolicy` is `Forbid`, a run is active, and a later run is due but has not started.",
+  healthyCase: "The active run has not taken longer than the longest earlier run that still exists.",
+  explanation:
+    "The CronJob starts no run while another one is active. That run hangs or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. If the active Job runs and has no other problem, it gets this finding too, as `info`.",
+  remedy: [
+    "Read the log of the active Job. It often has a finding of its own.",
+    "If it hangs, delete it. The next run then starts immediately.",
+    "Set an `activeDeadlineSeconds` in the Job template that is shorter than the schedule's interval.",
+  ],
+  thresholds: warningAfter(CONTROLLER_GRACE_MS),
+  severity:
+    "warning 10s after the next run was due, but not before the active run has taken longer than the longest earlier run",
+  sources: [
+    "https://github.com/kubernetes/kubernetes/issues/101584",
+    "https://github.com/kubernetes/kubernetes/issues/128358",
+    "https://github.com/kubernetes/kubernetes/issues/108023",
+    "https://github.com/kubernetes/kubernetes/issues/78796",
+  ],
+  reasons: {
+    JobAlreadyActive: "an unfinished run blocks the next one",
+    BlocksNextRun: "it still runs, and blocks the next run of its CronJob",
+  },
+};
+
+export const runBlocked: Check<CronJob> = {
+  ...info,
+  startsAt(cronJob, cluster, now) {
+    return isBlocked(cronJob) ? firstDue(observedFacts(cronJob, cluster, now), now) : undefined;
+  },
+  evaluate(cronJob, cluster, now) {
+    if (!isBlocked(cronJob)) return undefined;
+    const facts = observedFacts(cronJob, cluster, now);
+    const overdue = overdueRun(facts, now);
+    if (!overdue) return undefined;
+    const { since } = overdue;
+    const runs = activeRuns(cronJob, cluster);
+    const longest = historyOf(facts.runs()).durations?.longestMs;
+    const job = runs[0]?.job;
+    const active = runs.map(({ entry }) => `Job ${quoted(entry.name)}`);
+    return {
+      reason: "JobAlreadyActive",
+      ...timesOf(overdue),
+      message: `${active[0]} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
+      evidence: [
+        `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
+        ...firstLines(active.map((name) => `${name} is active`)),
+        longest === undefined ? "no earlier run exists" : `longest earlier run: ${formatDuration(longest)}`,
+      ],
+      next: [
+        ...(job?.status.ready ? stepsForRunning(job) : []),
+        {
+          text: "Check why the active Job does not finish.",
+          command: kubectl(cronJob)`describe job ${runs[0]?.entry.name ?? ""}`,
+        },
+        readEvents("CronJob", cronJob),
+      ],
+    };
+  },
+};
+
+/** The finding of the CronJob raises the alert, so this one is `info`, and is silenced with it. */
+export const runBlockedJob: Check<Job> = {
+  ...info,
+  startsAt(job, cluster, now) {
+    const facts = blockedBy(job, cluster, now);
+    const overdue = facts && overdueRun(facts, now);
+    return overdue ? overdue.doubtUntilMs : facts && firstDue(facts, now);
+  },
+  evaluate(job, cluster, now, pending = []) {
+    const facts = pending.length > 0 ? undefined : blockedBy(job, cluster, now);
+    const overdue = facts && overdueRun(facts, now);
+    if (!overdue || now < (overdue.doubtUntilMs ?? now)) return undefined;
+    const { cronJob } = facts;
+    return {
+      reason: "BlocksNextRun",
+      ...timesOf(overdue),
+      infoFromMs: Number.NEGATIVE_INFINITY,
+      isNormalWhileYoung: true,
+      silencedBy: cronJob,
+      message: `The Job still runs, so CronJob ${quoted(cronJob.metadata.name)} starts no other run`,
+      evidence: [
+        `${nameOf("Job", job)}: startTime ${quoted(job.status.startTime)}`,
+        `${nameOf("CronJob", cronJob)}: concurrencyPolicy Forbid, a run was due at ${rfc3339(overdue.since.sinceMs)}`,
+      ],
+      next: stepsForRunning(job),
+    };
+  },
+};
+
+/** Returns the facts about the CronJob that starts no run while this one is active. */
+function blockedBy(job: DeepReadonly<Job>, cluster: ClusterView, now: number): CronJobFacts | undefined {
+  const cronJob = cronJobOf(job, cluster);
+  const isActive = cronJob?.status.active?.some(({ uid }) => uid === job.metadata.uid);
+  return cronJob && isActive && isBlocked(cronJob) ? presentFacts(cronJob, cluster, now) : undefined;
+}
+
+function timesOf({
+  since,
+  graceMs,
+  doubtUntilMs,
+}: OverdueRun): Pick<RawFinding, "sinceMs" | "sinceSource" | "thresholds" | "pendingUntilMs"> {
+  return { ...since, thresholds: warningAfter(graceMs), ...omitUndefined({ pendingUntilMs: doubtUntilMs }) };
+}
+
+function stepsForRunning(job: DeepReadonly<Job>): readonly NextStep[] {
+  return [
+    readLog(job),
+    {
+      text: "If it hangs, delete it, and set activeDeadlineSeconds in the CronJob.",
+      command: kubectl(job)`delete job ${job.metadata.name}`,
+    },
+  ];
+}

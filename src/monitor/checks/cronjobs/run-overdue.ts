@@ -1,0 +1,267 @@
+import { compareText, formatDuration, omitUndefined } from "../../../runtime/base/index.ts";
+import type { CronJob, DeepReadonly, Event } from "../../../runtime/kube/index.ts";
+import {
+  bySince,
+  controllerCause,
+  controllerSteps,
+  criticalAfter,
+  kubectl,
+  nameOf,
+  quoted,
+  type RawFinding,
+  readEvents,
+  rfc3339,
+  runByHand,
+  type Since,
+  sinceIn,
+  warningAfter,
+} from "../../findings/index.ts";
+import {
+  type ClusterView,
+  CONTROLLER_GRACE_MS,
+  type CronJobFacts,
+  firstDue,
+  hasOp,
+  isPaused,
+  isRunning,
+  jobsOfOwner,
+  lastMs,
+  lastRun,
+  missedFrom,
+  observedFacts,
+  OVERDUE_AFTER_MS,
+  overdueRun,
+  type OverdueRun,
+  ownerEvents,
+  type OwnerObject,
+  type OwnerRules,
+  type OwnerSchedule,
+  ownerSchedule,
+  quotaCause,
+  readQuota,
+  rejectedBy,
+  waitOf,
+} from "../../objects/index.ts";
+import { invalidInterval, JITTER, latestTimeAt, nextRun, textOf } from "../../language/index.ts";
+import type { Check, CheckInfo } from "../definition.ts";
+
+const info: CheckInfo = {
+  id: "run-overdue",
+  title: "Scheduled run has not started",
+  description: "A scheduled run has not started, or the schedule is invalid.",
+  detects: "The next run is due but has not started, or the schedule or time zone is invalid.",
+  healthyCase:
+    "The CronJob is suspended or was just resumed. Or a run missed its `startingDeadlineSeconds`, but `Forbid` explains that or the next run follows within an hour. Or the run may not be due yet in the controller's time zone. Or a condition of the owner names what it waits for.",
+  explanation:
+    "If the schedule or the time zone is invalid, the controller reports it with a single event and never retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. It never starts a run that has missed its `startingDeadlineSeconds`. Without `spec.timeZone` and `--cron-time-zone`, Stalewatch assumes UTC if the last runs fit it, and otherwise the fitting zone in which the next run is due last. If several zones fit, the finding is pending until the run is overdue in all of them, for at most a day.",
+  remedy: [
+    "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
+    "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",
+    "To run a missed Job now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
+    "If a run was skipped, increase `startingDeadlineSeconds`.",
+  ],
+  thresholds: warningAfter(OVERDUE_AFTER_MS),
+  severity:
+    "warning after 2m. If the next run follows within an hour of `startingDeadlineSeconds`, the warning starts 2m after that one was due. Without a deadline, `RunNotStarted` is critical if the events of the CronJob are known and its time zone is not a guess",
+  sources: [
+    "https://github.com/mitodl/ol-infrastructure/pull/5457",
+    "https://github.com/kubernetes/kube-state-metrics/blob/main/docs/metrics/workload/cronjob-metrics.md",
+  ],
+  reasons: {
+    UnparseableSchedule: "its schedule is invalid",
+    UnknownTimeZone: "its time zone does not exist",
+    InvalidSchedule: "its schedule never matches a date",
+    RunNotStarted: "a scheduled run has not started",
+    RunSkipped: "a run has missed its starting deadline",
+    FailedCreate: "its Job cannot be created",
+    ScheduleOverdue: "a scheduled task is overdue",
+  },
+  kubectlReasons: ["MissSchedule"],
+};
+
+export const runOverdue: Check<CronJob> = {
+  ...info,
+  startsAt(cronJob, cluster, now) {
+    const due = firstDue(observedFacts(cronJob, cluster, now), now);
+    return due && due + CONTROLLER_GRACE_MS;
+  },
+  evaluate(cronJob, cluster, now) {
+    const facts = observedFacts(cronJob, cluster, now);
+    const { parsed, schedule } = facts;
+    const from = missedFrom(facts, now);
+    if (!from) return undefined;
+    if ("why" in parsed) return invalidSchedule(cronJob, parsed.reason, parsed.why);
+    const dueMs = schedule?.next(from.sinceMs);
+    if (dueMs === undefined && schedule?.next(now) === undefined) {
+      return invalidSchedule(cronJob, "InvalidSchedule", "no date within five years matches");
+    }
+    const overdue = now < (dueMs ?? now) + CONTROLLER_GRACE_MS ? undefined : overdueRun(facts, now);
+    return overdue && describeOverdue(facts, overdue, cluster, now);
+  },
+};
+
+/** The schedule was valid when the last run started. */
+function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: string): RawFinding | undefined {
+  const since = lastRun(cronJob);
+  if (!since) return undefined;
+  const { name } = cronJob.metadata;
+  const { schedule, timeZone } = cronJob.spec;
+  return {
+    reason,
+    ...since,
+    message: `Schedule "${quoted(schedule)}"${timeZone === undefined ? "" : ` in time zone "${quoted(timeZone)}"`} is invalid: ${quoted(why)}`,
+    evidence: [
+      `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", timeZone ${timeZone === undefined ? "not set" : `"${quoted(timeZone)}"`}`,
+    ],
+    next: [
+      { text: "Correct the schedule.", command: kubectl(cronJob)`edit cronjob ${name}` },
+      readEvents("CronJob", cronJob),
+    ],
+  };
+}
+
+function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: ClusterView, now: number): RawFinding {
+  const { cronJob, schedule, isZoneGuessed } = facts;
+  const { since, graceMs, doubtUntilMs, isCertain, skippedMs } = overdue;
+  // A run that is a little late is not worth a lookup.
+  const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
+  const rejection = newestRejection(events ?? [], since.sinceMs);
+  // A short starting deadline can skip every run. If the events are not known, a quota may reject the Job.
+  const isControllerAtFault =
+    isCertain && events !== undefined && !rejection && cronJob.spec.startingDeadlineSeconds === undefined;
+  const due = `The run that was due at ${rfc3339(since.sinceMs)}`;
+  const zone = `The time zone of the controller is taken to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
+  return {
+    ...since,
+    thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
+    // A rejection proves that the run was due.
+    ...omitUndefined({ pendingUntilMs: rejection ? undefined : doubtUntilMs, untilMs: skippedMs }),
+    ...(rejection
+      ? notCreated(cronJob, due, rejection)
+      : notStarted(cronJob, due, skippedMs !== undefined && now >= skippedMs)),
+    evidence: [
+      `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
+      ...(rejection ? [`Event FailedCreate: ${quoted(rejection.message)}`] : []),
+      ...(isZoneGuessed || doubtUntilMs !== undefined ? [zone] : []),
+    ],
+  };
+}
+
+type Explanation = Pick<RawFinding, "reason" | "message" | "next" | "cause">;
+
+function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" }: DeepReadonly<Event>): Explanation {
+  const { namespace = "" } = cronJob.metadata;
+  const { by, name } = rejectedBy(message);
+  return {
+    reason: "FailedCreate",
+    message: `${due} cannot be created: ${quoted(message)}`,
+    next: [...(by === "quota" ? [readQuota(namespace, name)] : []), readEvents("CronJob", cronJob)],
+    ...(by === "quota" && quotaCause(namespace, name)),
+  };
+}
+
+function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: boolean): Explanation {
+  if (!isSkipped) {
+    const next = [...controllerSteps, readEvents("CronJob", cronJob)];
+    return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
+  }
+  const { name } = cronJob.metadata;
+  const seconds = cronJob.spec.startingDeadlineSeconds ?? 0;
+  const deadline = seconds === 0 ? "0s" : formatDuration(seconds * 1_000);
+  return {
+    reason: "RunSkipped",
+    message: `${due} missed its starting deadline of ${deadline}, and will not be made up`,
+    next: [
+      runByHand(cronJob, "Start the run by hand, and then increase startingDeadlineSeconds."),
+      { text: "Increase startingDeadlineSeconds.", command: kubectl(cronJob)`edit cronjob ${name}` },
+      ...controllerSteps,
+    ],
+  };
+}
+
+function newestRejection(events: readonly DeepReadonly<Event>[], after: number): DeepReadonly<Event> | undefined {
+  return events
+    .filter((event) => event.reason === "FailedCreate" && lastMs(event) >= after)
+    .toSorted((a, b) => lastMs(b) - lastMs(a) || compareText(a.metadata.name, b.metadata.name))[0];
+}
+
+/** For work that an owner's controller repeats, such as drift checks. */
+export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
+  return {
+    ...info,
+    startsAt: (owner) => dueTimes(owner, rules)[0]?.sinceMs,
+    evaluate(owner, cluster, now) {
+      if (isPaused(owner) || waitOf(owner, rules)) return undefined;
+      const due = dueTimes(owner, rules).find(({ sinceMs, schedule }) => {
+        return sinceMs <= now && isIdle(owner, schedule, rules, cluster);
+      });
+      if (!due) return unreadableSchedule(owner, rules);
+      const { schedule, sinceMs, lastAt } = due;
+      return {
+        reason: "ScheduleOverdue",
+        ...sinceIn(due),
+        message: `The ${schedule.name} that was due at ${rfc3339(sinceMs)} has not run`,
+        evidence: [scheduleLine(owner, schedule, lastAt)],
+        next: [
+          ownerEvents(owner, rules),
+          { text: "Check its latest Jobs.", command: kubectl(owner)`get jobs --sort-by=.metadata.creationTimestamp` },
+        ],
+      };
+    },
+  };
+}
+
+/** Without this finding, an owner whose runs cannot be checked would look healthy. */
+function unreadableSchedule(owner: DeepReadonly<OwnerObject>, rules: OwnerRules): RawFinding | undefined {
+  for (const schedule of rules.schedules) {
+    const { every, last, isOn } = ownerSchedule(schedule);
+    const lastAt = latestTimeAt(last, owner);
+    if (lastAt === undefined || !isOn(owner) || nextRun(owner, every, last) !== "invalid") continue;
+    return {
+      reason: "UnparseableSchedule",
+      sinceMs: lastAt,
+      sinceSource: schedule.last,
+      message: `Cannot determine when the ${schedule.name} is due: ${invalidInterval(schedule.every)}`,
+      evidence: [scheduleLine(owner, schedule, lastAt)],
+      next: [{ ...ownerEvents(owner, rules), text: "Correct the interval, or its path in --owners." }],
+    };
+  }
+  return undefined;
+}
+
+function scheduleLine(owner: DeepReadonly<OwnerObject>, schedule: OwnerSchedule, lastAt: number): string {
+  const { every } = ownerSchedule(schedule);
+  const value = quoted(textOf(every(owner)[0]) ?? "is a map or a list");
+  const interval = "steps" in every ? `${schedule.every} ${value}` : `every ${schedule.every}`;
+  return `${interval}, ${schedule.last} ${rfc3339(lastAt)}`;
+}
+
+interface DueTime extends Since {
+  readonly schedule: OwnerSchedule;
+  readonly lastAt: number;
+}
+
+/** Returns when each schedule is or was due, the earliest first. */
+function dueTimes(owner: DeepReadonly<OwnerObject>, { schedules }: OwnerRules): readonly DueTime[] {
+  return schedules.flatMap((schedule) => dueTime(owner, schedule) ?? []).toSorted(bySince);
+}
+
+function dueTime(owner: DeepReadonly<OwnerObject>, schedule: OwnerSchedule): DueTime | undefined {
+  const { every, last, isOn } = ownerSchedule(schedule);
+  const run = isOn(owner) ? nextRun(owner, every, last) : undefined;
+  if (typeof run !== "object") return undefined;
+  const { dueAt, lastAt } = run;
+  const sinceMs = Math.round(dueAt + JITTER * (dueAt - lastAt));
+  return { sinceMs, sinceSource: `${schedule.last} + ${schedule.every} + ${JITTER * 100}%`, schedule, lastAt };
+}
+
+/** Whether no Job does the work now. Returns false if the owner's Jobs are not known. */
+function isIdle(
+  owner: DeepReadonly<OwnerObject>,
+  { ops }: OwnerSchedule,
+  rules: OwnerRules,
+  cluster: ClusterView,
+): boolean {
+  const jobs = jobsOfOwner(owner, rules, cluster);
+  return jobs !== undefined && !jobs.some((job) => isRunning(job) && (ops.length === 0 || hasOp(job, ops, rules)));
+}

@@ -1,0 +1,97 @@
+import { formatDuration, parseDuration } from "../../../runtime/base/index.ts";
+import type { CronJob, DeepReadonly } from "../../../runtime/kube/index.ts";
+import {
+  kubectl,
+  nameOf,
+  patchCronJob,
+  quoted,
+  type RawFinding,
+  readEvents,
+  rfc3339,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../../findings/index.ts";
+import { annotationNames, historyOf, isTemplate, runsOf } from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+const { succeedWithin } = annotationNames;
+
+export const successOverdue: Check<CronJob> = {
+  id: "success-overdue",
+  title: "CronJob has not succeeded in time",
+  description: "A CronJob has had no success for longer than its annotation or a threshold allows.",
+  detects: `The last success, or else the creation of the CronJob, is older than its annotation \`${succeedWithin}\` allows. This also applies while it is suspended.`,
+  healthyCase:
+    "Neither the annotation nor a threshold is set. A threshold does not apply to a suspended CronJob that has never had a scheduled run.",
+  explanation:
+    "The work of the CronJob is not done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding ends when a run succeeds. An annotation that is not a positive duration is reported too, because it protects nothing.",
+  remedy: [
+    "Resume the CronJob if it is suspended. Otherwise, check its last Job.",
+    "To do the work now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
+    "Allow the interval of the schedule plus the duration of a run, such as `26h` for a daily one.",
+  ],
+  thresholds: warningAfter(Number.POSITIVE_INFINITY),
+  severity: `warning after the time in \`${succeedWithin}\`, or else after that of a threshold. By default, never`,
+  sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
+  reasons: {
+    NoRecentSuccess: "its last success is too long ago",
+    InvalidSucceedWithin: `its annotation ${succeedWithin} is invalid`,
+  },
+  needsThreshold: ({ metadata }) => metadata.annotations?.[succeedWithin] === undefined,
+  evaluate(cronJob, cluster) {
+    const { metadata, spec } = cronJob;
+    const text = metadata.annotations?.[succeedWithin];
+    if (text === undefined && isTemplate(cronJob)) return undefined;
+    const created = sinceOf(metadata.creationTimestamp, "CronJob metadata.creationTimestamp");
+    const limitMs = text === undefined ? undefined : limitIn(text);
+    if (Number.isNaN(limitMs)) return created && invalidAnnotation(cronJob, created);
+    const { lastSuccessMs } = historyOf(runsOf(cluster.jobsOf(metadata.uid)), cronJob);
+    const hasSucceeded = Number.isFinite(lastSuccessMs);
+    const since = hasSucceeded ? { sinceMs: lastSuccessMs, sinceSource: "last success" } : created;
+    if (!since) return undefined;
+    const limit = limitMs === undefined ? "" : `, but one must succeed within ${formatDuration(limitMs)}`;
+    const events = readEvents("CronJob", cronJob);
+    return {
+      reason: "NoRecentSuccess",
+      ...since,
+      isNormalWhileYoung: true,
+      ...(limitMs !== undefined && { annotatedThresholds: warningAfter(limitMs) }),
+      message: `${spec.suspend ? "The CronJob is suspended, and no" : "No"} run has succeeded${hasSucceeded ? ` since ${rfc3339(lastSuccessMs)}` : ""}${limit}`,
+      evidence: [
+        `${nameOf("CronJob", cronJob)}: schedule "${quoted(spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
+      ],
+      next: spec.suspend
+        ? [patchCronJob(cronJob, "Resume the CronJob.", { suspend: false }), events]
+        : [{ ...events, text: "Check what became of the last runs, and whether the schedule fits the limit." }],
+    };
+  },
+};
+
+/** Returns milliseconds, or NaN unless the text is a positive duration. */
+function limitIn(text: string): number {
+  try {
+    const ms = parseDuration(text);
+    return ms > 0 ? ms : Number.NaN;
+  } catch {
+    return Number.NaN;
+  }
+}
+
+function invalidAnnotation(cronJob: DeepReadonly<CronJob>, created: Since): RawFinding {
+  const { name, annotations } = cronJob.metadata;
+  const text = quoted(annotations?.[succeedWithin]);
+  return {
+    reason: "InvalidSucceedWithin",
+    ...created,
+    annotatedThresholds: warningAfter(0),
+    message: `Annotation ${succeedWithin} is "${text}", but must be a positive duration such as 26h or 8d`,
+    evidence: [`${nameOf("CronJob", cronJob)}: annotation ${succeedWithin} "${text}"`],
+    next: [
+      {
+        text: "Set the longest time without a success.",
+        command: `${kubectl(cronJob)`annotate cronjob ${name}`} --overwrite ${succeedWithin}=26h`,
+      },
+    ],
+  };
+}

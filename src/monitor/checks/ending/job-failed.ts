@@ -1,0 +1,110 @@
+import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type Pod } from "../../../runtime/kube/index.ts";
+import { rfc3339, warningAfter } from "../../findings/index.ts";
+import {
+  type ClusterView,
+  conditionOf,
+  createdMs,
+  cronJobOf,
+  describeFailure,
+  EVENTS_SETTLE_MS,
+  failureOf,
+  failureStreak,
+  finishedSince,
+  hasOnlyRandomName,
+  historyAround,
+  historyOf,
+  isRunOfCronJob,
+  laterFailure,
+  namePrefixOf,
+  needsEvents,
+  presentFacts,
+  runsOf,
+  seriesOf,
+  startedSince,
+} from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+const INFO_AFTER_MS = 24 * 60 * 60_000;
+
+export const jobFailed: Check<Job> = {
+  id: "job-failed",
+  title: "Job has failed",
+  description: "A Job has failed, and no later run has finished.",
+  detects:
+    "The Job has the condition `Failed`, and no later run has finished. Runs are Jobs of the same owner. Jobs without an owner are runs of the same work if they have the same labels, apart from versions, and generated names with the same prefix.",
+  healthyCase: "A pod has failed and its retry has succeeded, or a later run has succeeded.",
+  explanation:
+    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when a user deletes the Job. If the next run of a CronJob fails too, its finding counts the runs since the last success, and is as old as the first of them. If a TTL removes the Job, a sidecar keeps the finding until a later run finishes, or for 24 hours if it cannot read an owner. It keeps up to 2,000 such Jobs. If no pod shows the reason of a failure in the last three hours, the reason comes from events. If an owner other than a CronJob deletes its successful Jobs without a TTL, an older failed Job is reported again.",
+  remedy: [
+    "If a container exited with an error, read its log: `stalewatch jobs --logs`.",
+    "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
+    "Run the Job again, for a CronJob with `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
+  ],
+  thresholds: warningAfter(0),
+  severity: "warning immediately. Info after 24h, unless the Job is a run of a CronJob that is not suspended",
+  sources: [
+    "https://github.com/kubernetes/kube-state-metrics/issues/947",
+    "https://github.com/apache/airflow/issues/22693",
+  ],
+  reasons: {
+    OOMKilled: "a container ran out of memory",
+    Error: "a container exited with an error",
+    DeadlineExceeded: "it did not finish before its deadline",
+    Evicted: "its pod was evicted",
+    PodFailed: "Kubernetes stopped or rejected its pod",
+    BackoffLimitExceeded: "its pods failed too often",
+    Failed: "its controller has stopped it",
+  },
+  kubectlReasons: ["PodFailurePolicy", "FailedIndexes", "StartError"],
+  evaluate(job, cluster, now) {
+    const condition = conditionOf(job, "Failed");
+    const since = condition && (finishedSince(job) ?? startedSince(job));
+    if (!condition || !since || hasLaterRun(job, since.sinceMs, cluster)) return undefined;
+    const pods = cluster.podsOf(job.metadata.uid);
+    const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(job.metadata.uid));
+    const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+    const readsEvents = needsEvents({ condition, failure });
+    const words = readsEvents ? cluster.lastWordsAbout(job) : undefined;
+    const prefix = namePrefixOf(job);
+    const cronJob = cronJobOf(job, cluster);
+    const laterPods = (): readonly DeepReadonly<Pod>[] =>
+      (cronJob ? cluster.jobsOf(cronJob.metadata.uid) : [])
+        .filter((run) => !isFinishedJob(run) && createdMs(run) > createdMs(job))
+        .flatMap((run) => cluster.podsOf(run.metadata.uid));
+    const described = describeFailure({ job, condition, failure, pod, words, laterPods });
+    const streak = cronJob && failureStreak(job, presentFacts(cronJob, cluster, now));
+    const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
+    return {
+      ...described,
+      ...since,
+      ...(streak && {
+        ...streak.since,
+        message: `No success in ${streak.runs}: ${described.message}`,
+        evidence: [
+          ...described.evidence,
+          `last success: ${Number.isFinite(streak.lastSuccessMs) ? rfc3339(streak.lastSuccessMs) : "none"}`,
+        ],
+      }),
+      state: "failed",
+      ...(!awaitsSuccess && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
+      ...(readsEvents && { untilMs: since.sinceMs + EVENTS_SETTLE_MS }),
+      // Alerts go by the owner, which must not change with each run.
+      ...(prefix !== undefined && { owner: { kind: "Job", name: `${prefix}*` } }),
+    };
+  },
+};
+
+/** Whether a later run of the same series has finished. */
+function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {
+  const series = seriesOf(job);
+  if (series === undefined || hasOnlyRandomName(job)) return false;
+  // Only a CronJob creates one Job per run. Otherwise, only those after the failure count.
+  const created = isRunOfCronJob(job) ? createdMs(job) : Math.max(createdMs(job), failedMs - 1);
+  if ((cluster.newestRunOf(series) ?? 0) > created) return true;
+  if (!controllerOf(job)) return false;
+  const own = historyAround(job, cluster);
+  if (own.newestFinishedMs > created) return true;
+  // A CronJob may keep its failed Jobs longer than its successful ones.
+  const { lastSuccessMs } = historyOf(runsOf(cluster.jobsOf(series)), cronJobOf(job, cluster));
+  return lastSuccessMs > Math.max(failedMs, own.lastSuccessMs);
+}

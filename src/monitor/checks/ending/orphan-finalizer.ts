@@ -1,0 +1,40 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import type { Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import { controllerSteps, nameOf, sinceOf, warningAfter } from "../../findings/index.ts";
+
+/** Keeps an object that was deleted with propagationPolicy Orphan until the garbage collector has updated its dependents. */
+const ORPHAN = "orphan";
+
+export const orphanFinalizer: Check<Job> = {
+  id: "orphan-finalizer",
+  title: "Deleted Job keeps its orphan finalizer",
+  description: "The garbage collector does not remove the finalizer `orphan` from a deleted Job.",
+  detects: "The Job has a `deletionTimestamp` and the finalizer `orphan`.",
+  healthyCase: "The Job was deleted seconds ago, and the garbage collector is removing its owner references.",
+  explanation:
+    "The Job was deleted, but its pods are to be kept. Only the garbage collector removes this finalizer. It does not run, has a long work queue, or does not know the resource type, so deleted Jobs accumulate.",
+  remedy: [
+    "Check that kube-controller-manager has a leader, and that its garbage collector has synced. Its log names the types that it cannot list.",
+    "Remove the finalizer by hand after the pods are deleted or have no owner reference to the Job.",
+  ],
+  thresholds: warningAfter(10 * 60_000),
+  sources: ["https://github.com/kubernetes/kubernetes/issues/59676"],
+  reasons: { OrphanFinalizer: "the garbage collector does not remove its finalizer" },
+  kubectlReasons: ["Terminating"],
+  evaluate(job, cluster) {
+    const { finalizers = [], deletionTimestamp } = job.metadata;
+    const since = sinceOf(deletionTimestamp, "Job metadata.deletionTimestamp");
+    if (!since || !finalizers.includes(ORPHAN)) return undefined;
+    return {
+      reason: "OrphanFinalizer",
+      ...since,
+      message: `The garbage collector has not removed the finalizer ${ORPHAN} from the deleted Job`,
+      evidence: [
+        `${nameOf("Job", job)}: finalizers ${oneLine(finalizers.join(" "))}, ${cluster.podsOf(job.metadata.uid).length} pods`,
+      ],
+      next: controllerSteps,
+      cause: `finalizer ${ORPHAN}`,
+    };
+  },
+};

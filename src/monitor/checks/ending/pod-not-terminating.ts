@@ -1,0 +1,70 @@
+import type { Job, Pod } from "../../../runtime/kube/index.ts";
+import type { Check, CheckInfo } from "../definition.ts";
+import {
+  type ClusterView,
+  hasLostNode,
+  lingeringFacts,
+  lingeringLine,
+  type LingeringPod,
+  lingeringPods,
+  nextGraceEnd,
+  nodeClause,
+  nodeOf,
+} from "../../objects/index.ts";
+import { firstLines, nameOf, type RawFinding, warningAfter } from "../../findings/index.ts";
+
+const info: CheckInfo = {
+  id: "pod-not-terminating",
+  title: "Pod does not terminate",
+  description: "A pod still runs after its grace period, or its node is lost.",
+  detects: "The pod's `deletionTimestamp` is in the past and its containers run, or its phase is `Unknown`.",
+  healthyCase:
+    "The pod is within its grace period, which may last hours. `deletionTimestamp` is the end of that period, not the time of the deletion.",
+  explanation:
+    "The kubelet has not reported that the pod terminated. Either the node is lost, so its containers may or may not run, or a process, a mount or the container runtime hangs. The Job waits for the pod, or runs a replacement at the same time.",
+  remedy: [
+    "Check that the node is ready and that its kubelet runs.",
+    "If the node is lost for good, delete the Node object or add the taint `node.kubernetes.io/out-of-service`. Its pods are then removed.",
+    "If the node is ready, read the kubelet's log for the pod. Force the deletion only if none of its processes can still run.",
+  ],
+  thresholds: warningAfter(5 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/kubernetes/issues/72226",
+    "https://github.com/kubernetes/kubernetes/issues/118286",
+    "https://github.com/kubernetes/enhancements/tree/master/keps/sig-storage/2268-non-graceful-shutdown",
+    "https://github.com/kubevirt/project-infra/issues/5070",
+    "https://github.com/DataBiosphere/toil/issues/4246",
+  ],
+  reasons: {
+    GracePeriodExceeded: "the pod still runs after its grace period",
+    NodeLost: "the pod's node is lost",
+  },
+  kubectlReasons: ["Terminating", "Unknown", "FailedKillPod"],
+};
+
+export const podNotTerminating: Check<Job> = {
+  ...info,
+  startsAt: (job, cluster, now) => nextGraceEnd(cluster.podsOf(job.metadata.uid), now),
+  evaluate: (job, cluster, now) => findingOf(lingeringPods(cluster.podsOf(job.metadata.uid), now), cluster),
+};
+
+/** For pods whose Job no longer exists. */
+export const podNotTerminatingOrphanPod: Check<Pod> = {
+  ...info,
+  startsAt: (pod, _, now) => nextGraceEnd([pod], now),
+  evaluate: (pod, cluster, now) => findingOf(lingeringPods([pod], now), cluster),
+};
+
+function findingOf(pods: readonly LingeringPod[], cluster: ClusterView): RawFinding | undefined {
+  const [first] = pods;
+  if (!first) return undefined;
+  const node = nodeOf(first.pod, cluster);
+  const isLost = node ? node.problem !== undefined : hasLostNode(first.pod);
+  return {
+    reason: isLost ? "NodeLost" : "GracePeriodExceeded",
+    message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
+    pods: pods.map(({ pod }) => pod),
+    evidence: firstLines(pods.map(lingeringLine)),
+    ...lingeringFacts(first, node),
+  };
+}

@@ -1,0 +1,59 @@
+import type { Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import {
+  isSuspended,
+  lingeringFacts,
+  lingeringLine,
+  lingeringPods,
+  nextGraceEnd,
+  nodeClause,
+  nodeOf,
+} from "../../objects/index.ts";
+import { firstLines, nameOf, warningAfter } from "../../findings/index.ts";
+
+export const podReplacement: Check<Job> = {
+  id: "pod-replacement",
+  title: "Job cannot replace a pod",
+  description: "The Job cannot replace a pod, because the old one does not terminate.",
+  detects:
+    "The Job replaces pods only after they have terminated, has no active pod, and its terminating pod is past its grace period.",
+  healthyCase: "The old pod is within its grace period.",
+  explanation:
+    "With `podReplacementPolicy: Failed` or a `podFailurePolicy`, the Job creates a new pod only after the old one has terminated. The old pod's grace period is over, but the pod remains, so nothing runs.",
+  remedy: [
+    "Find out why the old pod does not terminate. Check its node first.",
+    "If the node is lost for good, delete the Node object or add the taint `node.kubernetes.io/out-of-service`.",
+    "Force the deletion of the pod only if none of its processes can still run: the policy prevents two pods at the same time.",
+  ],
+  thresholds: warningAfter(5 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/kubernetes/pull/117015",
+    "https://github.com/kubernetes/enhancements/tree/master/keps/sig-apps/3939-allow-replacement-when-fully-terminated",
+    "https://github.com/kubernetes-sigs/jobset/issues/576",
+  ],
+  reasons: {
+    GracePeriodExceeded: "it cannot replace a pod that does not terminate",
+    NodeLost: "it cannot replace a pod whose node is lost",
+  },
+  kubectlReasons: ["Terminating", "Unknown"],
+  startsAt: (job, cluster, now) => nextGraceEnd(cluster.podsOf(job.metadata.uid), now),
+  evaluate(job, cluster, now) {
+    const { terminating = 0, active = 0 } = job.status;
+    const { podReplacementPolicy, podFailurePolicy } = job.spec;
+    const waits = podReplacementPolicy === "Failed" || podFailurePolicy !== undefined;
+    if (!waits || terminating === 0 || active > 0 || isSuspended(job)) return undefined;
+    const pods = lingeringPods(cluster.podsOf(job.metadata.uid), now);
+    const [first] = pods;
+    if (!first) return undefined;
+    const node = nodeOf(first.pod, cluster);
+    return {
+      reason: node?.problem ? "NodeLost" : "GracePeriodExceeded",
+      message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
+      evidence: [
+        `${nameOf("Job", job)}: active 0, terminating ${terminating}, podReplacementPolicy ${podReplacementPolicy ?? "not set"}`,
+        ...firstLines(pods.map(lingeringLine)),
+      ],
+      ...lingeringFacts(first, node),
+    };
+  },
+};

@@ -1,0 +1,109 @@
+import { oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { controllerOf, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
+import type { Check, CheckInfo } from "../definition.ts";
+import {
+  firstLines,
+  latestOf,
+  mergePatch,
+  nameOf,
+  printObject,
+  type RawFinding,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../../findings/index.ts";
+import {
+  byName,
+  endOf,
+  finishedSince,
+  inGraceUntil,
+  isDeleting,
+  isTracked,
+  TRACKING_FINALIZER,
+} from "../../objects/index.ts";
+
+const info: CheckInfo = {
+  id: "tracking-finalizer",
+  title: "Pod keeps its Job finalizer",
+  description: `A pod keeps the finalizer \`${TRACKING_FINALIZER}\` after its Job has finished or been deleted.`,
+  detects: "A finished or deleted pod has the finalizer, and its Job has finished or no longer exists.",
+  healthyCase: "The Job finished seconds ago, and the Job controller is removing the finalizers.",
+  explanation:
+    "Only the Job controller removes this finalizer, and it no longer watches the pod. The pod cannot be deleted: it keeps its name, counts toward the quota `count/pods`, and blocks the deletion of its namespace.",
+  remedy: [
+    "Check that kube-controller-manager has a leader, and that no webhook or policy rejects its updates of pods.",
+    "Remove the finalizer by hand. It has no purpose after the Job has finished.",
+  ],
+  thresholds: warningAfter(5 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/kubernetes/issues/109429",
+    "https://github.com/kubernetes/kubernetes/issues/121828",
+    "https://github.com/kubernetes/kubernetes/issues/108297",
+    "https://github.com/kubernetes/kubernetes/issues/114366",
+    "https://github.com/kubernetes/kubernetes/issues/127917",
+    "https://github.com/kubernetes/enhancements/tree/master/keps/sig-apps/2307-job-tracking-without-lingering-pods",
+  ],
+  reasons: {
+    JobFinished: "its pods keep their Job finalizer",
+    JobNotFound: "its Job was not found, but a finalizer keeps it",
+  },
+  kubectlReasons: ["Terminating"],
+};
+
+export const trackingFinalizer: Check<Job> = {
+  ...info,
+  evaluate(job, cluster) {
+    const pods = cluster
+      .podsOf(job.metadata.uid)
+      .filter((pod) => isTracked(pod) && (isFinishedPod(pod) || isDeleting(pod)))
+      .toSorted(byName);
+    const [first] = pods;
+    const since = latestOf(finishedSince(job), ...pods.map(endSince));
+    if (!first || !since) return undefined;
+    return {
+      reason: "JobFinished",
+      ...since,
+      message: `The finalizer ${TRACKING_FINALIZER} remains on ${pluralize(pods.length, "pod")}`,
+      evidence: firstLines(pods.map(podLine)),
+      next: stepsFor(first),
+    };
+  },
+};
+
+/** For deleted pods whose Job no longer exists. */
+export const trackingFinalizerOrphanPod: Check<Pod> = {
+  ...info,
+  startsAt: (pod, _, now) => inGraceUntil([pod], now),
+  evaluate(pod, _, now) {
+    const since = deletedSince(pod);
+    if (!since || since.sinceMs > now || !isTracked(pod)) return undefined;
+    return {
+      reason: "JobNotFound",
+      ...since,
+      message: `Job ${oneLine(controllerOf(pod)?.name ?? "")} was not found, but its finalizer ${TRACKING_FINALIZER} keeps the deleted pod`,
+      evidence: [podLine(pod)],
+      next: stepsFor(pod),
+    };
+  },
+};
+
+function endSince(pod: DeepReadonly<Pod>): Since | undefined {
+  return latestOf(deletedSince(pod), isFinishedPod(pod) ? endOf(pod) : undefined);
+}
+
+function deletedSince({ metadata }: DeepReadonly<Pod>): Since | undefined {
+  return sinceOf(metadata.deletionTimestamp, "pod metadata.deletionTimestamp");
+}
+
+function podLine(pod: DeepReadonly<Pod>): string {
+  const { deletionTimestamp, finalizers = [] } = pod.metadata;
+  const deleted = deletionTimestamp === undefined ? "not deleted" : `deleted ${oneLine(deletionTimestamp)}`;
+  return `${nameOf("Pod", pod)}: phase ${oneLine(pod.status.phase ?? "not set")}, ${deleted}, finalizers ${oneLine(finalizers.join(" "))}`;
+}
+
+function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
+  return [
+    printObject("pod", pod, "Check which finalizers the pod has.", ".metadata.finalizers"),
+    mergePatch("pod", pod, "Remove all of them, if there is no other one.", { metadata: { finalizers: null } }),
+  ];
+}

@@ -1,0 +1,53 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import {
+  afterSince,
+  controllerCause,
+  controllerSteps,
+  criticalAfter,
+  nameOf,
+  rfc3339,
+  type Since,
+} from "../../findings/index.ts";
+import { conditionOf, finishedSince, isDeleting } from "../../objects/index.ts";
+
+export const ttlIgnored: Check<Job> = {
+  id: "ttl-ignored",
+  title: "Finished Job is not cleaned up",
+  description: "A finished Job still exists after its `ttlSecondsAfterFinished`.",
+  detects: "The Job's TTL has expired, and the Job has no `deletionTimestamp`.",
+  healthyCase: "The clocks of two machines differ by seconds, or the Job is deleted but kept by a finalizer.",
+  explanation:
+    "The TTL controller does not run, has a long work queue, or is not allowed to delete the Job. Finished Jobs and their pods accumulate, which slows down everything that lists them.",
+  remedy: [
+    "Check that kube-controller-manager has a leader, and that its `ttl-after-finished-controller` is enabled.",
+    "Check that no webhook or policy rejects the deletion.",
+    "Delete the Job by hand.",
+  ],
+  thresholds: criticalAfter(5 * 60_000),
+  sources: ["https://github.com/kubeflow/trainer/issues/1533"],
+  reasons: { TTLExpired: "it was not deleted after its TTL" },
+  startsAt: (job) => expiryOf(job)?.sinceMs,
+  evaluate(job, _, now) {
+    const expiry = expiryOf(job);
+    if (!expiry || now < expiry.sinceMs || isDeleting(job)) return undefined;
+    const { type = "", lastTransitionTime = "" } = conditionOf(job, "Complete", "Failed") ?? {};
+    return {
+      reason: "TTLExpired",
+      ...expiry,
+      message: `The TTL expired at ${rfc3339(expiry.sinceMs)}, but the Job has not been deleted`,
+      evidence: [
+        `${nameOf("Job", job)}: ${type} since ${oneLine(lastTransitionTime)}, ttlSecondsAfterFinished ${job.spec.ttlSecondsAfterFinished}`,
+      ],
+      next: controllerSteps,
+      cause: controllerCause.ttl,
+    };
+  },
+};
+
+function expiryOf(job: DeepReadonly<Job>): Since | undefined {
+  const { ttlSecondsAfterFinished } = job.spec;
+  if (ttlSecondsAfterFinished === undefined) return undefined;
+  return afterSince(finishedSince(job), ttlSecondsAfterFinished * 1_000, "spec.ttlSecondsAfterFinished");
+}

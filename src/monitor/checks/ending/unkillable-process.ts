@@ -1,0 +1,63 @@
+import type { Job, Pod } from "../../../runtime/kube/index.ts";
+import { firstLines, nameOf, type RawFinding, warningAfter } from "../../findings/index.ts";
+import {
+  type ClusterView,
+  lingeringFacts,
+  lingeringLine,
+  type LingeringPod,
+  lingeringPods,
+  nodeOf,
+} from "../../objects/index.ts";
+import type { Check, CheckInfo } from "../definition.ts";
+
+/** Until then, pod-not-terminating reports the pod. */
+const UNKILLABLE_AFTER_MS = 24 * 60 * 60_000;
+
+const info: CheckInfo = {
+  id: "unkillable-process",
+  title: "Pod process cannot be killed",
+  description: "A pod has not terminated for a day, although its node is ready.",
+  detects: "The pod's grace period ended at least a day ago, and its node is ready.",
+  healthyCase: "The grace period ended less than a day ago, or the node is lost. `pod-not-terminating` reports that.",
+  explanation:
+    "A process of the pod hangs in the kernel (state D), usually on a network file system that does not answer. It ignores all signals. Only a repair of what it waits for, or a restart of the node, ends it.",
+  remedy: [
+    "On the node, look for processes of the pod in state D, and for the mount or device that they wait for.",
+    "Repair the mount, or unmount it by force.",
+    "If that does not help, drain and restart the node.",
+  ],
+  thresholds: warningAfter(UNKILLABLE_AFTER_MS),
+  sources: ["https://github.com/kubevirt/project-infra/issues/5070"],
+  reasons: { UnkillableProcess: "a process of the pod cannot be killed" },
+  kubectlReasons: ["Terminating", "FailedKillPod"],
+};
+
+export const unkillableProcess: Check<Job> = {
+  ...info,
+  startsAt: (job, cluster, now) => unkillableFrom(lingeringPods(cluster.podsOf(job.metadata.uid), now)),
+  evaluate: (job, cluster, now) => findingOf(lingeringPods(cluster.podsOf(job.metadata.uid), now), cluster, now),
+};
+
+/** For pods whose Job no longer exists. */
+export const unkillableProcessOrphanPod: Check<Pod> = {
+  ...info,
+  startsAt: (pod, _, now) => unkillableFrom(lingeringPods([pod], now)),
+  evaluate: (pod, cluster, now) => findingOf(lingeringPods([pod], now), cluster, now),
+};
+
+function unkillableFrom([first]: readonly LingeringPod[]): number | undefined {
+  return first && first.sinceMs + UNKILLABLE_AFTER_MS;
+}
+
+function findingOf(pods: readonly LingeringPod[], cluster: ClusterView, now: number): RawFinding | undefined {
+  const [first] = pods;
+  if (!first || now - first.sinceMs < UNKILLABLE_AFTER_MS) return undefined;
+  const node = nodeOf(first.pod, cluster);
+  if (!node || node.problem) return undefined;
+  return {
+    reason: "UnkillableProcess",
+    message: `${nameOf("Pod", first.pod)} does not terminate, although node ${node.name} is ready`,
+    evidence: firstLines(pods.map(lingeringLine)),
+    ...lingeringFacts(first, node),
+  };
+}

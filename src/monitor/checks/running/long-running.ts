@@ -1,0 +1,108 @@
+import { formatDuration, oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { controllerOf, type DeepReadonly, type Job } from "../../../runtime/kube/index.ts";
+import {
+  type AgeThresholds,
+  kubectl,
+  nameOf,
+  readLog,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../../findings/index.ts";
+import { type ClusterView, historyAround, lastCrashIn, namePrefixOf } from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+/** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
+const MIN_RUNS = 3;
+
+/** Multiple of the usual duration. */
+const FACTOR = 3;
+
+/** The duration of short runs varies more. */
+const MIN_WARNING_MS = 15 * 60_000;
+
+/** For few runs, and for Jobs without an owner, whose work may differ. */
+const WIDE_FACTOR = 10;
+const MIN_WIDE_WARNING_MS = 60 * 60_000;
+
+export const longRunning: Check<Job> = {
+  id: "long-running",
+  title: "Job runs longer than usual",
+  description: "The Job runs much longer than the earlier runs of its series.",
+  detects:
+    "The Job has a ready pod, no `activeDeadlineSeconds`, and has run for at least 15 minutes and three times as long as earlier successful runs (95th percentile). With only one or two of them, or without an owner, it takes an hour and ten times as long.",
+  healthyCase: "No successful run exists, or this run has more work than usual.",
+  explanation:
+    "The pods run without a visible problem, but earlier runs finished much sooner. The process hangs, or has much more work than before.",
+  remedy: [
+    "Check the pod's log and CPU usage for progress.",
+    "If the process hangs, delete the pod. The Job creates another one.",
+    "Set an `activeDeadlineSeconds` that fits the usual duration.",
+  ],
+  thresholds: warningAfter(MIN_WARNING_MS),
+  severity:
+    "warning after three times the usual duration (at least 15m), or ten times with little history (at least 1h)",
+  sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
+  reasons: { LongerThanUsual: "it runs much longer than earlier runs" },
+  startsAt(job, cluster, now) {
+    const since = runningSince(job);
+    if (!since) return undefined;
+    const byHistory = (): number =>
+      since.sinceMs + (historyOf(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
+    if (controllerOf(job)) return byHistory();
+    if (namePrefixOf(job) === undefined) return undefined;
+    // A tool may start thousands of Jobs at once. A healthy one does not follow their changes, so it looks at them once per hour.
+    const hours = Math.max(0, Math.floor((now - since.sinceMs) / MIN_WIDE_WARNING_MS));
+    const nextMs = since.sinceMs + (hours + 1) * MIN_WIDE_WARNING_MS;
+    return hours === 0 ? nextMs : Math.min(nextMs, byHistory());
+  },
+  evaluate(job, cluster, now) {
+    const since = runningSince(job);
+    if (!since || now - since.sinceMs < (controllerOf(job) ? MIN_WARNING_MS : MIN_WIDE_WARNING_MS)) return undefined;
+    const history = historyOf(job, cluster);
+    if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
+    const { startTime = "", active, ready } = job.status;
+    const owner = controllerOf(job);
+    const usual = formatDuration(history.p95Ms);
+    const crash = lastCrashIn(cluster.podsOf(job.metadata.uid));
+    return {
+      reason: "LongerThanUsual",
+      ...since,
+      thresholds: history.thresholds,
+      message: `The Job still runs, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
+      evidence: [
+        `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
+        `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
+      ],
+      next: [
+        ...(crash?.next ?? []),
+        readLog(job),
+        { text: "Compare the Job with earlier runs.", command: kubectl(job)`get jobs --sort-by=.status.startTime` },
+      ],
+    };
+  },
+};
+
+function runningSince({ spec, status }: DeepReadonly<Job>): Since | undefined {
+  const { active = 0, ready = 0, startTime } = status;
+  if (spec.activeDeadlineSeconds !== undefined || active === 0 || ready === 0) return undefined;
+  return sinceOf(startTime, "Job status.startTime");
+}
+
+interface History {
+  readonly runs: number;
+  readonly p95Ms: number;
+  readonly thresholds: AgeThresholds;
+}
+
+/** Returns undefined if no run of the Job's series has succeeded. */
+function historyOf(job: DeepReadonly<Job>, cluster: ClusterView): History | undefined {
+  const { durations } = historyAround(job, cluster);
+  if (!durations) return undefined;
+  const { runs, p95Ms } = durations;
+  const isRepresentative = runs >= MIN_RUNS && controllerOf(job) !== undefined;
+  const warningMs = isRepresentative
+    ? Math.max(MIN_WARNING_MS, FACTOR * p95Ms)
+    : Math.max(MIN_WIDE_WARNING_MS, WIDE_FACTOR * p95Ms);
+  return { runs, p95Ms, thresholds: warningAfter(warningMs) };
+}

@@ -1,0 +1,48 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import type { Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import { byName, isTracked } from "../../objects/index.ts";
+import { controllerCause, controllerSteps, criticalAfter, firstLines, nameOf } from "../../findings/index.ts";
+
+export const uncountedPods: Check<Job> = {
+  id: "uncounted-pods",
+  title: "Finished pods are not counted",
+  description: "The Job controller cannot add finished pods to the Job's status.",
+  detects: "`status.uncountedTerminatedPods` is not empty and does not change.",
+  healthyCase: "In a large Job, the list is never empty, but it changes with every update of the status.",
+  explanation:
+    "The Job controller first lists finished pods as uncounted, then removes their finalizers, and then adds them to the counters. If the list does not change, one of these updates fails each time, or the controller does not run. The Job cannot finish before its pods are counted.",
+  remedy: [
+    "Read the log of kube-controller-manager for this Job: it contains the error of each attempt.",
+    "Check that no webhook or policy rejects updates of pods or of the Job's status.",
+  ],
+  thresholds: criticalAfter(2 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/kubernetes/issues/109164",
+    "https://github.com/kubernetes/kubernetes/issues/125410",
+  ],
+  reasons: { UncountedPods: "its finished pods are not counted" },
+  evaluate(job, cluster, now) {
+    const { succeeded = [], failed = [] } = job.status.uncountedTerminatedPods ?? {};
+    const uids = [...succeeded, ...failed].toSorted();
+    if (uids.length === 0) return undefined;
+    const listed = new Set(uids);
+    const pods = cluster
+      .podsOf(job.metadata.uid)
+      .filter(({ metadata }) => listed.has(metadata.uid))
+      .toSorted(byName);
+    return {
+      reason: "UncountedPods",
+      ...cluster.unchangedSince(job, "uncounted pods", uids.join(" "), now),
+      message: `The status does not count ${succeeded.length} successful and ${failed.length} failed pods`,
+      evidence: [
+        `${nameOf("Job", job)}: uncounted ${oneLine(uids.slice(0, 3).join(" "))}${uids.length > 3 ? " …" : ""}`,
+        ...firstLines(
+          pods.map((pod) => `${nameOf("Pod", pod)}: ${isTracked(pod) ? "has" : "has no"} tracking finalizer`),
+        ),
+      ],
+      next: controllerSteps,
+      cause: controllerCause.job,
+    };
+  },
+};

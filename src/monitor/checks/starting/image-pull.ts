@@ -1,0 +1,121 @@
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import {
+  describeObject,
+  firstLines,
+  kubectl,
+  type NextStep,
+  quoted,
+  sinceIn,
+  warningAfter,
+} from "../../findings/index.ts";
+import {
+  type ClusterView,
+  cronJobOf,
+  gistOf,
+  latestFirst,
+  LOOKUP_AFTER_MS,
+  pullProblem,
+  stepsForCause,
+  type WaitingContainer,
+  waitingContainers,
+  waitingLine,
+} from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+/**
+ * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
+ * next one), so both get the same reason (https://kubernetes.io/docs/concepts/containers/images/#imagepullbackoff).
+ */
+const REASONS = {
+  ErrImagePull: "ImagePullBackOff",
+  ImagePullBackOff: "ImagePullBackOff",
+  RegistryUnavailable: "ImagePullBackOff",
+  SignatureValidationFailed: "ImagePullBackOff",
+  ImageInspectError: "ImageInspectError",
+  InvalidImageName: "InvalidImageName",
+  ErrImageNeverPull: "ErrImageNeverPull",
+};
+
+export const imagePull: Check<Job> = {
+  id: "image-pull",
+  title: "Image cannot be pulled",
+  description: "The kubelet cannot pull a container image.",
+  detects:
+    "A container waits with `ErrImagePull`, `ImagePullBackOff`, `ImageInspectError`, `InvalidImageName` or `ErrImageNeverPull`.",
+  healthyCase: "The first pull of a large image takes long. The container then waits with `ContainerCreating`.",
+  explanation:
+    "The image does not exist, the pod is not allowed to pull it, or the registry does not answer. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
+  remedy: [
+    "Read the pull error in the pod's events.",
+    "Correct the image or the pull secret where the Job comes from, such as its CronJob.",
+    "Delete the Job if its owner creates a new one: the template of an existing Job cannot change.",
+  ],
+  thresholds: warningAfter(10 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/kubernetes/issues/66756",
+    "https://github.com/kubernetes/kubernetes/issues/101584",
+    "https://github.com/kubernetes/kubernetes/issues/122300",
+  ],
+  reasons: {
+    ImagePullBackOff: "its image cannot be pulled",
+    ImageInspectError: "the container runtime rejects its image or its name",
+    InvalidImageName: "its image name is invalid",
+    ErrImageNeverPull: "its image is not on the node, and imagePullPolicy is Never",
+  },
+  kubectlReasons: ["ErrImagePull", "BackOff", "RegistryUnavailable", "SignatureValidationFailed"],
+  evaluate(job, cluster, now) {
+    const waiting = waitingContainers(cluster.podsOf(job.metadata.uid), REASONS);
+    const [first] = waiting;
+    if (!first) return undefined;
+    const lookupMs = first.sinceMs + LOOKUP_AFTER_MS;
+    const error = errorInStatus(first) || (now < lookupMs ? "" : errorInEvents(first, cluster));
+    // The name of an image may contain any of the words.
+    const words = error.replaceAll(first.image || "\0", "");
+    const why = pullProblem(words) ?? gistOf(error);
+    const { pod, waitingReason: reason } = first;
+    const steps = stepsForCause({ reason, message: words }, { pod });
+    return {
+      reason: first.reason,
+      ...sinceIn(first),
+      untilMs: lookupMs,
+      message: `Image ${first.image} cannot be pulled${why && `: ${why}`}`,
+      pods: waiting.map(({ pod }) => pod),
+      evidence: firstLines(waiting.map(waitingLine)),
+      next: [
+        ...stepsIfCorrected(job, first.image, cluster),
+        ...steps,
+        ...(pullProblem(words) ? [] : [describeObject("pod", pod, "Read the pull error.")]),
+      ],
+      ...(first.image && { cause: `image ${first.image}` }),
+    };
+  },
+};
+
+/** A Job keeps the template with which it was created. Webhooks may change the registry or add a digest, so only name and tag count. */
+function stepsIfCorrected(job: DeepReadonly<Job>, image: string, cluster: ClusterView): readonly NextStep[] {
+  const { containers = [], initContainers = [] } =
+    cronJobOf(job, cluster)?.spec.jobTemplate?.spec?.template?.spec ?? {};
+  const [name, tag] = nameAndTag(image);
+  const current = [...containers, ...initContainers].filter((one) => nameAndTag(one.image ?? "")[0] === name);
+  if (current.length === 0 || current.some((one) => nameAndTag(one.image ?? "")[1] === tag)) return [];
+  const text = `Delete the Job: it keeps its old image, while its CronJob now has ${quoted(current[0]?.image)}.`;
+  return [{ text, command: kubectl(job)`delete job ${job.metadata.name}` }];
+}
+
+function nameAndTag(image: string): readonly [string, string] {
+  const [name = "", tag = "latest"] = (image.split("@")[0]?.split("/").at(-1) ?? "").split(":");
+  return [name, tag];
+}
+
+/** Before Kubernetes 1.32, the message of a container in backoff only repeats the image. */
+function errorInStatus({ message }: WaitingContainer): string {
+  return message.replace(/^Back-off pulling image "[^"]*"(: ErrImagePull: |: )?/, "");
+}
+
+function errorInEvents({ pod, image }: WaitingContainer, cluster: ClusterView): string {
+  const start = `Failed to pull image "${image}": `;
+  const [latest] = (cluster.eventsAbout(pod) ?? [])
+    .filter(({ message }) => message?.startsWith(start))
+    .sort(latestFirst);
+  return latest?.message?.slice(start.length) ?? "";
+}

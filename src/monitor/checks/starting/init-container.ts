@@ -1,0 +1,134 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import {
+  type ContainerStatus,
+  type DeepReadonly,
+  isFinishedPod,
+  type Job,
+  type Pod,
+} from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import {
+  bySinceAndPod,
+  firstLines,
+  kubectl,
+  latestOf,
+  nameOf,
+  readEvents,
+  type Since,
+  sinceIn,
+  sinceOf,
+  warningAfter,
+} from "../../findings/index.ts";
+import {
+  currentInitContainer,
+  describeExit,
+  isDeleting,
+  isNativeSidecar,
+  podStart,
+  stepsAfterExit,
+  wordsAboutExit,
+} from "../../objects/index.ts";
+
+export const initContainer: Check<Job> = {
+  id: "init-container",
+  title: "Init container does not complete",
+  description: "An init container does not complete, so the main containers never start.",
+  detects:
+    "An init container runs or crashes, and has not exited with 0. Or a native sidecar has not started, and so the main containers wait.",
+  healthyCase: "The container is a native sidecar (an init container with `restartPolicy: Always`) that has started.",
+  explanation:
+    "Main containers start only after all init containers have exited with 0. An init container that waits for a service blocks the pod without failing. With `restartPolicy: OnFailure`, its crashes count toward `backoffLimit`, but a high limit lets the Job continue for hours. With `Never`, a crash fails the pod.",
+  remedy: [
+    "Read the log of the init container.",
+    "Check that what it waits for, such as a database or a migration, is available.",
+    "Set an `activeDeadlineSeconds` that ends such a Job.",
+  ],
+  thresholds: warningAfter(15 * 60_000),
+  sources: ["https://github.com/y-scope/clp/issues/2043", "https://github.com/argoproj/argo-workflows/issues/14495"],
+  reasons: {
+    InitContainerCrashLoop: "its init container keeps crashing",
+    InitContainerRunning: "its init container does not complete",
+    SidecarNotStarted: "its native sidecar does not start",
+  },
+  kubectlReasons: ["PodInitializing", "CrashLoopBackOff", "BackOff", "OOMKilled", "Error"],
+  evaluate(job, cluster) {
+    const blocked = cluster
+      .podsOf(job.metadata.uid)
+      .flatMap((pod) => blockedPod(pod) ?? [])
+      .toSorted(bySinceAndPod);
+    const [first] = blocked;
+    if (!first) return undefined;
+    const { name } = first.pod.metadata;
+    const { name: container, state, lastState } = first.status;
+    const exit =
+      first.reason === "InitContainerRunning" || (state?.running && first.reason === "SidecarNotStarted")
+        ? undefined
+        : (state?.terminated ?? lastState?.terminated);
+    const words = exit && wordsAboutExit(first.pod, exit, cluster);
+    const command = kubectl(job)`logs ${name} -c ${container}`;
+    return {
+      reason: first.reason,
+      ...sinceIn(first),
+      message: `${PROBLEMS[first.reason](oneLine(container))}${exit ? `: it ${describeExit(exit, words)}` : ""}`,
+      pods: blocked.map(({ pod }) => pod),
+      evidence: firstLines(blocked.map(({ line }) => line)),
+      next: exit
+        ? stepsAfterExit(first.pod, container, exit, state?.running !== undefined, words)
+        : [{ text: "Read the log of the init container.", command }, readEvents("Pod", first.pod)],
+    };
+  },
+};
+
+const PROBLEMS = {
+  InitContainerCrashLoop: (name: string): string => `Init container ${name} keeps crashing`,
+  InitContainerRunning: (name: string): string => `Init container ${name} has not completed`,
+  SidecarNotStarted: (name: string): string =>
+    `The main containers wait for sidecar ${name}, which does not count as started`,
+};
+
+interface BlockedPod extends Since {
+  readonly pod: DeepReadonly<Pod>;
+  readonly status: DeepReadonly<ContainerStatus>;
+  readonly reason: keyof typeof PROBLEMS;
+  /** A line of evidence. */
+  readonly line: string;
+}
+
+/** Returns the pod if its current init container runs or crashes. */
+function blockedPod(pod: DeepReadonly<Pod>): BlockedPod | undefined {
+  const current = isDeleting(pod) || isFinishedPod(pod) ? undefined : currentInitContainer(pod);
+  if (!current) return undefined;
+  const statuses = pod.status.initContainerStatuses ?? [];
+  const crashes = isCrashing(current);
+  const since = crashes
+    ? reachedSince(pod, statuses.slice(0, statuses.indexOf(current)))
+    : sinceOf(current.state?.running?.startedAt, "pod status: start of the init container");
+  if (!since) return undefined;
+  const { name, restartCount = 0 } = current;
+  const reason = crashes ? "InitContainerCrashLoop" : "InitContainerRunning";
+  return {
+    pod,
+    status: current,
+    reason: isNativeSidecar(pod, name) ? "SidecarNotStarted" : reason,
+    line: `${nameOf("Pod", pod)}: init container ${oneLine(name)} ${stateOf(current)}, ${restartCount} restarts`,
+    ...since,
+  };
+}
+
+function isCrashing({ state, restartCount = 0 }: DeepReadonly<ContainerStatus>): boolean {
+  return restartCount > 0 || state?.terminated !== undefined || state?.waiting?.reason === "CrashLoopBackOff";
+}
+
+/** When the pod reached an init container, given those before it. Restarts do not change that. */
+function reachedSince(pod: DeepReadonly<Pod>, earlier: readonly DeepReadonly<ContainerStatus>[]): Since | undefined {
+  return latestOf(
+    podStart(pod),
+    ...earlier.map(({ state }) => sinceOf(state?.terminated?.finishedAt, "pod status: end of the container before it")),
+  );
+}
+
+function stateOf({ state }: DeepReadonly<ContainerStatus>): string {
+  if (state?.running) return "is running";
+  if (state?.terminated) return `exited with ${state.terminated.exitCode ?? 0}`;
+  return `is waiting, ${oneLine(state?.waiting?.reason ?? "no reason")}`;
+}

@@ -1,0 +1,65 @@
+import type { Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import {
+  announcedNode,
+  autoscalerRefusal,
+  claimProblem,
+  movingLine,
+  NO_VICTIMS,
+  stepsForCause,
+  unschedulablePods,
+} from "../../objects/index.ts";
+import { firstLines, nameOf, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
+
+/** Pods with the same message have the same cause only if it does not depend on their selectors or affinities. */
+const ONE_OBSTACLE =
+  /^0\/\d+ nodes are available: \d+ (?:node\(s\) had )?(untolerated taint \{[^}]*\}|Insufficient [^\s,]+|Too many pods)\.$/;
+
+export const unschedulable: Check<Job> = {
+  id: "unschedulable",
+  title: "Pod cannot be scheduled",
+  description: "No node fits the pod.",
+  detects: "A pod is pending, and its condition `PodScheduled` is False with the reason `Unschedulable`.",
+  healthyCase:
+    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or the pod lacks room and waits in a line that moves: earlier Jobs of its series have waited too, and got a node.",
+  explanation:
+    "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
+  remedy: [
+    "Read the scheduler's message: it counts the nodes by the reason why they do not fit.",
+    "Free or add nodes, or correct the requests, selectors or tolerations where the Job comes from.",
+    "If it names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
+    "If an autoscaler should have added a node, read its events and its status.",
+  ],
+  thresholds: warningAfter(15 * 60_000),
+  sources: [
+    "https://github.com/kubernetes-monitoring/kubernetes-mixin/blob/master/alerts/apps_alerts.libsonnet",
+    "https://github.com/openshift/cluster-monitoring-operator/pull/72",
+  ],
+  reasons: { Unschedulable: "no node fits its pod" },
+  kubectlReasons: ["FailedScheduling", "NotTriggerScaleUp", "Pending"],
+  evaluate(job, cluster, now) {
+    const pods = unschedulablePods(job, cluster).filter(({ condition }) => !claimProblem(condition));
+    const [first] = pods;
+    if (!first) return undefined;
+    const why = quoted(first.condition.message?.replace(NO_VICTIMS, ""));
+    const obstacle = ONE_OBSTACLE.exec(why)?.[1];
+    const events = cluster.eventsAbout(first.pod) ?? [];
+    const refusal = autoscalerRefusal(events, { pod: first.pod });
+    return {
+      reason: "Unschedulable",
+      ...sinceIn(first),
+      ...movingLine(job, first, cluster, announcedNode(events, now)),
+      pods: pods.map(({ pod }) => pod),
+      message: `No node fits the pod: ${why}`,
+      ...(obstacle && { cause: `all nodes: ${obstacle}` }),
+      evidence: firstLines(
+        pods.map(({ pod, condition }) => `${nameOf("Pod", pod)}: PodScheduled=False, ${quoted(condition.message)}`),
+      ).concat(refusal?.line ?? []),
+      next: [
+        ...(refusal?.steps ?? []),
+        ...stepsForCause({ reason: "Unschedulable", message: first.condition.message }, { pod: first.pod }),
+        readEvents("Pod", first.pod),
+      ],
+    };
+  },
+};

@@ -1,0 +1,137 @@
+import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import {
+  claimProblem,
+  type ClusterView,
+  eventLine,
+  gistOf,
+  lastMs,
+  latestFirst,
+  LOOKUP_AFTER_MS,
+  podStart,
+  type PodStep,
+  stepsForCause,
+  unschedulablePods,
+  waitingPods,
+} from "../../objects/index.ts";
+import {
+  bySince,
+  firstLines,
+  firstSeen,
+  latestOf,
+  nameOf,
+  quoted,
+  type RawFinding,
+  readEvents,
+  sinceIn,
+  warningAfter,
+} from "../../findings/index.ts";
+
+export const volumeMount: Check<Job> = {
+  id: "volume-mount",
+  title: "Volume cannot be mounted",
+  description: "A volume cannot be bound, attached or mounted.",
+  detects:
+    "No container of the pod has started and it has `FailedMount` or `FailedAttachVolume` events, or the scheduler waits for a volume claim.",
+  healthyCase:
+    "A volume is detached from a lost node, which takes six to ten minutes, or a claim waits for its first consumer.",
+  explanation:
+    "The claim is not bound, the disk is still attached to another node, or a ConfigMap, Secret or NFS export is missing. A pod that never starts does not count toward `backoffLimit`.",
+  remedy: [
+    "Read the event: it names the volume and the error.",
+    "If a claim is not bound, check its events, its storage class and whether the provisioner runs.",
+    "If a disk is attached to another node that is lost, add the taint `node.kubernetes.io/out-of-service` to that node.",
+  ],
+  thresholds: warningAfter(15 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/kubernetes/issues/62816",
+    "https://github.com/kubernetes/kubernetes/issues/53059",
+    "https://github.com/tektoncd/pipeline/issues/4303",
+  ],
+  reasons: {
+    VolumeClaimNotBound: "its volume claim is not bound",
+    VolumeClaimNotFound: "its volume claim does not exist",
+    FailedMount: "its volume cannot be mounted",
+    FailedAttachVolume: "its volume cannot be attached",
+  },
+  kubectlReasons: ["ContainerCreating", "FailedScheduling", "FailedBinding", "ProvisioningFailed"],
+  startsAt(job, cluster) {
+    const [oldest] = startingPods(job, cluster);
+    return oldest && (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS;
+  },
+  evaluate(job, cluster, now) {
+    return unboundClaim(job, cluster) ?? failedMount(job, cluster, now);
+  },
+};
+
+function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
+  const waiting = unschedulablePods(job, cluster).filter(({ condition }) => claimProblem(condition));
+  const [first] = waiting;
+  const reason = first && claimProblem(first.condition);
+  if (!reason) return undefined;
+  const message = quoted(first.condition.message);
+  return {
+    reason,
+    ...sinceIn(first),
+    message: `The pod waits for a volume claim: ${message}`,
+    pods: waiting.map(({ pod }) => pod),
+    evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],
+    next: [
+      ...stepsForCause({ reason: "Unschedulable", message: first.condition.message }, { pod: first.pod }),
+      readEvents("Pod", first.pod),
+    ],
+  };
+}
+
+const REASONS: ReadonlySet<string | undefined> = new Set(["FailedMount", "FailedAttachVolume"]);
+
+/** The kubelet sends these only after all volumes are mounted. */
+const LATER_STEPS: ReadonlySet<string | undefined> = new Set(["FailedCreatePodSandBox", "Pulling", "Pulled"]);
+
+/** The age of an event does not matter: a disk that another node holds is reported only once. */
+function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const starting = startingPods(job, cluster);
+  const [oldest] = starting;
+  if (!oldest || now < (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS) return undefined;
+  const events = volumeFailures(cluster.eventsAbout(oldest.pod) ?? []);
+  const [latest] = events;
+  const [first] = events.flatMap((event) => firstSeen(event) ?? []).toSorted(bySince);
+  // An event from the future does not delay the finding.
+  const since = latestOf(...[first].filter((time) => time && time.sinceMs <= now), podStart(oldest.pod));
+  if (!latest || !since) return undefined;
+  const { reason = "", message = "" } = latest;
+  const disk = /(?:Multi-Attach error|Attach failed|Waiting for detach) for volume "([^"]+)"/.exec(message)?.[1];
+  return {
+    reason,
+    ...since,
+    ...(first && { untilMs: first.sinceMs }),
+    message: `A volume cannot be ${reason === "FailedMount" ? "mounted" : "attached"}: ${gistOf(message)}`,
+    pods: starting.map(({ pod }) => pod),
+    evidence: firstLines(events.map(eventLine)),
+    next: [...stepsForCause(latest, { pod: oldest.pod }), readEvents("Pod", oldest.pod)],
+    ...(disk === undefined ? {} : { cause: `volume ${quoted(disk)}` }),
+  };
+}
+
+/** Returns those that still hold, the most telling first. The kubelet's timeout names no cause. */
+function volumeFailures(all: readonly DeepReadonly<Event>[]): readonly DeepReadonly<Event>[] {
+  return all
+    .filter((event) => REASONS.has(event.reason) && !all.some((other) => resolves(other, event)))
+    .sort((a, b) => Number(isTimeout(a)) - Number(isTimeout(b)) || latestFirst(a, b));
+}
+
+function isTimeout({ message = "" }: DeepReadonly<Event>): boolean {
+  return message.startsWith("Unable to attach or mount");
+}
+
+function resolves(event: DeepReadonly<Event>, failure: DeepReadonly<Event>): boolean {
+  if (lastMs(event) < lastMs(failure)) return false;
+  const [volume = ""] = /volume "[^"]*"/.exec(failure.message ?? "") ?? [];
+  const isAttached = event.reason === "SuccessfulAttachVolume" && event.message?.includes(volume) === true;
+  return LATER_STEPS.has(event.reason) || (isAttached && failure.reason === "FailedAttachVolume");
+}
+
+/** Returns scheduled pods without a sandbox, the oldest first. */
+function startingPods(job: DeepReadonly<Job>, cluster: ClusterView): readonly PodStep[] {
+  return waitingPods(cluster.podsOf(job.metadata.uid)).filter(({ step }) => step === "sandbox" || step === "reported");
+}

@@ -1,0 +1,99 @@
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import {
+  describeObject,
+  KUEUE_CAUSE,
+  kueueSteps,
+  latestOf,
+  nameOf,
+  quoted,
+  type RawFinding,
+  readEvents,
+  type Since,
+  sinceOf,
+  warningAfter,
+} from "../../findings/index.ts";
+import {
+  type ClusterView,
+  lacksStatus,
+  type KueueWait,
+  kueueWaitOf,
+  lookupResources,
+  needsOwnWorkload,
+  type Workload,
+  WORKLOADS,
+} from "../../objects/index.ts";
+import { noAnswer } from "../controller-checks.ts";
+
+// The reasons of `kueue-inadmissible` that show a Kueue that does not answer.
+
+const SILENT_MS = noAnswer.thresholds.warningMs;
+
+/** Never critical: Kueue may be told to ignore the namespace, or to admit nothing until the pods of another Workload are ready. */
+const SILENCE = { cause: KUEUE_CAUSE, thresholds: warningAfter(SILENT_MS) } as const;
+
+export function kueueSilence(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const wait = kueueWaitOf(job, cluster, now, SILENT_MS);
+  if (!wait) return undefined;
+  const { workload, held } = wait;
+  if (workload === null && held === "job" && needsOwnWorkload(job)) return missingWorkload(job, wait);
+  if (!workload || !lacksStatus(workload)) return undefined;
+  const since = untouchedSince(wait);
+  const queues = now < since.sinceMs + SILENT_MS ? undefined : queuesWithoutOthers(workload, cluster);
+  if (!queues) return undefined;
+  return {
+    reason: "WorkloadIgnored",
+    ...since,
+    message: "Kueue does not answer: it has not tried to admit the Job, although no other Workload is ahead of it",
+    evidence: [`${nameOf("Workload", workload)}: status {}`, ...queues],
+    next: [...kueueSteps, describeObject(WORKLOADS, workload, "Check the Workload.")],
+    ...SILENCE,
+  };
+}
+
+/** Returns when `kueueSilence` may find something. */
+export function kueueSilentFrom(job: DeepReadonly<Job>, cluster: ClusterView, now: number): number | undefined {
+  const wait = kueueWaitOf(job, cluster, now, SILENT_MS);
+  return wait && untouchedSince(wait).sinceMs + SILENT_MS;
+}
+
+function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }: KueueWait): RawFinding {
+  return {
+    reason: "WorkloadMissing",
+    sinceMs,
+    sinceSource,
+    message: "Kueue does not answer: it has not created a Workload for the Job",
+    evidence: [`${nameOf("Job", job)}: spec.suspend true, queue ${quoted(queue)}, no Workload`],
+    next: [...kueueSteps, readEvents("Job", job)],
+    ...SILENCE,
+  };
+}
+
+function untouchedSince({ sinceMs, sinceSource, workload }: KueueWait): Since {
+  const since = { sinceMs, sinceSource };
+  const created = sinceOf(workload?.metadata.creationTimestamp, "Workload metadata.creationTimestamp");
+  return latestOf(since, created) ?? since;
+}
+
+/**
+ * Kueue tries only the head of a StrictFIFO ClusterQueue, and writes nothing to the Workloads behind it. The head may be in a namespace that
+ * cannot be read, so this relies on the counts of the queues. Returns them as evidence, or undefined if another Workload may wait.
+ */
+function queuesWithoutOthers(
+  { metadata: { namespace = "" }, spec: { queueName } }: DeepReadonly<Workload>,
+  cluster: ClusterView,
+): readonly string[] | undefined {
+  const local = queueName ? cluster.find(lookupResources.localQueues, { namespace, name: queueName }) : undefined;
+  // Kueue reports a missing queue in the status of the Workload.
+  if (local === null) return [`LocalQueue ${quoted(`${namespace}/${queueName}`)}: not found`];
+  const name = local?.spec.clusterQueue;
+  const shared = name ? cluster.find(lookupResources.clusterQueues, { name }) : undefined;
+  if (!local || shared === undefined) return undefined;
+  const inLocal = local.status.pendingWorkloads ?? 0;
+  const inShared = shared?.status.pendingWorkloads ?? 0;
+  // The counts include this Workload only if Kueue has seen it.
+  if (Math.max(inLocal, inShared) > Math.min(inLocal, 1)) return undefined;
+  return [
+    `${nameOf("LocalQueue", local)}: pendingWorkloads ${inLocal}`,
+    `ClusterQueue ${quoted(name)}: ${shared ? `pendingWorkloads ${inShared}` : "not found"}`,
+  ];
+}

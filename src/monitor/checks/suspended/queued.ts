@@ -1,0 +1,111 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import { type DeepReadonly, isFinishedPod, type Job } from "../../../runtime/kube/index.ts";
+import type { Check, CheckInfo } from "../definition.ts";
+import {
+  ADMISSION_GATE,
+  type ClusterView,
+  conditionOf,
+  conditionSince,
+  hasAdmissionGate,
+  isUnadmitted,
+  lacksStatus,
+  type KueueWait,
+  kueueWaitOf,
+  ownerEvents,
+  type OwnerObject,
+  type OwnerRules,
+  waitOf,
+  type Workload,
+  WORKLOADS,
+} from "../../objects/index.ts";
+import { infoAfter, kubectl, nameOf, quoted } from "../../findings/index.ts";
+
+const info: CheckInfo = {
+  id: "queued",
+  title: "Job is queued",
+  description: "The Job or its owner waits for quota, a lease or a dependency.",
+  detects:
+    "A suspended Job or its owner, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
+  healthyCase: "This is a healthy case: the object waits by design. It is listed as queued and never counted as stuck.",
+  explanation:
+    "The object continues without help when its turn comes. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`. If that takes too long, check what it waits for.",
+  remedy: [
+    "Read the `QuotaReserved` condition of the Workload: it says why there is no quota yet.",
+    "If the Job waits longer than usual, check what uses the quota of its ClusterQueue.",
+    "For an owner, read the condition that names what it waits for.",
+  ],
+  thresholds: infoAfter(0),
+  sources: ["https://kueue.sigs.k8s.io/docs/concepts/workload/"],
+  reasons: { Queued: "it waits for quota", Waiting: "it waits for a lease or a dependency" },
+};
+
+export const queued: Check<Job> = {
+  ...info,
+  evaluate(job, cluster, now) {
+    const wait = kueueWaitOf(job, cluster, now);
+    if (!wait || !isQueued(job, wait, cluster)) return undefined;
+    const { held, workload, queue, ...since } = wait;
+    const where = queue === undefined ? "Kueue" : `LocalQueue ${oneLine(queue)}`;
+    const state = held === "pod" ? `its pods have the gate ${ADMISSION_GATE}` : "spec.suspend true";
+    return {
+      reason: "Queued",
+      ...since,
+      message: `The Job waits ${held === "owner" ? "with its owner " : ""}in ${where} for ${workload ? missingAdmission(workload) : "admission"}`,
+      evidence: [
+        workload ? workloadLine(workload) : `${nameOf("Job", job)}: ${state}, queue ${oneLine(queue ?? "not set")}`,
+      ],
+      next: [
+        {
+          text: "Check why there is no quota yet.",
+          command: workload
+            ? kubectl(job)`describe ${WORKLOADS} ${workload.metadata.name}`
+            : kubectl(job)`get ${WORKLOADS}`,
+        },
+        ...(queue === undefined
+          ? []
+          : [{ text: "Check the queue.", command: kubectl(job)`describe localqueue ${queue}` }]),
+      ],
+      state: "queued",
+    };
+  },
+};
+
+function isQueued(job: DeepReadonly<Job>, wait: KueueWait, cluster: ClusterView): boolean {
+  if (wait.held === "owner") return isUnadmitted(wait);
+  if (wait.held === "job") return Boolean(wait.workload) || wait.queue !== undefined;
+  return cluster.podsOf(job.metadata.uid).every((pod) => isFinishedPod(pod) || hasAdmissionGate(pod));
+}
+
+function missingAdmission(workload: DeepReadonly<Workload>): string {
+  if (lacksStatus(workload)) return "its turn: Kueue has not tried to admit it yet";
+  const reserved = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
+  if (reserved?.status === "True") return "its admission checks";
+  return reserved?.message ? `quota: ${quoted(reserved.message)}` : "quota";
+}
+
+function workloadLine(workload: DeepReadonly<Workload>): string {
+  const reserved = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
+  const evicted = conditionOf(workload, "Evicted") ? ", evicted" : "";
+  const { status = "not set", reason = "" } = reserved ?? {};
+  return `${nameOf("Workload", workload)}: QuotaReserved=${oneLine(status)} ${oneLine(reason)}`.trimEnd() + evicted;
+}
+
+export function queuedOwner(rules: OwnerRules): Check<OwnerObject> {
+  return {
+    ...info,
+    evaluate(owner) {
+      const wait = waitOf(owner, rules);
+      const since = wait && conditionSince(wait.condition);
+      if (!since) return undefined;
+      const { type, status, message } = wait.condition;
+      return {
+        reason: "Waiting",
+        ...since,
+        message: `The owner waits (${quoted(wait.reason)}), and checks again after ${quoted(wait.interval)}`,
+        evidence: [`${quoted(type)}=${quoted(status)} (${quoted(wait.reason)}): ${quoted(message)}`],
+        next: [ownerEvents(owner, rules)],
+        state: "queued",
+      };
+    },
+  };
+}

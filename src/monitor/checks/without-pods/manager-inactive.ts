@@ -1,0 +1,43 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import type { Job } from "../../../runtime/kube/index.ts";
+import type { Check } from "../definition.ts";
+import { nameOf, printObject, warningAfter } from "../../findings/index.ts";
+import { createdSince, hasEmptyStatus, isManagedElsewhere } from "../../objects/index.ts";
+
+export const managerInactive: Check<Job> = {
+  id: "manager-inactive",
+  title: "Job's controller does not respond",
+  description: "`spec.managedBy` names a controller that never updates the Job's status.",
+  detects: "`spec.managedBy` names another controller, the Job's status is empty, and it has no pods.",
+  healthyCase: "The Job runs in another cluster, and its status changes. Or it waits in Kueue, and is suspended.",
+  explanation:
+    "`spec.managedBy` makes the built-in Job controller ignore the Job, without an event or a condition. The named controller does not run or is not installed, or the name has a typo.",
+  remedy: [
+    "Compare the value with the documentation of the controller.",
+    "Check that the controller is installed and runs.",
+    "If the value is wrong, delete the Job and create it again: the field is immutable.",
+  ],
+  thresholds: warningAfter(10 * 60_000),
+  sources: [
+    "https://github.com/kubernetes/enhancements/tree/master/keps/sig-apps/4368-support-managed-by-for-batch-jobs",
+    "https://github.com/kubernetes-sigs/kueue/issues/1787",
+  ],
+  reasons: { ManagerInactive: "the controller in spec.managedBy has never updated its status" },
+  evaluate(job, cluster) {
+    const since = createdSince(job);
+    if (!since || !isManagedElsewhere(job) || !hasEmptyStatus(job)) return undefined;
+    if (cluster.podsOf(job.metadata.uid).length > 0) return undefined;
+    const manager = oneLine(job.spec.managedBy ?? "");
+    return {
+      reason: "ManagerInactive",
+      ...since,
+      message: `Controller ${manager} has never updated the Job's status`,
+      evidence: [`${nameOf("Job", job)}: spec.managedBy ${manager}, status {}, 0 pods`],
+      next: [
+        printObject("job", job, "Check the name of the controller.", ".spec.managedBy"),
+        { text: "Check that the controller runs.", command: "kubectl get deployments -A" },
+      ],
+      cause: `manager ${manager}`,
+    };
+  },
+};

@@ -1,0 +1,82 @@
+// The paths and tests of `--controllers` and `--owners` (docs/controllers.md#paths-tests-and-patterns).
+import { isRecord, StalewatchError } from "../../runtime/base/index.ts";
+import { opened } from "./nesting.ts";
+import type { OnDoubt } from "./patterns.ts";
+import { bracketStep, COMPARISON, comparison, isSet, keyStep, type Step } from "./steps.ts";
+
+/** Returns the values at a path of an object. Throws `DecodeError` if it leads into JSON beyond the limits of nesting.ts. */
+export interface Path {
+  (json: unknown): readonly unknown[];
+  readonly text: string;
+  readonly steps: readonly Step[];
+}
+
+export type Test = (json: unknown) => boolean;
+
+const NAME = String.raw`(?:\\\.|[\w/*-])+`;
+const BARE_PATH = String.raw`(?:\$?\.)?(?:metadata|spec|status|operation)(?:\.${NAME}|\.?\[[^[\]]+\])*`;
+const PATH = String.raw`(?:${BARE_PATH}|\{${BARE_PATH}\})`;
+const WHOLE_PATH = new RegExp(`^${PATH}$`);
+const STEP = new RegExp(String.raw`\[([^\]]+)\]|${NAME}`, "g");
+const TEST = new RegExp(String.raw`^(?:!\s*(${PATH})|(${PATH})\s*(?:${COMPARISON})?)$`);
+/** The key of a label, or of an annotation with a prefix, whose dots separate no steps. */
+const DOTTED_KEY = /^(metadata\.(?:labels|annotations(?=.*\/)))\.([\w./-]+)$/;
+const METADATA =
+  /^(?:name|generateName|namespace|selfLink|uid|resourceVersion|generation|(?:creation|deletion)Timestamp|deletionGracePeriodSeconds|labels|annotations|ownerReferences|finalizers|managedFields)$/;
+
+/** Parses a path such as `status.conditions[type=Ready].status`. Throws `BAD_PROFILE`. */
+export function parsePath(text: string, onDoubt: OnDoubt = () => {}): Path {
+  const trimmed = text.trim();
+  if (!WHOLE_PATH.test(trimmed)) {
+    throw invalid(text, "path", "status.observedGeneration or metadata.annotations[a.io/b]");
+  }
+  const bare = trimmed.replace(/^[{$.]+|\}$/g, "").replace(DOTTED_KEY, "$1[$2]");
+  const steps = Array.from(bare.matchAll(STEP), ([name, inner]) =>
+    inner === undefined ? keyStep(name.replaceAll("\\.", ".")) : bracketStep(inner, onDoubt),
+  );
+  const [root, field] = steps.map(({ key }) => key);
+  if (root === "metadata" && field !== undefined && !METADATA.test(field)) {
+    onDoubt("use a field of metadata, such as labels or annotations");
+  }
+  return pathOf(steps, bare);
+}
+
+/** Takes everything between two dots as a key, and never throws. */
+export function literalPath(text: string): Path {
+  return pathOf(text.split(".").map(keyStep), text);
+}
+
+/** Parses PATH (is set, and is neither false nor an empty list), !PATH, PATH=VALUE or PATH!=VALUE. Throws `BAD_PROFILE`. */
+export function parseTest(text: string, onDoubt: OnDoubt = () => {}): Test & { readonly path: Path } {
+  const [match, negated, name, operator, wanted = ""] = TEST.exec(text.trim()) ?? [];
+  if (match === undefined) throw invalid(text, "test", "spec.suspend or status.conditions[type=Ready].status=False");
+  const path = parsePath(negated ?? name ?? "", onDoubt);
+  const passes = operator === undefined ? isSet : comparison(path.steps.at(-1)?.key, operator, wanted, onDoubt);
+  return Object.assign((json: unknown) => path(json).some(passes) === (negated === undefined), { path });
+}
+
+/** Returns the dotted path of the field of this object that contains all values of the path. */
+export function fieldOf({ steps }: Path, json: unknown): string {
+  const keys: string[] = [];
+  let value = json;
+  for (const { key } of steps) {
+    if (key === undefined || key.includes(".") || !isRecord(value)) break;
+    keys.push(key);
+    value = value[key];
+  }
+  return keys.join(".");
+}
+
+function pathOf(steps: readonly Step[], text: string): Path {
+  const valuesIn = (json: unknown): readonly unknown[] =>
+    steps.reduce((values, { read }) => values.flatMap((value) => read(opened(value, text))), [json]);
+  return Object.assign(valuesIn, { text, steps });
+}
+
+function invalid(text: string, what: string, examples: string): StalewatchError {
+  return new StalewatchError(
+    "BAD_PROFILE",
+    `"${text}" is not a ${what}`,
+    `start with metadata, spec or status, as in ${examples}`,
+  );
+}

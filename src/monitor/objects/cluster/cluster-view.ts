@@ -1,0 +1,250 @@
+import {
+  type Condition,
+  type DeepReadonly,
+  defineResource,
+  type Event,
+  fields,
+  type Job,
+  type KubeObject,
+  type ObjectMeta,
+  type ObjectRef,
+  type Pod,
+  type Resource,
+  shape,
+  type Shape,
+  type Time,
+} from "../../../runtime/kube/index.ts";
+import type { Since } from "../../findings/index.ts";
+
+/** Fields of a Node that show whether its kubelet is alive. */
+export interface Node extends KubeObject {
+  status: { conditions?: Condition[] };
+}
+
+/** A Kueue Workload: the request of one Job for quota. */
+export interface Workload {
+  /** The version that was read. */
+  apiVersion?: string;
+  metadata: ObjectMeta;
+  spec: WorkloadSpec;
+  status: WorkloadStatus;
+}
+
+interface WorkloadSpec {
+  /** The LocalQueue. */
+  queueName?: string;
+  /** Defaults to true. */
+  active?: boolean;
+}
+
+interface WorkloadStatus {
+  /** QuotaReserved, Admitted, Evicted, Finished. */
+  conditions?: Condition[];
+  admission?: { clusterQueue?: string };
+  admissionChecks?: AdmissionCheckState[];
+}
+
+interface AdmissionCheckState {
+  name: string;
+  /** Pending, Ready, Retry, Rejected. */
+  state?: string;
+  message?: string;
+  lastTransitionTime?: Time;
+}
+
+/** A LocalQueue or ClusterQueue of Kueue. */
+interface Queue extends KubeObject {
+  /** Only a LocalQueue names a ClusterQueue. */
+  spec: { clusterQueue?: string };
+  status: { pendingWorkloads?: number };
+}
+
+const conditionShape: Shape<Condition> = shape<Condition>({
+  type: fields.string(),
+  status: fields.string(),
+  lastTransitionTime: fields.string(),
+  reason: fields.string(),
+  message: fields.string(),
+});
+
+/** Resource types that only some checks read. */
+export const lookupResources: {
+  readonly namespaces: Resource;
+  readonly nodes: Resource<Node>;
+  readonly workloads: Resource<Workload>;
+  readonly localQueues: Resource<Queue>;
+  readonly clusterQueues: Resource<Queue>;
+} = {
+  namespaces: defineResource({
+    group: "",
+    version: "v1",
+    kind: "Namespace",
+    resource: "namespaces",
+    namespaced: false,
+    shape: shape<KubeObject>({ metadata: fields.metadata() }),
+  }),
+  nodes: defineResource({
+    group: "",
+    version: "v1",
+    kind: "Node",
+    resource: "nodes",
+    namespaced: false,
+    shape: shape<Node>({
+      metadata: fields.metadata(),
+      status: fields.required(shape<Node["status"]>({ conditions: fields.list(conditionShape) })),
+    }),
+  }),
+  workloads: { ...workloadsOf("v1beta2"), fallback: workloadsOf("v1beta1") },
+  localQueues: { ...queuesOf("LocalQueue", "v1beta2"), fallback: queuesOf("LocalQueue", "v1beta1") },
+  clusterQueues: { ...queuesOf("ClusterQueue", "v1beta2"), fallback: queuesOf("ClusterQueue", "v1beta1") },
+};
+
+function queuesOf(kind: "LocalQueue" | "ClusterQueue", version: string): Resource<Queue> {
+  return defineResource({
+    group: "kueue.x-k8s.io",
+    version,
+    kind,
+    resource: `${kind.toLowerCase()}s`,
+    namespaced: kind === "LocalQueue",
+    shape: shape<Queue>({
+      metadata: fields.metadata(),
+      spec: fields.required(shape<Queue["spec"]>({ clusterQueue: fields.string() })),
+      status: fields.required(shape<Queue["status"]>({ pendingWorkloads: fields.int() })),
+    }),
+  });
+}
+
+function workloadsOf(version: string): Resource<Workload> {
+  return defineResource({
+    group: "kueue.x-k8s.io",
+    version,
+    kind: "Workload",
+    resource: "workloads",
+    shape: shape<Workload>({
+      apiVersion: fields.string(),
+      metadata: fields.metadata(),
+      spec: fields.required(shape<WorkloadSpec>({ queueName: fields.string(), active: fields.optionalBool() })),
+      status: fields.required(
+        shape<WorkloadStatus>({
+          conditions: fields.list(conditionShape),
+          admission: fields.optional(shape<{ clusterQueue?: string }>({ clusterQueue: fields.string() })),
+          admissionChecks: fields.list(
+            shape<AdmissionCheckState>({
+              name: fields.string(),
+              state: fields.string(),
+              message: fields.string(),
+              lastTransitionTime: fields.string(),
+            }),
+          ),
+        }),
+      ),
+    }),
+  });
+}
+
+/** Selects the objects in a namespace that have this value of a label. */
+export interface LabelRef {
+  readonly namespace: string;
+  readonly label: string;
+  readonly value: string;
+}
+
+/**
+ * Gives checks read access to other objects: caches and lookups in a cluster, or the contents of a dump or recording. `undefined` means
+ * unknown: a lookup is still running or is forbidden, or the dump lacks the type. A check that needs the answer then reports nothing.
+ */
+export interface ClusterView {
+  /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
+  readonly cronTimeZone?: string | undefined;
+  /** Pods whose controller has this UID, including pods that are being deleted. */
+  podsOf(uid: string): readonly DeepReadonly<Pod>[];
+  /** False if `podsOf` may lack pods of the evaluated Job, because its manual selector keeps them out of the cache. */
+  knowsPodsOf(uid: string): boolean;
+  /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
+  lastFailureOf(uid: string): PodFailure | undefined;
+  /** What events say or have said about the end of a failed Job. In a cluster this is a lookup. */
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined;
+  /**
+   * When the newest finished run of a series was created (wall time in milliseconds), even if it no longer exists. Ignores Jobs that have
+   * an owner and no TTL: see `jobsOf`.
+   */
+  newestRunOf(series: string): number | undefined;
+  /** Jobs whose controller has this UID, or that have no owner and form this series. */
+  jobsOf(uid: string): readonly DeepReadonly<Job>[];
+  /** Returns null if the object does not exist. Secrets are always unknown. */
+  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined;
+  /** Events about this object, in no order. In a cluster this is a lookup: ask only if the object looks wrong. */
+  eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined;
+  /** Events about a Job and its pods, also deleted ones, without routine events. Includes those of Jobs with similar names. A lookup too. */
+  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined;
+  /** The controller of this object if it is cached. Never causes a lookup. */
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
+  /**
+   * Since when the evaluated object has had this token; `now` if the token is new. For a dump, the earliest possible time. For states
+   * without an API timestamp. `what` names the state, such as "uncounted pods".
+   */
+  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since;
+  /** Like `unchangedSince`, as wall time in milliseconds. For a dump it returns `now`, not the earliest possible time. */
+  seenSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number;
+}
+
+/** Why a pod or one of its containers failed. Small enough to keep after the pod is deleted. All strings are safe to print. */
+export interface PodFailure {
+  readonly pod: string;
+  /** Wall time in milliseconds, 0 if unknown. */
+  readonly atMs: number;
+  /** Set if Kubernetes has stopped or rejected the pod. That explains how its containers ended. */
+  readonly stopped: { readonly reason: string; readonly message: string } | undefined;
+  readonly container: ContainerFailure | undefined;
+}
+
+export interface ContainerFailure {
+  readonly name: string;
+  readonly atMs: number;
+  readonly exitCode: number;
+  /** The kubelet's reason, such as `OOMKilled`. */
+  readonly reason: string;
+  /** The end of what the container wrote. May contain secrets. */
+  readonly terminationMessage: string;
+  /** The container has started again since then. */
+  readonly previous: boolean;
+}
+
+/** What an event says about the end of a Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
+export interface LastWords {
+  /** `notCreated`: the Job got no pod. `killed`: a container failed a probe. */
+  readonly fate: "evicted" | "notStarted" | "notCreated" | "killed";
+  /** The pod, or the Job for `notCreated`. */
+  readonly about: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** Why an answer is unknown and may soon be known. */
+export interface Gap {
+  /** A lookup is running. Until this wall time, the last finding stays. */
+  readonly waitUntil?: number;
+  /** Why a lookup failed, for the evidence of the finding. */
+  readonly note?: string;
+}
+
+/**
+ * The objects behind a `ClusterView`. Reads that return `undefined` add the reason to `gaps`, except if the type is unknown altogether.
+ * `namespace` is that of the owner.
+ */
+export interface ObjectReader {
+  podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];
+  /** Looks up pods with this label value. Absent if `podsOf` knows all pods, as in a dump or recording. */
+  uncachedPods?(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
+  jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[];
+  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined;
+  byLabel<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: LabelRef,
+    gaps?: Gap[],
+  ): readonly DeepReadonly<T>[] | undefined;
+  eventsAbout(object: DeepReadonly<KubeObject>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
+  eventsOfRun(job: DeepReadonly<Job>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
+}

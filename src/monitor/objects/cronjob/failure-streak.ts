@@ -1,0 +1,52 @@
+import type { Job, DeepReadonly } from "../../../runtime/kube/index.ts";
+import { type Since, sinceOf } from "../../findings/index.ts";
+import { CONTROLLER_GRACE_MS, type CronJobFacts, isUnchanged } from "./cronjob.ts";
+import { type CronJobRun, latestMs, runOf, scheduledMs } from "./cronjob-run.ts";
+import { historyOf } from "../job/run-history.ts";
+
+/** Two or more runs of a CronJob without a success. */
+export interface FailureStreak {
+  /** When the first one failed or, if its Job no longer exists, was due. */
+  readonly since: Since;
+  /** Such as "7 runs". Runs whose Jobs no longer exist are counted from the schedule. */
+  readonly runs: string;
+  /** Wall time in milliseconds. -Infinity if no run has succeeded. */
+  readonly lastSuccessMs: number;
+}
+
+/** Returns the runs without a success that end with this failed Job. Undefined if it is the first. */
+export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): FailureStreak | undefined {
+  const { cronJob, schedule } = facts;
+  const { failures: existing, lastSuccessMs } = historyOf(facts.runs(), cronJob);
+  const own = runOf(job);
+  // Its TTL may have removed the Job.
+  const failures = [...existing.filter((run) => run.job !== own.job), own];
+  const [first = own] = failures;
+  const fromMs = Math.max(lastSuccessMs, latestMs([cronJob.metadata.creationTimestamp]));
+  const untilMs = Math.min(latestMs([own.createdAt]), latestMs([cronJob.status.lastScheduleTime]));
+  const isCountable = schedule && Number.isFinite(fromMs) && !mayFollowSuspension(first, facts);
+  const { times, more } = isCountable ? schedule.missed(fromMs, untilMs) : { times: [], more: false };
+  const [dueMs = Number.NaN] = times;
+  const firstDueMs = first.manual ? latestMs([first.createdAt]) : scheduledMs(first.job, cronJob);
+  const hasDeletedRuns = dueMs < firstDueMs;
+  const since = hasDeletedRuns
+    ? {
+        sinceMs: dueMs,
+        sinceSource: `${fromMs === lastSuccessMs ? "last success" : "CronJob metadata.creationTimestamp"} + spec.schedule`,
+      }
+    : sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
+  const count = Math.max(
+    failures.length,
+    hasDeletedRuns ? times.length + failures.filter(({ manual }) => manual).length : 0,
+  );
+  if (!since || count < 2) return undefined;
+  return { since, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
+}
+
+/** After a suspension, the controller starts the last missed run immediately. The runs before it were never due. */
+function mayFollowSuspension({ job, createdAt, manual }: CronJobRun, { cronJob }: CronJobFacts): boolean {
+  if (isUnchanged(cronJob)) return false;
+  if (manual) return cronJob.spec.suspend === true;
+  // A name has only the minute.
+  return latestMs([createdAt]) > scheduledMs(job, cronJob) + 60_000 + CONTROLLER_GRACE_MS;
+}

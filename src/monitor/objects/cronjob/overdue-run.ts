@@ -1,0 +1,110 @@
+import { latestOf, observedAt, type Since } from "../../findings/index.ts";
+import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isBlocked, isUnchanged, lastRun } from "./cronjob.ts";
+import { finishTimes, latestMs } from "./cronjob-run.ts";
+import { historyOf } from "../job/run-history.ts";
+
+/** A run that is later than this is overdue. */
+export const OVERDUE_AFTER_MS: number = 2 * 60_000;
+
+/** A skipped run needs no attention if the next one follows within this time. */
+const SOON_MS = 60 * 60_000;
+
+/** No excuse for a run that has not started lasts longer. */
+const MAX_GRACE_MS = 24 * 60 * 60_000;
+
+/**
+ * Returns the time from which runs count as missed: the last run, or else when the CronJob was created or resumed. Undefined while it is
+ * suspended. With a starting deadline, the controller never starts old runs, so those that were skipped for a good reason do not count.
+ */
+export function missedFrom(facts: CronJobFacts, now: number): Since | undefined {
+  const { cronJob, resumedMs, unblockedMs } = facts;
+  const { suspend, startingDeadlineSeconds } = cronJob.spec;
+  const from = latestOf(lastRun(cronJob), resumedMs === undefined ? undefined : observedAt(resumedMs));
+  if (suspend === true || !from) return undefined;
+  if (startingDeadlineSeconds === undefined || isBlocked(cronJob)) return from;
+  const deadlineMs = startingDeadlineSeconds * 1_000;
+  // A success makes up for the runs before it, and with Forbid, any run explains why they were skipped.
+  const runs = facts.runs();
+  const failures = forbidsOverlap(cronJob)
+    ? finishTimes(
+        runs.filter(({ manual }) => !manual),
+        "failed",
+      )
+    : [];
+  const endMs = Math.max(historyOf(runs, cronJob).lastSuccessMs, latestMs(failures));
+  const explained = latestOf(
+    from,
+    { sinceMs: endMs - deadlineMs, sinceSource: "end of the last run" },
+    unblockedMs === undefined ? undefined : observedAt(unblockedMs - deadlineMs),
+  );
+  return explained && (resumedUnseen(facts, explained, deadlineMs, now) ?? explained);
+}
+
+/** Runs that were skipped before the CronJob was first seen may have been suspended. If the next run is due soon, it decides. */
+function resumedUnseen(facts: CronJobFacts, from: Since, deadlineMs: number, now: number): Since | undefined {
+  const { cronJob, schedule, firstSeenMs } = facts;
+  if (deadlineMs === 0) return undefined; // no run can start
+  const seenMs = firstSeenMs - CONTROLLER_GRACE_MS;
+  const skippedMs = schedule?.next(from.sinceMs);
+  if (skippedMs === undefined || skippedMs > seenMs - deadlineMs) return undefined;
+  if (isUnchanged(cronJob) && skippedMs + MAX_GRACE_MS <= firstSeenMs) return undefined;
+  const nextMs = schedule?.next(seenMs - deadlineMs) ?? Number.NEGATIVE_INFINITY;
+  const isAwaited = now < nextMs + CONTROLLER_GRACE_MS && nextMs <= firstSeenMs + SOON_MS;
+  return isAwaited ? observedAt(seenMs - deadlineMs) : undefined;
+}
+
+/** Returns when the first run that has not started is or was due. */
+export function firstDue(facts: CronJobFacts, now: number): number | undefined {
+  const from = missedFrom(facts, now);
+  return from && facts.schedule?.next(from.sinceMs);
+}
+
+/** The first run that was due and has not started. Times are wall time in milliseconds. */
+export interface OverdueRun {
+  /** When it was due. */
+  readonly since: Since;
+  /** How late it may be without a warning. */
+  readonly graceMs: number;
+  /** Until then it may not be overdue, because the controller may run in a zone in which it is due later. */
+  readonly doubtUntilMs: number | undefined;
+  /** It is overdue whatever the zone of the controller is, at the latest when the doubt ends. */
+  readonly isCertain: boolean;
+  /** When its starting deadline expires. Undefined if it has none, or if the next run follows soon. */
+  readonly skippedMs: number | undefined;
+}
+
+export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undefined {
+  const { cronJob, schedule } = facts;
+  const from = missedFrom(facts, now);
+  const dueMs = from && schedule?.next(from.sinceMs);
+  if (!from || dueMs === undefined || dueMs > now) return undefined;
+  const { graceMs, skippedMs } = graceOf(facts, dueMs);
+  const doubtMs = (facts.dueEverywhere(from.sinceMs) ?? dueMs) - dueMs;
+  return {
+    since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
+    graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
+    doubtUntilMs: doubtMs > 0 ? dueMs + Math.min(doubtMs + OVERDUE_AFTER_MS, MAX_GRACE_MS) : undefined,
+    isCertain: !facts.isZoneGuessed && doubtMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
+    skippedMs,
+  };
+}
+
+/** If the next run follows soon after the starting deadline, only that one is evidence of a problem. */
+function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<OverdueRun, "graceMs" | "skippedMs"> {
+  const { startingDeadlineSeconds } = cronJob.spec;
+  if (startingDeadlineSeconds === undefined) return { graceMs: OVERDUE_AFTER_MS, skippedMs: undefined };
+  const skippedMs = dueMs + startingDeadlineSeconds * 1_000;
+  const secondMs = schedule?.next(dueMs) ?? Number.POSITIVE_INFINITY;
+  if (secondMs > skippedMs + SOON_MS || startingDeadlineSeconds === 0) return { graceMs: OVERDUE_AFTER_MS, skippedMs };
+  return { graceMs: Math.min(secondMs - dueMs + OVERDUE_AFTER_MS, MAX_GRACE_MS), skippedMs: undefined };
+}
+
+/** The active run may take as long as the longest earlier one. */
+function blockedGraceMs(facts: CronJobFacts, dueMs: number): number {
+  const active = new Set(facts.cronJob.status.active?.map(({ name }) => name));
+  const starts = facts
+    .runs()
+    .flatMap(({ job, startedAt, createdAt }) => (active.has(job) ? (startedAt ?? createdAt) : []));
+  const longestMs = historyOf(facts.runs()).durations?.longestMs ?? Number.NEGATIVE_INFINITY;
+  return Math.max(CONTROLLER_GRACE_MS, latestMs(starts) + longestMs - dueMs);
+}

@@ -1,0 +1,206 @@
+import { formatDuration, pluralize } from "../../../runtime/base/index.ts";
+import type { Condition, DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
+import { kubectl, nameOf, type NextStep, quoted, type RawFinding, readEvents } from "../../findings/index.ts";
+import type { Subject } from "../causes/rule.ts";
+import { stepsForCause } from "../causes/steps.ts";
+import type { ContainerFailure, LastWords, PodFailure } from "../cluster/cluster-view.ts";
+import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "../pod/container-exit.ts";
+import { isDeleting } from "./job.ts";
+import { failureOf, laterFailure } from "../pod/failure.ts";
+
+/** What is known about a failed Job. */
+export interface JobFailure {
+  readonly job: DeepReadonly<Job>;
+  readonly condition: DeepReadonly<Condition>;
+  readonly failure: PodFailure | undefined;
+  /** The pod of `failure`, if it still exists. */
+  readonly pod: DeepReadonly<Pod> | undefined;
+  readonly words: LastWords | undefined;
+  /** The pods of later runs, which may fail in the same way. */
+  readonly laterPods: () => readonly DeepReadonly<Pod>[];
+}
+
+type Why = Pick<RawFinding, "reason" | "message">;
+type Explanation = Why & Pick<RawFinding, "next" | "log">;
+
+/** Whether the status of the pods leaves the reason open. */
+export function needsEvents({ condition, failure }: Pick<JobFailure, "condition" | "failure">): boolean {
+  if (!failure || condition.reason === "DeadlineExceeded") return true;
+  return !failure.stopped && needsWords(failure.container ?? {});
+}
+
+/** Says why a Job has failed, and what to do about it. */
+export function describeFailure(known: JobFailure): Explanation & Pick<RawFinding, "evidence" | "terminationMessage"> {
+  const { job, condition, failure, pod, words } = known;
+  const isLate = condition.reason === "DeadlineExceeded";
+  // An earlier attempt does not explain a deadline.
+  const terminationMessage = isLate ? undefined : failure?.container?.terminationMessage;
+  return {
+    ...(isLate ? afterDeadline(known) : failure ? afterPodFailure(failure, known) : withoutPod(known)),
+    evidence: [
+      `${nameOf("Job", job)}${isDeleting(job) ? " (removed by its TTL)" : ""}: ${conditionText(condition)}`,
+      ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
+      ...(words ? [`Event ${words.reason} about ${words.about}: ${words.message}`] : []),
+    ],
+    ...(terminationMessage && { terminationMessage }),
+  };
+}
+
+function afterDeadline({ job, words }: JobFailure): Explanation {
+  const reason = "DeadlineExceeded";
+  const { activeDeadlineSeconds: seconds } = job.spec;
+  const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
+  if (!words || words.fate === "killed")
+    return { reason, message: exceeded, next: [{ ...readJob(job), text: RAISE_DEADLINE }] };
+  const fate = {
+    evicted: "after its pod was evicted",
+    notStarted: "while its pod could not start",
+    notCreated: "while its pod was rejected",
+  }[words.fate];
+  const message = `${exceeded} ${fate}: ${words.message}`;
+  if (words.fate === "evicted")
+    return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }] };
+  const futile = words.reason === "Killing" ? "" : " A longer deadline does not help.";
+  return {
+    reason,
+    message,
+    next: [...stepsBeforeStart(job, words), { text: `Then run the Job again.${futile}` }],
+  };
+}
+
+function stepsBeforeStart(job: DeepReadonly<Job>, words: LastWords): readonly NextStep[] {
+  return [
+    ...stepsForCause(words, { job }),
+    words.fate === "notCreated" ? readJob(job) : readEventsAbout(job, words.about),
+  ];
+}
+
+/** For a pod that Kubernetes has stopped or refused. */
+function stepsAfterStop(
+  stopped: NonNullable<PodFailure["stopped"]>,
+  subject: Subject,
+  read: NextStep,
+): readonly NextStep[] {
+  if (stopped.reason.startsWith("Evict")) return [{ ...read, text: remedyForEviction(stopped) }];
+  if (DISRUPTED.test(stopped.reason)) return [{ ...read, text: RETRY_DISRUPTED }];
+  return [...stepsForCause(stopped, subject), read];
+}
+
+function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): Explanation {
+  const { stopped, container } = failure;
+  const why = whyPodFailed(failure);
+  const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
+  if (why.reason === "DeadlineExceeded") return { ...why, next: [{ ...read, text: RAISE_DEADLINE }] };
+  if (stopped) return { ...why, next: stepsAfterStop(stopped, pod ? { pod } : { job }, read) };
+  if (!container) return { ...why, next: [read] };
+  const message = `Container ${container.name} ${describeExit(container, words?.message)}`;
+  if (!pod) return { ...why, message, next: [{ ...readJob(job), text: remedyWithoutLog(job, container) }] };
+  const log = { pod: pod.metadata.name, container: container.name, previous: container.previous };
+  const next = stepsAfterExit(pod, container.name, container, container.previous, words?.message);
+  return { ...why, message, next, ...(hasTellingLog(container) && { log }) };
+}
+
+function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanation {
+  if (words?.fate === "evicted") {
+    const next = [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }];
+    return { reason: "Evicted", message: `The pod was evicted: ${words.message}`, next };
+  }
+  const { reason } = condition;
+  if (reason !== "BackoffLimitExceeded") {
+    return { reason: "Failed", message: `The Job has failed with ${conditionText(condition)}`, next: [readJob(job)] };
+  }
+  if (words?.fate === "notStarted") {
+    const message = `The Job reached its backoff limit, and its last pod could not start: ${words.message}`;
+    return { reason, message, next: stepsBeforeStart(job, words) };
+  }
+  if (words?.fate === "killed") {
+    const message = `The Job reached its backoff limit, because the kubelet killed its container: ${words.message}`;
+    return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: "Correct or remove the probe." }] };
+  }
+  const later = lastCrashIn(laterPods());
+  if (later)
+    return { reason, message: `The Job reached its backoff limit. In a later run, ${later.what}`, next: later.next };
+  if (hasRestartedInPlace(job)) {
+    const message = "A container kept crashing, and the Job controller deleted its pod: restartPolicy is OnFailure";
+    return { reason, message, next: [{ ...readJob(job, "get"), text: RUN_WITH_NEVER }] };
+  }
+  const pods = pluralize(job.status.failed ?? 0, "failed pod");
+  const message = `The Job reached its backoff limit with ${pods}; no pod shows the exit code`;
+  const text = "Look in your log store, or run the Job again and keep its failed pods.";
+  return { reason, message, next: [{ ...readJob(job), text }] };
+}
+
+/** The last failure of a container in one of these pods, and what to do about it. */
+export function lastCrashIn(
+  pods: readonly DeepReadonly<Pod>[],
+): { readonly what: string; readonly next: readonly NextStep[] } | undefined {
+  const failure = pods.map(failureOf).reduce(laterFailure, undefined);
+  const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+  const container = failure?.stopped ? undefined : failure?.container;
+  if (!pod || !container) return undefined;
+  const next = stepsAfterExit(pod, container.name, container, container.previous);
+  return { what: `container ${container.name} ${describeExit(container)}`, next };
+}
+
+const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
+
+/** Reasons of a pod that lost its node, or had to make room. */
+const DISRUPTED = /^(?:Preempt|DeletionBy|Terminat|Shutdown|NodeShutdown|NodeLost)/;
+
+const RETRY_DISRUPTED =
+  "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on nodes that stay.";
+
+const RUN_WITH_NEVER = "Run the Job again with restartPolicy Never, which keeps the failed pod and its log.";
+
+/** Caches lack the pod template. But only restarts can take a Job over its backoff limit with so few failed pods. */
+function hasRestartedInPlace({ spec, status }: DeepReadonly<Job>): boolean {
+  const isAtLimit = status.conditions?.some(({ reason }) => reason === "BackoffLimitExceeded") === true;
+  return isAtLimit && (status.failed ?? 0) <= (spec.backoffLimit ?? -1);
+}
+
+function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): string {
+  if (container.reason === "OOMKilled") return "Raise the container's memory limit where the Job comes from.";
+  if (hasNeverRun(container)) return "Check the container's command and its image.";
+  if (hasRestartedInPlace(job)) return RUN_WITH_NEVER;
+  const ttl = isDeleting(job) ? " with a longer ttlSecondsAfterFinished" : "";
+  return `The log was deleted with the pod. Look in your log store, or run the Job again${ttl}.`;
+}
+
+export function remedyForEviction({ message }: Pick<LastWords, "message">): string {
+  const [, resource] = /low on resource: ([\w-]+)/.exec(message) ?? [];
+  if (resource) return `Request as much ${resource} as the container uses, or make it use less.`;
+  if (/exceed(?:s|ed) .*limit/.test(message)) return "Raise the pod's storage limit, or write to a persistent volume.";
+  return "Protect the pod from eviction, or let a podFailurePolicy ignore DisruptionTarget.";
+}
+
+/** A Job that its TTL has removed leaves only its events. */
+function readJob(job: DeepReadonly<Job>, verb: "describe" | "get" = "describe"): NextStep {
+  const { name } = job.metadata;
+  if (isDeleting(job)) return readEventsAbout(job, name);
+  const step = readEvents("Job", job);
+  return verb === "get" ? { ...step, command: kubectl(job)`get job ${name} -o yaml` } : step;
+}
+
+/** Works for a deleted object too. */
+function readEventsAbout(job: DeepReadonly<Job>, name: string): NextStep {
+  return {
+    text: `Read the events of ${quoted(name)}, which expire after an hour.`,
+    command: kubectl(job)`get events --field-selector involvedObject.name=${name}`,
+  };
+}
+
+function conditionText({ reason, message }: DeepReadonly<Condition>): string {
+  return `${quoted(reason) || "no reason"}${message ? `: ${quoted(message)}` : ""}`;
+}
+
+function whyPodFailed({ stopped, container }: PodFailure): Why {
+  if (container && !stopped) {
+    const reason = container.reason === "OOMKilled" ? container.reason : "Error";
+    return { reason, message: `Container ${container.name} ${describeExit(container)}` };
+  }
+  const { reason = "", message = "" } = stopped ?? {};
+  if (reason === "DeadlineExceeded") return { reason, message: "The pod exceeded its own activeDeadlineSeconds" };
+  const details = message && `: ${message}`;
+  if (reason.startsWith("Evict")) return { reason: "Evicted", message: `The pod was evicted${details}` };
+  return { reason: "PodFailed", message: `The pod failed with ${reason}${details}` };
+}

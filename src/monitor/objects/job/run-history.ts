@@ -1,0 +1,81 @@
+import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
+import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
+import { type CronJobRun, latestMs, runOf } from "../cronjob/cronjob-run.ts";
+import { seriesOf } from "./series.ts";
+
+/** How long the successful runs took, in milliseconds. */
+interface Durations {
+  readonly runs: number;
+  /** The median. */
+  readonly usualMs: number;
+  readonly p95Ms: number;
+  readonly longestMs: number;
+}
+
+/** What the runs of one series show. Times are wall time in milliseconds, and -Infinity if there is none. */
+export interface RunHistory {
+  /** Undefined if no run has succeeded. */
+  readonly durations: Durations | undefined;
+  /** When a run last succeeded. */
+  readonly lastSuccessMs: number;
+  /** The successful run that was created last. */
+  readonly newestSuccess: CronJobRun | undefined;
+  /** When the newest finished run was created. */
+  readonly newestFinishedMs: number;
+  /** The runs that have failed in a row, up to the newest finished one. The oldest first. */
+  readonly failures: readonly CronJobRun[];
+}
+
+/** All runs of a series ask about the same list, as long as the `ClusterView` does not change. An entry lives only as long as its list. */
+const knownRuns: WeakMap<readonly DeepReadonly<Job>[], readonly CronJobRun[]> = new WeakMap();
+const histories: WeakMap<readonly (CronJobRun | DeepReadonly<Job>)[], RunHistory> = new WeakMap();
+
+export function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
+  return getOrCreate(knownRuns, jobs, () => jobs.map(runOf));
+}
+
+/** The Jobs of the same series, including this one if it exists. Empty for a single Job. */
+export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): readonly DeepReadonly<Job>[] {
+  const series = seriesOf(job);
+  return series === undefined ? [] : cluster.jobsOf(series);
+}
+
+/** The history of the series that the Job belongs to. */
+export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
+  const jobs = siblingsOf(job, cluster);
+  return getOrCreate(histories, jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
+}
+
+/** Takes the runs in any order. The status of their CronJob may know of a success whose Job was deleted. */
+export function historyOf(runs: readonly CronJobRun[], cronJob?: DeepReadonly<CronJob>): RunHistory {
+  const history = getOrCreate(histories, runs, () => summarize(runs));
+  const successMs = latestMs([cronJob?.status.lastSuccessfulTime]);
+  if (successMs <= history.lastSuccessMs) return history;
+  const failures = history.failures.filter(({ finishedAt }) => latestMs([finishedAt]) >= successMs);
+  return { ...history, lastSuccessMs: successMs, failures };
+}
+
+/** The success of an earlier run does not make up for a failure, even if it finished later. */
+function summarize(runs: readonly CronJobRun[]): RunHistory {
+  const finished = runs
+    .filter(({ result }) => result === "succeeded" || result === "failed")
+    .sort((a, b) => compareText(a.createdAt ?? "", b.createdAt ?? "") || compareText(a.job, b.job));
+  const successes = finished.filter(({ result }) => result === "succeeded");
+  const durations = successes.flatMap(({ durationSeconds }) =>
+    durationSeconds === null ? [] : durationSeconds * 1_000,
+  );
+  return {
+    durations: durationsOf(durations),
+    lastSuccessMs: latestMs(successes.map(({ finishedAt }) => finishedAt)),
+    newestSuccess: successes.at(-1),
+    newestFinishedMs: latestMs([finished.at(-1)?.createdAt]),
+    failures: finished.slice(finished.findLastIndex(({ result }) => result === "succeeded") + 1),
+  };
+}
+
+export function durationsOf(values: readonly number[]): Durations | undefined {
+  const sorted = values.toSorted((a, b) => a - b);
+  const at = (share: number): number => sorted[Math.ceil(sorted.length * share) - 1] ?? 0;
+  return sorted.length > 0 ? { runs: sorted.length, usualMs: at(0.5), p95Ms: at(0.95), longestMs: at(1) } : undefined;
+}

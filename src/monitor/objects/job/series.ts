@@ -1,0 +1,64 @@
+import { compareText } from "../../../runtime/base/index.ts";
+import { controllerOf, type DeepReadonly, type Job } from "../../../runtime/kube/index.ts";
+import { createdMs } from "./job.ts";
+
+/** Labels that differ between the runs of the same work. A Job without labels gets those of its pod template. */
+const PER_RUN_LABEL = /(?:^|[/-])(?:uid|job-name|chart|version|revision|hash)$/;
+
+/** Seconds or milliseconds since 1970, or a date and a time of day. */
+const STAMP = /-(?:(\d{10})(?:\d{3})?|(\d{4})-?(\d\d)-?(\d\d)[-t]?\d\d-?\d\d(?:-?\d\d)?)$/;
+
+/** Covers every time zone. */
+const MAX_STAMP_ERROR_MS = 38 * 60 * 60_000;
+
+/** Charts end the name of a Job with the revision of the release, or with a hash. */
+const HELM_SUFFIX = /-(?:\d+|(?=[a-z]*\d)[a-z\d]{5,})$/;
+
+/** A UUID, a hash, the characters that Kubernetes generates, or letters and digits in turns. Each has a letter, so it is not a date. */
+const RANDOM_SUFFIX =
+  /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-z])(?:(?=[a-f]*\d)[\da-f]{7,}|(?![a-z]*(?:sql|http))[b-df-hj-np-tv-xz24-9]{5}|(?=[a-z\d]*[a-z]\d)(?=[a-z\d]*\d[a-z])[a-z\d]{8,}))$/;
+
+/**
+ * Returns how the name of a Job without an owner begins, if a tool has made up the rest. Undefined for names such as `shard-2` or
+ * `backfill-20260914`, whose end may say what the Job works on.
+ */
+export function namePrefixOf(job: DeepReadonly<Job>): string | undefined {
+  return controllerOf(job) ? undefined : (repeatedPrefixOf(job) ?? randomPrefixOf(job));
+}
+
+/** Only its name says that the Job is one of many. The random part may identify its work, so no other Job is known to repeat it. */
+export function hasOnlyRandomName(job: DeepReadonly<Job>): boolean {
+  return !controllerOf(job) && repeatedPrefixOf(job) === undefined && randomPrefixOf(job) !== undefined;
+}
+
+function randomPrefixOf({ metadata: { name } }: DeepReadonly<Job>): string | undefined {
+  const suffix = RANDOM_SUFFIX.exec(name);
+  return suffix ? name.slice(0, suffix.index + 1) : undefined;
+}
+
+function repeatedPrefixOf(job: DeepReadonly<Job>): string | undefined {
+  const { name, generateName, labels } = job.metadata;
+  if (generateName) return generateName;
+  const stamp = STAMP.exec(name);
+  if (stamp) {
+    const [, seconds, year, month, day] = stamp;
+    const stampMs = seconds ? Number(seconds) * 1_000 : Date.parse(`${year}-${month}-${day}`);
+    return Math.abs(stampMs - createdMs(job)) < MAX_STAMP_ERROR_MS ? name.slice(0, stamp.index + 1) : undefined;
+  }
+  const suffix = labels?.["app.kubernetes.io/managed-by"] === "Helm" ? HELM_SUFFIX.exec(name) : null;
+  return suffix ? name.slice(0, suffix.index + 1) : undefined;
+}
+
+/** Identifies the runs of the same work: Jobs with one owner, or with a generated name and the same labels. Undefined for a single Job. */
+export function seriesOf(job: DeepReadonly<Job>): string | undefined {
+  const prefix = namePrefixOf(job);
+  if (prefix === undefined) return controllerOf(job)?.uid;
+  const { namespace = "", labels = {} } = job.metadata;
+  const lasting = Object.entries(labels).flatMap(([key, value]) => (PER_RUN_LABEL.test(key) ? [] : `${key}=${value}`));
+  return [namespace, prefix, ...lasting.toSorted(compareText)].join(" ");
+}
+
+/** The series is not the UID of an owner. */
+export function isOwnerless(series: string): boolean {
+  return series.includes(" ");
+}

@@ -1,0 +1,78 @@
+import { compareText } from "../../../runtime/base/index.ts";
+import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
+import { firstSeen, lastSeen, quoted, type RawFinding } from "../../findings/index.ts";
+
+type Events = readonly DeepReadonly<Event>[];
+
+/** Most pods run by then, so their events are not worth a lookup before. */
+export const LOOKUP_AFTER_MS: number = 2 * 60_000;
+
+/** A node with GPUs or an image of many gigabytes can take this long. */
+export const SLOW_WORK_MS: number = 45 * 60_000;
+
+/** Time to start a container after its image is pulled. */
+const AFTER_PULL_MS = 5 * 60_000;
+
+/** The clock of a node may be ahead by this much. An event from further in the future proves no progress. */
+const MAX_SKEW_MS = 5 * 60_000;
+
+/** Of Cluster Autoscaler and Karpenter. */
+const NODE_ANNOUNCED: ReadonlySet<string | undefined> = new Set(["TriggeredScaleUp", "Nominated"]);
+
+/** Events without a time come last. */
+export function latestFirst(a: DeepReadonly<Event>, b: DeepReadonly<Event>): number {
+  return (
+    lastMs(b) - lastMs(a) ||
+    compareText(a.message ?? "", b.message ?? "") ||
+    compareText(a.reason ?? "", b.reason ?? "")
+  );
+}
+
+export function lastMs(event: DeepReadonly<Event>): number {
+  return lastSeen(event)?.sinceMs ?? 0;
+}
+
+/** Returns a message without what changes with every attempt or says nothing. Safe to print. */
+export function gistOf(message = ""): string {
+  return quoted(
+    message
+      .replace("(combined from similar events): ", "")
+      .replaceAll(/rpc error: code = Unknown desc = | "[0-9a-f]{64}"/g, ""),
+  );
+}
+
+export function eventLine({ reason, message }: DeepReadonly<Event>): string {
+  return `Event ${quoted(reason)}: ${quoted(message)}`;
+}
+
+/** Slow work that events prove, as fields of a finding. Empty if there is none. */
+type SlowWork = Pick<RawFinding, "pendingUntilMs" | "untilMs">;
+
+/** An autoscaler is adding a node for the pod. Repeating the announcement does not extend it. */
+export function announcedNode(events: Events, now: number): SlowWork {
+  const announcements = events.filter(({ reason }) => NODE_ANNOUNCED.has(reason));
+  const starts = announcements.flatMap((event) => firstSeen(event)?.sinceMs ?? []);
+  return starts.length > 0 ? slowWork(Math.min(...starts), SLOW_WORK_MS, now) : {};
+}
+
+/** Returns the event of the latest image pull, unless that has ended. */
+export function runningPull(events: Events): DeepReadonly<Event> | undefined {
+  const [pull] = events.filter(({ reason }) => reason === "Pulling").sort(latestFirst);
+  const [image = ""] = /"[^"]*"/.exec(pull?.message ?? "") ?? [];
+  const ends = events.filter(
+    ({ reason, message }) => /^(Pulled|Failed)$/.test(reason ?? "") && message?.includes(image),
+  );
+  return pull && !ends.some((end) => lastMs(end) >= lastMs(pull)) ? pull : undefined;
+}
+
+/** The kubelet pulls an image, or has just done so. */
+export function imagePullWork(events: Events, now: number): SlowWork {
+  const pull = runningPull(events);
+  const pulled = events.filter(({ reason }) => reason === "Pulled");
+  const starts = (pull ? [pull] : pulled).flatMap((event) => firstSeen(event)?.sinceMs ?? []);
+  return starts.length > 0 ? slowWork(Math.max(...starts), pull ? SLOW_WORK_MS : AFTER_PULL_MS, now) : {};
+}
+
+function slowWork(startMs: number, ms: number, now: number): SlowWork {
+  return startMs - MAX_SKEW_MS > now ? { untilMs: startMs - MAX_SKEW_MS } : { pendingUntilMs: startMs + ms };
+}

@@ -1,0 +1,68 @@
+import { compareText } from "../../../runtime/base/index.ts";
+import type { ContainerStatus, DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
+import { quoted, sinceOf } from "../../findings/index.ts";
+import type { ContainerFailure, PodFailure } from "../cluster/cluster-view.ts";
+import { conditionOf } from "../job/job.ts";
+import { endOf, isNativeSidecar } from "./pod.ts";
+
+/** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
+export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = pod.status;
+  const hasFailed = phase === "Failed" || containerStatuses.some(hasExited) || initContainerStatuses.some(hasExited);
+  if (phase === "Succeeded" || !hasFailed) return undefined;
+  // Sidecar containers cannot fail a pod, and are killed at its end. The first container to fail often makes the others fail.
+  const [container] = [...initContainerStatuses.filter(({ name }) => !isNativeSidecar(pod, name)), ...containerStatuses]
+    .flatMap((status) => containerFailure(status, pod) ?? [])
+    .toSorted((a, b) => a.atMs - b.atMs || compareText(a.name, b.name));
+  const stopped = phase === "Failed" ? whyStopped(pod) : undefined;
+  if (!stopped && !container) return undefined;
+  const atMs = (stopped ? endOf(pod)?.sinceMs : container?.atMs) ?? 0;
+  return { pod: quoted(pod.metadata.name), atMs, stopped, container };
+}
+
+/** Returns the later one. For the same failure of the same pod, returns `b`. */
+export function laterFailure(a: PodFailure | undefined, b: PodFailure | undefined): PodFailure | undefined {
+  if (!a || !b) return a ?? b;
+  return (a.atMs - b.atMs || compareText(a.pod, b.pod)) > 0 ? a : b;
+}
+
+function hasExited({ state, lastState }: DeepReadonly<ContainerStatus>): boolean {
+  return Boolean(state?.terminated?.exitCode || lastState?.terminated?.exitCode);
+}
+
+/** With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
+const MAX_MESSAGE_LENGTH = 250;
+
+function containerFailure(
+  { name, state, lastState }: DeepReadonly<ContainerStatus>,
+  pod: DeepReadonly<Pod>,
+): ContainerFailure | undefined {
+  // A container that has to stop may exit with any code.
+  const wasStopped = endedAfterDeletion(state, pod);
+  const ended = (wasStopped ? undefined : state?.terminated) ?? lastState?.terminated;
+  if (!ended?.exitCode) return undefined;
+  const message = ended.message?.trim() ?? "";
+  return {
+    name: quoted(name),
+    atMs: sinceOf(ended.finishedAt, "")?.sinceMs ?? 0,
+    exitCode: ended.exitCode,
+    reason: quoted(ended.reason),
+    terminationMessage: quoted(
+      message.length > MAX_MESSAGE_LENGTH ? `...${message.slice(-MAX_MESSAGE_LENGTH)}` : message,
+    ),
+    previous: ended !== state?.terminated,
+  };
+}
+
+function endedAfterDeletion(state: DeepReadonly<ContainerStatus>["state"], { metadata }: DeepReadonly<Pod>): boolean {
+  const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = metadata;
+  return (
+    Date.parse(state?.terminated?.finishedAt ?? "") >=
+    Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1_000
+  );
+}
+
+function whyStopped(pod: DeepReadonly<Pod>): PodFailure["stopped"] {
+  const { reason, message } = pod.status.reason ? pod.status : (conditionOf(pod, "DisruptionTarget") ?? {});
+  return reason ? { reason: quoted(reason), message: quoted(message) } : undefined;
+}
