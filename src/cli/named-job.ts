@@ -10,6 +10,7 @@ import { mayHideFindings } from "./unread.ts";
 /** The spellings of kubectl, of `-o name` and of the table. */
 const JOB_TYPE = /^jobs?(\.v1)?(\.batch)?\//i;
 const CRONJOB_TYPE = /^(cronjobs?|cj)(\.v1)?(\.batch)?\//i;
+const POD_TYPE = /^(pods?|po)(\.v1)?\//i;
 /** `v1/pods` is a resource type, as the old meaning of `--watch` took it. */
 const OWNER = /^(?!v\d)[a-z][\w.-]*\/[^/]+$/i;
 
@@ -42,23 +43,34 @@ function nameIn(argument: string, kind: string, prefix: RegExp): string {
 }
 
 /** What to look for. A Job comes before an owner with the same name. */
-export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "owner">[] {
+export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "owner" | "pod">[] {
+  if (POD_TYPE.test(argument)) return [{ owner: argument, pod: nameIn(argument, "Pod", POD_TYPE) }];
   if (OWNER.test(argument) && !JOB_TYPE.test(argument)) return [{ owner: argument }];
   const name = jobNameOf(argument);
   // Alerts name the runs of a tool that sets no owner as `Job/prefix-*`.
   return name === argument || name.endsWith("*") ? [{ name }, { owner: name }] : [{ name }];
 }
 
-export function isFound({ jobs = [], owners = [], findings }: JobsAnswer): boolean {
-  return jobs.length + owners.length + findings.length > 0;
+export function isFound({ jobs = [], owners = [], pods = [], findings }: JobsAnswer): boolean {
+  return jobs.length + owners.length + pods.length + findings.length > 0;
 }
 
 /** Throws `JOB_NOT_FOUND`, because an answer without findings would look like a healthy Job. */
 export function requireJob(answer: JobsAnswer, argument: string, namespaces: readonly string[]): void {
   if (isFound(answer)) return;
   if (CRONJOB_TYPE.test(argument)) throw notFound(`CronJob ${cronJobNameOf(argument)}`, namespaces, answer.unread);
+  if (POD_TYPE.test(argument)) throw podNotFound(answer, nameIn(argument, "Pod", POD_TYPE), namespaces);
   // An unknown kind is more likely a namespace or a folder, for which `jobNameOf` throws.
   throw notFound(`Job ${jobNameOf(argument)}`, namespaces, answer.unread);
+}
+
+function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: readonly string[]): StalewatchError {
+  if (pods) return notFound(`Pod ${name}`, namespaces, unread);
+  return new StalewatchError(
+    "JOB_NOT_FOUND",
+    `Pod ${oneLine(name)} has no finding of its own`,
+    "for its story, ask the cluster or a dump: a sidecar, a recording and --watch follow only Jobs",
+  );
 }
 
 /** `what` is a kind and a name. */

@@ -39,7 +39,7 @@ export interface Question<A extends AnswerBase> {
   readonly types: readonly Resource[];
   /** An answer without some of the types is still useful. */
   readonly isPartial?: boolean;
-  readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit">;
+  readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod">;
   /** `namespaces` is empty if the source has no others than the selected ones. */
   ask(answers: Answers, namespaces: readonly string[]): A;
   askSidecar(): Promise<A>;

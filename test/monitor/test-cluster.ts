@@ -12,6 +12,10 @@ export class TestCluster extends Snapshot implements ClusterView {
     return true;
   }
 
+  mayBeRecreated(): boolean {
+    return true;
+  }
+
   lastFailureOf(): undefined {
     return undefined;
   }

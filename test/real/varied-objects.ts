@@ -176,7 +176,21 @@ const pod = {
     serviceAccountName: "someone",
     nodeName: "test-node",
     initContainers: [{ name: "prepare", image: "example.test/prepare" }],
-    containers: containers(2),
+    containers: [
+      ...containers(2),
+      {
+        name: "probed",
+        image: "example.test/probed",
+        resources: { limits: { cpu: "1", memory: "32Mi" } },
+        livenessProbe: { tcpSocket: { port: 80 } },
+        startupProbe: { tcpSocket: { port: 80 } },
+        lifecycle: { postStart: { exec: { command: ["true"] } } },
+      },
+    ],
+    volumes: [
+      { name: "scratch", emptyDir: {} },
+      { name: "data", persistentVolumeClaim: { claimName: "data" } },
+    ],
   },
 };
 

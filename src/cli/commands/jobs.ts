@@ -23,6 +23,7 @@ import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { jobListing } from "../tables/job.ts";
 import { jobsListing } from "../tables/jobs.ts";
 import { ownerListing } from "../tables/owner.ts";
+import { podListing } from "../tables/pod.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
@@ -59,11 +60,15 @@ const flags: Flags<JobsSettings> = {
 
 export const command: Command<JobsSettings> = {
   flags,
-  argument: ["[NAME]", "show this Job, CronJob or other owner with evidence and next steps; KIND/NAME works too"],
+  argument: [
+    "[NAME]",
+    "show this Job, CronJob or other owner with evidence and next steps; KIND/NAME works too, and pod/NAME for any pod",
+  ],
   examples: [
     "stalewatch jobs -n shop",
     "stalewatch jobs -n shop nightly-export-29957760",
     "stalewatch jobs -n shop cronjob/nightly-export",
+    "stalewatch jobs -n airflow pod/load-orders-x7k2p",
     "stalewatch jobs -l team=billing --watch",
     "kubectl get jobs,pods,cronjobs,events,leases -A -o yaml | stalewatch jobs -f -",
     "stalewatch jobs -f must-gather.tar.gz --at 2026-01-02T03:04:05Z -o json",
@@ -90,8 +95,8 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
   const [first = {}, second] = argument === undefined ? [] : lookupsOf(argument);
   return {
     feature: "jobs",
-    types: [resources.jobs],
-    options: { ...owners, thresholds, terminationMessages, cronTimeZone },
+    types: [first.pod === undefined ? resources.jobs : resources.pods],
+    options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod },
     ask(answers, namespaces) {
       const answer = answers.jobs({ all, selector, namespaces, ...first });
       return !second || isFound(answer) ? answer : orFound(answers.jobs({ all, namespaces, ...second }), answer);
@@ -108,6 +113,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
       if (argument !== undefined) requireJob(answer, argument, namespaces);
     },
     listing(answer, view) {
+      if (answer.pods) return podListing(answer, view, terminal);
       if (answer.owners) return ownerListing(answer, view, terminal);
       return first.name === undefined
         ? jobsListing(answer, view, terminal)
@@ -128,6 +134,8 @@ function exitCodeOf(answer: JobsAnswer, request: JobsSettings): number {
   // An earlier run has no finding. It counts only if the user has asked for that run.
   const hasFailed = !owners && jobs.some(({ state }) => state === "failed") && !isSilenced;
   if (hasFailed || findings.some(needsAttention)) return EXIT.found;
+  if (answer.pods)
+    return answer.pods.some(({ phase }) => phase === null) || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
   const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
   const isPartial = answer.jobs === undefined && isOnlyOwnNamespace(answer, request);
   return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
@@ -147,7 +155,8 @@ async function fromSidecar(settings: Request, { terminal, signal }: Context): Pr
     note(terminal, "the sidecar counts the Jobs of all its namespaces: upgrade it, or omit --sidecar");
   }
   const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
-  return { ...answer, findings, groups: groupsOf(findings) };
+  const youngProblems = (answer.youngProblems ?? []).filter(({ object }) => namespaces.includes(object.namespace));
+  return { ...answer, findings, ...(answer.youngProblems && { youngProblems }), groups: groupsOf(findings) };
 }
 
 function pathOf(request: Request): string {

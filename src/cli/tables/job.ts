@@ -23,7 +23,7 @@ export function jobListing(
 ): Listing {
   const { jobs = [], findings, unread } = answer;
   const namespaces = new Set([...jobs, ...findings.map(({ object }) => object)].map(({ namespace }) => namespace));
-  const states = jobs.map((job) => `Job ${oneLine(`${job.namespace}/${name}`)}: ${job.state}.`);
+  const states = jobs.map((job) => `Job ${oneLine(`${job.namespace}/${name}`)}: ${stateOf(job)}.`);
   const absent = `Job ${oneLine(name)} not found${inNamespaces(view.namespaces)}.`;
   const summary = `${states.join(" ") || absent}${notRead(unread)}\n`;
   const describe = (namespace: string): string => {
@@ -50,24 +50,37 @@ interface Described {
 
 function renderJob(described: Described, { at, unread }: JobsAnswer, terminal: Pick<Terminal, "color">): string {
   const { namespace, name, job, findings } = described;
-  const { owner, failure, pods } = job ?? {};
+  const { owner, failure, pods, wantedPods, failedIndexes, failures = [] } = job ?? {};
+  const wanted = wantedPods === undefined ? "" : ` of ${wantedPods} wanted`;
   const fields = [
     ["Name:", name],
     ["Namespace:", namespace],
     ...(owner ? [["Owner:", `${owner.kind}/${owner.name}`]] : []),
-    ["Status:", job?.state ?? "not found"],
+    ["Status:", job ? stateOf(job) : "not found"],
     ...(failure ? [["Failure:", failure]] : []),
-    ...(pods ? [["Pods:", `${pods.active} active, ${pods.succeeded} succeeded, ${pods.failed} failed`]] : []),
+    ...(pods ? [["Pods:", `${pods.active} active${wanted}, ${pods.succeeded} succeeded, ${pods.failed} failed`]] : []),
+    ...(failedIndexes ? [["Failed indexes:", failedIndexes]] : []),
   ];
   const details = findings.map((finding) => renderFinding(finding, terminal));
   const verdict = details.length > 0 ? details : [`${verdictOf(job, mayHideFindings(unread))}\n`];
-  return [aligned(fields, "") + renderTimeline(described, Date.parse(at)), ...verdict].join("\n");
+  const history = failures.length > 0 ? `Failures:\n${failures.map((line) => `  ${oneLine(line)}\n`).join("")}` : "";
+  return [aligned(fields, "") + history + renderTimeline(described, Date.parse(at)), ...verdict].join("\n");
 }
 
 function verdictOf(job: JobView | undefined, mayLackFindings: boolean): string {
   if (job?.state === "unknown" || mayLackFindings) return "Cannot determine whether the Job has a problem.";
-  if (job?.state !== "failed") return "No problem found.";
-  return "The Job has failed, but has no finding, because only the last finished run of its owner gets one.";
+  if (job?.state === "failed")
+    return "The Job has failed, but has no finding, because only the last finished run of its owner gets one.";
+  if (job?.failures !== undefined || job?.pods?.failed)
+    return "It has no finding now, but pods or containers have failed earlier.";
+  return job?.suspended ? "The Job is suspended, and gets no pods until it is resumed." : "No problem found.";
+}
+
+/** The counts have no name for these two. */
+export function stateOf({ state, suspended, failure }: JobView): string {
+  if (state !== "running") return state;
+  if (failure !== null) return "failing";
+  return suspended ? "suspended" : state;
 }
 
 function renderTimeline({ job, findings }: Described, now: number): string {

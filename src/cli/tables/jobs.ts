@@ -1,5 +1,6 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
-import type { JobsAnswer } from "../../monitor/jobs/index.ts";
+import { keyOf } from "../../runtime/kube/index.ts";
+import type { JobsAnswer, YoungProblem } from "../../monitor/jobs/index.ts";
 import type { Finding, NextStep } from "../../monitor/findings/index.ts";
 import type { LogSource } from "../container-logs.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
@@ -51,8 +52,24 @@ export function renderJobs(
 ): string {
   const { findings } = answer;
   const summary = renderSummary(answer, namespaces);
-  if (findings.length === 0) return summary;
-  return `${renderFindings(findings, terminal, isWide)}${findings.map(renderLog).join("")}\n${summary}`;
+  const young = renderYoungProblems(answer);
+  if (findings.length === 0) return summary + young;
+  return `${renderFindings(findings, terminal, isWide)}${findings.map(renderLog).join("")}\n${summary}${young}`;
+}
+
+/** One line for each cause of the pending findings that the table leaves out. */
+function renderYoungProblems({ youngProblems = [], young = {}, findings }: JobsAnswer): string {
+  if (findings.some(({ state }) => state === "pending")) return "";
+  const lines = Array.from(
+    Map.groupBy(youngProblems, ({ message }) => message),
+    ([message, problems]) => {
+      const [{ object }] = problems as [YoungProblem];
+      const others = problems.length > 1 ? ` and ${problems.length - 1} more` : "";
+      return `  ${oneLine(`${object.kind} ${keyOf(object)}${others}: ${message}`)}\n`;
+    },
+  );
+  const omitted = Object.values(young).reduce((sum, one) => sum + one, 0) - youngProblems.length;
+  return lines.join("") + (lines.length > 0 && omitted > 0 ? `  and ${omitted} more\n` : "");
 }
 
 function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): string {

@@ -4,7 +4,7 @@ import type { Listing, ListingView } from "../listing.ts";
 import { formatAge } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
-import { aligned, renderFinding } from "./job.ts";
+import { aligned, renderFinding, stateOf } from "./job.ts";
 import { jobsListing } from "./jobs.ts";
 
 const MAX_JOBS = 10;
@@ -54,7 +54,11 @@ function renderRuns(jobs: readonly JobView[], now: number): string {
   const rows = jobs
     .toSorted((a, b) => createdMs(b) - createdMs(a))
     .slice(0, MAX_JOBS)
-    .map((job) => [oneLine(job.name), job.state, createdMs(job) === 0 ? "" : `${formatAge(now - createdMs(job))} ago`]);
+    .map((job) => [
+      oneLine(job.name),
+      stateOf(job),
+      createdMs(job) === 0 ? "" : `${formatAge(now - createdMs(job))} ago`,
+    ]);
   const title = jobs.length > MAX_JOBS ? `Jobs, the newest ${MAX_JOBS} of ${jobs.length}` : "Jobs";
   return `${title}:\n${aligned(rows, "  ")}`;
 }

@@ -24,6 +24,12 @@ const LASTING: readonly Lasting[] = [
   { check: "container-config", afterSeconds: ROLLOUT_SECONDS, reason: /^CreateContainerConfigError$/ },
   { check: "service-account-missing", afterSeconds: ROLLOUT_SECONDS },
   { check: "volume-mount", afterSeconds: ROLLOUT_SECONDS, reason: /^VolumeClaimNotFound$/ },
+  {
+    check: "volume-mount",
+    afterSeconds: ROLLOUT_SECONDS,
+    why: /(?:secret|configmap) "[^"]*" not found|non-existent \w+ key/,
+  },
+  { check: "failure-not-recorded", afterSeconds: PASSING_SECONDS, reason: /^PodsEnding$/ },
   { check: "admission-denied", afterSeconds: 0, reason: /^(?:Webhook|Policy|PodSecurity|LimitRange)Denied$/ },
   { check: "quota-exceeded", afterSeconds: 0, why: /must specify|more than its limit/ },
   { check: "kueue-inadmissible", afterSeconds: ROLLOUT_SECONDS, reason: /^(?:QueueNotFound|ExceedsMaxQuota)$/ },
@@ -52,5 +58,6 @@ export function isNotable(finding: Finding): boolean {
 
 /** Whether a Job that has this finding at the timeout counts as stuck. */
 export function isBlocking(finding: Finding): boolean {
-  return finding.state !== "queued" && isNotable(finding);
+  // The next attempt may succeed.
+  return finding.state !== "queued" && finding.reason !== "Retrying" && isNotable(finding);
 }

@@ -3,11 +3,11 @@ import { resources } from "../../runtime/kube/index.ts";
 import { LOOP_WINDOW_MS, PRECISION_MS, type Shares } from "../controllers/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
-import { evaluateList, type JobsEvaluation, OfflineEvaluation } from "../jobs/index.ts";
+import { evaluateList, type JobsEvaluation, OfflineEvaluation, type OnceOptions } from "../jobs/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
 
-export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions {
+export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer. */
   readonly onWait?: (why: string) => void;
 }
@@ -73,7 +73,7 @@ function endOfLookups(clock: Clock, { timeoutMs }: ClusterOptions): number {
 async function evaluate(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation> {
   const lookUpUntil = endOfLookups(source.env.clock, options);
   return await source.withinTimeout(async (signal) => {
-    await source.readCheckedTypes(signal);
+    await (options.pod === undefined ? source.readCheckedTypes(signal) : source.readPod(options.pod, signal));
     return await evaluateList(source, { ...options, lookUpUntil }, signal);
   });
 }

@@ -2,7 +2,7 @@ import { keyOf } from "../../runtime/kube/index.ts";
 import { type ControllersAnswer, type ControllersQuery, hasProblem } from "../controllers/index.ts";
 import type { CronJobsAnswer } from "../cronjobs/index.ts";
 import { bySeverity, type Finding, needsAttention } from "../findings/index.ts";
-import { evaluateDump, type JobsAnswer, type JobsQuery } from "../jobs/index.ts";
+import { evaluateDump, type JobsAnswer, type JobsQuery, type OnceOptions } from "../jobs/index.ts";
 import {
   type Bound,
   type Dump,
@@ -20,7 +20,7 @@ import { type Answers, type FeatureOptions, Features } from "./answers.ts";
  * Answers as of the earliest time at which a dump may have been made. What is a problem only if the dump is newer is not healthy, but
  * unknown.
  */
-export function answersOfDump(dump: Dump, digests: DumpedDigests, options: FeatureOptions): Answers {
+export function answersOfDump(dump: Dump, digests: DumpedDigests, options: FeatureOptions & OnceOptions): Answers {
   const asOf = (bound: Bound): Answers => {
     const source = new DumpSource(dump, digests, bound);
     const features = new Features(source, () => evaluateDump(source, options), options);

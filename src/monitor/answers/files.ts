@@ -1,6 +1,7 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
+import type { OnceOptions } from "../jobs/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile } from "../profiles/index.ts";
 import {
   type AnswerBase,
@@ -17,7 +18,7 @@ import type { Answers, Feature, FeatureOptions } from "./answers.ts";
 import { answersOfDump } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 
-export interface FilesOptions extends DumpOptions, FeatureOptions, Query {
+export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, Query {
   /** The user's profiles. A recording contains those that it was made with. */
   readonly profiles?: readonly Profile[];
   /** Of `controllers`, which a recording answers while it is replayed. */

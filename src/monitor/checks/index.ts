@@ -1,5 +1,7 @@
 // checks/: one file per reason why a Job, CronJob, pod, lease or owner is stuck. All are pure functions.
 // Start with any check. definition.ts says what a check is, order.ts which one runs first.
+export { podNotTerminating } from "./ending/pod-not-terminating.ts";
+export { jobNotCreated, rejectedJobIn } from "./owners/job-not-created.ts";
 export { containerConfig } from "./starting/container-config.ts";
 export { noAnswer, writeLoop } from "./controller-checks.ts";
 export { crashLoop } from "./running/crash-loop.ts";

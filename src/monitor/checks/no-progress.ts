@@ -17,11 +17,12 @@ import {
   isManagedElsewhere,
   isUntouched,
   listPods,
-  LOOKUP_AFTER_MS,
+  lookupFrom,
   MAX_BACKOFF_MS,
   type PodStep,
   SLOW_WORK_MS,
   startedSince,
+  storyOf,
   waitingPods,
 } from "../objects/index.ts";
 import {
@@ -57,11 +58,11 @@ export const noProgress: Check<Job> = {
   title: "Job makes no progress",
   description: "The Job stays at one step of its life, and no other check explains why.",
   detects:
-    "The Job is not finished or suspended, and it or one of its pods has waited too long for the next step: pod created, scheduled, sandbox and volumes ready, init containers done, started, finished, counted.",
+    "The Job is not finished or suspended, and it or one of its pods has waited too long for the next step: pod created, scheduled, sandbox and volumes ready, image pulled, init containers done, started, finished, counted.",
   healthyCase:
     "The main containers run, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
   explanation:
-    "Kubernetes has no time limit for these steps, and a pod that never starts does not count toward `backoffLimit`. The finding names the step, who must take it, and the last message of Kubernetes about it. After a restart of the sidecar, and in a dump, that message is missing if its event has expired. The pods of a Job with `spec.manualSelector` may not be cached. If they are not all ready, Stalewatch lists them every minute by a label in `spec.selector.matchLabels`.",
+    "Kubernetes has no time limit for these steps, and a pod that never starts does not count toward `backoffLimit`. The finding names the step, who must take it, and the last message of Kubernetes about it. It blames the node only if pods of other owners stand still there in the same way. After a restart of the sidecar, and in a dump, that message is missing if its event has expired. The pods of a Job with `spec.manualSelector` may not be cached. If they are not all ready, Stalewatch lists them every minute by a label in `spec.selector.matchLabels`.",
   remedy: [
     "Read the events of the pod or the Job.",
     "Check that the scheduler, the kubelet or the controller that the finding names runs, and read its log.",
@@ -79,7 +80,9 @@ export const noProgress: Check<Job> = {
     SchedulingGated: "a scheduling gate holds its pod",
     PodNotScheduled: "its scheduler does not place its pod",
     PodNotReported: "the kubelet does not report on its pod",
-    SandboxNotReady: "the sandbox and volumes of its pod do not become ready",
+    SandboxNotReady: "its pod does not start",
+    ImagePullNotFinished: "the pull of its image does not end",
+    PostStartHookNotFinished: "the postStart hook of its container does not return",
     InitNotDone: "its pod does not get past an init container",
     ContainerNotStarted: "its container does not start",
     PodNotFinished: "its containers have ended, but its pod does not finish",
@@ -133,9 +136,11 @@ function stalledPod(
   const first = waiting.find(({ step }) => step !== "ungated") ?? waiting[0];
   const since = first && sinceOfStep(job, first, cluster, now);
   if (!since || now < since.sinceMs + POD_PENDING_MS) return undefined;
-  const lookupMs = since.sinceMs + LOOKUP_AFTER_MS;
+  const lookupMs = lookupFrom(since.sinceMs, cluster);
   const events = now < lookupMs || first.step === "ungated" ? undefined : cluster.eventsAbout(first.pod);
-  const { evidence, ...text } = describeStep(first, events);
+  const story = events && storyOf(first.pod, events);
+  const { evidence, ...text } = describeStep(first, story);
+  const pull = story?.open.find(({ outcome }) => outcome === "begun")?.event;
   const others = waiting.filter((other) => other !== first && other.step === first.step);
   return {
     ...text,
@@ -143,7 +148,8 @@ function stalledPod(
     evidence: [...evidence, ...firstLines(others.map(({ pod }) => `${nameOf("Pod", pod)} waits for the same step`))],
     ...(first.step === "ungated" && { thresholds: warningAfter(DELEGATED_STEP_MS) }),
     ...(first.step === "scheduled" && events && announcedNode(events, now)),
-    ...(mayPull(first) && (events ? imagePullWork(events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
+    ...(mayPull(first) &&
+      (events ? imagePullWork(pull, events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
     ...(now < lookupMs && { untilMs: lookupMs }),
   };
 }

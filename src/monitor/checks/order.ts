@@ -23,10 +23,14 @@ import {
   isRunOfCronJob,
   isSuspended,
   isTracked,
+  lacksSomePods,
   type OwnerObject,
   type OwnerRules,
   type Workload,
 } from "../objects/index.ts";
+import { jobNotCreated } from "./owners/job-not-created.ts";
+import { indexFailed } from "./running/index-failed.ts";
+import { jobRecreated } from "./running/job-recreated.ts";
 import { admissionDenied } from "./without-pods/admission-denied.ts";
 import { containerConfig } from "./starting/container-config.ts";
 import { noAnswer, writeLoop } from "./controller-checks.ts";
@@ -133,6 +137,13 @@ export const jobOrder: readonly Stage<Job>[] = [
     checks: [quotaExceeded, serviceAccountMissing, admissionDenied, indexesBlocked, jobIgnored, noPods],
     final: false,
   },
+  {
+    stage: "has only some of its pods",
+    applies: lacksSomePods,
+    checks: [quotaExceeded, serviceAccountMissing, admissionDenied],
+    final: false,
+  },
+  { stage: "any", applies: () => true, checks: [jobRecreated], final: false },
   { ...abnormalPods, checks: [unkillableProcess, podNotTerminating], final: false },
   { ...abnormalPods, checks: [imagePull, containerConfig], final: false },
   { ...abnormalPods, checks: [volumeMount, unschedulable], final: false },
@@ -140,6 +151,7 @@ export const jobOrder: readonly Stage<Job>[] = [
   { ...abnormalPods, checks: [sidecarNotExiting], final: false },
   { stage: "any", applies: () => true, checks: [staleStatus], final: false },
   { stage: "any", applies: () => true, checks: [deadlineIgnored], final: false },
+  { stage: "any", applies: () => true, checks: [indexFailed], final: false },
   { stage: "any", applies: () => true, checks: [crashLoop], final: false },
   { stage: "any", applies: () => true, checks: [longRunning], final: false },
   { stage: "waits for its next step", applies: isWaiting, checks: [noProgress], final: true, general: true },
@@ -234,6 +246,7 @@ export function ownerOrder(rules: OwnerRules): readonly Stage<OwnerObject>[] {
     { stage: "being deleted", applies: isDeleting, checks: [ownerDeletionBlocked(rules)], final: true },
     { stage: "any", applies: () => true, checks: [missingJob(rules)], final: false },
     { stage: "any", applies: () => true, checks: [nameConflict(rules)], final: false },
+    { stage: "any", applies: () => true, checks: [jobNotCreated(rules.resource)], final: false },
     { stage: "any", applies: () => true, checks: [ownerStatus(rules)], final: false },
     { stage: "any", applies: () => true, checks: [runOverdueOwner(rules)], final: false },
     { stage: "any", applies: () => true, checks: [queuedOwner(rules)], final: false },

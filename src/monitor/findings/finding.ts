@@ -6,14 +6,14 @@ import type { AgeThresholds, Severity } from "./thresholds.ts";
 
 /** One thing to do about a finding. */
 export interface NextStep {
-  /** A sentence, such as "Read the pull error." */
+  /** Such as "Read the pull error." Also says what a change risks, and what it means if the command prints nothing. */
   readonly text: string;
   /** Shows or does it. The values in it are quoted for a POSIX shell. */
   readonly command?: string;
 }
 
 /** The result of a check, before its age decides how severe it is. */
-export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log"> {
+export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log" | "node"> {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
@@ -43,6 +43,8 @@ export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | 
   readonly untilMs?: number;
   /** Identifies a root cause that several objects may share: `webhook deny.example.com`, `node worker-3`. */
   readonly cause?: string;
+  /** A lost node reports nothing. So a problem that was old enough before comes first, and no later one counts. */
+  readonly isSilence?: true;
   /** Replaces the object's controller as its owner. */
   readonly owner?: Finding["owner"];
 }
@@ -90,6 +92,8 @@ export interface Finding extends FindingCore {
   readonly evidence: readonly string[];
   /** Findings with the same cause form a group. */
   readonly cause?: string;
+  /** The node on which a pod stands still, if nothing about the pod explains that. It is the cause only if other pods agree. */
+  readonly node?: string;
   /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */

@@ -1,8 +1,10 @@
 // findings/: what a finding is: its age, severity, text and root cause.
 // Start with finding.ts.
+export * as changes from "./changes.ts";
 export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
+export { NodeBlame, nodeCause } from "./node-blame.ts";
 export {
   blamesController,
   explainByKueue,

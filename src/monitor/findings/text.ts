@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
 import type { CheckId } from "./check-ids.ts";
 import type { NextStep } from "./finding.ts";
-import { jsonWord, kubectl, shell } from "./shell.ts";
+import { identifier, kubectl, shell } from "./shell.ts";
 
 /** Returns `Job shop/export-1`, safe to print. */
 export function nameOf(kind: string, object: DeepReadonly<KubeObject>): string {
@@ -34,20 +34,18 @@ export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job
   return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs job/${name} --tail=50` };
 }
 
-/** A step that starts a run of a CronJob. */
-export function runByHand({ metadata: { namespace = "", name } }: DeepReadonly<KubeObject>, text: string): NextStep {
-  return { text, command: shell`kubectl -n ${namespace} create job ${name}-manual --from=cronjob/${name}` };
-}
-
-/** A step that changes the spec of a CronJob. */
-export function patchCronJob(cronJob: DeepReadonly<KubeObject>, text: string, spec: object): NextStep {
-  return { text, command: kubectl(cronJob)`patch cronjob ${cronJob.metadata.name} -p ${jsonWord({ spec })}` };
-}
-
-/** A step that applies a JSON merge patch. */
-export function mergePatch(resource: string, object: DeepReadonly<KubeObject>, text: string, patch: object): NextStep {
-  const { name } = object.metadata;
-  return { text, command: kubectl(object)`patch ${resource} ${name} --type=merge -p ${jsonWord(patch)}` };
+/** A step that prints the events about an object, which may be gone: those with this reason, or else its warnings. */
+export function showEvents(
+  inNamespaceOf: DeepReadonly<KubeObject>,
+  name: string,
+  text: string,
+  reason?: string,
+): NextStep {
+  const selector = identifier(reason ? `reason=${reason}` : "type=Warning");
+  return {
+    text: `${text} If no event is found, it has expired.`,
+    command: kubectl(inNamespaceOf)`get events --field-selector involvedObject.name=${name},${selector}`,
+  };
 }
 
 const MAX_LINES = 5;
@@ -63,7 +61,25 @@ const MAX_LENGTH = 300;
 
 /** Makes text from an API object safe to print, and shortens it to 300 characters. */
 export function quoted(text: string | undefined): string {
-  return oneLine(shortened(text ?? "", MAX_LENGTH));
+  return oneLine(shortened(withoutPadding(text ?? ""), MAX_LENGTH));
+}
+
+/** Limits the time of the search. */
+const MAX_SEARCHED = 5_000;
+
+/** What makes a message long without being its cause: who has sent the request, the folders of a path, and the query of a URL. */
+const PADDING: readonly (readonly [RegExp, string])[] = [
+  [/\s{1,9}Requested by user: .*$/s, ""],
+  [/(?<=[\s"'])(?:\/[^\s/"']+){3,}(?=\/)/g, "..."],
+  [/(?<=[\w/])\?[\w-]+=[^\s"]{40,}/g, "?..."],
+];
+
+function withoutPadding(text: string): string {
+  if (text.length > MAX_SEARCHED) return text;
+  return PADDING.reduce(
+    (rest, [padding, sign]) => (rest.length > MAX_LENGTH ? rest.replace(padding, sign) : rest),
+    text,
+  );
 }
 
 /** Omits the middle of a long text. An error names the operation first and the reason last. */
@@ -101,6 +117,9 @@ export const controllerSteps: readonly NextStep[] = [
     command: "kubectl -n kube-system logs -l component=kube-controller-manager --tail=100",
   },
 ];
+
+/** For kubectl, to which a plain `workload` may be the type of scheduling.k8s.io. */
+export const WORKLOADS = "workloads.kueue.x-k8s.io";
 
 /** The name of Kueue's controller, and of its program. */
 export const KUEUE = "kueue";

@@ -1,4 +1,5 @@
 import type { Finding, FindingGroup, JobCounts } from "../findings/index.ts";
+import type { Step } from "../objects/index.ts";
 import type { AnswerBase, Query } from "../sources/index.ts";
 import type { OwnerName } from "./named-owner.ts";
 
@@ -10,12 +11,33 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly findings: readonly Finding[];
   /** Number of pending findings by check, with or without `?all`. Missing if there is none. */
   readonly young?: Readonly<Record<string, number>>;
+  /** The oldest 20 of them, with or without `?all`. Missing if there is none. */
+  readonly youngProblems?: readonly YoungProblem[];
   /** Causes that several findings share, the most frequent first. */
   readonly groups: readonly FindingGroup[];
   /** The Jobs with the name or the owner in the request, if it had one. */
   readonly jobs?: readonly JobView[];
   /** The objects that match the owner in the request, if it had one. */
   readonly owners?: readonly OwnerName[];
+  /** The pods with the name in the request, if it had one. */
+  readonly pods?: readonly PodView[];
+}
+
+export type YoungProblem = Pick<Finding, "object" | "check" | "message">;
+
+/** A pod that was selected by its name, whether or not it has a finding. */
+export interface PodView {
+  readonly namespace: string;
+  readonly name: string;
+  readonly owner: Finding["owner"] | null;
+  /** Null if it cannot be decoded. */
+  readonly phase: string | null;
+  /** False if its events were not read. */
+  readonly hasEvents: boolean;
+  /** As in `JobView`. */
+  readonly failures: readonly string[];
+  /** What has happened to it, the oldest first. `step` is null for a warning whose reason is not known. */
+  readonly story: readonly { readonly at: string | null; readonly step: Step | null; readonly text: string }[];
 }
 
 /** A Job that was selected by its name, whether or not it has a finding. */
@@ -25,8 +47,16 @@ export interface JobView {
   readonly owner: Finding["owner"] | null;
   /** Where it counts in `counts`. */
   readonly state: keyof JobCounts["counts"];
-  /** The reason and message of its condition Failed. */
+  /** The reason and message of its condition Failed, or else of FailureTarget. */
   readonly failure: string | null;
+  /** Only if it is. It counts as running unless a queue holds it. */
+  readonly suspended?: true;
+  /** How many pods should run now. Only if the Job runs. */
+  readonly wantedPods?: number;
+  /** Only if there are any. */
+  readonly failedIndexes?: string;
+  /** How its containers have failed, one line each. Only if there are any. */
+  readonly failures?: readonly string[];
   /** The counts in its status. Null if it cannot be decoded. */
   readonly pods: Readonly<Record<"active" | "succeeded" | "failed", number>> | null;
   readonly timeline: Finding["timeline"];
@@ -37,6 +67,8 @@ export interface JobsQuery extends Query {
   readonly name?: string | undefined;
   /** `NAME` or `KIND/NAME` of a CronJob, of another owner of Jobs, or of any object with a finding. */
   readonly owner?: string | undefined;
+  /** The name of a pod. Only a list or a dump that has evaluated it can answer, and other sources use `owner`. */
+  readonly pod?: string | undefined;
   /** Include pending findings. */
   readonly all?: boolean;
   /** UIDs of Jobs that cannot be called healthy, although the source has read them. */

@@ -1,6 +1,6 @@
 // jobs/: which Jobs, CronJobs, pods, leases and owners are stuck or have failed.
 // Start with jobs.ts, then evaluation/evaluate-object.ts and evaluation/evaluator.ts.
-export type { JobsAnswer, JobsQuery, JobView } from "./answer.ts";
+export type { JobsAnswer, JobsQuery, JobView, PodView, YoungProblem } from "./answer.ts";
 export { evaluateObject, type Evaluation } from "./evaluation/evaluate-object.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";
 export type { JobsEvaluation } from "./evaluation/evaluation.ts";
@@ -10,7 +10,7 @@ export type { LiveOptions } from "./evaluation/groups.ts";
 export { LiveEvaluation } from "./evaluation/live.ts";
 export { LookupReader } from "./evaluation/lookups.ts";
 export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";
-export { evaluateDump, evaluateLeases, evaluateList } from "./evaluation/once.ts";
+export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
 export { Findings } from "./evaluation/open-findings.ts";
 export { EvaluationControllers } from "./evaluation/reconcilers.ts";
 export { Jobs } from "./jobs.ts";

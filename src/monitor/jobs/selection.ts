@@ -2,23 +2,21 @@ import { compareText } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
-  isUndecodable,
   type Job,
   type KubeObject,
   parseLabelSelector,
   resources,
 } from "../../runtime/kube/index.ts";
-import { countJobs, countYoung, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
-import { conditionOf } from "../objects/index.ts";
+import { byAge, countJobs, countYoung, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
 import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
-import type { JobsAnswer, JobsQuery, JobView } from "./answer.ts";
-import { timelineOf } from "./evaluation/evaluate-object.ts";
+import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { ownerMatcher, type OwnerName } from "./named-owner.ts";
+import { jobViewOf, podViewOf } from "./views.ts";
 
 type Selected = Omit<JobsAnswer, keyof AnswerBase>;
 
-type Selection = Omit<Selected, "young" | "groups">;
+type Selection = Omit<Selected, "young" | "youngProblems" | "groups">;
 
 interface Evaluated {
   /** Includes the pending ones. */
@@ -26,6 +24,8 @@ interface Evaluated {
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
 }
+
+const MAX_YOUNG = 20;
 
 /** Whether it selects by more than namespaces. */
 export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
@@ -37,11 +37,22 @@ export function select(source: Source, evaluated: Evaluated, query: JobsQuery): 
   const { findings, ...selected } = selectAll(source, evaluated, query);
   const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
   const young = countYoung(findings);
-  return { ...selected, findings: listed, ...(Object.keys(young).length > 0 && { young }), groups: groupsOf(findings) };
+  const youngProblems = findings
+    .filter(({ state }) => state === "pending")
+    .sort(byAge)
+    .slice(0, MAX_YOUNG)
+    .map(({ object, check, message }) => ({ object, check, message }));
+  return {
+    ...selected,
+    findings: listed,
+    ...(youngProblems.length > 0 && { young, youngProblems }),
+    groups: groupsOf(findings),
+  };
 }
 
 function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Selection {
-  const { namespaces = [], selector, name, owner } = query;
+  const { namespaces = [], selector, name, owner, pod } = query;
+  if (pod !== undefined && source.isOnce) return selectPods(source, evaluated, namespaces, pod);
   if (owner !== undefined) return selectOwners(source, evaluated, namespaces, owner);
   if (selector || name !== undefined) return selectObjects(source, evaluated, query);
   const findings = evaluated.findings.filter(({ object }) => isInNamespaces(namespaces, object.namespace));
@@ -95,7 +106,7 @@ function selectObjects(
     selector === undefined && kind === "Job" && own === name && isInNamespaces(namespaces, namespace);
   const findings = all.filter(({ object }) => uids.has(object.uid) || isNamed(object));
   return {
-    ...(name !== undefined && { jobs: jobs.map((job) => viewOf(job, source, { findings, isUnread })) }),
+    ...(name !== undefined && { jobs: jobs.map((job) => jobViewOf(job, source, findings, isUnread)) }),
     objects: counts.byPlural(),
     ...countJobs(jobs, findings, isUnread),
     findings,
@@ -125,30 +136,23 @@ function selectOwners(source: Source, evaluated: Evaluated, namespaces: readonly
   const findings = all.filter(({ object }) => uids.has(object.uid));
   return {
     owners: [...owners].toSorted(([a], [b]) => compareText(a, b)).map(([, owner]) => owner),
-    jobs: jobs.map((job) => viewOf(job, source, { findings, isUnread })),
+    jobs: jobs.map((job) => jobViewOf(job, source, findings, isUnread)),
     objects: { jobs: jobs.length, pods: pods.length },
     ...countJobs(jobs, findings, isUnread),
     findings,
   };
 }
 
-function uidsOf(objects: readonly DeepReadonly<KubeObject>[]): ReadonlySet<string> {
-  return new Set(objects.map(({ metadata }) => metadata.uid));
+function selectPods(source: Source, evaluated: Evaluated, namespaces: readonly string[], name: string): Selection {
+  const pods = source
+    .list(resources.pods)
+    .filter(({ metadata }) => metadata.name === name && isInNamespaces(namespaces, metadata.namespace));
+  const uids = uidsOf(pods);
+  const findings = evaluated.findings.filter(({ object }) => uids.has(object.uid));
+  const views = pods.map((pod) => podViewOf(pod, source));
+  return { pods: views, objects: { jobs: 0, pods: pods.length }, ...countJobs([], [], evaluated.isUnread), findings };
 }
 
-function viewOf(job: DeepReadonly<Job>, source: Source, { findings, isUnread }: Omit<Evaluated, "keptJobs">): JobView {
-  const { namespace = "", name } = job.metadata;
-  const owner = controllerOf(job);
-  const { counts } = countJobs([job], findings, isUnread);
-  const [state] = Object.entries(counts).find(([, count]) => count > 0) as [JobView["state"], number];
-  const known = { namespace, name, owner: owner ? { kind: owner.kind, name: owner.name } : null, state };
-  if (isUndecodable(job)) return { ...known, failure: null, pods: null, timeline: [] };
-  const failure = conditionOf(job, "Failed");
-  const { active = 0, succeeded = 0, failed = 0 } = job.status;
-  return {
-    ...known,
-    failure: [failure?.reason, failure?.message].filter(Boolean).join(": ") || null,
-    pods: { active, succeeded, failed },
-    timeline: timelineOf(resources.jobs, job, { podsOf: (uid) => source.podsOf(uid, namespace) }),
-  };
+function uidsOf(objects: readonly DeepReadonly<KubeObject>[]): ReadonlySet<string> {
+  return new Set(objects.map(({ metadata }) => metadata.uid));
 }

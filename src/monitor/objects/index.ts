@@ -1,8 +1,9 @@
 // objects/: what Jobs, pods, CronJobs, leases and owners say about their state.
 // Start with cluster/cluster-view.ts, which is all that a check can read.
+export { memoryClause } from "./causes/containers.ts";
 export { annotationNames } from "./cluster/annotations.ts";
 export { pullProblem } from "./causes/images.ts";
-export { autoscalerRefusal, NO_VICTIMS } from "./causes/scheduling.ts";
+export { autoscalerRefusal, NO_VICTIMS, withTaints } from "./causes/scheduling.ts";
 export { stepsForCause } from "./causes/steps.ts";
 export {
   type ClusterView,
@@ -15,7 +16,17 @@ export {
   type PodFailure,
   type Workload,
 } from "./cluster/cluster-view.ts";
-export { type ContainerExit, describeExit, stepsAfterExit, wordsAboutExit } from "./pod/container-exit.ts";
+export { countIndexes, hasIndexIn, indexOfPod, needsFailedIndex, wantedPods } from "./job/indexes.ts";
+export { retriesOf } from "./job/retries.ts";
+export {
+  describeExit,
+  type ExitExplanation,
+  exitOf,
+  explainExit,
+  type FailedRun,
+  stepAfterKill,
+  wordsAboutExit,
+} from "./pod/container-exit.ts";
 export { isTimeZone, Schedule } from "./cronjob/cron-schedule.ts";
 export { type CronJobRun, runOf, scheduledMs, timeOf } from "./cronjob/cronjob-run.ts";
 export {
@@ -33,7 +44,15 @@ export {
   presentFacts,
 } from "./cronjob/cronjob.ts";
 export { failureStreak } from "./cronjob/failure-streak.ts";
-export { describeFailure, lastCrashIn, needsEvents, remedyForEviction } from "./job/failure.ts";
+export {
+  conditionText,
+  describeFailure,
+  describePodFailure,
+  lastCrashIn,
+  needsEvents,
+  remedyForEviction,
+  whyPodFailed,
+} from "./job/failure.ts";
 export * from "./job/job.ts";
 export * from "./job/kueue.ts";
 export {
@@ -45,9 +64,9 @@ export {
   leaseClassOf,
   NODE_LEASES,
 } from "./cluster/lease.ts";
+export { entryOfEvent, type Step, type StoryEntry } from "./pod/entries.ts";
 export {
   graceEndOf,
-  hasLostNode,
   inGraceUntil,
   isTerminating,
   lingeringFacts,
@@ -55,9 +74,6 @@ export {
   type LingeringPod,
   lingeringPods,
   nextGraceEnd,
-  nodeCause,
-  nodeClause,
-  nodeOf,
 } from "./pod/lingering.ts";
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./job/manual-selector.ts";
 export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./cronjob/overdue-run.ts";
@@ -95,16 +111,22 @@ export {
   imagePullWork,
   lastMs,
   latestFirst,
-  LOOKUP_AFTER_MS,
+  lookupFrom,
   SLOW_WORK_MS,
 } from "./pod/events.ts";
-export { failureOf, laterFailure } from "./pod/failure.ts";
+export { decisiveFailure, failureOf, lastFailureIn } from "./pod/failure.ts";
+export { lostNodeOf, nextLookAtNodes } from "./pod/lost-node.ts";
+export { nodeClause, nodeOf, suspectNode } from "./pod/node.ts";
+export { type RestartingContainer, restartingContainers } from "./pod/restarts.ts";
+export { storyOf } from "./pod/story.ts";
 export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod/waiting.ts";
 export {
   byName,
   claimProblem,
+  containerOf,
   endOf,
   hasUnfinishedPods,
+  isLeaving,
   isNativeSidecar,
   isRunningNormally,
   isTracked,
@@ -115,7 +137,15 @@ export {
   unschedulablePods,
 } from "./pod/pod.ts";
 export * from "./job/rejected-pods.ts";
-export { EVENTS_SETTLE_MS, evictionsOf, lastWordsIn, ROUTINE_REASONS, stemOf, stemOfEvent } from "./job/run-events.ts";
+export {
+  EVENTS_SETTLE_MS,
+  eventsOfName,
+  evictionsOf,
+  lastWordsIn,
+  ROUTINE_REASONS,
+  stemOf,
+  stemOfEvent,
+} from "./job/run-events.ts";
 export { historyAround, historyOf, runsOf } from "./job/run-history.ts";
 export { hasOnlyRandomName, isOwnerless, namePrefixOf, seriesOf } from "./job/series.ts";
 export { Snapshot } from "./cluster/snapshot.ts";

@@ -68,8 +68,16 @@ export const scheduler: Profile = {
   controllerFrom: "spec.schedulerName",
   // The API server itself writes the reason SchedulingGated.
   reconciled: ["spec.nodeName", "status.conditions[type=PodScheduled].reason!=SchedulingGated"],
-  // The scheduler holds a pod back without a condition until its ResourceClaims exist.
-  paused: ["spec.schedulingGates", "spec.resourceClaims", "status.phase=Failed", "status.phase=Succeeded"],
+  // The scheduler writes no condition while it waits for a pod's ResourceClaims, its volumes or the rest of its gang.
+  paused: [
+    "spec.schedulingGates",
+    "spec.resourceClaims",
+    "spec.schedulingGroup",
+    "spec.volumes[*].persistentVolumeClaim",
+    "spec.volumes[*].ephemeral",
+    "status.phase=Failed",
+    "status.phase=Succeeded",
+  ],
   lease: "kube-system/kube-scheduler",
   tested: true,
 };

@@ -28,6 +28,10 @@ export interface Field {
   readonly required?: boolean;
   /** Keys of a map that are not kept, because they are large and unused. */
   readonly drop?: readonly string[];
+  /** The values of a map are quantities, such as `32Mi`. In protobuf, each is a message around its text. */
+  readonly hasQuantities?: boolean;
+  /** For a list of messages whose fields JSON inlines: the number of the message that holds them in protobuf. */
+  readonly inlined?: number;
 }
 
 export type FieldSpec = Omit<Field, "name">;
@@ -80,6 +84,11 @@ export function messages<M>(number: number, nested: Shape<M>): FieldSpec {
 /** A map from string to string. */
 export function map(number: number, drop: readonly string[] = []): FieldSpec {
   return { number, type: "map", repeated: false, pointer: false, drop };
+}
+
+/** A map from string to quantity. */
+export function quantities(number: number): FieldSpec {
+  return { ...map(number), hasQuantities: true };
 }
 
 const ownerReferenceShape: Shape<OwnerReference> = shape<OwnerReference>({

@@ -170,12 +170,16 @@ function writeMessage(writer: Writer, number: number, shape: Shape<unknown>, obj
   writer.ldelim();
 }
 
-function writeValue(writer: Writer, { type, number, shape }: Field, value: unknown): void {
+function writeValue(writer: Writer, field: Field, value: unknown): void {
+  const { type, number, shape, inlined } = field;
   if (type === "string") startField(writer, number).string(value as string);
   else if (type === "int") writeInteger(writer, number, value as number);
   else if (type === "bool") writeInteger(writer, number, value === true ? 1 : 0);
-  else if (type === "map") writeMap(writer, number, value as Readonly<Record<string, string>>);
-  else if (type === "message") writeMessage(writer, number, shape as Shape<unknown>, value as object);
+  else if (type === "map") writeMap(writer, field, value as Readonly<Record<string, string>>);
+  else if (inlined !== undefined) {
+    writeMessage(startField(writer, number).fork(), inlined, shape as Shape<unknown>, value as object);
+    writer.ldelim();
+  } else if (type === "message") writeMessage(writer, number, shape as Shape<unknown>, value as object);
   else writeTime(writer, number, value as string);
 }
 
@@ -186,8 +190,16 @@ function writeUnset(writer: Writer, field: Field): void {
 }
 
 /** Encodes a map as messages of key and value, sorted by key. */
-function writeMap(writer: Writer, number: number, map: Readonly<Record<string, string>>): void {
-  for (const key of Object.keys(map).sort()) writePair(writer, number, key, map[key] ?? "");
+function writeMap(writer: Writer, { number, hasQuantities }: Field, map: Readonly<Record<string, string>>): void {
+  for (const key of Object.keys(map).sort()) {
+    if (hasQuantities) writeQuantity(writer, number, key, map[key]);
+    else writePair(writer, number, key, map[key] ?? "");
+  }
+}
+
+function writeQuantity(writer: Writer, number: number, key: string, value: string | number = ""): void {
+  startField(startField(writer, number).fork(), 1).string(key);
+  startField(startField(writer, 2).fork(), 1).string(String(value)).ldelim().ldelim();
 }
 
 /** Encodes seconds and nanoseconds. */

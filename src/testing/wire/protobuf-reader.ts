@@ -48,14 +48,18 @@ function readInto(object: Fields, field: Field, raw: Raw): void {
   const { name } = field;
   if (field.type === "map") {
     const map = (object[name] ??= {}) as Record<string, string>;
-    const entry = new Map([...fieldsIn(raw.bytes)].map(({ number, bytes }) => [number, text(bytes)]));
-    map[entry.get(1) ?? ""] = entry.get(2) ?? "";
+    const value = partOf(raw.bytes, 2);
+    map[text(partOf(raw.bytes, 1))] = text(field.hasQuantities ? partOf(value, 1) : value);
     return;
   }
   const value = valueOf(field, raw);
   if (field.repeated) object[name] = [...((object[name] ?? []) as unknown[]), value];
   // A plain field with a zero value was not set.
   else if (field.pointer || !ZEROS.has(value)) object[name] = value;
+}
+
+function partOf(message: Uint8Array, number: number): Uint8Array {
+  return [...fieldsIn(message)].findLast((raw) => raw.number === number)?.bytes ?? new Uint8Array();
 }
 
 const ZEROS: ReadonlySet<unknown> = new Set(["", 0, false, undefined]);
@@ -69,6 +73,7 @@ function valueOf(field: Field, { integer, bytes }: Raw): unknown {
     case "bool":
       return integer !== 0;
     case "message":
+      if (field.inlined !== undefined) throw new UnknownFieldError(`unknown field ${field.number}`);
       return readFields(bytes, field.shape as Shape<unknown>);
     default:
       return timeIn(bytes, field.type === "microTime" ? 6 : 0);

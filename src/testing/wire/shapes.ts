@@ -29,18 +29,15 @@ export const objectShapes: Readonly<
 > = builtInShapes();
 
 function builtInShapes(): typeof objectShapes {
-  const container = untyped({
-    name: string(1),
-    image: string(2),
+  const pod = shapeOf(resources.pods);
+  const container = extend(nested(nested(pod, "spec"), "containers"), {
     command: strings(3),
     args: strings(4),
     env: messages(7, untyped({ name: string(1), value: string(2) })),
     terminationMessagePath: string(13),
     imagePullPolicy: string(14),
     terminationMessagePolicy: string(20),
-    restartPolicy: optionalString(24),
   });
-  const pod = shapeOf(resources.pods);
   const podSpec = extend(
     nested(pod, "spec"),
     { dnsPolicy: string(6) },

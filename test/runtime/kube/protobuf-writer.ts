@@ -35,7 +35,10 @@ function encodeField(field: Field, value: unknown, arrange: Arrange): Parts {
   if (field.repeated) return (value as unknown[]).map((item) => encodeValue(field, item, arrange));
   if (field.type !== "map") return [encodeValue(field, value, arrange)];
   return Object.entries(value as Record<string, string>).map(([key, text]) =>
-    bytesField(field.number, Buffer.concat(arrange([bytesField(1, key), bytesField(2, text)]))),
+    bytesField(
+      field.number,
+      Buffer.concat(arrange([bytesField(1, key), bytesField(2, field.hasQuantities ? bytesField(1, text) : text)])),
+    ),
   );
 }
 
@@ -47,8 +50,10 @@ function encodeValue(field: Field, value: unknown, arrange: Arrange): Buffer {
     case "time":
     case "microTime":
       return bytesField(field.number, Buffer.concat(arrange(timeParts(value as string))));
-    case "message":
-      return bytesField(field.number, encode(field.shape as Shape<unknown>, value as object, arrange));
+    case "message": {
+      const message = encode(field.shape as Shape<unknown>, value as object, arrange);
+      return bytesField(field.number, field.inlined === undefined ? message : bytesField(field.inlined, message));
+    }
     default:
       return bytesField(field.number, value as string);
   }

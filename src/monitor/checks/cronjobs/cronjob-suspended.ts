@@ -1,5 +1,5 @@
 import type { CronJob } from "../../../runtime/kube/index.ts";
-import { CRONJOB_SUSPENDED, infoAfter, kubectl, nameOf, patchCronJob, quoted, rfc3339 } from "../../findings/index.ts";
+import { changes, CRONJOB_SUSPENDED, infoAfter, kubectl, nameOf, quoted, rfc3339 } from "../../findings/index.ts";
 import { annotationNames, isTemplate, lastRun } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
@@ -37,7 +37,7 @@ export const cronJobSuspended: Check<CronJob> = {
           text: "Find out who suspended it.",
           command: kubectl(cronJob)`get cronjob ${metadata.name} -o yaml --show-managed-fields`,
         },
-        patchCronJob(cronJob, "Resume it.", { suspend: false }),
+        changes.resumeCronJob(cronJob),
       ],
     };
   },

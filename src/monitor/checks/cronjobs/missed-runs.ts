@@ -1,10 +1,10 @@
 import type { CronJob, DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import {
   bySince,
+  changes,
   firstSeen,
   latestOf,
   nameOf,
-  patchCronJob,
   quoted,
   readEvents,
   type Since,
@@ -58,12 +58,7 @@ export const missedRuns: Check<CronJob> = {
         eventLine(first.event),
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", startingDeadlineSeconds ${startingDeadlineSeconds ?? "not set"}`,
       ],
-      next: [
-        patchCronJob(cronJob, "Set startingDeadlineSeconds, so that old runs no longer count as missed.", {
-          startingDeadlineSeconds: 600,
-        }),
-        readEvents("CronJob", cronJob),
-      ],
+      next: [readEvents("CronJob", cronJob), changes.setStartingDeadline(cronJob)],
     };
   },
 };

@@ -1,16 +1,23 @@
 import type { CronJob, DeepReadonly } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
+  changes,
   nameOf,
   type NextStep,
-  patchCronJob,
   quoted,
   readEvents,
+  readLog,
   rfc3339,
-  runByHand,
   warningAfter,
 } from "../../findings/index.ts";
-import { observedFacts, ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "../../objects/index.ts";
+import {
+  activeRuns,
+  type ClusterView,
+  observedFacts,
+  ttlOf,
+  type UnsuccessfulRuns,
+  unsuccessfulRuns,
+} from "../../objects/index.ts";
 
 export const noSuccess: Check<CronJob> = {
   id: "no-success",
@@ -23,7 +30,7 @@ export const noSuccess: Check<CronJob> = {
   explanation:
     "The history limit or a TTL deletes failed Jobs, and `concurrencyPolicy: Replace` deletes a run that is still active when the next one is due. No failed Job remains, but `status.lastSuccessfulTime` falls behind `status.lastScheduleTime`. The finding ends when a run succeeds.",
   remedy: [
-    "If `Replace` deletes the runs, set `concurrencyPolicy: Forbid` or a longer interval.",
+    "If `Replace` deletes the runs, read the log of the active one. If it only needs more time, set `concurrencyPolicy: Forbid` or a longer interval.",
     "Otherwise keep the next failed Job: set `failedJobsHistoryLimit` to 1 or more, and remove or increase `ttlSecondsAfterFinished`.",
     "To see the failure now, use `kubectl create job NAME --from=cronjob/CRONJOB` and read the log of that Job.",
   ],
@@ -37,7 +44,7 @@ export const noSuccess: Check<CronJob> = {
     const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
     if (!runs) return undefined;
     const { since, count, successMs, deletedBy } = runs;
-    const { why, step } = explain(cronJob, deletedBy);
+    const { why, steps } = explain(cronJob, deletedBy, cluster);
     const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;
     return {
       reason: deletedBy === "replace" ? "RunsReplaced" : "RunsDeleted",
@@ -47,34 +54,38 @@ export const noSuccess: Check<CronJob> = {
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(lastScheduleTime)}, lastSuccessfulTime ${quoted(lastSuccessfulTime) || "not set"}`,
         `runs that were due, and whose Jobs no longer exist: ${count}`,
       ],
-      next: [step, readEvents("CronJob", cronJob)],
+      next: steps,
     };
   },
 };
 
 interface Explanation {
   readonly why: string;
-  readonly step: NextStep;
+  readonly steps: readonly NextStep[];
 }
 
-function explain(cronJob: DeepReadonly<CronJob>, deletedBy: UnsuccessfulRuns["deletedBy"]): Explanation {
+function explain(
+  cronJob: DeepReadonly<CronJob>,
+  deletedBy: UnsuccessfulRuns["deletedBy"],
+  cluster: ClusterView,
+): Explanation {
+  const events = readEvents("CronJob", cronJob);
   if (deletedBy === "replace") {
+    const logs = activeRuns(cronJob, cluster).flatMap(({ job }) => (job?.status.ready ? readLog(job) : []));
     return {
       why: "concurrencyPolicy Replace deletes each one that is still active when the next is due",
-      step: patchCronJob(cronJob, "Let a run finish: use Forbid, or a longer interval.", {
-        concurrencyPolicy: "Forbid",
-      }),
+      steps: [...logs.slice(0, 1), events, changes.forbidOverlap(cronJob)],
     };
   }
   if (deletedBy === "historyLimit") {
     return {
       why: "failedJobsHistoryLimit 0 deletes the failed Jobs",
-      step: patchCronJob(cronJob, "Keep the next failed Job, so that it shows why.", { failedJobsHistoryLimit: 1 }),
+      steps: [events, changes.keepFailedJob(cronJob)],
     };
   }
   const ttl = ttlOf(cronJob);
   return {
     why: ttl === undefined ? "their Jobs were deleted" : `ttlSecondsAfterFinished ${ttl} deletes the failed Jobs`,
-    step: runByHand(cronJob, "Start a run, and read its log."),
+    steps: [events, changes.runByHand(cronJob, "Start a run, and read its log.")],
   };
 }

@@ -2,11 +2,12 @@ import { formatDuration, omitUndefined } from "../../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 import {
+  changes,
   firstLines,
   kubectl,
   nameOf,
-  quoted,
   type NextStep,
+  quoted,
   type RawFinding,
   readEvents,
   readLog,
@@ -33,7 +34,7 @@ const info: CheckInfo = {
   title: "Previous run blocks the CronJob",
   description: "An unfinished run blocks the next one (`concurrencyPolicy: Forbid`).",
   detects: "`concurrencyPolicy` is `Forbid`, a run is active, and a later run is due but has not started.",
-  healthyCase: "The active run has not taken longer than the longest earlier run that still exists.",
+  healthyCase: "The active run has not taken much longer than the longest earlier run that still exists.",
   explanation:
     "The CronJob starts no run while another one is active. That run hangs or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. If the active Job runs and has no other problem, it gets this finding too, as `info`.",
   remedy: [
@@ -43,7 +44,7 @@ const info: CheckInfo = {
   ],
   thresholds: warningAfter(CONTROLLER_GRACE_MS),
   severity:
-    "warning 10s after the next run was due, but not before the active run has taken longer than the longest earlier run",
+    "warning 10s after the next run was due, but not before the active run has taken 10% and at least 30s longer than the longest earlier run",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/101584",
     "https://github.com/kubernetes/kubernetes/issues/128358",
@@ -139,9 +140,7 @@ function timesOf({
 function stepsForRunning(job: DeepReadonly<Job>): readonly NextStep[] {
   return [
     readLog(job),
-    {
-      text: "If it hangs, delete it, and set activeDeadlineSeconds in the CronJob.",
-      command: kubectl(job)`delete job ${job.metadata.name}`,
-    },
+    changes.deleteJob(job, "If it hangs"),
+    { text: "Set activeDeadlineSeconds in the CronJob, so that such a run ends by itself." },
   ];
 }

@@ -2,16 +2,17 @@ import { compareText, formatDuration, omitUndefined } from "../../../runtime/bas
 import type { CronJob, DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import {
   bySince,
+  changes,
   controllerCause,
   controllerSteps,
   criticalAfter,
   kubectl,
   nameOf,
+  printObject,
   quoted,
   type RawFinding,
   readEvents,
   rfc3339,
-  runByHand,
   type Since,
   sinceIn,
   warningAfter,
@@ -114,7 +115,7 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", timeZone ${timeZone === undefined ? "not set" : `"${quoted(timeZone)}"`}`,
     ],
     next: [
-      { text: "Correct the schedule.", command: kubectl(cronJob)`edit cronjob ${name}` },
+      { text: "Correct the schedule where the CronJob comes from.", command: kubectl(cronJob)`get cronjob ${name}` },
       readEvents("CronJob", cronJob),
     ],
   };
@@ -165,15 +166,19 @@ function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: bool
     const next = [...controllerSteps, readEvents("CronJob", cronJob)];
     return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
   }
-  const { name } = cronJob.metadata;
   const seconds = cronJob.spec.startingDeadlineSeconds ?? 0;
   const deadline = seconds === 0 ? "0s" : formatDuration(seconds * 1_000);
   return {
     reason: "RunSkipped",
     message: `${due} missed its starting deadline of ${deadline}, and will not be made up`,
     next: [
-      runByHand(cronJob, "Start the run by hand, and then increase startingDeadlineSeconds."),
-      { text: "Increase startingDeadlineSeconds.", command: kubectl(cronJob)`edit cronjob ${name}` },
+      printObject(
+        "cronjob",
+        cronJob,
+        "Increase startingDeadlineSeconds where the CronJob comes from.",
+        ".spec.startingDeadlineSeconds",
+      ),
+      changes.runByHand(cronJob, "Start the missed run by hand."),
       ...controllerSteps,
     ],
   };

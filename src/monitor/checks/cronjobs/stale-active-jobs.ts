@@ -15,11 +15,11 @@ import {
 } from "../../objects/index.ts";
 import {
   bySince,
+  changes,
   controllerCause,
   controllerSteps,
   criticalAfter,
   firstLines,
-  kubectl,
   nameOf,
   printObject,
   quoted,
@@ -138,13 +138,9 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
 }
 
 function stepsFor(cronJob: DeepReadonly<CronJob>): RawFinding["next"] {
-  const { name } = cronJob.metadata;
   return [
     printObject("cronjob", cronJob, "Compare status.active with the Jobs.", ".status"),
-    {
-      text: "Change the CronJob, so that its controller reconciles it.",
-      command: kubectl(cronJob)`annotate cronjob ${name} reconcile=now --overwrite`,
-    },
+    changes.touchCronJob(cronJob),
     ...controllerSteps,
   ];
 }

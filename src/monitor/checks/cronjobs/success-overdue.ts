@@ -1,9 +1,9 @@
 import { formatDuration, parseDuration } from "../../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly } from "../../../runtime/kube/index.ts";
 import {
-  kubectl,
+  changes,
   nameOf,
-  patchCronJob,
+  printObject,
   quoted,
   type RawFinding,
   readEvents,
@@ -62,7 +62,7 @@ export const successOverdue: Check<CronJob> = {
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
       ],
       next: spec.suspend
-        ? [patchCronJob(cronJob, "Resume the CronJob.", { suspend: false }), events]
+        ? [{ ...events, text: "Check why the CronJob is suspended." }, changes.resumeCronJob(cronJob)]
         : [{ ...events, text: "Check what became of the last runs, and whether the schedule fits the limit." }],
     };
   },
@@ -79,7 +79,7 @@ function limitIn(text: string): number {
 }
 
 function invalidAnnotation(cronJob: DeepReadonly<CronJob>, created: Since): RawFinding {
-  const { name, annotations } = cronJob.metadata;
+  const { annotations } = cronJob.metadata;
   const text = quoted(annotations?.[succeedWithin]);
   return {
     reason: "InvalidSucceedWithin",
@@ -88,10 +88,8 @@ function invalidAnnotation(cronJob: DeepReadonly<CronJob>, created: Since): RawF
     message: `Annotation ${succeedWithin} is "${text}", but must be a positive duration such as 26h or 8d`,
     evidence: [`${nameOf("CronJob", cronJob)}: annotation ${succeedWithin} "${text}"`],
     next: [
-      {
-        text: "Set the longest time without a success.",
-        command: `${kubectl(cronJob)`annotate cronjob ${name}`} --overwrite ${succeedWithin}=26h`,
-      },
+      printObject("cronjob", cronJob, "Correct the annotation where the CronJob comes from.", ".metadata.annotations"),
+      changes.setSucceedWithin(cronJob, succeedWithin),
     ],
   };
 }

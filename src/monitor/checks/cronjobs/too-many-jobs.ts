@@ -2,10 +2,10 @@ import { compareText } from "../../../runtime/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
 import {
   bySince,
+  changes,
   describeObject,
   firstLines,
   nameOf,
-  patchCronJob,
   type Since,
   sinceIn,
   warningAfter,
@@ -63,10 +63,7 @@ export const tooManyJobs: Check<CronJob> = {
           ? `${jobs.length} Jobs have no ready pod`
           : `${jobs.length} finished Jobs exist, but the history limits are ${successful} successful and ${failed} failed ones`,
       evidence: firstLines(jobs.map(({ job }) => nameOf("Job", job))),
-      next: [
-        describeObject("job", first.job, "Check one of the Jobs."),
-        patchCronJob(cronJob, "Suspend the CronJob.", { suspend: true }),
-      ],
+      next: [describeObject("job", first.job, "Check one of the Jobs."), changes.suspendCronJob(cronJob)],
     };
   },
 };

@@ -1,25 +1,32 @@
 import { oneLine, pluralize } from "../../../runtime/base/index.ts";
-import type { Job } from "../../../runtime/kube/index.ts";
+import type { Condition, DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
   controllerCause,
   controllerSteps,
   criticalAfter,
   firstLines,
-  latestOf,
   nameOf,
+  printObject,
   type RawFinding,
+  readEvents,
+  rfc3339,
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
 import {
+  byName,
+  type ClusterView,
   conditionOf,
+  conditionText,
   graceEndOf,
   inGraceUntil,
   isTerminating,
   lingeringFacts,
   lingeringLine,
   lingeringPods,
+  lostNodeOf,
+  nextLookAtNodes,
   nodeClause,
   nodeOf,
 } from "../../objects/index.ts";
@@ -52,49 +59,85 @@ export function endingCheck(
 ): Omit<Check<Job>, "id" | "title" | "description" | "explanation" | "sources"> {
   const { interim, terminal, result } = ending;
   return {
-    detects: `The condition \`${interim}\` is True, \`${terminal}\` is missing, and no pod is within its grace period.`,
-    healthyCase: `Pods are within their grace period. The Job becomes \`${terminal}\` after the last one has terminated.`,
+    detects: `The condition \`${interim}\` is True, \`${terminal}\` is missing${result === "failed" ? "" : ", and no pod is within its grace period"}.`,
+    healthyCase: `${result === "failed" ? "The pods end within minutes" : "Pods are within their grace period"}. The Job becomes \`${terminal}\` after the last one has terminated.`,
     remedy: [
       "Find the pod that does not terminate, and check its node.",
       "If no pod is left, check that kube-controller-manager has a leader and can update the Job's status.",
     ],
     thresholds: criticalAfter(GRACE_MS),
-    severity: "critical after 5m. `PodsTerminating` is a warning",
+    severity: "critical after 5m, but only a warning if a pod is the reason",
     reasons: {
       PodsTerminating: `it has ${result}, but a pod does not terminate`,
+      ...(result === "failed" && { PodsEnding: "it has failed, but a pod is still within its grace period" }),
       UncountedPods: `it has ${result}, but its finished pods are not counted`,
       ConditionNotUpdated: `it has ${result}, but never gets the condition ${terminal}`,
     },
-    startsAt: (job, cluster, now) => inGraceUntil(cluster.podsOf(job.metadata.uid), now),
+    startsAt: (job, cluster, now) => nextLookAtNodes(cluster.podsOf(job.metadata.uid), now),
     evaluate(job, cluster, now) {
       const decided = conditionOf(job, interim);
+      const since = decided && sinceOf(decided.lastTransitionTime, `Job condition ${interim}`);
+      if (!decided || conditionOf(job, terminal)) return undefined;
       const pods = cluster.podsOf(job.metadata.uid);
-      if (!decided || conditionOf(job, terminal) || inGraceUntil(pods, now) !== undefined) return undefined;
-      const since = latestOf(
-        sinceOf(decided.lastTransitionTime, `Job condition ${interim}`),
-        ...pods.filter(isTerminating).map(graceEndOf),
-      );
-      if (!since) return undefined;
       const { succeeded = [], failed = [] } = job.status.uncountedTerminatedPods ?? {};
       const uncounted = succeeded.length + failed.length;
-      const lingering = lingeringPods(pods, now);
-      const [first] = lingering;
+      const line = `${nameOf("Job", job)}: ${interim}=True (${oneLine(decided.reason ?? "no reason")}), terminating ${job.status.terminating ?? 0}, uncounted ${uncounted}`;
+      const held = heldByPod(pods, cluster, now) ?? (result === "failed" ? inGrace(pods, decided, now) : undefined);
+      if (held) {
+        // The failure is as old as its condition, whatever its pods do.
+        const isOlder = result === "failed" && since && since.sinceMs < held.sinceMs;
+        return {
+          ...held,
+          ...(isOlder && since),
+          thresholds: warningAfter(GRACE_MS),
+          evidence: [line, ...held.evidence],
+        };
+      }
+      if (!since || inGraceUntil(pods, now) !== undefined) return undefined;
       return {
-        ...(first
-          ? {
-              reason: "PodsTerminating",
-              thresholds: warningAfter(GRACE_MS),
-              message: `${nameOf("Pod", first.pod)} still runs after its grace period${nodeClause(nodeOf(first.pod, cluster))}`,
-              ...lingeringFacts(first, nodeOf(first.pod, cluster)),
-            }
-          : { ...unrecorded(uncounted, terminal), next: controllerSteps, cause: controllerCause.job }),
+        ...unrecorded(uncounted, terminal),
+        next: controllerSteps,
+        cause: controllerCause.job,
         ...since,
-        evidence: [
-          `${nameOf("Job", job)}: ${interim}=True (${oneLine(decided.reason ?? "no reason")}), terminating ${job.status.terminating ?? 0}, uncounted ${uncounted}`,
-          ...firstLines(lingering.map(lingeringLine)),
-        ],
+        evidence: [line],
       };
     },
+  };
+}
+
+function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
+  const lost = lostNodeOf(pods, cluster, now);
+  if (lost) return { reason: "PodsTerminating", ...lost };
+  const lingering = inGraceUntil(pods, now) === undefined ? lingeringPods(pods, now) : [];
+  const [first] = lingering;
+  if (!first) return undefined;
+  const node = nodeOf(first.pod, cluster, first.sinceMs, now);
+  return {
+    reason: "PodsTerminating",
+    message: `${nameOf("Pod", first.pod)} still runs after its grace period${nodeClause(node)}`,
+    evidence: firstLines(lingering.map(lingeringLine)),
+    ...lingeringFacts(first, node),
+  };
+}
+
+/** A grace period may last hours, and nothing else shows the failure meanwhile. */
+function inGrace(
+  pods: readonly DeepReadonly<Pod>[],
+  failure: DeepReadonly<Condition>,
+  now: number,
+): RawFinding | undefined {
+  const untilMs = inGraceUntil(pods, now);
+  const pod = pods.filter((one) => isTerminating(one) && graceEndOf(one)?.sinceMs === untilMs).toSorted(byName)[0];
+  const since = sinceOf(failure.lastTransitionTime, "Job condition FailureTarget");
+  if (untilMs === undefined || !pod || !since) return undefined;
+  const text = "Let the process end at SIGTERM, or shorten the grace period where the Job comes from.";
+  return {
+    reason: "PodsEnding",
+    ...since,
+    untilMs,
+    message: `The Job has failed with ${conditionText(failure)}. ${nameOf("Pod", pod)} still runs, and may do so until ${rfc3339(untilMs)}`,
+    evidence: [lingeringLine({ pod, ...since })],
+    next: [printObject("pod", pod, text, ".spec.terminationGracePeriodSeconds"), readEvents("Pod", pod)],
   };
 }
 

@@ -2,7 +2,7 @@ import { oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import { firstLines, latestOf, nameOf, printObject, sinceOf, warningAfter } from "../../findings/index.ts";
-import { byName, graceEndOf, inGraceUntil, isTerminating, listPods, nodeCause } from "../../objects/index.ts";
+import { byName, graceEndOf, inGraceUntil, isTerminating, listPods, suspectNode } from "../../objects/index.ts";
 
 /** Keeps an object that was deleted with propagationPolicy Foreground until the garbage collector has deleted its dependents. */
 const FOREGROUND = "foregroundDeletion";
@@ -59,7 +59,7 @@ export const jobDeletionBlocked: Check<Job> = {
         printObject("job", job, "Check which finalizers remain.", ".metadata.finalizers"),
         listPods(job, "Check which pods remain."),
       ],
-      ...(custom !== undefined ? { cause: `finalizer ${finalizer}` } : unfinished ? nodeCause(unfinished) : {}),
+      ...(custom !== undefined ? { cause: `finalizer ${finalizer}` } : unfinished ? suspectNode(unfinished) : {}),
     };
   },
 };

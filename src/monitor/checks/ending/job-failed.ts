@@ -7,14 +7,13 @@ import {
   cronJobOf,
   describeFailure,
   EVENTS_SETTLE_MS,
-  failureOf,
   failureStreak,
   finishedSince,
   hasOnlyRandomName,
   historyAround,
   historyOf,
   isRunOfCronJob,
-  laterFailure,
+  lastFailureIn,
   namePrefixOf,
   needsEvents,
   presentFacts,
@@ -61,7 +60,7 @@ export const jobFailed: Check<Job> = {
     const since = condition && (finishedSince(job) ?? startedSince(job));
     if (!condition || !since || hasLaterRun(job, since.sinceMs, cluster)) return undefined;
     const pods = cluster.podsOf(job.metadata.uid);
-    const failure = pods.map(failureOf).reduce(laterFailure, cluster.lastFailureOf(job.metadata.uid));
+    const failure = lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid));
     const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
     const readsEvents = needsEvents({ condition, failure });
     const words = readsEvents ? cluster.lastWordsAbout(job) : undefined;

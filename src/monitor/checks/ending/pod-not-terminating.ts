@@ -1,13 +1,12 @@
-import type { Job, Pod } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 import {
   type ClusterView,
-  hasLostNode,
   lingeringFacts,
   lingeringLine,
-  type LingeringPod,
   lingeringPods,
-  nextGraceEnd,
+  lostNodeOf,
+  nextLookAtNodes,
   nodeClause,
   nodeOf,
 } from "../../objects/index.ts";
@@ -17,7 +16,8 @@ const info: CheckInfo = {
   id: "pod-not-terminating",
   title: "Pod does not terminate",
   description: "A pod still runs after its grace period, or its node is lost.",
-  detects: "The pod's `deletionTimestamp` is in the past and its containers run, or its phase is `Unknown`.",
+  detects:
+    "The pod's `deletionTimestamp` is in the past and its containers run. Or the node controller has marked or evicted the pod, and its node is not ready. That counts from the node's last heartbeat, and a warning that the Job had before then stays.",
   healthyCase:
     "The pod is within its grace period, which may last hours. `deletionTimestamp` is the end of that period, not the time of the deletion.",
   explanation:
@@ -44,24 +44,26 @@ const info: CheckInfo = {
 
 export const podNotTerminating: Check<Job> = {
   ...info,
-  startsAt: (job, cluster, now) => nextGraceEnd(cluster.podsOf(job.metadata.uid), now),
-  evaluate: (job, cluster, now) => findingOf(lingeringPods(cluster.podsOf(job.metadata.uid), now), cluster),
+  startsAt: (job, cluster, now) => nextLookAtNodes(cluster.podsOf(job.metadata.uid), now),
+  evaluate: (job, cluster, now) => findingOf(cluster.podsOf(job.metadata.uid), cluster, now),
 };
 
 /** For pods whose Job no longer exists. */
 export const podNotTerminatingOrphanPod: Check<Pod> = {
   ...info,
-  startsAt: (pod, _, now) => nextGraceEnd([pod], now),
-  evaluate: (pod, cluster, now) => findingOf(lingeringPods([pod], now), cluster),
+  startsAt: (pod, _, now) => nextLookAtNodes([pod], now),
+  evaluate: (pod, cluster, now) => findingOf([pod], cluster, now),
 };
 
-function findingOf(pods: readonly LingeringPod[], cluster: ClusterView): RawFinding | undefined {
+function findingOf(all: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
+  const lost = lostNodeOf(all, cluster, now);
+  if (lost) return { reason: "NodeLost", ...lost };
+  const pods = lingeringPods(all, now);
   const [first] = pods;
   if (!first) return undefined;
-  const node = nodeOf(first.pod, cluster);
-  const isLost = node ? node.problem !== undefined : hasLostNode(first.pod);
+  const node = nodeOf(first.pod, cluster, first.sinceMs, now);
   return {
-    reason: isLost ? "NodeLost" : "GracePeriodExceeded",
+    reason: "GracePeriodExceeded",
     message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
     pods: pods.map(({ pod }) => pod),
     evidence: firstLines(pods.map(lingeringLine)),

@@ -5,6 +5,7 @@ import {
   lingeringFacts,
   lingeringLine,
   lingeringPods,
+  lostNodeOf,
   nextGraceEnd,
   nodeClause,
   nodeOf,
@@ -42,17 +43,18 @@ export const podReplacement: Check<Job> = {
     const { podReplacementPolicy, podFailurePolicy } = job.spec;
     const waits = podReplacementPolicy === "Failed" || podFailurePolicy !== undefined;
     if (!waits || terminating === 0 || active > 0 || isSuspended(job)) return undefined;
-    const pods = lingeringPods(cluster.podsOf(job.metadata.uid), now);
+    const all = cluster.podsOf(job.metadata.uid);
+    const line = `${nameOf("Job", job)}: active 0, terminating ${terminating}, podReplacementPolicy ${podReplacementPolicy ?? "not set"}`;
+    const lost = lostNodeOf(all, cluster, now);
+    if (lost) return { reason: "NodeLost", ...lost, evidence: [line, ...lost.evidence] };
+    const pods = lingeringPods(all, now);
     const [first] = pods;
     if (!first) return undefined;
-    const node = nodeOf(first.pod, cluster);
+    const node = nodeOf(first.pod, cluster, first.sinceMs, now);
     return {
-      reason: node?.problem ? "NodeLost" : "GracePeriodExceeded",
+      reason: "GracePeriodExceeded",
       message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
-      evidence: [
-        `${nameOf("Job", job)}: active 0, terminating ${terminating}, podReplacementPolicy ${podReplacementPolicy ?? "not set"}`,
-        ...firstLines(pods.map(lingeringLine)),
-      ],
+      evidence: [line, ...firstLines(pods.map(lingeringLine))],
       ...lingeringFacts(first, node),
     };
   },

@@ -2,9 +2,9 @@ import { oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 import {
+  changes,
   firstLines,
   latestOf,
-  mergePatch,
   nameOf,
   printObject,
   type RawFinding,
@@ -104,6 +104,6 @@ function podLine(pod: DeepReadonly<Pod>): string {
 function stepsFor(pod: DeepReadonly<Pod>): RawFinding["next"] {
   return [
     printObject("pod", pod, "Check which finalizers the pod has.", ".metadata.finalizers"),
-    mergePatch("pod", pod, "Remove all of them, if there is no other one.", { metadata: { finalizers: null } }),
+    changes.removeFinalizers(pod),
   ];
 }

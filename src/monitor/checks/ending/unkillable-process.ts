@@ -52,7 +52,7 @@ function unkillableFrom([first]: readonly LingeringPod[]): number | undefined {
 function findingOf(pods: readonly LingeringPod[], cluster: ClusterView, now: number): RawFinding | undefined {
   const [first] = pods;
   if (!first || now - first.sinceMs < UNKILLABLE_AFTER_MS) return undefined;
-  const node = nodeOf(first.pod, cluster);
+  const node = nodeOf(first.pod, cluster, first.sinceMs, now);
   if (!node || node.problem) return undefined;
   return {
     reason: "UnkillableProcess",

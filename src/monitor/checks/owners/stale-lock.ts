@@ -1,5 +1,6 @@
 import { type DeepReadonly, isFinishedPod, type Lease, resources } from "../../../runtime/kube/index.ts";
 import {
+  changes,
   criticalAfter,
   kubectl,
   leaderCause,
@@ -152,7 +153,7 @@ function controlPlaneSteps(lease: DeepReadonly<Lease>): readonly NextStep[] {
 function holderSteps(lease: DeepReadonly<Lease>, pod: string): readonly NextStep[] {
   return [
     { text: "Read the log of the last leader, whose pod still runs.", command: kubectl(lease)`logs ${pod} --tail=100` },
-    { text: "If it hangs, delete its pod, so that another one can lead.", command: kubectl(lease)`delete pod ${pod}` },
+    changes.deleteLeader(lease, pod),
   ];
 }
 

@@ -1,11 +1,5 @@
 import { compareText, oneLine } from "../../../runtime/base/index.ts";
-import {
-  type ContainerStatus,
-  type DeepReadonly,
-  isFinishedPod,
-  type Job,
-  type Pod,
-} from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import {
   bySinceAndPod,
   firstLines,
@@ -14,16 +8,17 @@ import {
   readEvents,
   readLog,
   sinceIn,
-  sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
 import {
   type ClusterView,
-  describeExit,
-  isDeleting,
+  describePodFailure,
+  explainExit,
   podStart,
+  type RestartingContainer,
+  restartingContainers,
+  retriesOf,
   startedSince,
-  stepsAfterExit,
   wordsAboutExit,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
@@ -34,20 +29,25 @@ const MAX_FAILURES = 5;
 /** A `backoffLimit` from here on is never reached. */
 const UNREACHABLE_LIMIT = 1_000_000;
 
-/** The kubelet resets the restart backoff of a container that has run for ten minutes. */
-const RECOVERED_AFTER_MS = 10 * 60_000;
+/** The kubelet waits at most five minutes before a restart. After that, the crash no longer explains the container. */
+const RESTARTED_AFTER_MS = 10 * 60_000;
 
 /** The same work needs the same memory, so fewer restarts prove a loop. */
 const MAX_OOM_KILLS = 2;
+
+const RETRYING: Pick<RawFinding, "reason" | "pendingUntilMs"> = {
+  reason: "Retrying",
+  pendingUntilMs: Number.POSITIVE_INFINITY,
+};
 
 export const crashLoop: Check<Job> = {
   id: "crash-loop",
   title: "Job keeps crashing",
   description: "Containers or pods keep failing without reaching `backoffLimit`.",
   detects:
-    "A container has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods have failed, none has succeeded, and the Job does not reach its `backoffLimit`.",
+    "A container or a native sidecar has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods per parallel pod have failed since one last succeeded, whether or not a `podFailurePolicy` ignores that. From the first failure until then, the finding is pending with the reason `Retrying`.",
   healthyCase:
-    "A container succeeds after a few restarts, or has run for ten minutes since its last crash, and twice as long as before it.",
+    "A later pod has succeeded. Or the new attempt has run for ten minutes, and twice as long as the one that failed.",
   explanation:
     "The container fails each time, and is started again. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",
   remedy: [
@@ -60,10 +60,19 @@ export const crashLoop: Check<Job> = {
     "https://github.com/kubernetes/kubernetes/issues/54870",
     "https://github.com/kubevela/terraform-controller/pull/94",
   ],
-  reasons: { CrashLoop: "its container keeps crashing", PodsFailing: "its pods keep failing" },
+  reasons: {
+    CrashLoop: "its container keeps crashing",
+    PodsFailing: "its pods keep failing",
+    FailuresIgnored: "its pods keep failing, and its podFailurePolicy ignores that",
+    Retrying: "it has failed, and is tried again",
+  },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
-    return crashingContainer(cluster.podsOf(job.metadata.uid), cluster, now) ?? failingPods(job);
+    const pods = cluster.podsOf(job.metadata.uid);
+    const ofContainer = crashingContainer(pods, cluster, now);
+    if (ofContainer?.reason === "CrashLoop") return ofContainer;
+    const ofPods = failingPods(job, cluster, now);
+    return ofPods?.reason === RETRYING.reason ? (ofContainer ?? ofPods) : (ofPods ?? ofContainer);
   },
 };
 
@@ -73,57 +82,79 @@ function crashingContainer(
   now: number,
 ): RawFinding | undefined {
   const crashing = pods
-    .filter((pod) => !isDeleting(pod) && !isFinishedPod(pod))
-    .flatMap((pod) => {
-      const since = podStart(pod);
-      const status = pod.status.containerStatuses?.filter(isCrashing).toSorted(mostRestartsFirst)[0];
-      return since && status && now < recoveredAt(status) ? { pod, status, ...since } : [];
+    .flatMap(restartingContainers)
+    .flatMap((run) => {
+      const since = run.restarts + Number(!run.previous) > 1 ? podStart(run.pod) : (run.ended ?? podStart(run.pod));
+      return since && now < untilOf(run) ? { ...run, ...since } : [];
     })
-    .toSorted(bySinceAndPod);
+    .toSorted((a, b) => Number(isLoop(b)) - Number(isLoop(a)) || bySinceAndPod(a, b) || mostRestartsFirst(a, b));
   const [first] = crashing;
   if (!first) return undefined;
-  const exit = first.status.lastState?.terminated ?? {};
-  const words = wordsAboutExit(first.pod, exit, cluster);
+  const { what, ...steps } = explainExit(first, wordsAboutExit(first, cluster));
+  const name = oneLine(first.container);
   return {
-    reason: "CrashLoop",
+    ...(isLoop(first) ? { reason: "CrashLoop" } : RETRYING),
     ...sinceIn(first),
-    untilMs: Math.min(...crashing.map(({ status }) => recoveredAt(status))),
-    message: `Container ${oneLine(first.status.name)} keeps crashing, with ${first.status.restartCount} restarts${exit.exitCode ? `: it ${describeExit(exit, words)}` : ""}`,
+    untilMs: crashing.reduce((ms, run) => Math.min(ms, untilOf(run)), Number.POSITIVE_INFINITY),
+    message:
+      first.restarts > 1
+        ? `Container ${name} keeps crashing, with ${first.restarts} restarts${first.exit.exitCode ? `: it ${what}` : ""}`
+        : `Container ${name} ${first.exit.exitCode ? what : "has ended"}, and is started again`,
     pods: crashing.map(({ pod }) => pod),
-    evidence: firstLines(
-      crashing.map(({ pod, status: { name: container, restartCount, lastState } }) => {
-        const { exitCode = 0, reason = "" } = lastState?.terminated ?? {};
-        return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restartCount} restarts, last exit code ${exitCode} ${oneLine(reason)}`;
-      }),
-    ),
-    next: stepsAfterExit(first.pod, first.status.name, exit, true, words),
+    evidence: firstLines(crashing.map(restartLine)),
+    ...steps,
   };
 }
 
-function isCrashing({ restartCount = 0, state, lastState }: DeepReadonly<ContainerStatus>): boolean {
-  const crashed = (lastState?.terminated?.exitCode ?? 0) !== 0 || state?.waiting?.reason === "CrashLoopBackOff";
-  return restartCount > (lastState?.terminated?.reason === "OOMKilled" ? MAX_OOM_KILLS : MAX_FAILURES) && crashed;
+function isLoop({ restarts, exit }: RestartingContainer): boolean {
+  return restarts > (exit.reason === "OOMKilled" ? MAX_OOM_KILLS : MAX_FAILURES);
 }
 
-/** A container that crashes only after hours has not recovered before it has run much longer than last time. */
-function recoveredAt({ state, lastState }: DeepReadonly<ContainerStatus>): number {
-  const started = sinceOf(state?.running?.startedAt, "pod status: start of the container");
-  const { startedAt = "", finishedAt = "" } = lastState?.terminated ?? {};
-  // A container that could not start has the year 1970 as its start.
-  const lastRunMs = (Date.parse(startedAt) > 0 && Date.parse(finishedAt) - Date.parse(startedAt)) || 0;
-  return started ? started.sinceMs + Math.max(RECOVERED_AFTER_MS, 2 * lastRunMs) : Number.POSITIVE_INFINITY;
+function untilOf(run: RestartingContainer): number {
+  if (run.recoveredMs !== undefined) return run.recoveredMs;
+  return isLoop(run)
+    ? Number.POSITIVE_INFINITY
+    : (run.ended?.sinceMs ?? podStart(run.pod)?.sinceMs ?? 0) + RESTARTED_AFTER_MS;
 }
 
-function mostRestartsFirst(a: DeepReadonly<ContainerStatus>, b: DeepReadonly<ContainerStatus>): number {
-  return (b.restartCount ?? 0) - (a.restartCount ?? 0) || compareText(a.name, b.name);
+function mostRestartsFirst(a: RestartingContainer, b: RestartingContainer): number {
+  return b.restarts - a.restarts || compareText(a.container, b.container);
 }
 
-function failingPods(job: DeepReadonly<Job>): RawFinding | undefined {
+function restartLine({ pod, container, restarts, exit }: RestartingContainer): string {
+  return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restarts} restarts, last exit code ${exit.exitCode} ${exit.reason}`;
+}
+
+function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const { failed = 0, succeeded = 0 } = job.status;
+  const retries = retriesOf(job, cluster.podsOf(job.metadata.uid));
+  const endless = endlessFailures(job);
+  const failure = retries && now < retries.untilMs ? describePodFailure(retries.pod, job, cluster) : undefined;
+  if (!retries || !failure) return endless;
+  const { message, ...steps } = failure;
+  const first = { sinceMs: retries.firstMs, sinceSource: "end of the first failed pod" };
+  const isEndless = endless !== undefined || retries.failed > MAX_FAILURES * (job.spec.parallelism ?? 1);
+  const ignored = retries.areIgnored ? ", which the podFailurePolicy ignores" : "";
+  return {
+    ...steps,
+    ...(isEndless ? { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" } : RETRYING),
+    ...(succeeded === 0 && retries.failed > 1 ? (startedSince(job) ?? first) : first),
+    ...(endless && sinceIn(endless)),
+    untilMs: retries.untilMs,
+    message: `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${ignored}: ${message}`,
+    evidence: [
+      `${nameOf("Job", job)}: failed ${failed}, succeeded ${succeeded}, backoffLimit ${job.spec.backoffLimit ?? "not set"}`,
+    ],
+  };
+}
+
+/** Needs no pods, which may have been deleted. */
+function endlessFailures(job: DeepReadonly<Job>): RawFinding | undefined {
   const { backoffLimit = 0, backoffLimitPerIndex } = job.spec;
   const { failed = 0, succeeded = 0 } = job.status;
-  const since = startedSince(job);
   const isEndless = backoffLimit >= UNREACHABLE_LIMIT && backoffLimitPerIndex === undefined;
-  if (!isEndless || failed <= MAX_FAILURES || succeeded > 0 || !since) return undefined;
+  const since = isEndless && failed > MAX_FAILURES && succeeded === 0 ? startedSince(job) : undefined;
+  if (!since) return undefined;
   return {
     reason: "PodsFailing",
     ...since,

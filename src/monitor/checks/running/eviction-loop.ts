@@ -1,13 +1,5 @@
 import { type DeepReadonly, type Event, isFinishedPod, type Job } from "../../../runtime/kube/index.ts";
-import {
-  describeObject,
-  firstLines,
-  identifier,
-  infoAfter,
-  kubectl,
-  type NextStep,
-  quoted,
-} from "../../findings/index.ts";
+import { changes, firstLines, identifier, infoAfter, kubectl, type NextStep, quoted } from "../../findings/index.ts";
 import {
   type ClusterView,
   eventLine,
@@ -59,11 +51,11 @@ export const evictionLoop: Check<Job> = {
       message: `${index ? `The pod of index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
       evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
       next: [
-        protection(job, latest),
         {
           text: "Read who evicts the pods.",
           command: kubectl(job)`get events --field-selector reason=${identifier(latest.reason ?? "")}`,
         },
+        protection(job, latest),
         { text: "Save checkpoints, so that a new pod continues the work." },
       ],
     };
@@ -76,11 +68,7 @@ function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadon
     reason === "ScaleDown"
       ? "cluster-autoscaler.kubernetes.io/safe-to-evict=false"
       : /^Evicted pod\b/.test(message) && "karpenter.sh/do-not-disrupt=true";
-  if (!annotation) return describeObject("job", job, remedyForEviction({ message }));
-  return {
-    text: "Protect the running pods from the autoscaler, and add the annotation where the Job comes from.",
-    command: `${kubectl(job)`annotate pods -l job-name=${job.metadata.name}`} ${annotation}`,
-  };
+  return annotation ? changes.protectPods(job, annotation) : { text: remedyForEviction({ message }) };
 }
 
 /** Returns when a pod was last stopped or replaced, or -Infinity. Other Jobs are not worth a lookup. */

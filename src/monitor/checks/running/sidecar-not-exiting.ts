@@ -1,8 +1,10 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import {
+  type AgeThresholds,
   bySinceAndPod,
   firstLines,
+  infoAfter,
   kubectl,
   latestOf,
   nameOf,
@@ -12,14 +14,18 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
-  type ContainerExit,
-  describeExit,
+  exitOf,
+  explainExit,
+  type FailedRun,
   hasEnded,
-  isDeleting,
+  isLeaving,
   podStart,
-  stepsAfterExit,
+  wordsAboutExit,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
+
+/** Two explanations fit, so it raises no alert. */
+const MAY_WORK: AgeThresholds = infoAfter(60 * 60_000);
 
 export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
@@ -27,15 +33,16 @@ export const sidecarNotExiting: Check<Job> = {
   description: "The main container has finished, but a sidecar keeps the pod running.",
   detects: "One container of a pod has exited and does not restart, and another one still runs.",
   healthyCase:
-    "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes.",
+    "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes. Or the first container still runs, and has no word such as `proxy` or `agent` in its name: it probably does the work.",
   explanation:
     "A pod succeeds or fails only after all its containers have exited. The work has ended, but a proxy or an agent in the same pod runs forever, and so does the Job.",
   remedy: [
     "Make the sidecar native: an init container with `restartPolicy: Always`.",
     "Or stop it when the work is done. Service meshes have an endpoint for that.",
-    "Do not delete the pod: the Job would repeat the work. Stop the sidecar's process instead.",
+    "Neither delete the pod nor kill the sidecar: unless it exits with code 0, the pod fails and the Job repeats the work.",
   ],
   thresholds: warningAfter(5 * 60_000),
+  severity: "warning after 5m. `ContainerRunning` is info after 1h",
   sources: [
     "https://github.com/istio/istio/issues/6324",
     "https://github.com/istio/istio/issues/11045",
@@ -43,6 +50,7 @@ export const sidecarNotExiting: Check<Job> = {
   ],
   reasons: {
     SidecarRunning: "its main container has finished, but a sidecar still runs",
+    ContainerRunning: "one container has finished, and its first one still runs",
     ContainerFailed: "a container has failed, but another one keeps its pod running",
   },
   kubectlReasons: ["NotReady"],
@@ -50,47 +58,65 @@ export const sidecarNotExiting: Check<Job> = {
     const pods = cluster
       .podsOf(job.metadata.uid)
       .flatMap((pod) => podWithSidecar(pod) ?? [])
-      .toSorted(bySinceAndPod);
+      .toSorted((a, b) => Number(a.mayWork) - Number(b.mayWork) || bySinceAndPod(a, b));
     const [first] = pods;
     if (!first) return undefined;
-    const { name } = first.pod.metadata;
+    const { pod, failed } = first;
     const [sidecar = ""] = first.running;
-    const { failed } = first;
-    const ended = failed ? `${oneLine(failed.name)} ${describeExit(failed)}` : `${list(first.finished)} has finished`;
-    const command = kubectl(job)`logs ${name} -c ${sidecar} --tail=50`;
-    return {
-      reason: failed ? "ContainerFailed" : "SidecarRunning",
+    const explanation = failed && explainExit(failed, wordsAboutExit(failed, cluster));
+    const ended = explanation
+      ? `${oneLine(failed.container)} ${explanation.what}`
+      : `${list(first.finished)} has finished`;
+    const readLog = {
+      text: `Read the log of ${oneLine(sidecar)}, to see whether it still has work to do.`,
+      command: kubectl(job)`logs ${pod.metadata.name} -c ${sidecar} --tail=50`,
+    };
+    const facts = {
       ...sinceIn(first),
       message: `Container ${ended}, but ${list(first.running)} still runs`,
       evidence: firstLines(
-        pods.map(
-          ({ pod, finished, running }) => `${nameOf("Pod", pod)}: finished ${list(finished)}; running ${list(running)}`,
-        ),
+        pods.map((one) => `${nameOf("Pod", one.pod)}: finished ${list(one.finished)}; running ${list(one.running)}`),
       ),
+    };
+    if (first.mayWork)
+      return { ...facts, reason: "ContainerRunning", thresholds: MAY_WORK, isNormalWhileYoung: true, next: [readLog] };
+    return {
+      ...facts,
+      reason: failed ? "ContainerFailed" : "SidecarRunning",
       next: [
-        ...(failed ? stepsAfterExit(first.pod, failed.name, failed, false) : []),
+        ...(explanation?.next ?? []),
         {
-          text: `Stop the process of ${oneLine(sidecar)}, so that the Job can end. Deleting the pod would repeat the work.`,
-          command: kubectl(job)`exec ${name} -c ${sidecar} -- kill 1`,
+          text: `Make ${oneLine(sidecar)} a native sidecar where the Job comes from, or turn off its injection for Jobs.`,
+          command: `${kubectl(job)`get pod ${pod.metadata.name}`} -o jsonpath='${CONTAINER_STATES}'`,
         },
-        { text: "For later runs, make it a native sidecar, or turn off its injection for Jobs." },
-        { text: "If it may still have work to do, read its log.", command },
+        readLog,
+        {
+          text: "To end this run, let the sidecar exit with code 0, such as through its endpoint to quit. Any other code fails the pod, and the Job repeats the work.",
+        },
       ],
+      ...(explanation?.log && { log: explanation.log }),
     };
   },
 };
+
+const CONTAINER_STATES = '{range .status.containerStatuses[*]}{.name}{" "}{.state}{"\\n"}{end}';
+
+/** Whole words in the names of containers that are put before the main one. */
+const SIDECAR_NAME = /(?:^|-)(?:proxy|sidecar|agent|envoy|daprd)(?:-|$)/;
 
 interface PodWithSidecar extends Since {
   readonly pod: DeepReadonly<Pod>;
   /** Names of containers. */
   readonly finished: readonly string[];
   readonly running: readonly string[];
-  readonly failed: (ContainerExit & { readonly name: string }) | undefined;
+  readonly failed: FailedRun | undefined;
+  /** Only a helper has finished, as far as the order and the names of the containers show. */
+  readonly mayWork: boolean;
 }
 
 function podWithSidecar(pod: DeepReadonly<Pod>): PodWithSidecar | undefined {
   const { containerStatuses = [] } = pod.status;
-  if (containerStatuses.length < 2 || isDeleting(pod) || isFinishedPod(pod)) return undefined;
+  if (containerStatuses.length < 2 || isLeaving(pod) || isFinishedPod(pod)) return undefined;
   const finished = containerStatuses.filter((status) => hasEnded(pod, status));
   const running = containerStatuses.filter(({ state }) => state?.running);
   if (finished.length === 0 || running.length === 0) return undefined;
@@ -100,11 +126,15 @@ function podWithSidecar(pod: DeepReadonly<Pod>): PodWithSidecar | undefined {
   const since = latestOf(...ends) ?? podStart(pod);
   if (!since) return undefined;
   const [failed] = finished.flatMap(({ name, state }) =>
-    state?.terminated?.exitCode ? { name, ...state.terminated } : [],
+    state?.terminated?.exitCode
+      ? { pod, container: name, exit: exitOf(pod, name, state.terminated), previous: false }
+      : [],
   );
+  const main = pod.spec.containers?.find(({ name }) => !SIDECAR_NAME.test(name));
   return {
     pod,
     failed,
+    mayWork: !failed && running.some(({ name }) => name === main?.name),
     finished: finished.map(({ name }) => name),
     running: running.map(({ name }) => name),
     ...since,

@@ -1,5 +1,5 @@
 import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
-import { identifier, kubectl, mergePatch, nameOf, sinceOf, warningAfter } from "../../findings/index.ts";
+import { changes, identifier, kubectl, nameOf, sinceOf, warningAfter } from "../../findings/index.ts";
 import { podSelectorOf } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
@@ -44,11 +44,11 @@ export const tooManyPods: Check<Job> = {
       message: `The Job has ${unsuccessful.length} pods that have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
       evidence: [`${nameOf("Job", job)}: ${unsuccessful.length} pods, active ${active}, failed ${failed}`],
       next: [
-        mergePatch("job", job, "Suspend the Job.", { spec: { suspend: true } }),
         {
           text: "Check what happens to its pods.",
           command: kubectl(job)`get pods -l ${identifier(podSelectorOf(job))} --sort-by=.metadata.creationTimestamp`,
         },
+        changes.suspendJob(job),
       ],
     };
   },

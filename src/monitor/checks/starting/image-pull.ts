@@ -1,5 +1,6 @@
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import {
+  changes,
   describeObject,
   firstLines,
   kubectl,
@@ -12,10 +13,10 @@ import {
   type ClusterView,
   cronJobOf,
   gistOf,
-  latestFirst,
-  LOOKUP_AFTER_MS,
+  lookupFrom,
   pullProblem,
   stepsForCause,
+  storyOf,
   type WaitingContainer,
   waitingContainers,
   waitingLine,
@@ -65,9 +66,10 @@ export const imagePull: Check<Job> = {
   kubectlReasons: ["ErrImagePull", "BackOff", "RegistryUnavailable", "SignatureValidationFailed"],
   evaluate(job, cluster, now) {
     const waiting = waitingContainers(cluster.podsOf(job.metadata.uid), REASONS);
-    const [first] = waiting;
-    if (!first) return undefined;
-    const lookupMs = first.sinceMs + LOOKUP_AFTER_MS;
+    const [oldest] = waiting;
+    if (!oldest) return undefined;
+    const first = { ...oldest, image: failedImageOf(oldest) };
+    const lookupMs = lookupFrom(first.sinceMs, cluster);
     const error = errorInStatus(first) || (now < lookupMs ? "" : errorInEvents(first, cluster));
     // The name of an image may contain any of the words.
     const words = error.replaceAll(first.image || "\0", "");
@@ -98,8 +100,18 @@ function stepsIfCorrected(job: DeepReadonly<Job>, image: string, cluster: Cluste
   const [name, tag] = nameAndTag(image);
   const current = [...containers, ...initContainers].filter((one) => nameAndTag(one.image ?? "")[0] === name);
   if (current.length === 0 || current.some((one) => nameAndTag(one.image ?? "")[1] === tag)) return [];
-  const text = `Delete the Job: it keeps its old image, while its CronJob now has ${quoted(current[0]?.image)}.`;
-  return [{ text, command: kubectl(job)`delete job ${job.metadata.name}` }];
+  const text = `Compare the images: the Job keeps its old one, while its CronJob now has ${quoted(current[0]?.image)}.`;
+  return [
+    { text, command: kubectl(job)`get cronjobs,jobs -o wide` },
+    changes.deleteJob(job, "To let the next run use the new image"),
+  ];
+}
+
+/** The error of an image volume becomes the state of the container that mounts it. */
+function failedImageOf({ image, message }: WaitingContainer): string {
+  const named = /^(?:Back-off pulling|.{0,60}failed to pull and unpack) image "([^"]+)"/.exec(message)?.[1];
+  // The container runtime adds the registry and the tag to a short name.
+  return named === undefined || nameAndTag(named)[0] === nameAndTag(image)[0] ? image : quoted(named);
 }
 
 function nameAndTag(image: string): readonly [string, string] {
@@ -114,8 +126,6 @@ function errorInStatus({ message }: WaitingContainer): string {
 
 function errorInEvents({ pod, image }: WaitingContainer, cluster: ClusterView): string {
   const start = `Failed to pull image "${image}": `;
-  const [latest] = (cluster.eventsAbout(pod) ?? [])
-    .filter(({ message }) => message?.startsWith(start))
-    .sort(latestFirst);
-  return latest?.message?.slice(start.length) ?? "";
+  const { entries } = storyOf(pod, cluster.eventsAbout(pod));
+  return entries.findLast(({ message }) => message.startsWith(start))?.message.slice(start.length) ?? "";
 }

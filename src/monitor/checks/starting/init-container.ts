@@ -20,12 +20,17 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
+  type ClusterView,
+  containerOf,
   currentInitContainer,
-  describeExit,
-  isDeleting,
+  type ExitExplanation,
+  exitOf,
+  explainExit,
+  isLeaving,
   isNativeSidecar,
   podStart,
-  stepsAfterExit,
+  stepAfterKill,
+  storyOf,
   wordsAboutExit,
 } from "../../objects/index.ts";
 
@@ -58,26 +63,43 @@ export const initContainer: Check<Job> = {
       .toSorted(bySinceAndPod);
     const [first] = blocked;
     if (!first) return undefined;
-    const { name } = first.pod.metadata;
     const { name: container, state, lastState } = first.status;
-    const exit =
+    const ended =
       first.reason === "InitContainerRunning" || (state?.running && first.reason === "SidecarNotStarted")
         ? undefined
         : (state?.terminated ?? lastState?.terminated);
-    const words = exit && wordsAboutExit(first.pod, exit, cluster);
-    const command = kubectl(job)`logs ${name} -c ${container}`;
+    const run = ended && {
+      pod: first.pod,
+      container,
+      exit: exitOf(first.pod, container, ended),
+      previous: state?.running !== undefined,
+    };
+    const { what, ...steps } = run ? explainExit(run, wordsAboutExit(run, cluster)) : whileRunning(first, cluster);
     return {
       reason: first.reason,
       ...sinceIn(first),
-      message: `${PROBLEMS[first.reason](oneLine(container))}${exit ? `: it ${describeExit(exit, words)}` : ""}`,
+      message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),
-      next: exit
-        ? stepsAfterExit(first.pod, container, exit, state?.running !== undefined, words)
-        : [{ text: "Read the log of the init container.", command }, readEvents("Pod", first.pod)],
+      ...steps,
     };
   },
 };
+
+function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView): ExitExplanation {
+  const { name } = pod.metadata;
+  const log = { text: "Read the log of the init container.", command: kubectl(pod)`logs ${name} -c ${status.name}` };
+  const isProbed = reason === "SidecarNotStarted" && containerOf(pod, status.name)?.startupProbe !== undefined;
+  const failure =
+    isProbed &&
+    storyOf(pod, cluster.eventsAbout(pod)).entries.findLast(
+      ({ step, container }) => step === "probes" && container === status.name,
+    );
+  const probe = failure && stepAfterKill(pod, name, failure.message);
+  return probe
+    ? { what: "fails its startup probe", next: [probe, log] }
+    : { what: "", next: [log, readEvents("Pod", pod)] };
+}
 
 const PROBLEMS = {
   InitContainerCrashLoop: (name: string): string => `Init container ${name} keeps crashing`,
@@ -96,7 +118,7 @@ interface BlockedPod extends Since {
 
 /** Returns the pod if its current init container runs or crashes. */
 function blockedPod(pod: DeepReadonly<Pod>): BlockedPod | undefined {
-  const current = isDeleting(pod) || isFinishedPod(pod) ? undefined : currentInitContainer(pod);
+  const current = isLeaving(pod) || isFinishedPod(pod) ? undefined : currentInitContainer(pod);
   if (!current) return undefined;
   const statuses = pod.status.initContainerStatuses ?? [];
   const crashes = isCrashing(current);

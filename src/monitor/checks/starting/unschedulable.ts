@@ -8,12 +8,13 @@ import {
   NO_VICTIMS,
   stepsForCause,
   unschedulablePods,
+  withTaints,
 } from "../../objects/index.ts";
 import { firstLines, nameOf, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
 
 /** Pods with the same message have the same cause only if it does not depend on their selectors or affinities. */
 const ONE_OBSTACLE =
-  /^0\/\d+ nodes are available: \d+ (?:node\(s\) had )?(untolerated taint \{[^}]*\}|Insufficient [^\s,]+|Too many pods)\.$/;
+  /^0\/\d+ nodes are available: \d+ (?:node\(s\) had )?(untolerated taint \{[^}]*\}(?: or taint \{[^}]*\})*|Insufficient [^\s,]+|Too many pods)\.$/;
 
 export const unschedulable: Check<Job> = {
   id: "unschedulable",
@@ -25,7 +26,7 @@ export const unschedulable: Check<Job> = {
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
-    "Read the scheduler's message: it counts the nodes by the reason why they do not fit.",
+    "Read the scheduler's message: it counts the nodes by the reason why they do not fit. If it does not name the taints, the finding adds those of the nodes.",
     "Free or add nodes, or correct the requests, selectors or tolerations where the Job comes from.",
     "If it names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
     "If an autoscaler should have added a node, read its events and its status.",
@@ -41,7 +42,8 @@ export const unschedulable: Check<Job> = {
     const pods = unschedulablePods(job, cluster).filter(({ condition }) => !claimProblem(condition));
     const [first] = pods;
     if (!first) return undefined;
-    const why = quoted(first.condition.message?.replace(NO_VICTIMS, ""));
+    const message = withTaints(first.condition.message?.replace(NO_VICTIMS, "") ?? "", cluster);
+    const why = quoted(message);
     const obstacle = ONE_OBSTACLE.exec(why)?.[1];
     const events = cluster.eventsAbout(first.pod) ?? [];
     const refusal = autoscalerRefusal(events, { pod: first.pod });
@@ -57,7 +59,7 @@ export const unschedulable: Check<Job> = {
       ).concat(refusal?.line ?? []),
       next: [
         ...(refusal?.steps ?? []),
-        ...stepsForCause({ reason: "Unschedulable", message: first.condition.message }, { pod: first.pod }),
+        ...stepsForCause({ reason: "Unschedulable", message }, { pod: first.pod }),
         readEvents("Pod", first.pod),
       ],
     };

@@ -1,16 +1,16 @@
-import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
   claimProblem,
   type ClusterView,
   eventLine,
   gistOf,
-  lastMs,
-  latestFirst,
-  LOOKUP_AFTER_MS,
+  lookupFrom,
+  memoryClause,
   podStart,
   type PodStep,
   stepsForCause,
+  storyOf,
   unschedulablePods,
   waitingPods,
 } from "../../objects/index.ts";
@@ -57,7 +57,7 @@ export const volumeMount: Check<Job> = {
   kubectlReasons: ["ContainerCreating", "FailedScheduling", "FailedBinding", "ProvisioningFailed"],
   startsAt(job, cluster) {
     const [oldest] = startingPods(job, cluster);
-    return oldest && (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS;
+    return oldest && lookupFrom(oldest.since?.sinceMs ?? 0, cluster);
   },
   evaluate(job, cluster, now) {
     return unboundClaim(job, cluster) ?? failedMount(job, cluster, now);
@@ -83,17 +83,13 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
   };
 }
 
-const REASONS: ReadonlySet<string | undefined> = new Set(["FailedMount", "FailedAttachVolume"]);
-
-/** The kubelet sends these only after all volumes are mounted. */
-const LATER_STEPS: ReadonlySet<string | undefined> = new Set(["FailedCreatePodSandBox", "Pulling", "Pulled"]);
-
 /** The age of an event does not matter: a disk that another node holds is reported only once. */
 function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const starting = startingPods(job, cluster);
   const [oldest] = starting;
-  if (!oldest || now < (oldest.since?.sinceMs ?? 0) + LOOKUP_AFTER_MS) return undefined;
-  const events = volumeFailures(cluster.eventsAbout(oldest.pod) ?? []);
+  if (!oldest || now < lookupFrom(oldest.since?.sinceMs ?? 0, cluster)) return undefined;
+  const { open } = storyOf(oldest.pod, cluster.eventsAbout(oldest.pod));
+  const events = open.flatMap(({ step, event }) => (step === "volumes" && event ? event : []));
   const [latest] = events;
   const [first] = events.flatMap((event) => firstSeen(event) ?? []).toSorted(bySince);
   // An event from the future does not delay the finding.
@@ -101,34 +97,17 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   if (!latest || !since) return undefined;
   const { reason = "", message = "" } = latest;
   const disk = /(?:Multi-Attach error|Attach failed|Waiting for detach) for volume "([^"]+)"/.exec(message)?.[1];
+  const isAttaching = reason === "FailedAttachVolume";
   return {
-    reason,
+    reason: isAttaching ? reason : "FailedMount",
     ...since,
     ...(first && { untilMs: first.sinceMs }),
-    message: `A volume cannot be ${reason === "FailedMount" ? "mounted" : "attached"}: ${gistOf(message)}`,
+    message: `A volume cannot be ${isAttaching ? "attached" : "mounted"}${memoryClause(oldest.pod)}: ${gistOf(message)}`,
     pods: starting.map(({ pod }) => pod),
     evidence: firstLines(events.map(eventLine)),
     next: [...stepsForCause(latest, { pod: oldest.pod }), readEvents("Pod", oldest.pod)],
     ...(disk === undefined ? {} : { cause: `volume ${quoted(disk)}` }),
   };
-}
-
-/** Returns those that still hold, the most telling first. The kubelet's timeout names no cause. */
-function volumeFailures(all: readonly DeepReadonly<Event>[]): readonly DeepReadonly<Event>[] {
-  return all
-    .filter((event) => REASONS.has(event.reason) && !all.some((other) => resolves(other, event)))
-    .sort((a, b) => Number(isTimeout(a)) - Number(isTimeout(b)) || latestFirst(a, b));
-}
-
-function isTimeout({ message = "" }: DeepReadonly<Event>): boolean {
-  return message.startsWith("Unable to attach or mount");
-}
-
-function resolves(event: DeepReadonly<Event>, failure: DeepReadonly<Event>): boolean {
-  if (lastMs(event) < lastMs(failure)) return false;
-  const [volume = ""] = /volume "[^"]*"/.exec(failure.message ?? "") ?? [];
-  const isAttached = event.reason === "SuccessfulAttachVolume" && event.message?.includes(volume) === true;
-  return LATER_STEPS.has(event.reason) || (isAttached && failure.reason === "FailedAttachVolume");
 }
 
 /** Returns scheduled pods without a sandbox, the oldest first. */

@@ -1,10 +1,10 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { conditionOf, isUnadmitted, kueueWaitOf, type Workload, workloadFrom, WORKLOADS } from "../../objects/index.ts";
+import { conditionOf, isUnadmitted, kueueWaitOf, type Workload, workloadFrom } from "../../objects/index.ts";
 import {
+  changes,
   describeObject,
-  mergePatch,
   nameOf,
   nextAfter,
   type NextStep,
@@ -13,6 +13,7 @@ import {
   shell,
   sinceOf,
   warningAfter,
+  WORKLOADS,
 } from "../../findings/index.ts";
 import { kueueSilence, kueueSilentFrom } from "./kueue-silence.ts";
 
@@ -61,11 +62,12 @@ export const kueueInadmissible: Check<Job> = {
     if (!obstacle) return undefined;
     const { condition, step, ...text } = obstacle;
     const changed = sinceOf(condition?.lastTransitionTime, `Workload condition ${condition?.type}`);
+    const read = describeObject(WORKLOADS, workload, "Check the Workload.");
     return {
       ...text,
       ...(changed && changed.sinceMs > sinceMs ? changed : { sinceMs, sinceSource }),
       evidence: [`${nameOf("Workload", workload)}: ${condition ? conditionText(condition) : "spec.active false"}`],
-      next: [step, describeObject(WORKLOADS, workload, "Check the Workload.")],
+      next: text.reason === "Deactivated" ? [read, step] : [step, read],
     };
   },
 };
@@ -87,7 +89,7 @@ function deactivation(workload: DeepReadonly<Workload>): Obstacle {
     reason: "Deactivated",
     message: `The Workload is deactivated${/^\w/.test(why) ? ": " : ""}${why}`,
     condition,
-    step: mergePatch(WORKLOADS, workload, "Activate the Workload if the Job should run.", { spec: { active: true } }),
+    step: changes.activateWorkload(workload),
   };
 }
 

@@ -9,16 +9,17 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { type ClusterView, conditionOf, finishedSince, type Workload, WORKLOADS } from "../../objects/index.ts";
+import { type ClusterView, conditionOf, finishedSince, type Workload } from "../../objects/index.ts";
 import {
+  changes,
   describeObject,
-  kubectl,
   latestOf,
   nameOf,
   type RawFinding,
   type Since,
   sinceOf,
   warningAfter,
+  WORKLOADS,
 } from "../../findings/index.ts";
 
 export const kueueQuotaLeak: Check<Workload> = {
@@ -61,7 +62,7 @@ function leakOf(
   owner: DeepReadonly<OwnerReference>,
   job: DeepReadonly<Job> | null,
 ): Omit<RawFinding, keyof Since> {
-  const { namespace = "", name, finalizers = [] } = workload.metadata;
+  const { namespace = "", finalizers = [] } = workload.metadata;
   const jobName = `Job ${oneLine(keyOf({ namespace, name: owner.name }))}`;
   const clusterQueue = oneLine(workload.status.admission?.clusterQueue ?? "");
   return {
@@ -73,10 +74,7 @@ function leakOf(
         ? `${jobName}: condition ${conditionOf(job, "Complete", "Failed")?.type}`
         : `${jobName}: not found with UID ${oneLine(owner.uid)}`,
     ],
-    next: [
-      describeObject(WORKLOADS, workload, "Check the Workload."),
-      { text: "Delete it to release its quota.", command: kubectl(workload)`delete ${WORKLOADS} ${name}` },
-    ],
+    next: [describeObject(WORKLOADS, workload, "Check the Workload."), changes.deleteWorkload(workload)],
     ...(clusterQueue ? { cause: `clusterqueue ${clusterQueue}` } : {}),
   };
 }

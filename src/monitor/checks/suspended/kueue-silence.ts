@@ -11,16 +11,16 @@ import {
   type Since,
   sinceOf,
   warningAfter,
+  WORKLOADS,
 } from "../../findings/index.ts";
 import {
   type ClusterView,
-  lacksStatus,
   type KueueWait,
   kueueWaitOf,
+  lacksStatus,
   lookupResources,
   needsOwnWorkload,
   type Workload,
-  WORKLOADS,
 } from "../../objects/index.ts";
 import { noAnswer } from "../controller-checks.ts";
 

@@ -1,8 +1,16 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { describeObject, nameOf, READ_KUEUE_LOG, readEvents, sinceOf, warningAfter } from "../../findings/index.ts";
-import { ADMISSION_GATE, conditionOf, kueueWaitOf, workloadFrom, WORKLOADS } from "../../objects/index.ts";
+import {
+  describeObject,
+  nameOf,
+  READ_KUEUE_LOG,
+  readEvents,
+  sinceOf,
+  warningAfter,
+  WORKLOADS,
+} from "../../findings/index.ts";
+import { ADMISSION_GATE, conditionOf, kueueWaitOf, workloadFrom } from "../../objects/index.ts";
 
 export const kueueSuspended: Check<Job> = {
   id: "kueue-suspended",

@@ -1,6 +1,6 @@
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { conditionOf, kueueWaitOf, MULTIKUEUE, type Workload, workloadFrom, WORKLOADS } from "../../objects/index.ts";
+import { conditionOf, kueueWaitOf, MULTIKUEUE, type Workload, workloadFrom } from "../../objects/index.ts";
 import {
   describeObject,
   latestOf,
@@ -10,6 +10,7 @@ import {
   type Since,
   sinceOf,
   warningAfter,
+  WORKLOADS,
 } from "../../findings/index.ts";
 
 export const multikueueSync: Check<Job> = {

@@ -8,17 +8,16 @@ import {
   conditionSince,
   hasAdmissionGate,
   isUnadmitted,
-  lacksStatus,
   type KueueWait,
   kueueWaitOf,
+  lacksStatus,
   ownerEvents,
   type OwnerObject,
   type OwnerRules,
   waitOf,
   type Workload,
-  WORKLOADS,
 } from "../../objects/index.ts";
-import { infoAfter, kubectl, nameOf, quoted } from "../../findings/index.ts";
+import { infoAfter, kubectl, nameOf, quoted, WORKLOADS } from "../../findings/index.ts";
 
 const info: CheckInfo = {
   id: "queued",

@@ -9,7 +9,7 @@ import {
   suspendedSince,
   workloadFrom,
 } from "../../objects/index.ts";
-import { infoAfter, kubectl, mergePatch, nameOf, quoted, type RawFinding, warningAfter } from "../../findings/index.ts";
+import { changes, infoAfter, kubectl, nameOf, quoted, type RawFinding, warningAfter } from "../../findings/index.ts";
 
 export const suspended: Check<Job> = {
   id: "suspended",
@@ -51,7 +51,7 @@ export const suspended: Check<Job> = {
       ],
       next: [
         { text: "Find out who suspended it.", command: kubectl(job)`get job ${name} -o yaml --show-managed-fields` },
-        mergePatch("job", job, "Resume it.", { spec: { suspend: false } }),
+        changes.resumeJob(job),
       ],
     };
   },

@@ -11,6 +11,7 @@ import {
 } from "../../findings/index.ts";
 import {
   attemptsFrom,
+  missingPodsClause,
   type Rejection,
   rejectionFacts,
   rejectionOf,
@@ -30,7 +31,8 @@ export const admissionDenied: Check<Job> = {
   id: "admission-denied",
   title: "Admission rejects the Job's pods",
   description: "A webhook, admission policy, Pod Security level or LimitRange rejects the Job's pods.",
-  detects: "The Job has no pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
+  detects:
+    "The Job lacks some or all of its pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
   healthyCase: "A webhook restarts, and the next attempt of the Job controller succeeds.",
   explanation:
     "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. A failure, such as a timeout, is reported for 15 minutes after its last event, and then by `no-pods`.",
@@ -70,7 +72,7 @@ export const admissionDenied: Check<Job> = {
     return {
       ...finding,
       ...rejectionFacts(rejection),
-      message: `${message}${why && `: ${why}`}`,
+      message: `${missingPodsClause(job)}${message}${why && `: ${why}`}`,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       ...(rejection.by === "webhookFailed" ? {} : { thresholds: DENIED }),
     };

@@ -1,6 +1,6 @@
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { type ClusterView, endOf, startedSince } from "../../objects/index.ts";
+import { type ClusterView, countIndexes, endOf, startedSince } from "../../objects/index.ts";
 import { latestOf, nameOf, printObject, quoted, readEvents, type Since, warningAfter } from "../../findings/index.ts";
 
 export const indexesBlocked: Check<Job> = {
@@ -52,16 +52,6 @@ function stoppedSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number)
   const { completedIndexes = "", failedIndexes = "", failed = 0 } = job.status;
   const token = `${completedIndexes} ${failedIndexes} ${failed}`;
   return cluster.unchangedSince(job, "indexes", token, now);
-}
-
-/** Counts the indexes in a list such as `1,3-5,7`. Ignores invalid parts. */
-function countIndexes(text: string): number {
-  let count = 0;
-  for (const part of text.split(",")) {
-    const [, from, to = from] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(part) ?? [];
-    if (from !== undefined) count += Math.max(0, Number(to) - Number(from) + 1);
-  }
-  return count;
 }
 
 function limitsLine({ spec }: DeepReadonly<Job>): string {

@@ -1,21 +1,24 @@
 import { oneLine } from "../../../runtime/base/index.ts";
-import type { Job } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
   attemptsFrom,
+  missingPodsClause,
   quotaCause,
   rejectionFacts,
   rejectionOf,
   requiredResources,
   stepsForCause,
 } from "../../objects/index.ts";
-import { quoted, readEvents, warningAfter } from "../../findings/index.ts";
+import { infoAfter, quoted, readEvents, warningAfter } from "../../findings/index.ts";
+
+const WARNING_MS = 5 * 60_000;
 
 export const quotaExceeded: Check<Job> = {
   id: "quota-exceeded",
   title: "Quota blocks the Job's pods",
   description: "A ResourceQuota rejects the Job's pods.",
-  detects: "The Job has no pods, and its `FailedCreate` events name a ResourceQuota.",
+  detects: "The Job lacks some or all of its pods, and its `FailedCreate` events name a ResourceQuota.",
   healthyCase: "The quota was exceeded for a short time. There are no new events, and the Job has an active pod.",
   explanation:
     "The Job controller retries forever, and no condition of the Job reports the problem. Rejected pods do not count toward `backoffLimit`.",
@@ -24,7 +27,8 @@ export const quotaExceeded: Check<Job> = {
     "Delete unused objects, or raise the quota.",
     "If the quota requires requests or limits that the pod does not have, add them where the Job comes from.",
   ],
-  thresholds: warningAfter(5 * 60_000),
+  thresholds: warningAfter(WARNING_MS),
+  severity: "warning after 5m. Only info while some pods run, unless the Job is Indexed and runs all its pods at once",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/90124",
     "https://github.com/kubernetes/kubernetes/issues/45213",
@@ -42,12 +46,19 @@ export const quotaExceeded: Check<Job> = {
     return {
       reason: "QuotaDenied",
       ...rejectionFacts(rejection),
-      message: `ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
+      ...(takesTurns(job) && { thresholds: infoAfter(WARNING_MS) }),
+      message: `${missingPodsClause(job)}ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       ...quotaCause(namespace, quota),
     };
   },
 };
+
+/** Each pod that ends makes room for the next. Only the pods of an Indexed Job can know of each other, and so wait for each other. */
+function takesTurns({ spec, status }: DeepReadonly<Job>): boolean {
+  const { completionMode, parallelism = 1, completions = 1 } = spec;
+  return (status.active ?? 0) > 0 && (completionMode !== "Indexed" || parallelism < completions);
+}
 
 /** Omits the usage, which changes with every other pod of the namespace. */
 function shortage(words: string): string {

@@ -1,14 +1,15 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { attemptsFrom, rejectionFacts, rejectionOf, stepsForCause } from "../../objects/index.ts";
+import { attemptsFrom, missingPodsClause, rejectionFacts, rejectionOf, stepsForCause } from "../../objects/index.ts";
 import { readEvents, warningAfter } from "../../findings/index.ts";
 
 export const serviceAccountMissing: Check<Job> = {
   id: "service-account-missing",
   title: "Job's ServiceAccount is missing",
   description: "The pod template names a ServiceAccount that does not exist.",
-  detects: "The Job has no pods, and its `FailedCreate` events say that the ServiceAccount is not found.",
+  detects:
+    "The Job lacks some or all of its pods, and its `FailedCreate` events say that the ServiceAccount is not found.",
   healthyCase: "The ServiceAccount is created seconds after the Job, and the pods follow.",
   explanation:
     "The API server rejects each pod. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`.",
@@ -29,7 +30,7 @@ export const serviceAccountMissing: Check<Job> = {
     return {
       reason: "ServiceAccountMissing",
       ...rejectionFacts(rejection),
-      message: `ServiceAccount ${account} does not exist`,
+      message: `${missingPodsClause(job)}ServiceAccount ${account} does not exist`,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       cause: `serviceaccount ${account}`,
     };

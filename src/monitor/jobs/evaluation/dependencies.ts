@@ -11,7 +11,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { hasStarted, type LabelRef, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
+import { hasStarted, type LabelRef, lookupResources, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
 
 /**
  * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
@@ -31,6 +31,10 @@ export function byOwner(type: Type, uid: string): Dependency {
 
 export function byLabel(type: Type, { namespace, label, value }: LabelRef): Dependency {
   return `${typeKey(type)} ${namespace} ${label}=${value}`;
+}
+
+export function byType(type: Type): Dependency {
+  return `${typeKey(type)} *`;
 }
 
 const EVENTS_ABOUT = `${typeKey(resources.events)} about `;
@@ -61,6 +65,7 @@ function startedSeriesOf(job: DeepReadonly<Job>): string | undefined {
 function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [byName(resource, object.metadata)];
+  if (resource === lookupResources.nodes) all.push(byType(resource));
   const owner = typeKey(resource) === JOB ? startedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
   if (owner !== undefined) all.push(byOwner(resource, owner));
   if (withLabels)

@@ -9,7 +9,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Check, type Silence, silenceOf, type Stage } from "../../checks/index.ts";
+import { type Check, type CheckInfo, type Silence, silenceOf, type Stage } from "../../checks/index.ts";
 import {
   ageSeconds,
   type AgeThresholds,
@@ -53,7 +53,7 @@ export interface Evaluation {
 /**
  * Runs the checks on an object and returns at most one finding: the first that is old enough to count, or else the first pending one.
  * Within a stage, the first check that finds something ends the stage. A pending finding does not end the evaluation, because it may
- * disappear within seconds and must not hide one that is hours old.
+ * disappear within seconds and must not hide one that is hours old. Neither does a lost node.
  *
  * Pure, except that `cluster` remembers since when it observed states without an API timestamp.
  */
@@ -65,34 +65,66 @@ export function evaluateObject<T extends KubeObject>(
 ): Evaluation {
   const { object, order } = subject;
   const times: (number | undefined)[] = [];
-  let pending: Finding | undefined;
   const young: RawFinding[] = [];
+  let pending: Finding | undefined;
+  let silence: Judged | undefined;
   let isWhole = true;
   for (const stage of stagesOf(order, object, cluster)) {
-    const { checks } = stage;
-    for (const check of checks) {
-      const raw = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
-      // Only objects in dumps have invalid times.
-      if (!raw || Number.isNaN(raw.sinceMs)) {
-        times.push(check.startsAt?.(object, cluster, now));
-        continue;
-      }
-      const thresholds = thresholdsOf(raw, check, { object, cluster, rules });
-      times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
-      if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
-      const silence = silenceOf(raw.silencedBy ?? object, check.id, now);
-      const finding = findingOf(subject, check, raw, { cluster, now, thresholds, silence });
-      times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
-      if (finding.state !== "pending") {
-        return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
-      }
-      pending ??= finding;
-      young.push(raw);
-      isWhole &&= check === checks.at(-1);
-      break;
+    const judged = firstFinding(subject, stage, { cluster, now, rules, young, times });
+    if (!judged) continue;
+    const { finding, raw, check } = judged;
+    const counts = finding.state !== "pending";
+    if (counts && !raw.isSilence && (!silence || countedAt(judged, silence.raw.sinceMs))) {
+      return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
+    if (counts && raw.isSilence) silence ??= judged;
+    pending ??= finding;
+    if (!raw.isSilence) young.push(raw);
+    isWhole &&= check === stage.checks.at(-1);
   }
-  return { finding: pending, dueAt: nextAfter(now, times), isWhole };
+  return { finding: silence?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
+}
+
+interface Judged {
+  readonly check: Pick<CheckInfo, "id">;
+  readonly raw: RawFinding;
+  readonly thresholds: AgeThresholds;
+  readonly finding: Finding;
+}
+
+interface Pass {
+  readonly cluster: ClusterView;
+  readonly now: number;
+  readonly rules: ThresholdRules;
+  /** What earlier checks have found. */
+  readonly young: readonly RawFinding[];
+  /** Receives the times at which the result may change. */
+  readonly times: (number | undefined)[];
+}
+
+function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>, pass: Pass): Judged | undefined {
+  const { object } = subject;
+  const { cluster, now, rules, young, times } = pass;
+  for (const check of stage.checks) {
+    const raw = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
+    // Only objects in dumps have invalid times.
+    if (!raw || Number.isNaN(raw.sinceMs)) {
+      times.push(check.startsAt?.(object, cluster, now));
+      continue;
+    }
+    const thresholds = thresholdsOf(raw, check, { object, cluster, rules });
+    times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
+    if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
+    const silence = silenceOf(raw.silencedBy ?? object, check.id, now);
+    times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
+    return { check, raw, thresholds, finding: findingOf(subject, check, raw, { cluster, now, thresholds, silence }) };
+  }
+  return undefined;
+}
+
+/** Whether it was a warning at this wall time already. */
+function countedAt({ raw, thresholds, finding }: Judged, ms: number): boolean {
+  return finding.severity !== "info" && severityAt(ms - raw.sinceMs, thresholds) !== undefined;
 }
 
 function lacksThreshold<T extends KubeObject>(
@@ -113,7 +145,11 @@ function thresholdsOf<T extends KubeObject>(
   );
 }
 
-function isLastToObserve<T extends KubeObject>(check: Check<T>, stage: Stage<T>, order: readonly Stage<T>[]): boolean {
+function isLastToObserve<T extends KubeObject>(
+  check: Judged["check"],
+  stage: Stage<T>,
+  order: readonly Stage<T>[],
+): boolean {
   return check === stage.checks.at(-1) && order.slice(order.indexOf(stage) + 1).every(({ stateless }) => stateless);
 }
 
@@ -180,7 +216,7 @@ function findingOf<T extends KubeObject>(
       ...silence.mistakes,
     ],
     next: raw.next,
-    ...omitUndefined({ cause: raw.cause, terminationMessage: raw.terminationMessage, log: raw.log }),
+    ...omitUndefined({ cause: raw.cause, node: raw.node, terminationMessage: raw.terminationMessage, log: raw.log }),
     ...silenceFields(silence),
   };
 }

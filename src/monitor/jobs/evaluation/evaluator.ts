@@ -1,7 +1,6 @@
 import {
   controllerOf,
   type DeepReadonly,
-  type Event,
   isFinishedJob,
   isUndecodable,
   type Job,
@@ -14,34 +13,14 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { removedJobOrder } from "../../checks/index.ts";
-import { type Finding, OBSERVED, observedAt, type Since, type ThresholdRules } from "../../findings/index.ts";
-import {
-  type ClusterView,
-  type Gap,
-  isExplainedByStatus,
-  type LabelRef,
-  type LastWords,
-  type ObjectReader,
-  type PodFailure,
-  podLabelOf,
-  stemOf,
-  typeOfOwner,
-  waitingPods,
-} from "../../objects/index.ts";
+import { type Finding, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
+import { type ClusterView, type Gap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
 import { changesOnlyReadyCount } from "../../sources/index.ts";
-import {
-  byLabel,
-  byName,
-  byOwner,
-  Dependencies,
-  type Dependency,
-  eventsAbout,
-  eventsByStem,
-  isAboutSuspect,
-} from "./dependencies.ts";
+import { Dependencies, type Dependency, isAboutSuspect } from "./dependencies.ts";
 import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
-import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
+import { EvaluationView } from "./evaluation-view.ts";
+import { type ObservedStates, StateObservation } from "./observed-states.ts";
 import type { Findings, TypeFindings } from "./open-findings.ts";
 import { RememberedEvents, type Warnings } from "./remembered-events.ts";
 import { RunMemory } from "./run-memory.ts";
@@ -270,155 +249,4 @@ function withoutAge(finding: Finding): Finding {
 function withNotes(finding: Finding, gaps: readonly Gap[]): Finding {
   const notes = new Set(gaps.flatMap(({ note }) => note ?? []));
   return notes.size === 0 ? finding : { ...finding, evidence: [...finding.evidence, ...notes] };
-}
-
-interface ViewParts extends Pick<EvaluatorOptions, "cronTimeZone"> {
-  readonly objects: ObjectReader;
-  readonly runs: RunMemory;
-  readonly events: RememberedEvents;
-  /** Undefined if the object is evaluated only once. */
-  readonly states?: StateObservation | undefined;
-  /** Wall time in milliseconds. */
-  readonly now: number;
-}
-
-/** The cluster as the checks see it during one evaluation. Records what the finding depends on. */
-class EvaluationView implements ClusterView {
-  readonly gaps: Gap[] = [];
-  readonly cronTimeZone: string | undefined;
-  readonly #object: DeepReadonly<KubeObject>;
-  readonly #parts: ViewParts;
-  readonly #dependencies: Set<Dependency> = new Set();
-  /** The other Jobs of the series, and their pods. */
-  readonly #siblings: Set<Dependency> = new Set();
-  #pods: Owned<Pod> | undefined;
-  #jobs: Owned<Job> | undefined;
-  #knowsPods = true;
-
-  constructor(object: DeepReadonly<KubeObject>, parts: ViewParts) {
-    this.cronTimeZone = parts.cronTimeZone;
-    this.#object = object;
-    this.#parts = parts;
-  }
-
-  /**
-   * Without the objects that the evaluated one owns: they always affect it. Jobs of the same series change how severe a finding is, but a
-   * healthy Job need not follow them.
-   */
-  dependencies(withSeries: boolean): ReadonlySet<Dependency> {
-    return withSeries && this.#siblings.size > 0
-      ? new Set([...this.#dependencies, ...this.#siblings])
-      : this.#dependencies;
-  }
-
-  observed(isWhole: boolean): ObservedStates | undefined {
-    return this.#parts.states?.result(isWhole && this.gaps.length === 0);
-  }
-
-  podsOf(uid: string): readonly DeepReadonly<Pod>[] {
-    if (uid !== this.#object.metadata.uid) {
-      (this.#siblings.size > 0 ? this.#siblings : this.#dependencies).add(byOwner(resources.pods, uid));
-    }
-    // Nearly every check reads the pods of its Job.
-    if (this.#pods?.owner !== uid) {
-      const cached = this.#parts.objects.podsOf(uid, this.#object.metadata.namespace);
-      const isUncached = cached.length === 0 && uid === this.#object.metadata.uid;
-      this.#pods = { owner: uid, list: isUncached ? this.#uncachedPods() : cached };
-    }
-    return this.#pods.list;
-  }
-
-  knowsPodsOf(uid: string): boolean {
-    return this.podsOf(uid).length > 0 || this.#knowsPods;
-  }
-
-  #uncachedPods(): readonly DeepReadonly<Pod>[] {
-    // Objects of other types lack the field.
-    const isManual = (this.#object as Partial<DeepReadonly<Job>>).spec?.manualSelector;
-    if (!isManual || !this.#parts.objects.uncachedPods) return [];
-    const job = this.#object as DeepReadonly<Job>;
-    const { namespace = "", uid } = job.metadata;
-    const label = isExplainedByStatus(job) ? undefined : podLabelOf(job);
-    const ref = label && { namespace, label: label[0], value: label[1] };
-    if (ref) this.#dependencies.add(byLabel(resources.pods, ref));
-    const pods = ref && this.#parts.objects.uncachedPods(ref, this.gaps);
-    this.#knowsPods = pods !== undefined;
-    return pods?.filter((pod) => controllerOf(pod)?.uid === uid) ?? [];
-  }
-
-  lastFailureOf(uid: string): PodFailure | undefined {
-    return this.#parts.runs.lastFailureOf(uid);
-  }
-
-  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
-    const { runs, objects, now } = this.#parts;
-    const read = runs.lastWordsAbout(job, now, () => objects.eventsOfRun(job, this.gaps));
-    // A failed lookup may be a long list, so only the next evaluation tries it again.
-    const hasFailed = this.gaps.some(({ note }) => note !== undefined);
-    if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));
-    return read?.words;
-  }
-
-  newestRunOf(series: string): number | undefined {
-    this.#siblings.add(byOwner(resources.jobs, series));
-    return this.#parts.runs.newestRunOf(series);
-  }
-
-  jobsOf(uid: string): readonly DeepReadonly<Job>[] {
-    if (uid !== this.#object.metadata.uid) this.#siblings.add(byOwner(resources.jobs, uid));
-    if (this.#jobs?.owner !== uid) {
-      this.#jobs = { owner: uid, list: this.#parts.objects.jobsOf(uid, this.#object.metadata.namespace) };
-    }
-    return this.#jobs.list;
-  }
-
-  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined {
-    this.#dependencies.add(byName(resource, ref));
-    return this.#parts.objects.find(resource, ref, this.gaps);
-  }
-
-  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
-    this.#dependencies.add(byLabel(resource, ref));
-    return this.#parts.objects.byLabel(resource, ref, this.gaps);
-  }
-
-  eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
-    this.#dependencies.add(eventsAbout(object.metadata.uid));
-    return this.#parts.events.complete(object.metadata.uid, this.#parts.objects.eventsAbout(object, this.gaps));
-  }
-
-  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
-    this.#dependencies.add(runEventsOf(job));
-    return this.#parts.objects.eventsOfRun(job, this.gaps);
-  }
-
-  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
-    const owner = controllerOf(object);
-    if (!owner) return undefined;
-    const { namespace } = object.metadata;
-    const found = this.#parts.objects.ownerOf(object);
-    // The owner may have no namespace.
-    if (!found?.metadata.namespace) this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
-    if (namespace) this.#dependencies.add(byName(typeOfOwner(owner), { namespace, name: owner.name }));
-    return found;
-  }
-
-  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
-    if (this.#parts.states) return observedAt(this.#parts.states.unchangedSince(what, token, now));
-    // A state ends when the object or its pods change.
-    return observedAt(newestTimeIn([object, this.podsOf(object.metadata.uid)], now));
-  }
-
-  seenSince(_object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
-    return this.#parts.states?.unchangedSince(what, token, now) ?? now;
-  }
-}
-
-function runEventsOf({ metadata: { namespace = "", name } }: DeepReadonly<Job>): Dependency {
-  return eventsByStem(namespace, stemOf(name));
-}
-
-interface Owned<T> {
-  readonly owner: string;
-  readonly list: readonly DeepReadonly<T>[];
 }

@@ -3,13 +3,13 @@ import type { Resource } from "../../../runtime/kube/index.ts";
 
 /**
  * Objects that a check needs and no cache holds: those with this name or label, the events about the object with this UID, or those
- * of the Jobs and pods whose names have this stem.
+ * of the Jobs and pods whose names have this stem. Or all objects of a type.
  */
 export interface Lookup {
   readonly resource: Resource;
   /** Undefined for cluster-scoped types. */
   readonly namespace: string | undefined;
-  readonly by: "name" | "label" | "about" | "stem";
+  readonly by: "name" | "label" | "about" | "stem" | "type";
   readonly label?: string;
   readonly value: string;
 }

@@ -29,6 +29,9 @@ import {
 import {
   type Gap,
   type LabelRef,
+  lookupResources,
+  type Node,
+  NODE_LEASES,
   type ObjectReader,
   ROUTINE_REASONS,
   stemOf,
@@ -37,7 +40,7 @@ import {
 } from "../../objects/index.ts";
 import { cachedScope, type CacheReader, describeUndecodable, pluralOf, type UnreadParts } from "../../sources/index.ts";
 import { lookupsTotal } from "../metrics.ts";
-import { byLabel, byName, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
+import { byLabel, byName, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
 
 /** Receives changed answers. */
@@ -278,12 +281,14 @@ function versionOf(answer: Answer): string {
 
 function dependencyOf({ resource, namespace = "", by, label = "", value }: Lookup): Dependency {
   if (by === "name") return byName(resource, { namespace, name: value });
+  if (by === "type") return byType(resource);
   if (by === "stem") return eventsByStem(namespace, value);
   return by === "label" ? byLabel(resource, { namespace, label, value }) : eventsAbout(value);
 }
 
 function lookupScope({ namespace, by, label, value }: Lookup): Scope {
   const scope = namespace === undefined ? {} : { namespace };
+  if (by === "type") return scope;
   if (by === "label") return { ...scope, labelSelector: `${label}=${value}` };
   const field = by === "name" ? "metadata.name" : "involvedObject.uid";
   return { ...scope, fieldSelector: `${field}=${value.replace(/[\\,=]/g, String.raw`\$&`)}` };
@@ -334,6 +339,7 @@ class Matches {
 function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): string | undefined {
   const { metadata } = object;
   if (by === "name") return metadata.name;
+  if (by === "type") return "";
   if (by === "stem") return stemOfEvent(object);
   if (by === "label") return metadata.labels?.[label];
   return (object as DeepReadonly<Event>).involvedObject?.uid;
@@ -368,9 +374,9 @@ export class ObjectsWithLookups implements ObjectReader {
   ): DeepReadonly<T> | null | undefined {
     const before = gaps.length;
     const cached = this.#cached.find(resource, ref, gaps);
-    // Only the pods of Jobs are listed, so another pod may exist, such as the holder of a lease.
-    const isKnown =
-      cached === null ? cachedScope(resource, ref.namespace).labelSelector === undefined : cached !== undefined;
+    // Only the pods of Jobs are listed, so another pod may exist, such as the holder of a lease. The leases of nodes are not listed.
+    const isListed = cachedScope(resource, ref.namespace).labelSelector === undefined && ref.namespace !== NODE_LEASES;
+    const isKnown = cached === null ? isListed : cached !== undefined;
     // With a new gap, the object is cached but cannot be decoded.
     if (isKnown || gaps.length > before) return cached;
     const found = this.#lookups.read<T>({ resource, namespace: ref.namespace, by: "name", value: ref.name }, gaps);
@@ -383,6 +389,13 @@ export class ObjectsWithLookups implements ObjectReader {
     gaps: Gap[] = [],
   ): readonly DeepReadonly<T>[] | undefined {
     return this.#cached.byLabel(resource, ref) ?? this.#lookups.read<T>({ resource, by: "label", ...ref }, gaps);
+  }
+
+  nodes(gaps: Gap[] = []): readonly DeepReadonly<Node>[] | undefined {
+    return this.#lookups.read<Node>(
+      { resource: lookupResources.nodes, namespace: undefined, by: "type", value: "" },
+      gaps,
+    );
   }
 
   eventsAbout({ metadata }: DeepReadonly<KubeObject>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {

@@ -5,41 +5,58 @@ import type { DumpSource, Leases, ListedSource } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
 import { evaluatedTypes } from "./evaluated-types.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
-import type { CheckOptions } from "./evaluator.ts";
+import { type CheckOptions, Evaluator } from "./evaluator.ts";
 import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import { OfflineEvaluation } from "./offline.ts";
-import { podsWithoutJob } from "./pods-without-job.ts";
+import { ownersInEvents } from "./owners-in-events.ts";
+import { namedPods, podsWithoutJob } from "./single-pods.ts";
 
 // Evaluations of objects that were seen once.
 
+export interface OnceOptions extends CheckOptions {
+  /** Evaluates only the pods with this name. */
+  readonly pod?: string | undefined;
+}
+
 /** Evaluates each object of a dump as of the time of its files. */
-export function evaluateDump(source: DumpSource, checks: CheckOptions): JobsEvaluation {
+export function evaluateDump(source: DumpSource, checks: OnceOptions): JobsEvaluation {
   const { snapshot, objects, ownerRules } = source;
   const types = evaluatedTypes(ownerRules).filter(({ resource }) => resource !== resources.pods);
   const evaluation = new OfflineEvaluation(snapshot, {
     ...checksOf(checks),
-    types: [...types, podsWithoutJob(snapshot)],
+    types: checks.pod === undefined ? [...types, podsWithoutJob(snapshot)] : [namedPods(checks.pod)],
     objects,
     hasUnreadPods: (job) => source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
     once: true,
   });
   evaluation.evaluateEach((object, evaluate) => objects.evaluate(object, evaluate));
+  for (const { type, object } of ownersInEvents(snapshot, ownerRules)) {
+    const options = {
+      ...checksOf(checks),
+      objects,
+      findings: evaluation.findings,
+      hasUnreadPods: () => false,
+      once: true,
+    };
+    new Evaluator(type, options).evaluate(object, source.now());
+  }
   return evaluation;
 }
 
 /** Evaluates what was listed, and reads more about objects that look wrong until the monotonic time `lookUpUntil`. */
 export async function evaluateList(
   source: ListedSource,
-  options: CheckOptions & { readonly lookUpUntil: number },
+  options: OnceOptions & { readonly lookUpUntil: number },
   signal: AbortSignal,
 ): Promise<JobsEvaluation> {
   const { snapshot, client, env, namespaces, ownerRules } = source;
   const lookups = new LookupReader({ client, env, namespaces, once: true });
+  const types = evaluatedTypes(ownerRules).filter(
+    ({ resource, reads }) => resource === resources.jobs || reads.every((type) => snapshot.knows(type)),
+  );
   const evaluation = new OfflineEvaluation(snapshot, {
     ...checksOf(options),
-    types: evaluatedTypes(ownerRules).filter(
-      ({ resource, reads }) => resource === resources.jobs || reads.every((type) => snapshot.knows(type)),
-    ),
+    types: options.pod === undefined ? types : [namedPods(options.pod)],
     // A Job that has failed is reported even then.
     hasUnreadPods: () => !snapshot.knows(resources.pods),
     objects: new ObjectsWithLookups(snapshot, lookups),

@@ -10,6 +10,7 @@ import {
   defaultThresholds,
   type Finding,
   messageLabel,
+  NodeBlame,
   RootCauses,
   type ThresholdRules,
 } from "../../findings/index.ts";
@@ -95,9 +96,10 @@ export class Findings {
   #linkCauses(): void {
     if (this.#areCausesLinked) return;
     const causes = new RootCauses(this.#all);
+    const nodes = new NodeBlame(this.#all);
     for (const findings of this.#byType.values()) {
       for (const finding of findings.all()) {
-        const linked = causes.link(finding);
+        const linked = nodes.link(causes.link(finding));
         if (linked !== finding) findings.set(keyOf(finding.object), linked);
       }
     }

@@ -1,5 +1,5 @@
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
-import { latestFirst } from "../../objects/index.ts";
+import { entryOfEvent, latestFirst } from "../../objects/index.ts";
 
 type Events = readonly DeepReadonly<Event>[];
 
@@ -8,7 +8,8 @@ export type Warnings = ReadonlyMap<string, Events>;
 
 /**
  * The warnings that one evaluation has read. The API server deletes an event after an hour, and some are sent only once, but that is not
- * progress. So the latest warning of each reason stays for as long as the checks ask about its object.
+ * progress. So the latest warning of each reason stays for as long as the checks ask about its object. So do the steps of a pod, because
+ * they end its warnings.
  */
 export class RememberedEvents {
   readonly #before: Warnings | undefined;
@@ -21,10 +22,10 @@ export class RememberedEvents {
   /** Adds the expired warnings to the current events of an object, which are undefined if they are not known. */
   complete(uid: string, current: Events | undefined): Events | undefined {
     const remembered = this.#before?.get(uid) ?? [];
-    const expired = remembered.filter(({ reason }) => !current?.some((event) => event.reason === reason));
+    const expired = remembered.filter((old) => !current?.some((event) => kindOf(event) === kindOf(old)));
     const events = [...(current ?? []), ...expired];
-    const warnings = events.filter(({ type }) => type === "Warning").sort(latestFirst);
-    const latest = new Map(warnings.toReversed().map((event) => [event.reason, event]));
+    const warnings = events.filter((event) => entryOfEvent(event) !== undefined).sort(latestFirst);
+    const latest = new Map(warnings.toReversed().map((event) => [kindOf(event), event]));
     if (latest.size > 0) (this.#warnings ??= new Map()).set(uid, [...latest.values()]);
     return current && events;
   }
@@ -33,4 +34,8 @@ export class RememberedEvents {
   result(): Warnings | undefined {
     return this.#warnings;
   }
+}
+
+function kindOf({ reason, involvedObject }: DeepReadonly<Event>): string {
+  return `${reason} ${involvedObject?.fieldPath}`;
 }

@@ -16,15 +16,16 @@ import {
   type ClusterView,
   conditionOf,
   createdMs,
+  decisiveFailure,
   EVENTS_SETTLE_MS,
   failureOf,
   finishedSince,
+  hasFixedName,
   isDeleting,
   isRemovedByTtl,
   isRunOfCronJob,
   type LastWords,
   lastWordsIn,
-  laterFailure,
   type PodFailure,
   seriesOf,
 } from "../../objects/index.ts";
@@ -78,15 +79,37 @@ export class RunMemory {
   readonly #newestRuns: BoundedMap<string, number> = new BoundedMap(MAX_SERIES);
   /** Failed Jobs with a TTL by their keys, the oldest first. */
   readonly #kept: Map<string, Kept> = new Map();
+  /** The last Job with each key that has not succeeded, and whether it has replaced another such Job. */
+  readonly #names: BoundedMap<string, { readonly uid: string; readonly isReplacement: boolean }> = new BoundedMap(
+    MAX_KEPT,
+  );
 
   observePod(pod: DeepReadonly<Pod>): void {
     const failure = failureOf(pod);
     const job = failure && controllerOf(pod)?.uid;
-    if (job && laterFailure(this.#failures.get(job), failure) === failure) this.#failures.set(job, failure);
+    if (!job) return;
+    const known = this.#failures.get(job);
+    // The last state of a deleted pod no longer shows whether it ended before its deletion.
+    if (known && pod.metadata.deletionGracePeriodSeconds === 0) return;
+    this.#failures.set(job, decisiveFailure(known, failure) ?? failure);
+  }
+
+  hasReplacedAnother({ metadata }: DeepReadonly<Job>): boolean {
+    return this.#names.get(keyOf(metadata))?.isReplacement === true;
+  }
+
+  #noteName(job: DeepReadonly<Job>): void {
+    if (job.status.ready || !hasFixedName(job)) return;
+    const key = keyOf(job.metadata);
+    const { uid } = job.metadata;
+    if (conditionOf(job, "Complete")) return this.#names.delete(key);
+    const before = this.#names.get(key);
+    if (before?.uid !== uid) this.#names.set(key, { uid, isReplacement: before !== undefined });
   }
 
   /** Takes the states of a Job in any order. Returns the key of another Job whose failure it has forgotten to make room. */
   observeJob(job: DeepReadonly<Job>): string | undefined {
+    this.#noteName(job);
     if (!isFinishedJob(job)) return undefined;
     this.#noteRun(job);
     const key = keyOf(job.metadata);

@@ -121,10 +121,16 @@ export function foldedProblems(page: Page): Content {
 
 export function failedList(page: Page, answered?: Problem): Content {
   const problems = problemsIn(page, "failed").filter((problem) => problem !== answered);
-  const empty = `No ${answered?.list === "failed" ? "other " : ""}failure needs attention.`;
+  if (problems.length === 0 && !page.view.show) return false;
+  const empty = "No failure needs attention.";
   return section(
     page,
-    { id: "failed", title: "Failed Jobs", note: "The last run of each owner", empty },
+    {
+      id: "failed",
+      title: answered?.list === "failed" ? "Also failed" : "Failed Jobs",
+      note: "The last run of each owner",
+      empty,
+    },
     shortList(page, "failed", problems, failures),
   );
 }

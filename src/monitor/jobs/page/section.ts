@@ -5,13 +5,19 @@ import type { JobsPage, JobsState } from "./state.ts";
 
 export const stuckSection: Section<PageState & JobsState> = {
   place: "top",
-  render: (page, answer) => [answer && stuckList(page, answered(page, answer)), foldedProblems(page)],
+  render: (page, answer) => [
+    // The list is short, and would be out of sight after that of stuck Jobs.
+    answer && failedList(page, answered(page, answer)),
+    answer && stuckList(page, answered(page, answer)),
+    foldedProblems(page),
+  ],
   lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
   answers: (state) => worstOf(state, "stuck"),
   counters({ findings: { totals } }) {
     const note = `${totals.critical} critical, ${pluralize(totals.stuck - totals.critical, "warning")}`;
     return [
       ["stuck", "Stuck", totals.stuck, totals.critical > 0 ? "critical" : "warning", note],
+      ["failed", "Failed", totals.failed, "warning", "last runs"],
       ["queued", "Queued", totals.queued, "calm", "by design"],
     ];
   },
@@ -22,8 +28,6 @@ export const stuckSection: Section<PageState & JobsState> = {
 };
 
 export const failedSection: Section<PageState & JobsState> = {
-  place: "narrow",
-  render: (page, answer) => failedList(page, answered(page, answer)),
   lists: (page) => ({ failed: () => failedList(page) }),
   answers: (state) => worstOf(state, "failed"),
 };

@@ -1,4 +1,5 @@
 // Steps for a container or a sandbox that the kubelet cannot create.
+import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
 import { changeTemplate, inNamespace, onNode, podsOnNode, printSpec, type Rule, type Subject } from "./rule.ts";
@@ -12,17 +13,19 @@ function securityContext(subject: Subject, change: string): readonly NextStep[] 
 export const MEMORY_TOO_LOW: RegExp =
   /OOM-killed|memory limit too low|[Mm]inimum memory limit|memory limit \d+ too low/;
 
+export function raiseMemory(subject: Subject): readonly NextStep[] {
+  const text = "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.";
+  return [printSpec(subject, text, "containers[*].resources")];
+}
+
+/** Returns a memory limit with the unit `m`, or of less than a megabyte. No pod starts with it, whichever step reports that. */
+export function uselessMemoryLimit({ pod }: Subject): string | undefined {
+  const limits = pod?.spec.containers?.flatMap(({ resources }) => resources?.limits?.["memory"] ?? []);
+  return limits?.find((limit) => /^(?:\d{1,9}m|\d{1,6})$/.test(limit) && limit !== "0");
+}
+
 const OF_RUNTIME: readonly Rule[] = [
-  [
-    MEMORY_TOO_LOW,
-    (subject) => [
-      printSpec(
-        subject,
-        "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.",
-        "containers[*].resources",
-      ),
-    ],
-  ],
+  [MEMORY_TOO_LOW, raiseMemory],
   [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
   [/seccomp|apparmor/i, (subject) => securityContext(subject, "Install the profile on the node, or name another one")],
   [
@@ -39,7 +42,7 @@ const OF_RUNTIME: readonly Rule[] = [
     (subject) => [podsOnNode(subject, "Check the device's driver and its plugin on the node.")],
   ],
   [
-    /failed to reserve (?:container|sandbox) name|name is reserved|is already in use by|failed to sync \w+ cache/,
+    /failed to reserve (?:container|sandbox) name|name is reserved|is already in use by|failed to sync \w+ cache|services have not yet been read/,
     (subject) => [onNode(subject, "Check the load of the node, its kubelet and its container runtime.")],
   ],
 ];
@@ -58,7 +61,14 @@ export const CONTAINERS: readonly Rule[] = [
   [/no command specified/i, (subject) => [changeTemplate(subject, "The image has no entrypoint: set a command")]],
   [
     /executable file .*not found|exec: "[^"]*": /,
-    (subject) => [changeTemplate(subject, "Name a command that the image can run")],
+    (subject) => [
+      printSpec(
+        subject,
+        "Correct the command or the args where the Job comes from, so that the image can run them.",
+        "containers[*].command",
+        "containers[*].args",
+      ),
+    ],
   ],
   [
     /subPath|error mounting|not a directory/,
@@ -100,4 +110,10 @@ export function deviceSteps(subject: Subject): readonly NextStep[] {
     podsOnNode(subject, "Check that the driver of the pod's devices runs on the node, and read its log."),
     { text: "Check the pod's ResourceClaims.", command: inNamespace(subject)`get resourceclaims` },
   ];
+}
+
+/** Follows what has failed in a pod with such a limit. Empty for other pods. */
+export function memoryClause(pod: DeepReadonly<Pod>): string {
+  const limit = uselessMemoryLimit({ pod });
+  return limit === undefined ? "" : ` with a memory limit of only ${quoted(limit)}, which is less than a megabyte`;
 }

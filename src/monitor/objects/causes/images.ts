@@ -1,6 +1,6 @@
 // Steps for an image that cannot be pulled.
 import { type NextStep, quoted } from "../../findings/index.ts";
-import { inNamespace, onNode, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
+import { inNamespace, onNode, printNode, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
 
 function image(subject: Subject, text: string): NextStep {
   return printSpec(subject, text, "initContainers[*].image", "containers[*].image");
@@ -8,14 +8,13 @@ function image(subject: Subject, text: string): NextStep {
 
 function pullSecret(subject: Subject): NextStep {
   const names = subject.pod?.spec.imagePullSecrets?.flatMap(({ name }) => name ?? []) ?? [];
-  const [first] = names;
-  if (first === undefined) {
+  if (names.length === 0) {
     const text = "Give the pod a valid pull secret for this registry, or let its node pull the image.";
     return printSpec(subject, text, "imagePullSecrets");
   }
   return {
     text: `Check that pull secret ${quoted(names.join(" or "))} exists, and is valid for this registry.`,
-    command: names.length > 1 ? inNamespace(subject)`get secrets` : inNamespace(subject)`get secret ${first}`,
+    command: inNamespace(subject)`get secrets`,
   };
 }
 
@@ -46,8 +45,23 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
   ],
   [
     /no match for platform|no matching manifest|no image found in .* for architecture/i,
-    (subject) => [onNode(subject, "Build the image for the node's platform, or select other nodes.")],
+    (subject) => [
+      printNode(
+        subject,
+        "Build the image for the node's platform, or select other nodes.",
+        ".status.nodeInfo.architecture",
+      ),
+    ],
     "it is not built for the platform of the node",
+  ],
+  [
+    /(?:snapshot|content digest|lease|blob) \S+ (?:does not exist: )?not found|(?:snapshot|content digest|lease) \S+: not found/,
+    (subject) => [
+      onNode(
+        subject,
+        "Wait for the next pull: the node's container runtime has lost a part of the image. If it fails too, check that runtime.",
+      ),
+    ],
   ],
   [
     /manifest unknown|name unknown|[:"] not found$|404 Not Found|code = NotFound/i,
@@ -68,7 +82,7 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
   ],
   [/no space left on device/, (subject) => [onNode(subject, "Free disk space on the node, or use a smaller image.")]],
   [
-    /no such host|server misbehaving|i\/o timeout|connection (?:refused|reset)|unreachable|no route to host|deadline exceeded|handshake timeout|Client\.Timeout|\b50[234] /,
+    /no such host|server misbehaving|i\/o timeout|connection (?:refused|reset)|unreachable|no route to host|deadline exceeded|handshake timeout|Client\.Timeout|\bEOF$|\b50[234] /,
     (subject) => [
       onNode(subject, "Check the registry's address, and that the node can reach it: DNS, proxy, firewall."),
     ],
@@ -100,7 +114,10 @@ export function checkImage(subject: Subject): NextStep {
   return image(subject, "Check that the image exists, and that the pod may pull it.");
 }
 
-/** The name of an image may contain any of the words. */
+/** The name of an image and the query of a URL may contain any of the words. What a mirror answers does not decide. */
 function withoutNames(error: string): string {
-  return error.replaceAll(/\b(image|reference) "[^"\s]*"/g, '$1 ""');
+  return error
+    .replace(/\(Mirrors also failed: \[.*\]\): /s, "")
+    .replaceAll(/\b(image|reference) "[^"\s]*"/g, '$1 ""')
+    .replaceAll(/\?[^"\s]+"/g, '"');
 }

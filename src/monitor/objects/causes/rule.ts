@@ -1,7 +1,6 @@
 import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
-import { kubectl, type NextStep, printObject, shell } from "../../findings/index.ts";
+import { kubectl, type NextStep, printObject, shell, showEvents } from "../../findings/index.ts";
 import { isDeleting } from "../job/job.ts";
-import { checkNode } from "../pod/lingering.ts";
 
 /** The subject of a message: a pod that exists, or else its Job. */
 export type Subject =
@@ -29,12 +28,20 @@ export function inNamespace({ pod, job }: Subject): typeof shell {
   return kubectl(pod ?? job);
 }
 
+/** Fields that the API server sets, or that the message has shown to exist. */
+const ALWAYS_SET =
+  /^(?:volumes|securityContext|serviceAccountName|initContainers|topologySpreadConstraints|containers\[\*\]\.(?:image|resources|ports|volumeMounts))$/;
+
 /** A step that prints fields of the pod's spec, or of the template if the pod is gone. A Job that its TTL has removed has neither. */
 export function printSpec({ pod, job }: Subject, text: string, ...fields: readonly string[]): NextStep {
   if (job && isDeleting(job)) return { text };
   const paths = fields.map((field) => `{.spec${pod ? "" : ".template.spec"}.${field}}`).join("");
   const get = pod ? kubectl(pod)`get pod ${pod.metadata.name}` : kubectl(job)`get job ${job.metadata.name}`;
-  return { text, command: `${get} -o jsonpath='${paths}'` };
+  const mayBeEmpty = !fields.some((field) => ALWAYS_SET.test(field));
+  return {
+    text: mayBeEmpty ? `${text} No output means that the pod sets none.` : text,
+    command: `${get} -o jsonpath='${paths}'`,
+  };
 }
 
 /** A step for pods that break a rule. The template of an existing Job cannot change. */
@@ -44,9 +51,17 @@ export function changeTemplate({ pod, job }: Subject, change: string): NextStep 
   return isDeleting(job) ? { text } : printObject("job", job, text);
 }
 
-/** A step about the pod's node, which is not known if the pod is gone. */
-export function onNode({ pod }: Subject, text: string): NextStep {
-  return (pod && checkNode(pod, text)[0]) ?? { text, command: "kubectl get nodes" };
+/** A step for what must be done on the pod's node. No object shows that, so its command prints the kubelet's warning. */
+export function onNode({ pod, job }: Subject, text: string): NextStep {
+  if (pod) return showEvents(pod, pod.metadata.name, text);
+  return { text, command: kubectl(job)`get events --field-selector type=Warning` };
+}
+
+/** A step that prints a field of the pod's node, or of all nodes if the pod is gone. */
+export function printNode({ pod }: Subject, text: string, field: string): NextStep {
+  const node = pod?.spec.nodeName;
+  const get = node ? shell`kubectl get node ${node}` : "kubectl get nodes";
+  return { text, command: `${get} -o custom-columns=NAME:.metadata.name,VALUE:${field}` };
 }
 
 /** A step that lists the pods of a component, such as a driver, on the pod's node. */

@@ -1,6 +1,8 @@
 // Steps for a pod that fits no node. The scheduler counts each node once, for its first obstacle.
+import { compareText } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
 import { eventLine, latestFirst } from "../pod/events.ts";
 import { inNamespace, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
 import { CLAIMS, claimSteps } from "./volumes.ts";
@@ -14,14 +16,17 @@ const TAINTS = "kubectl get nodes -o 'custom-columns=NAME:.metadata.name,TAINTS:
 const VOLUME_AFFINITY =
   "kubectl get persistentvolumes -o 'custom-columns=NAME:.metadata.name,CLAIM:.spec.claimRef.name,NODES:.spec.nodeAffinity'";
 
+const UNKNOWN_TAINTS =
+  "Read the taints of the nodes. Repair a node that is not ready or under pressure, and tolerate only a taint that reserves a node.";
+
 function step(text: string, command: string): () => readonly NextStep[] {
   return () => [{ text, command }];
 }
 
 function requests(subject: Subject, text: string): readonly NextStep[] {
   return [
-    { text, command: "kubectl describe nodes" },
-    printSpec(subject, "Read the pod's requests.", "containers[*].resources"),
+    printSpec(subject, text, "containers[*].resources"),
+    { text: "Compare them with what the nodes have left.", command: "kubectl describe nodes" },
   ];
 }
 
@@ -40,7 +45,7 @@ const OBSTACLES: readonly Rule[] = [
     ],
   ],
   [
-    /anti-affinity|pod affinity/,
+    /anti-affinity|pod affinity(?! terms conflict)/,
     (subject) => [
       printSpec(subject, "Check where the pods that its affinity names run, or relax the affinity.", "affinity"),
     ],
@@ -94,11 +99,21 @@ const OBSTACLES: readonly Rule[] = [
   ],
   [
     /Too many pods|Insufficient pods/,
-    step("Add nodes, or raise maxPods: these run as many pods as they may.", "kubectl describe nodes"),
+    step(
+      "Add nodes, or raise maxPods: these run as many pods as they may.",
+      "kubectl get nodes -o custom-columns=NAME:.metadata.name,PODS:.status.allocatable.pods",
+    ),
   ],
   [
     /free ports/,
     (subject) => [printSpec(subject, "Remove the hostPort, or stop the pod that uses it.", "containers[*].ports")],
+  ],
+  [
+    /required features/,
+    step(
+      "Upgrade or add a node that has the features which the pod needs.",
+      "kubectl get nodes -o custom-columns=NAME:.metadata.name,FEATURES:.status.declaredFeatures",
+    ),
   ],
   [
     /node\.cloudprovider\.kubernetes\.io\/uninitialized/,
@@ -120,7 +135,7 @@ const OBSTACLES: readonly Rule[] = [
 ];
 
 const SELECTOR =
-  /node affinity\/selector|match node selector|satisfy plugin\(s\) \[NodeAffinity|requested (?:node|host) ?name/;
+  /node affinity\/selector|enforced node affinity|affinity terms conflict|match node selector|satisfy plugin\(s\) \[NodeAffinity|requested (?:node|host) ?name/;
 
 /** Few pods are meant for the control plane, and `OBSTACLES` has the taints that represent the state of a node. */
 const OTHER_TAINT =
@@ -159,6 +174,25 @@ function isOfAutoscaler({ reason = "", message = "" }: DeepReadonly<Event>): boo
   return /ScaleUp$|^Nominated$/.test(reason) || message.startsWith("Failed to schedule pod");
 }
 
+/** Newer schedulers do not name the taints. */
+const HIDDEN_TAINTS = "untolerated taint(s)";
+
+/** One page of a list. */
+const MAX_NODES = 500;
+
+/** Adds the taints of the nodes to the scheduler's message, if they may be what keeps the pod off. May need a lookup. */
+export function withTaints(message: string, cluster: Pick<ClusterView, "nodes">): string {
+  const count = Number(/^0\/(\d+) nodes/.exec(message)?.[1]);
+  const hasOtherObstacle = OBSTACLES.some(([pattern]) => pattern.test(message));
+  if (!message.includes(HIDDEN_TAINTS) || hasOtherObstacle || !(count <= MAX_NODES)) return message;
+  const taints = (cluster.nodes() ?? [])
+    .flatMap(({ spec }) => spec?.taints ?? [])
+    .filter(({ effect }) => effect !== "PreferNoSchedule")
+    .map(({ key, value = "" }) => `taint {${key}: ${value}}`);
+  const named = [...new Set(taints)].toSorted(compareText).join(" or ");
+  return named === "" ? message : message.replace(HIDDEN_TAINTS, () => `untolerated ${named}`);
+}
+
 export function schedulingSteps(message: string, subject: Subject): readonly NextStep[] {
   const why = message.replace(NO_VICTIMS, "");
   const ofClaim = stepsByRules(CLAIMS, why, subject);
@@ -184,9 +218,8 @@ function placementSteps(why: string, subject: Subject, isExplained: boolean): re
   const keys = quoted((own.length === 0 && isOnlyObstacle ? all : own).join(" or "));
   const hasTaint = keys !== "" || (all.length === 0 && !isExplained && /had (?:untolerated )?taint/.test(why));
   const taint = keys ? `taint ${keys}` : "the taints";
-  const tolerate = hasTaint
-    ? [{ text: `Tolerate ${taint} where the Job comes from, or add a node without it.`, command: TAINTS }]
-    : [];
+  const advice = keys ? `Tolerate ${taint} where the Job comes from, or add a node without it.` : UNKNOWN_TAINTS;
+  const tolerate = hasTaint ? [{ text: advice, command: TAINTS }] : [];
   if (!hasSelector || isExplained) return tolerate;
   const text = `Check that a node has the labels that the pod selects${hasTaint ? `, and that the pod tolerates ${taint}` : ""}.`;
   return [

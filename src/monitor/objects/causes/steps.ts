@@ -1,9 +1,9 @@
 // The cause chooses the next step, whichever check reports it: also after the Job has failed and its pod is gone.
 import type { NextStep } from "../../findings/index.ts";
 import { admissionSteps } from "./admission.ts";
-import { CONTAINERS, deviceSteps, SANDBOXES } from "./containers.ts";
+import { CONTAINERS, deviceSteps, raiseMemory, SANDBOXES, uselessMemoryLimit } from "./containers.ts";
 import { checkImage, imageSteps } from "./images.ts";
-import { changeTemplate, onNode, podsOnNode, printSpec, stepsByRules, type Subject } from "./rule.ts";
+import { changeTemplate, onNode, podsOnNode, printNode, printSpec, stepsByRules, type Subject } from "./rule.ts";
 import { schedulingSteps } from "./scheduling.ts";
 import { checkVolume, VOLUMES } from "./volumes.ts";
 
@@ -21,8 +21,11 @@ export function stepsForCause({ reason = "", message = "" }: Said, subject: Subj
   // The kubelet's event `Failed` is about an image or a container.
   const isAboutImage = reason === "Failed" ? IMAGE_EVENT.test(message) : IMAGE_REASON.test(reason);
   if (isAboutImage) return imageSteps(`${reason}: ${message}`, subject) ?? [checkImage(subject)];
+  if (SET_UP.test(reason) && uselessMemoryLimit(subject)) return raiseMemory(subject);
   return BY_REASON.find(([pattern]) => pattern.test(reason))?.[1](message, subject) ?? [];
 }
+
+const SET_UP = /^(?:FailedMount|FailedCreatePodSandBox|(?:Create|Run)ContainerError|Failed)$/;
 
 const IMAGE_EVENT = /^Failed to pull image|ErrImage|ImagePull|ImageName/;
 const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValidationFailed)$/;
@@ -30,6 +33,7 @@ const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValid
 const NETWORK = "Check the node's network plugin and container runtime.";
 const RUNTIME = "Check the node's container runtime, and the settings that it rejects.";
 const DEVICES = "Check the device plugins on the node, and run the Job again.";
+const SYSCTL = "Remove the sysctl where the Job comes from, or allow it in the kubelet's allowedUnsafeSysctls.";
 const REFUSED =
   "Check the node's free resources and labels: its kubelet refused the pod. Leave nodeName to the scheduler.";
 
@@ -56,5 +60,7 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject)
   ],
   [/^Killing$/, (_, subject) => [printSpec(subject, "Check what the init container waits for.", "initContainers")]],
   [/^UnexpectedAdmissionError$/, (_, subject) => [podsOnNode(subject, DEVICES)]],
-  [/^(?:OutOf\w|NodeAffinity$)/, (_, subject) => [onNode(subject, REFUSED)]],
+  [/^NodeAffinity$/, (_, subject) => [printNode(subject, REFUSED, ".metadata.labels")]],
+  [/^SysctlForbidden$/, (_, subject) => [printSpec(subject, SYSCTL, "securityContext")]],
+  [/^OutOf\w/, (_, subject) => [printNode(subject, REFUSED, ".status.allocatable")]],
 ];

@@ -92,7 +92,7 @@ export const VOLUMES: readonly Rule[] = [
   ...REFERENCES,
   ...CLAIMS,
   [
-    /Multi-Attach error.* used by pod\(s\) ([a-z0-9.-]*[a-z0-9])/,
+    /(?:Multi-Attach error|Waiting for detach).* used by pod\(s\) ([a-z0-9.-]*[a-z0-9])/,
     (subject, other) => [
       {
         text: `Run the Job on the node of pod ${quoted(other)}, which holds the volume, or use a ReadWriteMany volume.`,

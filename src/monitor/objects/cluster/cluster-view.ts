@@ -16,8 +16,15 @@ import {
 } from "../../../runtime/kube/index.ts";
 import type { Since } from "../../findings/index.ts";
 
-/** Fields of a Node that show whether its kubelet is alive. */
+export interface Taint {
+  key: string;
+  value?: string;
+  effect?: string;
+}
+
+/** Fields of a Node that show whether its kubelet is alive, and which pods it repels. */
 export interface Node extends KubeObject {
+  spec?: { taints?: Taint[] };
   status: { conditions?: Condition[] };
 }
 
@@ -67,6 +74,12 @@ const conditionShape: Shape<Condition> = shape<Condition>({
   message: fields.string(),
 });
 
+const taintShape: Shape<Taint> = shape<Taint>({
+  key: fields.string(),
+  value: fields.string(),
+  effect: fields.string(),
+});
+
 /** Resource types that only some checks read. */
 export const lookupResources: {
   readonly namespaces: Resource;
@@ -91,6 +104,7 @@ export const lookupResources: {
     namespaced: false,
     shape: shape<Node>({
       metadata: fields.metadata(),
+      spec: fields.struct(shape<{ taints?: Taint[] }>({ taints: fields.list(taintShape) })),
       status: fields.required(shape<Node["status"]>({ conditions: fields.list(conditionShape) })),
     }),
   }),
@@ -156,6 +170,8 @@ export interface LabelRef {
 export interface ClusterView {
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
   readonly cronTimeZone?: string | undefined;
+  /** The objects are evaluated only once, as those of a list or a dump. */
+  readonly isOnce?: boolean;
   /** Pods whose controller has this UID, including pods that are being deleted. */
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
   /** False if `podsOf` may lack pods of the evaluated Job, because its manual selector keeps them out of the cache. */
@@ -174,6 +190,10 @@ export interface ClusterView {
   /** Returns null if the object does not exist. Secrets are always unknown. */
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined;
+  /** All nodes. In a cluster this is a lookup. */
+  nodes(): readonly DeepReadonly<Node>[] | undefined;
+  /** False if no Job with this name is known to have ended without success. A source without a history cannot rule that out. */
+  mayBeRecreated(job: DeepReadonly<Job>): boolean;
   /** Events about this object, in no order. In a cluster this is a lookup: ask only if the object looks wrong. */
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined;
   /** Events about a Job and its pods, also deleted ones, without routine events. Includes those of Jobs with similar names. A lookup too. */
@@ -199,11 +219,24 @@ export interface PodFailure {
   readonly container: ContainerFailure | undefined;
 }
 
-export interface ContainerFailure {
+/** How a run of a container ended. */
+export interface ContainerExit {
+  readonly exitCode?: number;
+  /** The kubelet's reason, such as `OOMKilled`. */
+  readonly reason?: string;
+  /** Wall time in milliseconds. */
+  readonly startedMs?: number;
+  readonly memoryLimit?: string;
+  /** It has a probe or a hook for which the kubelet may have stopped it. */
+  readonly isProbed?: boolean;
+  /** What the container runtime said if it could not start the container. */
+  readonly startError?: string;
+}
+
+export interface ContainerFailure extends ContainerExit {
   readonly name: string;
   readonly atMs: number;
   readonly exitCode: number;
-  /** The kubelet's reason, such as `OOMKilled`. */
   readonly reason: string;
   /** The end of what the container wrote. May contain secrets. */
   readonly terminationMessage: string;
@@ -213,8 +246,8 @@ export interface ContainerFailure {
 
 /** What an event says about the end of a Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
 export interface LastWords {
-  /** `notCreated`: the Job got no pod. `killed`: a container failed a probe. */
-  readonly fate: "evicted" | "notStarted" | "notCreated" | "killed";
+  /** `notCreated`: the Job got no pod. `killed`: a container failed a probe or a hook. `deleted`: not by the Job controller. */
+  readonly fate: "evicted" | "notStarted" | "notCreated" | "killed" | "deleted";
   /** The pod, or the Job for `notCreated`. */
   readonly about: string;
   readonly reason: string;
@@ -244,6 +277,7 @@ export interface ObjectReader {
     ref: LabelRef,
     gaps?: Gap[],
   ): readonly DeepReadonly<T>[] | undefined;
+  nodes(gaps?: Gap[]): readonly DeepReadonly<Node>[] | undefined;
   eventsAbout(object: DeepReadonly<KubeObject>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
   eventsOfRun(job: DeepReadonly<Job>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;

@@ -13,7 +13,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import type { LabelRef, ObjectReader, Gap } from "./cluster-view.ts";
+import { type Gap, type LabelRef, lookupResources, type Node, type ObjectReader } from "./cluster-view.ts";
 import { seriesOf } from "../job/series.ts";
 import { stemOf, stemOfEvent } from "../job/run-events.ts";
 
@@ -103,6 +103,10 @@ export class Snapshot implements ObjectReader {
     if (!this.knows(resource)) return undefined;
     const objects = this.#labelIndex(resource, ref.label).list(`${ref.namespace} ${ref.value}`);
     return this.#hasUndecodable(objects) ? undefined : (objects as readonly DeepReadonly<T>[]);
+  }
+
+  nodes(): readonly DeepReadonly<Node>[] | undefined {
+    return this.knows(lookupResources.nodes) ? this.listDecodable(lookupResources.nodes) : undefined;
   }
 
   eventsAbout({ metadata }: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {

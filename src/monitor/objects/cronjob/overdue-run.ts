@@ -99,12 +99,17 @@ function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<Overd
   return { graceMs: Math.min(secondMs - dueMs + OVERDUE_AFTER_MS, MAX_GRACE_MS), skippedMs: undefined };
 }
 
-/** The active run may take as long as the longest earlier one. */
+/** No two runs take the same time, and the CronJob controller sees the end of one a moment later. */
+const MIN_MARGIN_MS = 30_000;
+const MARGIN = 0.1;
+
+/** The active run may take a little longer than the longest earlier one. */
 function blockedGraceMs(facts: CronJobFacts, dueMs: number): number {
   const active = new Set(facts.cronJob.status.active?.map(({ name }) => name));
   const starts = facts
     .runs()
     .flatMap(({ job, startedAt, createdAt }) => (active.has(job) ? (startedAt ?? createdAt) : []));
   const longestMs = historyOf(facts.runs()).durations?.longestMs ?? Number.NEGATIVE_INFINITY;
-  return Math.max(CONTROLLER_GRACE_MS, latestMs(starts) + longestMs - dueMs);
+  const marginMs = Math.max(MIN_MARGIN_MS, Math.round((MARGIN * longestMs) / 1_000) * 1_000);
+  return Math.max(CONTROLLER_GRACE_MS, latestMs(starts) + longestMs + marginMs - dueMs);
 }

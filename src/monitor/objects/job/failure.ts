@@ -1,12 +1,29 @@
 import { formatDuration, pluralize } from "../../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
-import { kubectl, nameOf, type NextStep, quoted, type RawFinding, readEvents } from "../../findings/index.ts";
+import {
+  kubectl,
+  nameOf,
+  type NextStep,
+  quoted,
+  type RawFinding,
+  readEvents,
+  showEvents,
+} from "../../findings/index.ts";
 import type { Subject } from "../causes/rule.ts";
 import { stepsForCause } from "../causes/steps.ts";
-import type { ContainerFailure, LastWords, PodFailure } from "../cluster/cluster-view.ts";
-import { describeExit, hasNeverRun, hasTellingLog, needsWords, stepsAfterExit } from "../pod/container-exit.ts";
+import type { ClusterView, ContainerFailure, LastWords, PodFailure } from "../cluster/cluster-view.ts";
+import {
+  describeExit,
+  type ExitExplanation,
+  explainExit,
+  type FailedRun,
+  hasNeverRun,
+  needsWords,
+  stepAfterKill,
+  wordsAboutExit,
+} from "../pod/container-exit.ts";
 import { isDeleting } from "./job.ts";
-import { failureOf, laterFailure } from "../pod/failure.ts";
+import { failureOf, lastFailureIn } from "../pod/failure.ts";
 
 /** What is known about a failed Job. */
 export interface JobFailure {
@@ -35,12 +52,21 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
   const isLate = condition.reason === "DeadlineExceeded";
   // An earlier attempt does not explain a deadline.
   const terminationMessage = isLate ? undefined : failure?.container?.terminationMessage;
+  const explanation = isLate
+    ? afterDeadline(known)
+    : failure
+      ? afterPodFailure(failure, known, words?.fate === "deleted" ? "" : words?.message)
+      : withoutPod(known);
+  const { failedIndexes } = job.status;
   return {
-    ...(isLate ? afterDeadline(known) : failure ? afterPodFailure(failure, known) : withoutPod(known)),
+    ...explanation,
+    ...(failedIndexes && { message: `${explanation.message}; failed indexes: ${quoted(failedIndexes)}` }),
     evidence: [
       `${nameOf("Job", job)}${isDeleting(job) ? " (removed by its TTL)" : ""}: ${conditionText(condition)}`,
       ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
-      ...(words ? [`Event ${words.reason} about ${words.about}: ${words.message}`] : []),
+      ...(words && !(isLate && words.fate === "deleted")
+        ? [`Event ${words.reason} about ${words.about}: ${words.message}`]
+        : []),
     ],
     ...(terminationMessage && { terminationMessage }),
   };
@@ -50,7 +76,7 @@ function afterDeadline({ job, words }: JobFailure): Explanation {
   const reason = "DeadlineExceeded";
   const { activeDeadlineSeconds: seconds } = job.spec;
   const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
-  if (!words || words.fate === "killed")
+  if (!words || words.fate === "killed" || words.fate === "deleted")
     return { reason, message: exceeded, next: [{ ...readJob(job), text: RAISE_DEADLINE }] };
   const fate = {
     evicted: "after its pod was evicted",
@@ -86,18 +112,23 @@ function stepsAfterStop(
   return [...stepsForCause(stopped, subject), read];
 }
 
-function afterPodFailure(failure: PodFailure, { job, pod, words }: JobFailure): Explanation {
+function afterPodFailure(
+  failure: PodFailure,
+  { job, pod }: Pick<JobFailure, "job" | "pod">,
+  said: string = "",
+): Explanation {
   const { stopped, container } = failure;
   const why = whyPodFailed(failure);
   const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
   if (why.reason === "DeadlineExceeded") return { ...why, next: [{ ...read, text: RAISE_DEADLINE }] };
   if (stopped) return { ...why, next: stepsAfterStop(stopped, pod ? { pod } : { job }, read) };
   if (!container) return { ...why, next: [read] };
-  const message = `Container ${container.name} ${describeExit(container, words?.message)}`;
-  if (!pod) return { ...why, message, next: [{ ...readJob(job), text: remedyWithoutLog(job, container) }] };
-  const log = { pod: pod.metadata.name, container: container.name, previous: container.previous };
-  const next = stepsAfterExit(pod, container.name, container, container.previous, words?.message);
-  return { ...why, message, next, ...(hasTellingLog(container) && { log }) };
+  if (pod) {
+    const { what, ...steps } = explainExit(failedRunOf(pod, container), said);
+    return { ...why, message: `Container ${container.name} ${what}`, ...steps };
+  }
+  const next = stepAfterKill(job, failure.pod, said) ?? { ...readJob(job), text: remedyWithoutLog(job, container) };
+  return { ...why, message: `Container ${container.name} ${describeExit(container, said)}`, next: [next] };
 }
 
 function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanation {
@@ -115,7 +146,7 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanati
   }
   if (words?.fate === "killed") {
     const message = `The Job reached its backoff limit, because the kubelet killed its container: ${words.message}`;
-    return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: "Correct or remove the probe." }] };
+    return { reason, message, next: [stepAfterKill(job, words.about, words.message) ?? readJob(job)] };
   }
   const later = lastCrashIn(laterPods());
   if (later)
@@ -124,6 +155,11 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanati
     const message = "A container kept crashing, and the Job controller deleted its pod: restartPolicy is OnFailure";
     return { reason, message, next: [{ ...readJob(job, "get"), text: RUN_WITH_NEVER }] };
   }
+  if (words?.fate === "deleted") {
+    const message =
+      "The pod was removed while it ran, and not by the Job controller: by a drain, an eviction or a user";
+    return { reason, message, next: [showEvents(job, words.about, RETRY_DISRUPTED, "Killing")] };
+  }
   const pods = pluralize(job.status.failed ?? 0, "failed pod");
   const message = `The Job reached its backoff limit with ${pods}; no pod shows the exit code`;
   const text = "Look in your log store, or run the Job again and keep its failed pods.";
@@ -131,15 +167,29 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanati
 }
 
 /** The last failure of a container in one of these pods, and what to do about it. */
-export function lastCrashIn(
-  pods: readonly DeepReadonly<Pod>[],
-): { readonly what: string; readonly next: readonly NextStep[] } | undefined {
-  const failure = pods.map(failureOf).reduce(laterFailure, undefined);
+export function lastCrashIn(pods: readonly DeepReadonly<Pod>[]): ExitExplanation | undefined {
+  const failure = lastFailureIn(pods);
   const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
   const container = failure?.stopped ? undefined : failure?.container;
   if (!pod || !container) return undefined;
-  const next = stepsAfterExit(pod, container.name, container, container.previous);
-  return { what: `container ${container.name} ${describeExit(container)}`, next };
+  const explanation = explainExit(failedRunOf(pod, container));
+  return { ...explanation, what: `container ${container.name} ${explanation.what}` };
+}
+
+function failedRunOf(pod: DeepReadonly<Pod>, failure: ContainerFailure): FailedRun {
+  return { pod, container: failure.name, exit: failure, previous: failure.previous };
+}
+
+/** Says why this pod has failed. Undefined if it has not. */
+export function describePodFailure(
+  pod: DeepReadonly<Pod>,
+  job: DeepReadonly<Job>,
+  cluster: ClusterView,
+): Explanation | undefined {
+  const failure = failureOf(pod);
+  const container = failure?.stopped ? undefined : failure?.container;
+  const said = container && wordsAboutExit(failedRunOf(pod, container), cluster);
+  return failure && afterPodFailure(failure, { job, pod }, said);
 }
 
 const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
@@ -189,18 +239,18 @@ function readEventsAbout(job: DeepReadonly<Job>, name: string): NextStep {
   };
 }
 
-function conditionText({ reason, message }: DeepReadonly<Condition>): string {
+export function conditionText({ reason, message }: DeepReadonly<Condition>): string {
   return `${quoted(reason) || "no reason"}${message ? `: ${quoted(message)}` : ""}`;
 }
 
-function whyPodFailed({ stopped, container }: PodFailure): Why {
+export function whyPodFailed({ stopped, container }: PodFailure): Why {
   if (container && !stopped) {
     const reason = container.reason === "OOMKilled" ? container.reason : "Error";
     return { reason, message: `Container ${container.name} ${describeExit(container)}` };
   }
   const { reason = "", message = "" } = stopped ?? {};
   if (reason === "DeadlineExceeded") return { reason, message: "The pod exceeded its own activeDeadlineSeconds" };
-  const details = message && `: ${message}`;
+  const details = message && `: ${message.trimEnd()}`;
   if (reason.startsWith("Evict")) return { reason: "Evicted", message: `The pod was evicted${details}` };
   return { reason: "PodFailed", message: `The pod failed with ${reason}${details}` };
 }

@@ -54,7 +54,7 @@ export function isRunOfCronJob(job: DeepReadonly<Job>): boolean {
 }
 
 /** Returns NaN if the time is missing or invalid. */
-export function createdMs({ metadata }: DeepReadonly<Job>): number {
+export function createdMs({ metadata }: DeepReadonly<KubeObject>): number {
   return Date.parse(metadata.creationTimestamp ?? "");
 }
 
@@ -92,4 +92,9 @@ export function startedSince(job: DeepReadonly<Job>): Since | undefined {
 /** The Job has a ready pod, or has finished. */
 export function hasStarted(job: DeepReadonly<Job>): boolean {
   return (job.status.ready ?? 0) > 0 || isFinishedJob(job);
+}
+
+/** Its creator may use the same name again. */
+export function hasFixedName(job: DeepReadonly<Job>): boolean {
+  return job.metadata.generateName === undefined && !isRunOfCronJob(job);
 }

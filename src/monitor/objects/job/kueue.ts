@@ -18,9 +18,6 @@ const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
 /** Label of a Workload with the UID of the object that it represents, whatever its kind. */
 const JOB_UID_LABEL = "kueue.x-k8s.io/job-uid";
 
-/** For kubectl, to which a plain `workload` may be the type of scheduling.k8s.io. */
-export const WORKLOADS = "workloads.kueue.x-k8s.io";
-
 /** Kueue cannot suspend a pod, so it holds it with this scheduling gate. */
 export const ADMISSION_GATE = "kueue.x-k8s.io/admission";
 

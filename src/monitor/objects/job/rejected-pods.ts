@@ -1,4 +1,4 @@
-import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
+import { type DeepReadonly, type Event, isFinishedPod, type Job } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import {
   bySince,
@@ -13,8 +13,9 @@ import {
   type Since,
   sinceIn,
 } from "../../findings/index.ts";
+import { wantedPods } from "./indexes.ts";
 import { startedSince } from "./job.ts";
-import { hasUnfinishedPods, podCreated } from "../pod/pod.ts";
+import { endOf, hasUnfinishedPods, podCreated } from "../pod/pod.ts";
 
 /** What in the API server rejects a pod. */
 type RejectedBy =
@@ -67,7 +68,7 @@ export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
 
 /**
  * Returns why the last attempt to create a pod failed, however long ago. It counts since its first event after the last pod was created. Returns
- * undefined if the Job has pods.
+ * undefined if the Job has all its pods.
  */
 export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
   const attempts = createAttempts(job, cluster, now) ?? [];
@@ -158,11 +159,30 @@ export function requiredResources(words: string): string | undefined {
 /** A healthy Job has pods within a second or two, so its events are not worth a lookup before. */
 const LOOKUP_AFTER_MS = 30_000;
 
-/** Returns when to look up the events of a Job without pods, or undefined if it has some. */
+/** Some pods run or may still start, and the Job wants more. */
+export function lacksSomePods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  return missingPods(job) > 0 && (job.status.active ?? 0) > 0 && hasUnfinishedPods(job, cluster);
+}
+
+function missingPods(job: DeepReadonly<Job>): number {
+  const { active = 0, terminating = 0 } = job.status;
+  return wantedPods(job) - active - terminating;
+}
+
+/** Returns when to look up the events of a Job that lacks pods, or undefined if it has all. */
 export function attemptsFrom(job: DeepReadonly<Job>, cluster: ClusterView): number | undefined {
+  if (lacksSomePods(job, cluster)) {
+    const times = cluster.podsOf(job.metadata.uid).map((pod) => (isFinishedPod(pod) ? endOf(pod) : podCreated(pod)));
+    return times.reduce((ms, since) => Math.max(ms, since?.sinceMs ?? 0), 0) + LOOKUP_AFTER_MS;
+  }
   const hasPods = (job.status.active ?? 0) > 0 || hasUnfinishedPods(job, cluster);
   const started = hasPods ? undefined : startedSince(job);
   return started && started.sinceMs + LOOKUP_AFTER_MS;
+}
+
+/** Begins the message of a rejection if the Job has other pods. */
+export function missingPodsClause(job: DeepReadonly<Job>): string {
+  return job.status.active ? `Only ${job.status.active} of ${wantedPods(job)} pods exist. ` : "";
 }
 
 /** Returns events about successful and failed attempts to create pods. Undefined if they are not known. */

@@ -2,7 +2,8 @@ import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
 import { firstSeen, quoted } from "../../findings/index.ts";
 import type { LastWords } from "../cluster/cluster-view.ts";
-import { explainsExit } from "../pod/container-exit.ts";
+import { isEviction } from "../pod/entries.ts";
+import { storyOf, whyKilled } from "../pod/story.ts";
 import { createdMs, finishedSince } from "./job.ts";
 import { gistOf, lastMs, latestFirst } from "../pod/events.ts";
 
@@ -12,7 +13,7 @@ type Events = readonly DeepReadonly<Event>[];
 export const EVENTS_SETTLE_MS: number = 2 * 60_000;
 
 /** Most events have one of these reasons, which explain no failure. */
-export const ROUTINE_REASONS: readonly string[] = ["Scheduled", "Pulling", "Pulled", "Created", "SuccessfulCreate"];
+export const ROUTINE_REASONS: readonly string[] = ["Scheduled", "Pulling", "Pulled", "Created"];
 
 /** The API server ends a generated name with five characters, and shortens the rest to 58. */
 const SUFFIX_LENGTH = 5;
@@ -48,13 +49,17 @@ const groupedEvents: WeakMap<Events, ReadonlyMap<string, Events>> = new WeakMap(
 /** The longest index has ten digits, and a dash on each side. */
 const INDEX_LENGTHS: readonly number[] = Array.from({ length: 10 }, (_, digits) => digits + 3);
 
-/** Returns those of the events that may be about the Job or its pods. */
-function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: Events): Events {
-  const groups = getOrCreate(groupedEvents, events, () => {
+function groupsIn(events: Events): ReadonlyMap<string, Events> {
+  return getOrCreate(groupedEvents, events, () => {
     const groupsOfList = new Map<string, DeepReadonly<Event>[]>();
     for (const event of events) for (const key of groupsOf(event)) getOrCreate(groupsOfList, key, () => []).push(event);
     return groupsOfList;
   });
+}
+
+/** Returns those of the events that may be about the Job or its pods. */
+function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: Events): Events {
+  const groups = groupsIn(events);
   const prefixes =
     spec.completionMode === "Indexed"
       ? new Set(INDEX_LENGTHS.map((length) => `${name.slice(0, MAX_PREFIX_LENGTH - length)}-*-`))
@@ -62,9 +67,9 @@ function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, even
   return [uid, ...prefixes].flatMap((key) => groups.get(key) ?? []);
 }
 
-/** For a pod, the prefix of its name, also with `*` for what may be an index. For other objects, their UID. */
+/** For a pod, the prefix of its name, also with `*` for what may be an index. For a Job, its UID and its name. */
 function groupsOf({ involvedObject: about }: DeepReadonly<Event>): Iterable<string> {
-  if (about?.kind !== "Pod") return [about?.uid ?? ""];
+  if (about?.kind !== "Pod") return [about?.uid ?? "", `Job ${about?.name}`];
   const prefix = (about.name ?? "").slice(0, -SUFFIX_LENGTH);
   return new Set([prefix, prefix.replace(/-\d+-$/, "-*-")]);
 }
@@ -86,11 +91,9 @@ function podOf({ involvedObject }: DeepReadonly<Event>): string {
   return involvedObject?.name ?? "";
 }
 
-/** Of the kubelet and Karpenter, Cluster Autoscaler, the scheduler, the taint manager, and the vertical autoscaler. */
-const EVICTED = /^(?:Evicted|ScaleDown|Preempted|Preempting|TaintManagerEviction|EvictedByVPA)$/;
-
-function isEviction({ reason = "", message = "" }: DeepReadonly<Event>): boolean {
-  return EVICTED.test(reason) && !message.startsWith("Cancelling");
+/** Returns the events about Jobs with the name of this one, also earlier Jobs. */
+export function eventsOfName({ metadata: { name } }: DeepReadonly<Job>, events: Events): Events {
+  return groupsIn(events).get(`Job ${name}`) ?? [];
 }
 
 /** Returns the last eviction of each pod after `fromMs`, the latest first, by the index of the pod. */
@@ -118,14 +121,27 @@ export function lastWordsIn(job: DeepReadonly<Job>, events: Events): LastWords |
     return wordsOf("notCreated", rejections.toSorted(latestFirst)[0]);
   }
   const ofPod = ofPods.filter((event) => podOf(event) === podOf(latest));
+  const story = storyOf(undefined, ofPod);
+  const kill = ofPod.find(({ reason }) => reason === "Killing");
+  // The kubelet reports `Killing` only for a container that runs.
+  const obstacle = kill ? undefined : story.open.find(({ step, reason }) => step !== undefined && reason !== "BackOff");
   return (
     wordsOf("evicted", ofPod.find(isEviction)) ??
-    wordsOf("notStarted", startProblemIn(ofPod)) ??
+    wordsOf("notStarted", obstacle?.event) ??
+    wordsOf("killed", whyKilled(story, "")?.event) ??
+    unfinishedInit(ofPod) ??
     wordsOf(
-      "killed",
-      ofPod.find((event) => event.reason === "Killing" && explainsExit(event)),
-    ) ??
-    unfinishedInit(ofPod)
+      "deleted",
+      ofPod.find((event) => isOfOtherDeletion(event, job, events)),
+    )
+  );
+}
+
+/** The kubelet has stopped a main container, and the Job controller has not asked for that. */
+function isOfOtherDeletion(event: DeepReadonly<Event>, job: DeepReadonly<Job>, events: Events): boolean {
+  if (event.reason !== "Killing" || !event.involvedObject?.fieldPath?.startsWith("spec.containers")) return false;
+  return !eventsOfName(job, events).some(
+    ({ reason, message }) => reason === "SuccessfulDelete" && message?.includes(podOf(event)),
   );
 }
 
@@ -140,23 +156,6 @@ function unfinishedInit(events: Events): LastWords | undefined {
     ...(stopped[0] as DeepReadonly<Event>),
     message: `init container ${name} had not finished`,
   });
-}
-
-/** Such as `FailedScheduling`, `FailedMount`, and `Failed` for an image. */
-const START_PROBLEM = /^Failed(?!KillPod|PreStopHook)|^(?:NetworkNotReady|InspectFailed|ErrImageNeverPull)$/;
-
-/** The kubelet repeats these after the event that gives the reason. */
-const FOLLOW_UP = /^Error: (?:ErrImagePull|ImagePullBackOff)$|^Unable to attach or mount volumes/;
-
-/** Expects the events of one pod, the latest first. The kubelet reports `Killing` only for a container that runs. */
-function startProblemIn(events: Events): DeepReadonly<Event> | undefined {
-  if (events.some(({ reason }) => reason === "Killing")) return undefined;
-  const started = events.find(({ reason }) => reason === "Started");
-  const problems = events.filter((event) => {
-    const isProblem = START_PROBLEM.test(event.reason ?? "");
-    return isProblem && (!started || (event.reason === "Failed" && lastMs(event) > lastMs(started)));
-  });
-  return problems.find(({ message = "" }) => !FOLLOW_UP.test(message)) ?? problems[0];
 }
 
 function wordsOf(fate: LastWords["fate"], event: DeepReadonly<Event> | undefined): LastWords | undefined {

@@ -1,14 +1,11 @@
-import type { DeepReadonly, Event, Pod } from "../../../runtime/kube/index.ts";
-import type { ClusterView } from "../cluster/cluster-view.ts";
-import { kubectl, type NextStep, quoted, readEvents } from "../../findings/index.ts";
-import { latestFirst } from "./events.ts";
-
-/** How a run of a container ended. */
-export interface ContainerExit {
-  readonly exitCode?: number;
-  /** The kubelet's reason, such as `OOMKilled`. */
-  readonly reason?: string;
-}
+import type { ContainerStatus, DeepReadonly, KubeObject, Pod } from "../../../runtime/kube/index.ts";
+import { CONTAINERS } from "../causes/containers.ts";
+import { stepsByRules } from "../causes/rule.ts";
+import type { ClusterView, ContainerExit } from "../cluster/cluster-view.ts";
+import { kubectl, type NextStep, quoted, type RawFinding, readEvents, showEvents } from "../../findings/index.ts";
+import { gistOf } from "./events.ts";
+import { containerOf } from "./pod.ts";
+import { fatalCheckIn, storyOf, whyKilled, whyNotStarted } from "./story.ts";
 
 /** Conventions of shells and container runtimes. A process that a signal ends has 128 plus its number. */
 const EXIT_CODES: Readonly<Record<number, string>> = {
@@ -33,39 +30,71 @@ const NO_PROCESS: ReadonlyMap<string, string> = new Map([
   ["ContainerStatusUnknown", "the kubelet has lost it"],
 ]);
 
-/** Completes "Container main …", for a run that has failed. `words` is the message of an event that `explainsExit`. */
-export function describeExit({ exitCode = 0, reason = "" }: ContainerExit, words = ""): string {
-  const [, file] = MISSING_FILE.exec(words) ?? [];
-  if (file && hasNeverRun({ reason })) return `could not start: its image has no ${quoted(file)}`;
-  const probe = failedProbe({ exitCode, reason }, words);
-  if (probe) return `was killed because it failed its ${probe}`;
-  if (reason === "OOMKilled") return `ran out of memory (exit code ${exitCode})`;
+type Terminated = NonNullable<NonNullable<DeepReadonly<ContainerStatus>["state"]>["terminated"]>;
+
+export function exitOf(pod: DeepReadonly<Pod>, container: string, ended: Terminated): ContainerExit {
+  const { exitCode = 0, reason = "", startedAt = "", message } = ended;
+  const spec = containerOf(pod, container);
+  const memory = spec?.resources?.limits?.["memory"];
+  const startedMs = Date.parse(startedAt);
+  return {
+    exitCode,
+    reason: quoted(reason),
+    ...(startedMs > 0 && { startedMs }),
+    ...(memory !== undefined && { memoryLimit: quoted(memory) }),
+    ...((spec?.livenessProbe ?? spec?.startupProbe ?? spec?.lifecycle?.postStart) !== undefined && { isProbed: true }),
+    ...(hasNeverRun({ reason }) && { startError: gistOf(message) }),
+  };
+}
+
+/** Completes "Container main …", for a run that has failed. `words` is what an event says about its end. */
+export function describeExit(exit: ContainerExit, words = ""): string {
+  const { exitCode = 0, reason = "", memoryLimit, startError = "" } = exit;
+  if (hasNeverRun(exit) && (words || startError)) return `could not start: ${startProblem(words || startError)}`;
+  const check = failedCheck(exit, words);
+  if (check) return `was killed because it failed its ${check}`;
+  const limit = memoryLimit === undefined ? "" : ` with a limit of ${memoryLimit}`;
+  if (reason === "OOMKilled") return `ran out of memory${limit} (exit code ${exitCode})`;
   return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
 }
 
 const MISSING_FILE = /exec: "([^"]+)": .*(?:no such file|not found)/;
-const FAILED_PROBE = /^(?:Init c|C)ontainer \S+ failed ((?:liveness|startup) probe)/;
 
-/** Whether only an event can say why the container ended: it never ran, or a signal stopped it. */
-export function needsWords(exit: ContainerExit): boolean {
-  return hasNeverRun(exit) || isSignaled(exit);
+/** Each layer of the container runtime says that it has failed, before the innermost says why. */
+const LAYERS = /^.*(?:unable to start container process|starting container process caused|OCI runtime \w+ failed):? /;
+
+function startProblem(error: string): string {
+  const [, file] = MISSING_FILE.exec(error) ?? [];
+  if (file) return `its image has no executable ${quoted(file)}`;
+  return gistOf(error.replace(LAYERS, "").replace(/: unknown$/, ""));
 }
 
-export function explainsExit({ message = "" }: DeepReadonly<Event>): boolean {
-  return MISSING_FILE.test(message) || FAILED_PROBE.test(message);
+/** Whether only an event can say why the container ended: it never ran, or the kubelet may have stopped it. */
+export function needsWords(exit: ContainerExit): boolean {
+  return hasNeverRun(exit) || mayBeKilled(exit);
 }
 
 /** Returns the `words` for a container of a pod that still exists. May need a lookup. */
-export function wordsAboutExit(pod: DeepReadonly<Pod>, exit: ContainerExit, cluster: ClusterView): string | undefined {
-  return needsWords(exit) ? cluster.eventsAbout(pod)?.filter(explainsExit).sort(latestFirst)[0]?.message : undefined;
+export function wordsAboutExit({ pod, container, exit }: FailedRun, cluster: ClusterView): string | undefined {
+  if (!needsWords(exit)) return undefined;
+  const story = storyOf(pod, cluster.eventsAbout(pod));
+  if (hasNeverRun(exit)) return whyNotStarted(story, container)?.message;
+  const kill = whyKilled(story, container);
+  // Any other code may be the container's own, so the kill must belong to this run.
+  return kill && (isSignaled(exit) || kill.atMs >= (exit.startedMs ?? 0)) ? kill.message : undefined;
 }
 
-function isSignaled({ exitCode, reason }: ContainerExit): boolean {
+export function isSignaled({ exitCode, reason }: ContainerExit): boolean {
   return reason !== "OOMKilled" && (exitCode === 137 || exitCode === 143);
 }
 
-function failedProbe(exit: ContainerExit, words: string): string | undefined {
-  return isSignaled(exit) ? FAILED_PROBE.exec(words)?.[1] : undefined;
+/** A process that handles SIGTERM chooses its exit code. */
+function mayBeKilled(exit: ContainerExit): boolean {
+  return isSignaled(exit) || (exit.isProbed === true && exit.reason !== "OOMKilled");
+}
+
+function failedCheck(exit: ContainerExit, words: string): string | undefined {
+  return mayBeKilled(exit) ? fatalCheckIn(words) : undefined;
 }
 
 export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
@@ -73,29 +102,61 @@ export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
 }
 
 /** Whether the container's log can say why it ended. */
-export function hasTellingLog({ reason = "" }: ContainerExit): boolean {
+function hasTellingLog({ reason = "" }: ContainerExit): boolean {
   return reason !== "OOMKilled" && !NO_PROCESS.has(reason);
 }
 
-/** Returns what to do about a failed run of a container. `previous`: the container has started again since then, or waits for that. */
-export function stepsAfterExit(
-  pod: DeepReadonly<Pod>,
-  container: string,
-  exit: ContainerExit,
-  previous: boolean,
-  words = "",
-): readonly NextStep[] {
+/** A failed run of a container in a pod that still exists. */
+export interface FailedRun {
+  readonly pod: DeepReadonly<Pod>;
+  readonly container: string;
+  readonly exit: ContainerExit;
+  /** The container has started again since then, or waits for that. */
+  readonly previous: boolean;
+}
+
+export interface ExitExplanation extends Pick<RawFinding, "next" | "log"> {
+  /** Completes "Container main …". */
+  readonly what: string;
+}
+
+/** Says why a run has failed, and what to do about it. */
+export function explainExit(run: FailedRun, words: string = ""): ExitExplanation {
+  const { pod, container, exit, previous } = run;
+  return {
+    what: describeExit(exit, words),
+    next: stepsAfterExit(run, words),
+    ...(hasTellingLog(exit) && { log: { pod: pod.metadata.name, container, previous } }),
+  };
+}
+
+/** For a pod of this name, which may be gone. Undefined unless `words` name a probe or a hook. */
+export function stepAfterKill(
+  inNamespaceOf: DeepReadonly<KubeObject>,
+  pod: string,
+  words: string,
+): NextStep | undefined {
+  const check = fatalCheckIn(words);
+  return check === undefined
+    ? undefined
+    : showEvents(inNamespaceOf, pod, `Read why the ${check} fails, and correct or remove it where the Job comes from.`);
+}
+
+function stepsAfterExit({ pod, container, exit, previous }: FailedRun, words: string): readonly NextStep[] {
   const { name } = pod.metadata;
-  const probe = failedProbe(exit, words);
-  if (probe) return [{ ...readEvents("Pod", pod), text: `Correct or remove the ${probe} where the Job comes from.` }];
+  const events = readEvents("Pod", pod);
   if (hasTellingLog(exit)) {
     const command = kubectl(pod)`logs ${name} -c ${container} --tail=50`;
-    const text = "Read the log of the failed container.";
-    return [{ text, command: previous ? `${command} --previous` : command }, readEvents("Pod", pod)];
+    const log = {
+      text: "Read the log of the failed container.",
+      command: previous ? `${command} --previous` : command,
+    };
+    const afterKill = stepAfterKill(pod, name, words);
+    return afterKill ? [afterKill, log] : [log, events];
   }
-  const text =
-    exit.reason === "OOMKilled"
-      ? "Read the container's memory limit, and raise it where the Job comes from."
-      : "Read the container's last state, and check its command and its image.";
-  return [{ ...readEvents("Pod", pod), text }];
+  if (exit.reason === "OOMKilled") {
+    return [{ ...events, text: "Read the container's memory limit, and raise it where the Job comes from." }];
+  }
+  const known = stepsByRules(CONTAINERS, words || (exit.startError ?? ""), { pod }) ?? [];
+  return [...known, { ...events, text: "Read the container's last state, and check its command and its image." }];
 }

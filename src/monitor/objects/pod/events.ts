@@ -1,11 +1,19 @@
 import { compareText } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { firstSeen, lastSeen, quoted, type RawFinding } from "../../findings/index.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
 
 type Events = readonly DeepReadonly<Event>[];
 
-/** Most pods run by then, so their events are not worth a lookup before. */
-export const LOOKUP_AFTER_MS: number = 2 * 60_000;
+/** Most pods take a step within this time, so their events are not worth a lookup before. */
+const WATCHED_LOOKUP_MS = 30_000;
+/** A person is waiting for the cause, and the lookup is not repeated. */
+const SINGLE_LOOKUP_MS = 10_000;
+
+/** When to read the events of a pod that has waited since this wall time. */
+export function lookupFrom(sinceMs: number, { isOnce }: Pick<ClusterView, "isOnce">): number {
+  return sinceMs + (isOnce ? SINGLE_LOOKUP_MS : WATCHED_LOOKUP_MS);
+}
 
 /** A node with GPUs or an image of many gigabytes can take this long. */
 export const SLOW_WORK_MS: number = 45 * 60_000;
@@ -37,7 +45,8 @@ export function gistOf(message = ""): string {
   return quoted(
     message
       .replace("(combined from similar events): ", "")
-      .replaceAll(/rpc error: code = Unknown desc = | "[0-9a-f]{64}"/g, ""),
+      .replaceAll(/rpc error: code = Unknown desc = | "[0-9a-f]{64}"/g, "")
+      .replaceAll(/\/var\/lib\/kubelet\/pods\/[^\s:"]{1,400}\//g, ".../"),
   );
 }
 
@@ -55,19 +64,8 @@ export function announcedNode(events: Events, now: number): SlowWork {
   return starts.length > 0 ? slowWork(Math.min(...starts), SLOW_WORK_MS, now) : {};
 }
 
-/** Returns the event of the latest image pull, unless that has ended. */
-export function runningPull(events: Events): DeepReadonly<Event> | undefined {
-  const [pull] = events.filter(({ reason }) => reason === "Pulling").sort(latestFirst);
-  const [image = ""] = /"[^"]*"/.exec(pull?.message ?? "") ?? [];
-  const ends = events.filter(
-    ({ reason, message }) => /^(Pulled|Failed)$/.test(reason ?? "") && message?.includes(image),
-  );
-  return pull && !ends.some((end) => lastMs(end) >= lastMs(pull)) ? pull : undefined;
-}
-
-/** The kubelet pulls an image, or has just done so. */
-export function imagePullWork(events: Events, now: number): SlowWork {
-  const pull = runningPull(events);
+/** The kubelet pulls an image, or has just done so. `pull` is the event of a pull that has not ended. */
+export function imagePullWork(pull: DeepReadonly<Event> | undefined, events: Events, now: number): SlowWork {
   const pulled = events.filter(({ reason }) => reason === "Pulled");
   const starts = (pull ? [pull] : pulled).flatMap((event) => firstSeen(event)?.sinceMs ?? []);
   return starts.length > 0 ? slowWork(Math.max(...starts), pull ? SLOW_WORK_MS : AFTER_PULL_MS, now) : {};

@@ -3,6 +3,7 @@ import type { ContainerStatus, DeepReadonly, Pod } from "../../../runtime/kube/i
 import { quoted, sinceOf } from "../../findings/index.ts";
 import type { ContainerFailure, PodFailure } from "../cluster/cluster-view.ts";
 import { conditionOf } from "../job/job.ts";
+import { exitOf, isSignaled } from "./container-exit.ts";
 import { endOf, isNativeSidecar } from "./pod.ts";
 
 /** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
@@ -20,10 +21,24 @@ export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   return { pod: quoted(pod.metadata.name), atMs, stopped, container };
 }
 
-/** Returns the later one. For the same failure of the same pod, returns `b`. */
-export function laterFailure(a: PodFailure | undefined, b: PodFailure | undefined): PodFailure | undefined {
+/** Pods that work together fail within this time after the first of them. */
+const FOLLOWS_WITHIN_MS = 60_000;
+
+/** Returns the later one, unless it may follow from the earlier one. For the same failure of the same pod, returns `b`. */
+export function decisiveFailure(a: PodFailure | undefined, b: PodFailure | undefined): PodFailure | undefined {
   if (!a || !b) return a ?? b;
-  return (a.atMs - b.atMs || compareText(a.pod, b.pod)) > 0 ? a : b;
+  const [earlier, later] = (a.atMs - b.atMs || compareText(a.pod, b.pod)) > 0 ? [b, a] : [a, b];
+  const ranMeanwhile = earlier.pod !== later.pod && (later.container?.startedMs ?? later.atMs) < earlier.atMs;
+  const follows = ranMeanwhile && earlier.atMs < later.atMs && later.atMs - earlier.atMs <= FOLLOWS_WITHIN_MS;
+  return follows && later.container?.reason !== "OOMKilled" && !later.stopped ? earlier : later;
+}
+
+/** The failure that explains the state of these pods, whatever their order. `known` may be that of a pod that is gone. */
+export function lastFailureIn(pods: readonly DeepReadonly<Pod>[], known?: PodFailure): PodFailure | undefined {
+  const failures = [...(known ? [known] : []), ...pods.flatMap((pod) => failureOf(pod) ?? [])];
+  return failures
+    .sort((a, b) => a.atMs - b.atMs || compareText(a.pod, b.pod))
+    .reduce<PodFailure | undefined>(decisiveFailure, undefined);
 }
 
 function hasExited({ state, lastState }: DeepReadonly<ContainerStatus>): boolean {
@@ -43,6 +58,7 @@ function containerFailure(
   if (!ended?.exitCode) return undefined;
   const message = ended.message?.trim() ?? "";
   return {
+    ...exitOf(pod, name, ended),
     name: quoted(name),
     atMs: sinceOf(ended.finishedAt, "")?.sinceMs ?? 0,
     exitCode: ended.exitCode,
@@ -56,6 +72,8 @@ function containerFailure(
 
 function endedAfterDeletion(state: DeepReadonly<ContainerStatus>["state"], { metadata }: DeepReadonly<Pod>): boolean {
   const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = metadata;
+  // The kubelet's last deletion moves the time.
+  if (metadata.deletionGracePeriodSeconds === 0 && isSignaled(state?.terminated ?? {})) return true;
   return (
     Date.parse(state?.terminated?.finishedAt ?? "") >=
     Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1_000

@@ -1,8 +1,15 @@
 import { compareText } from "../../../runtime/base/index.ts";
-import { type Condition, type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
+import {
+  type Condition,
+  type DeepReadonly,
+  isFinishedPod,
+  type Job,
+  type Pod,
+  type PodContainer,
+} from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { bySinceAndPod, latestOf, type Since, sinceOf } from "../../findings/index.ts";
-import { isDeleting } from "../job/job.ts";
+import { conditionOf, isDeleting } from "../job/job.ts";
 
 /** The Job controller removes this finalizer from a pod after it has counted the pod in the Job's status. */
 export const TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
@@ -42,6 +49,19 @@ export function isMarkedNotReady({ status: { conditions, containerStatuses } }: 
 /** An init container that runs next to the main containers. */
 export function isNativeSidecar({ spec }: DeepReadonly<Pod>, name: string): boolean {
   return spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
+}
+
+export function containerOf({ spec }: DeepReadonly<Pod>, name: string): DeepReadonly<PodContainer> | undefined {
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? [])].find((container) => container.name === name);
+}
+
+/** The pod is being deleted, which ends its problems. A pod that is evicted from a lost node stays as it is, and so do they. */
+export function isLeaving(pod: DeepReadonly<Pod>): boolean {
+  return isDeleting(pod) && !isEvictedByTaint(pod);
+}
+
+export function isEvictedByTaint(pod: DeepReadonly<Pod>): boolean {
+  return conditionOf(pod, "DisruptionTarget")?.reason === "DeletionByTaintManager";
 }
 
 export function podCreated({ metadata }: DeepReadonly<Pod>): Since | undefined {
@@ -100,7 +120,9 @@ export function unschedulablePods(job: DeepReadonly<Job>, cluster: ClusterView):
     .flatMap((pod) => {
       const condition = pod.status.conditions?.find(({ type }) => type === "PodScheduled");
       const since = sinceOf(condition?.lastTransitionTime, "pod condition PodScheduled");
-      if (condition?.status !== "False" || condition.reason !== "Unschedulable" || !since || isDeleting(pod)) return [];
+      if (condition?.status !== "False" || !since || isDeleting(pod)) return [];
+      // The scheduler gives up with an error if a volume is not provisioned in time.
+      if (condition.reason !== "Unschedulable" && !claimProblem(condition)) return [];
       return { pod, condition, ...since };
     })
     .toSorted(bySinceAndPod);
@@ -113,7 +135,7 @@ export function unschedulablePods(job: DeepReadonly<Job>, cluster: ClusterView):
 export function claimProblem({
   message = "",
 }: DeepReadonly<Condition>): "VolumeClaimNotBound" | "VolumeClaimNotFound" | undefined {
-  if (message.includes("unbound immediate PersistentVolumeClaims")) return "VolumeClaimNotBound";
+  if (/unbound immediate PersistentVolumeClaims|binding volumes: /.test(message)) return "VolumeClaimNotBound";
   return /persistentvolumeclaim "[^"]*" (?:not found|is being deleted|bound to non-existent)/.test(message)
     ? "VolumeClaimNotFound"
     : undefined;

@@ -1,8 +1,7 @@
 import { compareText, oneLine } from "../../../runtime/base/index.ts";
 import type { ContainerStatus, DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import { bySinceAndPod, latestOf, nameOf, quoted, type Since, sinceOf } from "../../findings/index.ts";
-import { isDeleting } from "../job/job.ts";
-import { podStart } from "./pod.ts";
+import { containerOf, isLeaving, podStart } from "./pod.ts";
 
 /** A container that the kubelet cannot start. Names are safe to print. */
 export interface WaitingContainer extends Since {
@@ -22,7 +21,7 @@ export function waitingContainers(
   reasons: Readonly<Record<string, string>>,
 ): readonly WaitingContainer[] {
   return pods
-    .filter((pod) => !isDeleting(pod))
+    .filter((pod) => !isLeaving(pod))
     .flatMap((pod) => waitingIn(pod, reasons))
     .toSorted((a, b) => bySinceAndPod(a, b) || compareText(a.container, b.container));
 }
@@ -39,11 +38,10 @@ function waitingIn(pod: DeepReadonly<Pod>, reasons: Readonly<Record<string, stri
     const reason = Object.hasOwn(reasons, waitingReason) ? reasons[waitingReason] : undefined;
     const since = reason === undefined ? undefined : earliestStart(pod, status);
     if (reason === undefined || !since) return [];
-    const containers = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])];
     return {
       pod,
       container: oneLine(status.name),
-      image: oneLine(containers.find(({ name }) => name === status.name)?.image ?? ""),
+      image: oneLine(containerOf(pod, status.name)?.image ?? ""),
       reason,
       waitingReason,
       message: status.state?.waiting?.message ?? "",

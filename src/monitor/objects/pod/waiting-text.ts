@@ -1,4 +1,4 @@
-import type { DeepReadonly, Event, Pod } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import {
   DEFAULT_SCHEDULER,
   firstLines,
@@ -8,41 +8,37 @@ import {
   type RawFinding,
   readEvents,
   schedulerCause,
+  showEvents,
 } from "../../findings/index.ts";
-import { MEMORY_TOO_LOW } from "../causes/containers.ts";
-import { stepsForCause } from "../causes/steps.ts";
-import { checkNode, nodeCause } from "./lingering.ts";
-import { eventLine, gistOf, lastMs, latestFirst, runningPull } from "./events.ts";
-import { podCondition, type PodStep, type StepName } from "./waiting.ts";
+import { MEMORY_TOO_LOW, memoryClause, uselessMemoryLimit } from "../causes/containers.ts";
+import { printSpec } from "../causes/rule.ts";
+import { type Said, stepsForCause } from "../causes/steps.ts";
+import type { StoryEntry } from "./entries.ts";
+import { eventLine, gistOf } from "./events.ts";
+import { checkNode, suspectNode } from "./node.ts";
+import { containerOf } from "./pod.ts";
+import type { PodStory } from "./story.ts";
+import { isUntouched, podCondition, type PodStep, type StepName } from "./waiting.ts";
 
-type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause">;
+type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause" | "node">;
 
-/** Names the step that a pod waits for, who must take it, and what Kubernetes last said about it. `events` are undefined if not known. */
-export function describeStep(
-  waiting: PodStep,
-  events: readonly DeepReadonly<Event>[] | undefined,
-): StepText & Pick<RawFinding, "evidence"> {
-  const { pod, step, since, container } = waiting;
-  // Older warnings are about steps that are done. The times of events are not exact.
-  const isCurrent = (event: DeepReadonly<Event>): boolean =>
-    lastMs(event) === 0 || lastMs(event) >= (since?.sinceMs ?? 0) - 1_000;
-  const warnings = (events ?? [])
-    .filter((event) => event.type !== "Normal" && isCurrent(event) && isAbout(step, event))
-    .sort(latestFirst);
-  const pull = events && runningPull(events);
-  const [last] = [...warnings, ...(pull ? [pull] : [])].sort(latestFirst);
-  const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
-  const text =
-    step === "sandbox" && MEMORY_TOO_LOW.test(words)
-      ? sandboxOutOfMemory(pod)
-      : TEXTS[step](pod, quoted(container?.name));
+/** Names the step that a pod waits for, who must take it, and what Kubernetes last said about it. `story` is undefined if its events are not known. */
+export function describeStep(waiting: PodStep, story: PodStory | undefined): StepText & Pick<RawFinding, "evidence"> {
+  const { pod, step, container } = waiting;
+  const open = (story?.open ?? []).filter((entry) => isAbout(waiting, entry));
+  const [last] = open;
+  const inStatus = wordsInStatus(waiting);
+  const words = step === "ungated" ? "" : gistOf(inStatus || last?.message || last?.reason);
+  const said = inStatus ? container?.state?.waiting : last;
+  const told = STARTING.has(step) ? startingText(waiting, story, said) : undefined;
+  const text = told ?? TEXTS[step](pod, quoted(container?.name));
+  const warnings = open.flatMap(({ outcome, event }) => (event && outcome !== "begun" ? eventLine(event) : []));
   return {
     ...text,
-    ...stepsOfCause(waiting, last),
-    message: `${text.message}${words && `: ${words}`}`,
+    message: words && !told ? `${text.message}: ${words}` : text.message,
     evidence: [
       `${nameOf("Pod", pod)}: phase ${quoted(pod.status.phase) || "not set"}, node ${quoted(pod.spec.nodeName) || "not set"}`,
-      ...firstLines(warnings.map(eventLine)),
+      ...firstLines(warnings),
     ],
   };
 }
@@ -50,21 +46,77 @@ export function describeStep(
 /** At the other steps, a warning is from an earlier step, or its sender has stopped. */
 const STARTING: ReadonlySet<StepName> = new Set(["sandbox", "initialized", "started"]);
 
-/** Empty if neither the container nor the last warning gives a known reason. */
-function stepsOfCause(waiting: PodStep, last: DeepReadonly<Event> | undefined): Partial<Pick<RawFinding, "next">> {
+/** Older warnings are about steps that the status shows to be done. The times of events are not exact. */
+function isAbout({ step, since }: PodStep, entry: StoryEntry): boolean {
+  if (step !== "scheduled" && entry.step === "scheduled") return false;
+  return entry.outcome === "begun" || entry.atMs === 0 || entry.atMs >= (since?.sinceMs ?? 0) - 1_000;
+}
+
+/** The kubelet updates the status only after it has tried to start all containers, so only events show how far it is. */
+function startingText(
+  waiting: PodStep,
+  story: PodStory | undefined,
+  said: (Said & Partial<StoryEntry>) | undefined,
+): StepText | undefined {
   const { pod, step, container } = waiting;
-  const said = wordsInStatus(waiting) ? container?.state?.waiting : last;
-  const steps = said && STARTING.has(step) ? stepsForCause(said, { pod }) : [];
-  return steps.length > 0 ? { next: [...steps, readEvents("Pod", pod)] } : {};
+  const hook = story && hangingHookOf(pod, story);
+  if (hook && said?.step === undefined) return hook;
+  if (said?.outcome === "begun") return pullText(pod, said.subject ?? "");
+  if (!said) return step === "sandbox" ? unexplainedText(pod, story) : undefined;
+  const known = stepsForCause(said, { pod });
+  const next = [...known, readEvents("Pod", pod)];
+  const words = gistOf(wordsInStatus(waiting) || said.message || said.reason);
+  if (step !== "sandbox") {
+    const { reason, message } = TEXTS[step](pod, quoted(container?.name));
+    return { reason, message: `${message}: ${words}`, next };
+  }
+  if (said.step !== "sandbox") return { reason: "SandboxNotReady", message: `The pod does not start: ${words}`, next };
+  const isOwnFault = OF_POD.test(words) || uselessMemoryLimit({ pod }) !== undefined;
+  const message = `The pod's sandbox does not start${memoryClause(pod)}: ${words}`;
+  return { reason: "SandboxNotReady", message, next, ...(!isOwnFault && suspectNode(pod)) };
 }
 
-/** Has no `cause`, because the node is not at fault. */
-function sandboxOutOfMemory(pod: DeepReadonly<Pod>): StepText {
-  return { reason: "SandboxNotReady", message: "The pod's sandbox does not start", next: [readEvents("Pod", pod)] };
+/** What the pod asks for is at fault, and not its node. */
+const OF_POD = new RegExp(
+  `${MEMORY_TOO_LOW.source}|no runtime for|runtime ?handler|seccomp|apparmor|sysctl|network-?attachment-?definition`,
+  "i",
+);
+
+function pullText(pod: DeepReadonly<Pod>, image: string): StepText {
+  const text = "Check that the registry answers the node, and how large the image is.";
+  return {
+    reason: "ImagePullNotFinished",
+    message: `The pull of image ${quoted(image)} has begun, and has not ended`,
+    next: [showEvents(pod, pod.metadata.name, text, "Pulling"), readEvents("Pod", pod)],
+  };
 }
 
-function isAbout(step: StepName, { reason }: DeepReadonly<Event>): boolean {
-  return step === "scheduled" || reason !== "FailedScheduling";
+/** The status of a container changes only after its postStart hook has returned. */
+function hangingHookOf(pod: DeepReadonly<Pod>, { entries }: PodStory): StepText | undefined {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
+  const hanging = [...initContainerStatuses, ...containerStatuses].find(
+    (status) =>
+      isUntouched(status) &&
+      containerOf(pod, status.name)?.lifecycle?.postStart !== undefined &&
+      entries.some(({ reason, container }) => reason === "Started" && container === status.name),
+  );
+  if (!hanging) return undefined;
+  const text = "Make the postStart hook return, or remove it where the Job comes from.";
+  return {
+    reason: "PostStartHookNotFinished",
+    message: `Container ${quoted(hanging.name)} has started, but its postStart hook does not return`,
+    next: [printSpec({ pod }, text, "initContainers[*].lifecycle", "containers[*].lifecycle"), readEvents("Pod", pod)],
+  };
+}
+
+function unexplainedText(pod: DeepReadonly<Pod>, story: PodStory | undefined): StepText {
+  const why = story ? "no event says why" : "its events have not been read";
+  return {
+    reason: "SandboxNotReady",
+    message: `The pod's containers have not started, and the cause is not known: ${why}`,
+    next: [readEvents("Pod", pod), ...checkNode(pod, "Check that the node is ready.")],
+    ...(story && suspectNode(pod)),
+  };
 }
 
 function wordsInStatus({ pod, step, container }: PodStep): string {
@@ -102,34 +154,30 @@ const TEXTS: Readonly<Record<StepName, (pod: DeepReadonly<Pod>, container: strin
     reason: "PodNotReported",
     message: `${kubeletOf(pod)} does not report on the pod`,
     next: [...checkNode(pod, "Check that the node is ready."), readEvents("Pod", pod)],
-    ...nodeCause(pod),
+    ...suspectNode(pod),
   }),
-  sandbox: (pod) => ({
-    reason: "SandboxNotReady",
-    message: `${kubeletOf(pod)} has not set up the pod's sandbox and volumes`,
-    next: [
-      ...checkNode(pod, "Check the node's network plugin, drivers and container runtime."),
-      readEvents("Pod", pod),
-    ],
-    ...nodeCause(pod),
-  }),
+  sandbox: (pod) => unexplainedText(pod, undefined),
   initialized: (pod, container) => ({
     reason: "InitNotDone",
     message: `${kubeletOf(pod)} does not get past init container ${container}`,
-    next: [...checkNode(pod, "Check the node's container runtime."), readEvents("Pod", pod)],
+    ...byKubelet(pod),
   }),
   started: (pod, container) => ({
     reason: "ContainerNotStarted",
     message: `${kubeletOf(pod)} has not started ${container ? `container ${container}` : "the containers"}`,
-    next: [...checkNode(pod, "Check the node's container runtime."), readEvents("Pod", pod)],
+    ...byKubelet(pod),
   }),
   finished: (pod, sidecar) => ({
     reason: "PodNotFinished",
     message: `${kubeletOf(pod)} has not ${sidecar ? `stopped sidecar ${sidecar}` : "finished the pod"}, although the main containers have ended`,
-    next: [...checkNode(pod, "Check the node's container runtime."), readEvents("Pod", pod)],
-    ...nodeCause(pod),
+    ...byKubelet(pod),
   }),
 };
+
+function byKubelet(pod: DeepReadonly<Pod>): Pick<StepText, "next" | "node"> {
+  const check = checkNode(pod, "If they do not say why, check the node and its container runtime.");
+  return { next: [readEvents("Pod", pod), ...check], ...suspectNode(pod) };
+}
 
 function kubeletOf({ spec }: DeepReadonly<Pod>): string {
   return spec.nodeName ? `The kubelet of node ${quoted(spec.nodeName)}` : "The kubelet";

@@ -7,9 +7,8 @@ import {
   type Pod,
 } from "../../../runtime/kube/index.ts";
 import { afterSince, latestOf, type Since, sinceOf } from "../../findings/index.ts";
-import { isDeleting } from "../job/job.ts";
-import { hasLostNode } from "./lingering.ts";
-import { isMarkedNotReady, isNativeSidecar, podCreated, podStart } from "./pod.ts";
+import { hasLostNode } from "./node.ts";
+import { isLeaving, isMarkedNotReady, isNativeSidecar, podCreated, podStart } from "./pod.ts";
 
 /** What must happen next in the life of a pod, in order. `reported`: the kubelet updates the pod's status. */
 export type StepName = "ungated" | "scheduled" | "reported" | "sandbox" | "initialized" | "started" | "finished";
@@ -37,7 +36,7 @@ export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly PodSte
  * reason or message that a later version of Kubernetes could add.
  */
 function stepOf(pod: DeepReadonly<Pod>): PodStep | undefined {
-  if (isFinishedPod(pod) || isDeleting(pod)) return undefined;
+  if (isFinishedPod(pod) || isLeaving(pod)) return undefined;
   return isScheduled(pod) ? stepOnNode(pod) : unscheduledStep(pod);
 }
 
@@ -131,6 +130,6 @@ export function podCondition({ status }: DeepReadonly<Pod>, type: string): DeepR
   return status.conditions?.find((condition) => condition.type === type);
 }
 
-function changeOf(pod: DeepReadonly<Pod>, type: string): Since | undefined {
+export function changeOf(pod: DeepReadonly<Pod>, type: string): Since | undefined {
   return sinceOf(podCondition(pod, type)?.lastTransitionTime, `pod condition ${type}`);
 }

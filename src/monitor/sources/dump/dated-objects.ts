@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { firstSeen, lastSeen } from "../../findings/index.ts";
-import type { Gap, LabelRef, ObjectReader } from "../../objects/index.ts";
+import type { Gap, LabelRef, Node, ObjectReader } from "../../objects/index.ts";
 import { type Bound, MAX_PAUSE_MS } from "./dump-times.ts";
 import type { Dump } from "./dump.ts";
 
@@ -72,6 +72,10 @@ export class DatedObjects implements ObjectReader {
 
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
     return this.#from(resource, ref.namespace).byLabel(resource, ref);
+  }
+
+  nodes(): readonly DeepReadonly<Node>[] | undefined {
+    return this.#dump.snapshot.nodes();
   }
 
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {

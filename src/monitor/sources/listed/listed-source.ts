@@ -1,4 +1,12 @@
-import { type Env, messageOf, pause, resolveEnv, StalewatchError, withTimeout } from "../../../runtime/base/index.ts";
+import {
+  type Env,
+  messageOf,
+  omitUndefined,
+  pause,
+  resolveEnv,
+  StalewatchError,
+  withTimeout,
+} from "../../../runtime/base/index.ts";
 import {
   Availability,
   type Cluster,
@@ -109,8 +117,8 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   }
 
   /** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
-  async read(type: Resource, signal: AbortSignal): Promise<void> {
-    const pages = await this.#pagesOf(type, this.namespaces, signal);
+  async read(type: Resource, signal: AbortSignal, fieldSelector?: string): Promise<void> {
+    const pages = await this.#pagesOf(type, this.namespaces, signal, fieldSelector);
     this.snapshot.declare(type);
     for (const { items, undecodable = [] } of pages) {
       for (const object of items) {
@@ -126,10 +134,13 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     type: Resource,
     namespaces: readonly string[],
     signal: AbortSignal,
+    fieldSelector?: string,
   ): Promise<readonly ListPage<KubeObject>[]> {
     const pages: ListPage<KubeObject>[] = [];
     for (const namespace of eachNamespace(namespaces, type)) {
-      for await (const page of this.client.list(type, { ...cachedScope(type, namespace), signal })) {
+      const scope =
+        fieldSelector === undefined ? cachedScope(type, namespace) : omitUndefined({ namespace, fieldSelector });
+      for await (const page of this.client.list(type, { ...scope, signal })) {
         pages.push(page);
         this.#options.onPage?.(type, page);
       }
@@ -145,9 +156,16 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     await Promise.all(others.map((type) => this.#tryToRead(type, signal)));
   }
 
-  async #tryToRead(type: Resource, signal: AbortSignal): Promise<void> {
+  /** Lists the pods with this name, and their events. Rejects if pods cannot be listed. */
+  async readPod(name: string, signal: AbortSignal): Promise<void> {
+    const value = name.replaceAll(/[\\,=]/g, String.raw`\$&`);
+    await this.read(resources.pods, signal, `metadata.name=${value}`);
+    await this.#tryToRead(resources.events, signal, `involvedObject.kind=Pod,involvedObject.name=${value}`);
+  }
+
+  async #tryToRead(type: Resource, signal: AbortSignal, fieldSelector?: string): Promise<void> {
     try {
-      await this.read(type, signal);
+      await this.read(type, signal, fieldSelector);
     } catch (error) {
       signal.throwIfAborted();
       const problem = `cannot list ${resourceName(type)}: ${messageOf(error)}`;

@@ -125,8 +125,8 @@ function readable(resource: Resource, object: DeepReadonly<KubeObject>, owners: 
   const identity = { metadata: { name, namespace, uid, resourceVersion } };
   if (isUndecodable(object)) return withReadAnnotations(object);
   if (resource === lookupResources.nodes) {
-    const { conditions } = (object as DeepReadonly<Node>).status;
-    return { ...identity, status: { conditions: conditions?.filter(({ type }) => type === "Ready") } };
+    const { spec, status } = object as DeepReadonly<Node>;
+    return { ...identity, spec, status: { conditions: status.conditions?.filter(({ type }) => type === "Ready") } };
   }
   if (resource === resources.events && !isAboutEvaluated(object, owners)) return identity;
   if (resource !== resources.pods) return withReadAnnotations(object);

@@ -21,8 +21,8 @@ import {
   typeOfOwner,
 } from "../../objects/index.ts";
 
-/** Events are never cached. */
-export type CacheReader = Omit<ObjectReader, "eventsAbout" | "eventsOfRun">;
+/** Nodes and events are never cached. */
+export type CacheReader = Omit<ObjectReader, "nodes" | "eventsAbout" | "eventsOfRun">;
 
 const OWNERLESS_SERIES: Index<Job> = defineIndex<Job>("ownerless series", (job) =>
   controllerOf(job) ? undefined : seriesOf(job),

@@ -44,9 +44,15 @@ export interface JobSpec {
   managedBy?: string;
   /** Present if the Job has a policy. Lacks its rules. */
   podFailurePolicy?: Record<never, never>;
+  successPolicy?: { rules?: SuccessRule[] };
   manualSelector?: boolean;
   /** Lacks the labels with the UID of a Job, so it is absent unless `manualSelector` is set. */
   selector?: LabelSelector;
+}
+
+interface SuccessRule {
+  succeededIndexes?: string;
+  succeededCount?: number;
 }
 
 export interface LabelSelector {
@@ -87,6 +93,11 @@ const selectorShape: Shape<LabelSelector> = shape<LabelSelector>({
   ),
 });
 
+const successRuleShape: Shape<SuccessRule> = shape<SuccessRule>({
+  succeededIndexes: optionalString(1),
+  succeededCount: optionalInt(2),
+});
+
 /** Field numbers: k8s.io/api batch/v1 generated.proto. */
 export const jobShape: Shape<Job> = shape<Job>({
   metadata: message(1, objectMetaShape),
@@ -105,6 +116,7 @@ export const jobShape: Shape<Job> = shape<Job>({
       podReplacementPolicy: optionalString(14),
       managedBy: optionalString(15),
       podFailurePolicy: message(11, shape<Record<never, never>>({})),
+      successPolicy: message(16, shape<{ rules?: SuccessRule[] }>({ rules: messages(1, successRuleShape) })),
       manualSelector: bool(5),
       selector: struct(4, selectorShape),
     }),

@@ -9,6 +9,7 @@ import {
   optionalBool,
   optionalInt,
   optionalString,
+  quantities,
   required,
   requiredString,
   shape,
@@ -18,7 +19,7 @@ import {
   time,
 } from "../shape.ts";
 
-/** The fields of a pod that caches keep: those that explain a stuck Job. Lacks environment variables, commands and volumes. */
+/** The fields of a pod that caches keep: those that explain a stuck Job. Lacks environment variables and commands. */
 export interface Pod {
   metadata: ObjectMeta;
   spec: PodSpec;
@@ -37,6 +38,10 @@ export interface PodSpec {
   schedulerName?: string;
   schedulingGates?: SchedulingGate[];
   resourceClaims?: { name: string }[];
+  /** Only shows that it is set. */
+  schedulingGroup?: unknown;
+  /** Each only shows whether it has a `persistentVolumeClaim` or is `ephemeral`. */
+  volumes?: unknown;
 }
 
 export interface PodContainer {
@@ -44,6 +49,11 @@ export interface PodContainer {
   image?: string;
   /** "Always" makes an init container a sidecar container. */
   restartPolicy?: string;
+  resources?: object & { limits?: Record<string, string> };
+  /** Probes and hooks only show that they are set. */
+  livenessProbe?: unknown;
+  startupProbe?: unknown;
+  lifecycle?: object & { postStart?: unknown };
 }
 
 interface SchedulingGate {
@@ -85,10 +95,21 @@ interface ContainerTerminated {
   finishedAt?: Time;
 }
 
+const presenceShape: Shape<object> = shape<object>({});
+
+const volumeShape: Shape<object> = shape<{ persistentVolumeClaim?: object; ephemeral?: object }>({
+  persistentVolumeClaim: message(10, presenceShape),
+  ephemeral: message(29, presenceShape),
+});
+
 const containerShape: Shape<PodContainer> = shape<PodContainer>({
   name: requiredString(1),
   image: string(2),
   restartPolicy: optionalString(24),
+  resources: struct(8, shape<{ limits?: Record<string, string> }>({ limits: quantities(1) })),
+  livenessProbe: message(10, presenceShape),
+  startupProbe: message(22, presenceShape),
+  lifecycle: message(12, shape<{ postStart?: object }>({ postStart: message(1, presenceShape) })),
 });
 
 const containerStateShape: Shape<ContainerState> = shape<ContainerState>({
@@ -133,6 +154,8 @@ export const podShape: Shape<Pod> = shape<Pod>({
       schedulerName: string(19),
       schedulingGates: messages(38, shape<SchedulingGate>({ name: requiredString(1) })),
       resourceClaims: messages(39, shape<{ name: string }>({ name: requiredString(1) })),
+      schedulingGroup: message(43, presenceShape),
+      volumes: { ...messages(1, volumeShape), inlined: 2 },
     }),
   ),
   status: required(

@@ -89,7 +89,12 @@ export class JsonReader {
     for (const key of Object.keys(value)) {
       if (field.drop.includes(key)) continue;
       this.#values[to] = this.#builder.strings.fromString(key);
-      this.#values[to + 1] = this.#text(field, value[key]);
+      const entry = value[key];
+      // People write `cpu: 1` in manifests.
+      this.#values[to + 1] = this.#text(
+        field,
+        field.hasQuantities && typeof entry !== "string" ? JSON.stringify(entry) : entry,
+      );
       to += 2;
       hash = Math.imul(hash ^ this.#hash, 31) + 1;
     }

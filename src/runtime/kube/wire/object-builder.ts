@@ -25,6 +25,8 @@ export interface PlannedField {
   /** Plan of a nested message. */
   readonly plan: Plan;
   readonly drop: readonly string[];
+  readonly hasQuantities: boolean;
+  readonly inlined: number | undefined;
   /** Statistics for strings, lists and maps in this field. */
   readonly sharing: Sharing;
   /** For messages, lists and maps that objects may share, with statistics on how often their bytes repeat. */
@@ -53,12 +55,14 @@ function compile(shape: Shape<unknown>, isShared: boolean): Plan {
 }
 
 function planField(field: Field, slot: number, isParentShared: boolean): PlannedField {
-  const { name, pointer, required = false, drop = [] } = field;
+  const { name, pointer, required = false, drop = [], hasQuantities = false, inlined } = field;
   const plan = field.shape ? compile(field.shape, isParentShared || name !== "metadata") : EMPTY_PLAN;
   const empty = field.shape ? EMPTY : "";
   const isPart = field.shape ? plan.sharing !== undefined : field.repeated || field.type === "map";
   const recent = isPart ? { parts: new RecentParts(), sharing: new Sharing() } : undefined;
-  return { name, slot, kind: kindOf(field), pointer, required, empty, plan, drop, sharing: new Sharing(), recent };
+  const kind = kindOf(field);
+  const sharing = new Sharing();
+  return { name, slot, kind, pointer, required, empty, plan, drop, hasQuantities, inlined, sharing, recent };
 }
 
 function kindOf(field: Field): PlannedField["kind"] {

@@ -215,13 +215,21 @@ export class ProtobufReader {
     if (before) for (const item of before) values[to++] = item;
     let hash = 0;
     do {
-      values[to] =
-        field.kind === "strings" ? this.#text(tag, end) : this.#message(field.plan, cursor.open(tag, end), to);
+      values[to] = field.kind === "strings" ? this.#text(tag, end) : this.#item(field, cursor.open(tag, end), to);
       to += 1;
       hash = Math.imul(hash ^ this.#hash, 31) + 1;
     } while (this.#isRepeated(tag, end));
     this.#hash = hash;
     return this.#builder.list(field.sharing, top, to, hash);
+  }
+
+  #item({ plan, inlined }: PlannedField, end: number, base: number): object {
+    if (inlined === undefined) return this.#message(plan, end, base);
+    const cursor = this.#cursor;
+    const stop = cursor.enter(inlined, end);
+    const item = this.#message(plan, stop < 0 ? end : stop, base);
+    cursor.at = end;
+    return item;
   }
 
   #map(
@@ -239,7 +247,7 @@ export class ProtobufReader {
     }
     let hash = 0;
     do {
-      if (!this.#entry(field.drop, tag, end, to)) continue;
+      if (!this.#entry(field, tag, end, to)) continue;
       to += 2;
       hash = Math.imul(hash ^ this.#hash, 31) + 1;
     } while (this.#isRepeated(tag, end));
@@ -248,7 +256,7 @@ export class ProtobufReader {
   }
 
   /** Reads a key and a value to `to`. Returns false if the shape drops this key. */
-  #entry(drop: readonly string[], tag: number, end: number, to: number): boolean {
+  #entry({ drop, hasQuantities }: PlannedField, tag: number, end: number, to: number): boolean {
     const cursor = this.#cursor;
     const values = this.#values;
     const stop = cursor.open(tag, end);
@@ -259,7 +267,8 @@ export class ProtobufReader {
       const part = cursor.varint();
       if (part >>> 3 === 1) values[to] = this.#text(part, stop);
       else if (drop.length > 0 && drop.includes(values[to] as string)) cursor.skip(part, stop);
-      else if (part >>> 3 === 2) values[to + 1] = this.#mapText(part, stop);
+      else if (part >>> 3 === 2)
+        values[to + 1] = hasQuantities ? this.#quantity(part, stop) : this.#mapText(part, stop);
       else cursor.skip(part, stop);
       hash = Math.imul(hash ^ this.#hash, 31);
     }
@@ -290,6 +299,14 @@ export class ProtobufReader {
     const text = this.#objectStrings.read(cursor.bytes, cursor.at, stop);
     cursor.at = stop;
     this.#hash = text.length;
+    return text;
+  }
+
+  #quantity(tag: number, end: number): string {
+    const cursor = this.#cursor;
+    const stop = cursor.open(tag, end);
+    const text = cursor.at < stop ? this.#text(cursor.varint(), stop) : "";
+    cursor.close(stop);
     return text;
   }
 

@@ -12,13 +12,25 @@ import {
   crashLoop,
   imagePull,
   initContainer,
+  jobFailed,
   noProgress,
+  podNotTerminating,
   podOrder,
   sidecarNotExiting,
+  type Stage,
   unschedulable,
   volumeMount,
 } from "../../checks/index.ts";
-import { type ClusterView, isDeleting, isTracked, type Snapshot } from "../../objects/index.ts";
+import { nameOf, type RawFinding, readEvents } from "../../findings/index.ts";
+import {
+  type ClusterView,
+  describePodFailure,
+  endOf,
+  failureOf,
+  isDeleting,
+  isTracked,
+  type Snapshot,
+} from "../../objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** A dump may contain pods without their Jobs. Their problems are then reported for the pods. */
@@ -42,6 +54,57 @@ export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
   };
 }
 
+/** The pods with this name, whoever has created them. */
+export function namedPods(name: string): EvaluatedType<Pod> {
+  const stage = (checks: readonly Check<Pod>[]): Stage<Pod> => ({
+    stage: "any",
+    applies: () => true,
+    checks,
+    final: false,
+  });
+  return {
+    resource: resources.pods,
+    order: [
+      ...podOrder.map((ofOrphans) => ({ ...ofOrphans, final: false })),
+      { stage: "finished", applies: isFinishedPod, checks: [podFailed], final: true },
+      ...[podNotTerminating, ...jobChecks].map((check) => stage([forPod(check)])),
+    ],
+    reads: [],
+    select: ({ metadata }) => metadata.name === name,
+  };
+}
+
+const podFailed: Check<Pod> = {
+  ...jobFailed,
+  evaluate(pod, cluster) {
+    const since = endOf(pod);
+    if (pod.status.phase !== "Failed" || !since) return undefined;
+    const unknown = {
+      reason: "PodFailed",
+      message: "The pod has failed, and its status does not say why",
+      next: [readEvents("Pod", pod)],
+    };
+    const failure = describePodFailure(pod, jobOf(pod), cluster) ?? unknown;
+    const terminationMessage = failureOf(pod)?.container?.terminationMessage;
+    return withoutJob(pod, {
+      ...failure,
+      ...since,
+      state: "failed",
+      evidence: [`${nameOf("Pod", pod)}: phase Failed`],
+      ...(terminationMessage && { terminationMessage }),
+    });
+  },
+};
+
+/** The steps of the checks speak of a Job. */
+function withoutJob(pod: DeepReadonly<Pod>, finding: RawFinding | undefined): RawFinding | undefined {
+  if (!finding || controllerOf(pod)?.kind === resources.jobs.kind) return finding;
+  return {
+    ...finding,
+    next: finding.next.map((step) => ({ ...step, text: step.text.replaceAll("the Job", "the pod") })),
+  };
+}
+
 /** Checks that need only the pods of a Job. */
 const jobChecks = [
   imagePull,
@@ -57,7 +120,8 @@ const jobChecks = [
 function forPod(check: Check<Job>): Check<Pod> {
   return {
     ...check,
-    evaluate: (pod, cluster, now) => check.evaluate(jobOf(pod), viewOf(pod, cluster), now),
+    evaluate: (pod, cluster, now, pending) =>
+      withoutJob(pod, check.evaluate(jobOf(pod), viewOf(pod, cluster), now, pending)),
     startsAt: (pod, cluster, now) => check.startsAt?.(jobOf(pod), viewOf(pod, cluster), now),
   };
 }
@@ -72,6 +136,9 @@ function jobOf(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
 function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
   return {
     podsOf: () => [pod],
+    isOnce: true,
+    nodes: () => cluster.nodes(),
+    mayBeRecreated: () => false,
     knowsPodsOf: () => true,
     lastFailureOf: () => undefined,
     lastWordsAbout: () => undefined,

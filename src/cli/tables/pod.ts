@@ -1,0 +1,48 @@
+import { oneLine } from "../../runtime/base/index.ts";
+import type { JobsAnswer, PodView } from "../../monitor/jobs/index.ts";
+import type { Listing, ListingView } from "../listing.ts";
+import { formatAge } from "../output.ts";
+import type { Terminal } from "../terminal.ts";
+import { mayHideFindings, notRead } from "../unread.ts";
+import { aligned, renderFinding } from "./job.ts";
+import { jobsListing } from "./jobs.ts";
+
+/** A pod that keeps failing may have dozens of events. */
+const MAX_STEPS = 30;
+
+/** Tells the story of the pod with this name, or of one for each namespace that has one. */
+export function podListing(answer: JobsAnswer, view: ListingView, terminal: Pick<Terminal, "color">): Listing {
+  const { pods = [], unread } = answer;
+  const gaps = unread.length > 0 ? `\n${notRead(unread).trimStart()}\n` : "";
+  const page = (): string => pods.map((pod) => renderPod(pod, answer, terminal)).join("\n") + gaps;
+  return { ...jobsListing(answer, view, terminal), page };
+}
+
+function renderPod(pod: PodView, answer: JobsAnswer, terminal: Pick<Terminal, "color">): string {
+  const { name, namespace, owner, phase } = pod;
+  const fields = [
+    ["Name:", name],
+    ["Namespace:", namespace],
+    ...(owner ? [["Owner:", `${owner.kind}/${owner.name}`]] : []),
+    ["Phase:", phase ?? "unknown"],
+  ];
+  const details = answer.findings
+    .filter(({ object }) => object.namespace === namespace)
+    .map((finding) => renderFinding(finding, terminal));
+  const verdict = details.length > 0 ? details : [`${verdictOf(pod, answer)}\n`];
+  return [aligned(fields, "") + renderStory(pod, Date.parse(answer.at)), ...verdict].join("\n");
+}
+
+function renderStory({ story, hasEvents }: PodView, now: number): string {
+  const rows = story.slice(-MAX_STEPS).map(({ at, step, text }) => {
+    const age = at === null ? "" : `${formatAge(Math.max(0, Math.floor((now - Date.parse(at)) / 1_000)) * 1_000)} ago`;
+    return [at ?? "unknown", age, step ?? "warning", oneLine(text)];
+  });
+  const omitted = story.length > MAX_STEPS ? `, the last ${MAX_STEPS} of ${story.length} steps` : "";
+  return rows.length > 0 ? `Story${hasEvents ? "" : " without events"}${omitted}:\n${aligned(rows, "  ")}` : "";
+}
+
+function verdictOf({ phase, failures }: PodView, { unread }: JobsAnswer): string {
+  if (phase === null || mayHideFindings(unread)) return "Cannot determine whether the pod has a problem.";
+  return failures.length > 0 ? "It has no problem now, but a container has failed earlier." : "No problem found.";
+}

@@ -1,0 +1,64 @@
+import {
+  type DeepReadonly,
+  type Event,
+  type KubeObject,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { bySince, firstSeen, nameOf, quoted, showEvents, warningAfter } from "../../findings/index.ts";
+import { createdMs, eventLine, gistOf, latestFirst } from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+const WARNING_MS = 5 * 60_000;
+
+/** Events expire after an hour by default, and after three in some distributions. */
+const MAX_EVENTS_AGE_MS = 3 * 60 * 60_000;
+
+/** Errors of the API server about a Job, and what controllers put before the error of a webhook. */
+const REJECTED =
+  /\b[Jj]obs?\.batch "([a-z0-9.-]{1,253})" is (?:invalid|forbidden)|\b[Jj]ob "([a-z0-9.-]{1,253})" creation failed/;
+
+/** Returns the name of the Job that an event says could not be created. */
+export function rejectedJobIn({ type, message = "" }: DeepReadonly<Event>): string | undefined {
+  const [, name, other] = (type === "Warning" && !message.includes("already exists") && REJECTED.exec(message)) || [];
+  return name ?? other;
+}
+
+export function jobNotCreated(type: Pick<Resource, "kind">): Check<KubeObject> {
+  return {
+    id: "job-not-created",
+    title: "Owner cannot create its Job",
+    description: "The API server rejects the Job that a custom resource needs.",
+    detects:
+      "An owner has no Job, and its Warning event says that a Job is invalid or forbidden. In a cluster, this needs `--owners`, and an owner that is less than three hours old. In a dump, the event is enough.",
+    healthyCase: "The Job exists now.",
+    explanation:
+      "No Job exists, so nothing else shows the problem. The controller retries, but the API server rejects the same Job each time.",
+    remedy: ["Read the event: it names the field or the rule.", "Correct the Job's template in the owner."],
+    thresholds: warningAfter(WARNING_MS),
+    sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#writing-a-job-spec"],
+    reasons: { JobRejected: "the API server rejects its Job" },
+    startsAt: (owner) => createdMs(owner) + WARNING_MS,
+    evaluate(owner, cluster, now) {
+      // An owner that only an event shows has no age.
+      const ageMs = now - createdMs(owner);
+      if (ageMs < WARNING_MS || ageMs >= MAX_EVENTS_AGE_MS || cluster.jobsOf(owner.metadata.uid).length > 0)
+        return undefined;
+      const rejections = (cluster.eventsAbout(owner) ?? []).filter(rejectedJobIn).sort(latestFirst);
+      const [latest] = rejections;
+      const [since] = rejections.flatMap((event) => firstSeen(event) ?? []).sort(bySince);
+      if (!latest || !since) return undefined;
+      const { namespace = "", name } = owner.metadata;
+      const job = rejectedJobIn(latest) ?? "";
+      if (cluster.find(resources.jobs, { namespace, name: job })) return undefined;
+      return {
+        reason: "JobRejected",
+        ...since,
+        untilMs: createdMs(owner) + MAX_EVENTS_AGE_MS,
+        message: `Job ${quoted(job)} cannot be created: ${gistOf(latest.message?.replace(/^.* is (?:invalid|forbidden): /, ""))}`,
+        evidence: [`${nameOf(type.kind, owner)}: ${eventLine(latest)}`],
+        next: [showEvents(owner, name, `Correct what the event names in ${quoted(type.kind)} ${quoted(name)}.`)],
+      };
+    },
+  };
+}

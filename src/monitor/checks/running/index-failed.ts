@@ -1,0 +1,54 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import type { Job } from "../../../runtime/kube/index.ts";
+import { bySince, latestOf, nameOf, quoted, readEvents, warningAfter } from "../../findings/index.ts";
+import {
+  countIndexes,
+  describePodFailure,
+  endOf,
+  hasIndexIn,
+  indexOfPod,
+  lastFailureIn,
+  needsFailedIndex,
+} from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+export const indexFailed: Check<Job> = {
+  id: "index-failed",
+  title: "Indexed Job cannot succeed",
+  description: "An index that the Job needs has failed for good, while other pods still run.",
+  detects:
+    "`status.failedIndexes` is not empty, the Job has not finished, and no rule of its `successPolicy` can still be met.",
+  healthyCase: "The index has retries left, or the `successPolicy` does not need it.",
+  explanation:
+    "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If they wait for the failed one, it runs forever.",
+  remedy: [
+    "Read the log of a pod of the failed index.",
+    "If the other indexes are of no use without it, delete the Job, and set `maxFailedIndexes: 0` where it comes from.",
+  ],
+  thresholds: warningAfter(5 * 60_000),
+  sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#backoff-limit-per-index"],
+  reasons: { IndexFailed: "an index that it needs has failed for good" },
+  evaluate(job, cluster, now) {
+    if (!needsFailedIndex(job)) return undefined;
+    const indexes = job.status.failedIndexes ?? "";
+    const pods = cluster
+      .podsOf(job.metadata.uid)
+      .filter((pod) => pod.status.phase === "Failed" && hasIndexIn(pod, indexes));
+    const failure = lastFailureIn(pods);
+    const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+    const described = pod && describePodFailure(pod, job, cluster);
+    const ends = [...Map.groupBy(pods, indexOfPod).values()].flatMap(
+      (ofIndex) => latestOf(...ofIndex.map(endOf)) ?? [],
+    );
+    const failed = countIndexes(indexes) === 1 ? `Index ${quoted(indexes)} has` : `Indexes ${quoted(indexes)} have`;
+    return {
+      next: [readEvents("Job", job)],
+      ...described,
+      reason: "IndexFailed",
+      ...(ends.toSorted(bySince)[0] ?? cluster.unchangedSince(job, "failed index", "failed", now)),
+      headline: `Job ${oneLine(job.metadata.name)} cannot succeed: an index that it needs has failed for good`,
+      message: `${failed} failed for good: ${described?.message ?? "no pod shows why"}`,
+      evidence: [`${nameOf("Job", job)}: failedIndexes "${quoted(indexes)}", active ${job.status.active ?? 0}`],
+    };
+  },
+};

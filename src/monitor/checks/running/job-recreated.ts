@@ -1,0 +1,66 @@
+import { controllerOf, type DeepReadonly, type Event, type Job } from "../../../runtime/kube/index.ts";
+import { bySince, firstSeen, kubectl, nameOf, quoted, type Since, warningAfter } from "../../findings/index.ts";
+import { createdMs, eventsOfName, hasFixedName, lastMs } from "../../objects/index.ts";
+import type { Check } from "../definition.ts";
+
+/** A person may try a few times. */
+const MIN_PREDECESSORS = 5;
+
+/** A Job that has lived this long has ended the loop. */
+const SURVIVED_MS = 10 * 60_000;
+
+export const jobRecreated: Check<Job> = {
+  id: "job-recreated",
+  title: "Job is created again and again",
+  description: "Something deletes the Job before it succeeds, and creates another one with the same name.",
+  detects:
+    "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with its name since one last completed.",
+  healthyCase: "The name is used again after each success.",
+  explanation:
+    "Each Job looks young and healthy, but the work never finishes. Its creator may have a timeout that is too short, disagree with a webhook or another controller about the Job's spec, or replace each Job that fails.",
+  remedy: [
+    "Read the events of all Jobs with this name, to see how long each has lived and whether it has failed.",
+    "Read the log of the controller that creates the Job, to see why it deletes it.",
+  ],
+  thresholds: warningAfter(10 * 60_000),
+  sources: ["https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#uids"],
+  reasons: { RecreatedRepeatedly: "it is deleted and created again before it succeeds" },
+  evaluate(job, cluster, now) {
+    const untilMs = createdMs(job) + SURVIVED_MS;
+    if (!(now < untilMs) || !hasFixedName(job) || !cluster.mayBeRecreated(job)) return undefined;
+    const starts = predecessorsOf(job, cluster.eventsOfRun(job) ?? []);
+    const [since] = starts;
+    if (!since || starts.length < MIN_PREDECESSORS) return undefined;
+    const { name } = job.metadata;
+    const owner = controllerOf(job);
+    return {
+      reason: "RecreatedRepeatedly",
+      ...since,
+      untilMs,
+      message: "The Job is deleted and created again and again, and none has succeeded",
+      evidence: [`${nameOf("Job", job)}: events show ${starts.length} earlier Jobs with this name`],
+      next: [
+        {
+          text: `Find out why ${owner ? `the controller of ${quoted(`${owner.kind} ${owner.name}`)}` : "its creator"} deletes the Job. The events show how long each has lived.`,
+          command: kubectl(
+            job,
+          )`get events --field-selector involvedObject.kind=Job,involvedObject.name=${name} --sort-by=.lastTimestamp`,
+        },
+        { text: "Find out who creates it.", command: kubectl(job)`get job ${name} -o yaml --show-managed-fields` },
+      ],
+    };
+  },
+};
+
+/** Returns when each earlier Job with the name has started, since one last completed. The oldest first. */
+function predecessorsOf(job: DeepReadonly<Job>, events: readonly DeepReadonly<Event>[]): readonly Since[] {
+  const earlier = eventsOfName(job, events).filter(({ involvedObject }) => involvedObject?.uid !== job.metadata.uid);
+  const completedMs = earlier.reduce(
+    (ms, event) => (event.reason === "Completed" ? Math.max(ms, lastMs(event)) : ms),
+    0,
+  );
+  return [...Map.groupBy(earlier, ({ involvedObject }) => involvedObject?.uid).values()]
+    .flatMap((ofJob) => ofJob.flatMap((event) => firstSeen(event) ?? []).sort(bySince)[0] ?? [])
+    .filter(({ sinceMs }) => sinceMs > completedMs)
+    .sort(bySince);
+}

@@ -1,0 +1,129 @@
+// Every step that changes something. None is ever the first step, each says what it risks, and a test runs each on a real node.
+import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
+import type { NextStep } from "./finding.ts";
+import { identifier, jsonWord, kubectl } from "./shell.ts";
+import { WORKLOADS } from "./text.ts";
+
+type Target = DeepReadonly<KubeObject>;
+
+export function deleteJob(job: Target, when: string): NextStep {
+  return {
+    text: `${when}, delete the Job. That stops its pods, and loses their work and logs.`,
+    command: kubectl(job)`delete job ${job.metadata.name}`,
+  };
+}
+
+export function suspendJob(job: Target): NextStep {
+  return patch("job", job, { spec: { suspend: true } }, "Suspend the Job. That stops its pods, and loses their work.");
+}
+
+export function resumeJob(job: Target): NextStep {
+  return patch(
+    "job",
+    job,
+    { spec: { suspend: false } },
+    "Resume it. It then starts, even if it was held back on purpose.",
+  );
+}
+
+export function protectPods(job: Target, annotation: string): NextStep {
+  return {
+    text: "Protect the running pods from the autoscaler, and add the annotation where the Job comes from. Their nodes then stay, and cost money.",
+    command: kubectl(job)`annotate pods -l job-name=${job.metadata.name} ${identifier(annotation)}`,
+  };
+}
+
+export function forceDeletion(pod: Target): NextStep {
+  return {
+    text: "Or force the deletion of the pod, but only if none of its processes can still run. Otherwise the work runs twice at once.",
+    command: kubectl(pod)`delete pod ${pod.metadata.name} --force --grace-period=0`,
+  };
+}
+
+export function removeFinalizers(pod: Target): NextStep {
+  const text =
+    "Remove all of them, if there is no other one. The clean-up that another one stands for would be skipped.";
+  return patch("pod", pod, { metadata: { finalizers: null } }, text);
+}
+
+export function deleteLeader(lease: Target, pod: string): NextStep {
+  return {
+    text: "If it hangs, delete its pod, so that another one can lead. That loses its log, and interrupts what it is doing.",
+    command: kubectl(lease)`delete pod ${pod}`,
+  };
+}
+
+export function suspendCronJob(cronJob: Target): NextStep {
+  return patch(
+    "cronjob",
+    cronJob,
+    { spec: { suspend: true } },
+    "Suspend the CronJob. No run starts until you resume it.",
+  );
+}
+
+export function resumeCronJob(cronJob: Target): NextStep {
+  return patch(
+    "cronjob",
+    cronJob,
+    { spec: { suspend: false } },
+    "Resume the CronJob. A missed run may start immediately.",
+  );
+}
+
+export function forbidOverlap(cronJob: Target): NextStep {
+  const text = "If a run only needs more time, use Forbid. A run that hangs then blocks all later ones.";
+  return patch("cronjob", cronJob, { spec: { concurrencyPolicy: "Forbid" } }, text);
+}
+
+export function keepFailedJob(cronJob: Target): NextStep {
+  const text = "Keep the next failed Job, so that it shows why. Its pods and their logs then stay in the cluster.";
+  return patch("cronjob", cronJob, { spec: { failedJobsHistoryLimit: 1 } }, text);
+}
+
+export function setStartingDeadline(cronJob: Target): NextStep {
+  const text =
+    "Set startingDeadlineSeconds, so that old runs no longer count as missed. A run that is ten minutes late is then skipped.";
+  return patch("cronjob", cronJob, { spec: { startingDeadlineSeconds: 600 } }, text);
+}
+
+export function runByHand(cronJob: Target, why: string): NextStep {
+  const { name } = cronJob.metadata;
+  return {
+    text: `${why} It does the real work, even while another run is active.`,
+    command: kubectl(cronJob)`create job ${name}-manual --from=cronjob/${name}`,
+  };
+}
+
+export function touchCronJob(cronJob: Target): NextStep {
+  return {
+    text: "Change the CronJob, so that its controller reconciles it. A run that is due may start immediately.",
+    command: kubectl(cronJob)`annotate cronjob ${cronJob.metadata.name} reconcile=now --overwrite`,
+  };
+}
+
+export function setSucceedWithin(cronJob: Target, annotation: string): NextStep {
+  return {
+    text: "Set the longest time without a success. If it is shorter than the schedule's interval, it causes false alerts.",
+    command: kubectl(cronJob)`annotate cronjob ${cronJob.metadata.name} --overwrite ${identifier(annotation)}=26h`,
+  };
+}
+
+export function activateWorkload(workload: Target): NextStep {
+  const text = "Activate the Workload if the Job should run. It may then preempt other Jobs.";
+  return patch(WORKLOADS, workload, { spec: { active: true } }, text);
+}
+
+export function deleteWorkload(workload: Target): NextStep {
+  return {
+    text: "Delete it to release its quota. If pods of the Job still run, their resources no longer count.",
+    command: kubectl(workload)`delete ${WORKLOADS} ${workload.metadata.name}`,
+  };
+}
+
+function patch(resource: string, object: Target, body: object, text: string): NextStep {
+  return {
+    text,
+    command: kubectl(object)`patch ${resource} ${object.metadata.name} --type=merge -p ${jsonWord(body)}`,
+  };
+}

@@ -1,0 +1,193 @@
+import {
+  controllerOf,
+  type DeepReadonly,
+  type Event,
+  type Job,
+  type KubeObject,
+  type ObjectRef,
+  type Pod,
+  type Resource,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { observedAt, type Since } from "../../findings/index.ts";
+import {
+  type ClusterView,
+  type Gap,
+  isExplainedByStatus,
+  type LabelRef,
+  type LastWords,
+  lookupResources,
+  type Node,
+  type ObjectReader,
+  type PodFailure,
+  podLabelOf,
+  stemOf,
+  typeOfOwner,
+} from "../../objects/index.ts";
+import { byLabel, byName, byOwner, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
+import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
+import { RememberedEvents } from "./remembered-events.ts";
+import { RunMemory } from "./run-memory.ts";
+
+interface ViewParts {
+  readonly cronTimeZone: string | undefined;
+  readonly objects: ObjectReader;
+  readonly runs: RunMemory;
+  readonly events: RememberedEvents;
+  /** Undefined if the object is evaluated only once. */
+  readonly states?: StateObservation | undefined;
+  /** Wall time in milliseconds. */
+  readonly now: number;
+}
+
+/** The cluster as the checks see it during one evaluation. Records what the finding depends on. */
+export class EvaluationView implements ClusterView {
+  readonly gaps: Gap[] = [];
+  readonly cronTimeZone: string | undefined;
+  readonly isOnce: boolean;
+  readonly #object: DeepReadonly<KubeObject>;
+  readonly #parts: ViewParts;
+  readonly #dependencies: Set<Dependency> = new Set();
+  /** The other Jobs of the series, and their pods. */
+  readonly #siblings: Set<Dependency> = new Set();
+  #pods: Owned<Pod> | undefined;
+  #jobs: Owned<Job> | undefined;
+  #knowsPods = true;
+
+  constructor(object: DeepReadonly<KubeObject>, parts: ViewParts) {
+    this.cronTimeZone = parts.cronTimeZone;
+    this.isOnce = parts.states === undefined;
+    this.#object = object;
+    this.#parts = parts;
+  }
+
+  /**
+   * Without the objects that the evaluated one owns: they always affect it. Jobs of the same series change how severe a finding is, but a
+   * healthy Job need not follow them.
+   */
+  dependencies(withSeries: boolean): ReadonlySet<Dependency> {
+    return withSeries && this.#siblings.size > 0
+      ? new Set([...this.#dependencies, ...this.#siblings])
+      : this.#dependencies;
+  }
+
+  observed(isWhole: boolean): ObservedStates | undefined {
+    return this.#parts.states?.result(isWhole && this.gaps.length === 0);
+  }
+
+  podsOf(uid: string): readonly DeepReadonly<Pod>[] {
+    if (uid !== this.#object.metadata.uid) {
+      (this.#siblings.size > 0 ? this.#siblings : this.#dependencies).add(byOwner(resources.pods, uid));
+    }
+    // Nearly every check reads the pods of its Job.
+    if (this.#pods?.owner !== uid) {
+      const cached = this.#parts.objects.podsOf(uid, this.#object.metadata.namespace);
+      const isUncached = cached.length === 0 && uid === this.#object.metadata.uid;
+      this.#pods = { owner: uid, list: isUncached ? this.#uncachedPods() : cached };
+    }
+    return this.#pods.list;
+  }
+
+  knowsPodsOf(uid: string): boolean {
+    return this.podsOf(uid).length > 0 || this.#knowsPods;
+  }
+
+  #uncachedPods(): readonly DeepReadonly<Pod>[] {
+    // Objects of other types lack the field.
+    const isManual = (this.#object as Partial<DeepReadonly<Job>>).spec?.manualSelector;
+    if (!isManual || !this.#parts.objects.uncachedPods) return [];
+    const job = this.#object as DeepReadonly<Job>;
+    const { namespace = "", uid } = job.metadata;
+    const label = isExplainedByStatus(job) ? undefined : podLabelOf(job);
+    const ref = label && { namespace, label: label[0], value: label[1] };
+    if (ref) this.#dependencies.add(byLabel(resources.pods, ref));
+    const pods = ref && this.#parts.objects.uncachedPods(ref, this.gaps);
+    this.#knowsPods = pods !== undefined;
+    return pods?.filter((pod) => controllerOf(pod)?.uid === uid) ?? [];
+  }
+
+  lastFailureOf(uid: string): PodFailure | undefined {
+    return this.#parts.runs.lastFailureOf(uid);
+  }
+
+  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
+    const { runs, objects, now } = this.#parts;
+    const read = runs.lastWordsAbout(job, now, () => objects.eventsOfRun(job, this.gaps));
+    // A failed lookup may be a long list, so only the next evaluation tries it again.
+    const hasFailed = this.gaps.some(({ note }) => note !== undefined);
+    if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));
+    return read?.words;
+  }
+
+  newestRunOf(series: string): number | undefined {
+    this.#siblings.add(byOwner(resources.jobs, series));
+    return this.#parts.runs.newestRunOf(series);
+  }
+
+  jobsOf(uid: string): readonly DeepReadonly<Job>[] {
+    if (uid !== this.#object.metadata.uid) this.#siblings.add(byOwner(resources.jobs, uid));
+    if (this.#jobs?.owner !== uid) {
+      this.#jobs = { owner: uid, list: this.#parts.objects.jobsOf(uid, this.#object.metadata.namespace) };
+    }
+    return this.#jobs.list;
+  }
+
+  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined {
+    this.#dependencies.add(byName(resource, ref));
+    return this.#parts.objects.find(resource, ref, this.gaps);
+  }
+
+  byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
+    this.#dependencies.add(byLabel(resource, ref));
+    return this.#parts.objects.byLabel(resource, ref, this.gaps);
+  }
+
+  nodes(): readonly DeepReadonly<Node>[] | undefined {
+    this.#dependencies.add(byType(lookupResources.nodes));
+    return this.#parts.objects.nodes(this.gaps);
+  }
+
+  mayBeRecreated(job: DeepReadonly<Job>): boolean {
+    return this.isOnce || this.#parts.runs.hasReplacedAnother(job);
+  }
+
+  eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
+    this.#dependencies.add(eventsAbout(object.metadata.uid));
+    return this.#parts.events.complete(object.metadata.uid, this.#parts.objects.eventsAbout(object, this.gaps));
+  }
+
+  eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
+    this.#dependencies.add(runEventsOf(job));
+    return this.#parts.objects.eventsOfRun(job, this.gaps);
+  }
+
+  ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
+    const owner = controllerOf(object);
+    if (!owner) return undefined;
+    const { namespace } = object.metadata;
+    const found = this.#parts.objects.ownerOf(object);
+    // The owner may have no namespace.
+    if (!found?.metadata.namespace) this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
+    if (namespace) this.#dependencies.add(byName(typeOfOwner(owner), { namespace, name: owner.name }));
+    return found;
+  }
+
+  unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {
+    if (this.#parts.states) return observedAt(this.#parts.states.unchangedSince(what, token, now));
+    // A state ends when the object or its pods change.
+    return observedAt(newestTimeIn([object, this.podsOf(object.metadata.uid)], now));
+  }
+
+  seenSince(_object: DeepReadonly<KubeObject>, what: string, token: string, now: number): number {
+    return this.#parts.states?.unchangedSince(what, token, now) ?? now;
+  }
+}
+
+function runEventsOf({ metadata: { namespace = "", name } }: DeepReadonly<Job>): Dependency {
+  return eventsByStem(namespace, stemOf(name));
+}
+
+interface Owned<T> {
+  readonly owner: string;
+  readonly list: readonly DeepReadonly<T>[];
+}

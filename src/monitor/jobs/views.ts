@@ -1,0 +1,116 @@
+// A Job or a pod that the user has named.
+import { compareText } from "../../runtime/base/index.ts";
+import {
+  controllerOf,
+  type DeepReadonly,
+  isFinishedJob,
+  isUndecodable,
+  type Job,
+  type KubeObject,
+  type Pod,
+  resources,
+} from "../../runtime/kube/index.ts";
+import { countJobs, type Finding, firstLines, quoted, rfc3339 } from "../findings/index.ts";
+import {
+  byName,
+  conditionOf,
+  describeExit,
+  exitOf,
+  failureOf,
+  gistOf,
+  isFinishing,
+  isSuspended,
+  type StoryEntry,
+  storyOf,
+  wantedPods,
+  whyPodFailed,
+} from "../objects/index.ts";
+import type { Source } from "../sources/index.ts";
+import type { JobView, PodView } from "./answer.ts";
+import { timelineOf } from "./evaluation/evaluate-object.ts";
+
+export function jobViewOf(
+  job: DeepReadonly<Job>,
+  source: Source,
+  findings: readonly Finding[],
+  isUnread: (job: DeepReadonly<Job>) => boolean,
+): JobView {
+  const { counts } = countJobs([job], findings, isUnread);
+  const [state] = Object.entries(counts).find(([, count]) => count > 0) as [JobView["state"], number];
+  const known = { ...identityOf(job), state };
+  if (isUndecodable(job)) return { ...known, failure: null, pods: null, timeline: [] };
+  const pods = source.podsOf(job.metadata.uid, known.namespace);
+  const failure = conditionOf(job, "Failed") ?? conditionOf(job, "FailureTarget");
+  const failures = failuresIn(pods);
+  const { active = 0, succeeded = 0, failed = 0, failedIndexes } = job.status;
+  const isOpen = !isFinishedJob(job) && !isFinishing(job);
+  return {
+    ...known,
+    failure: [failure?.reason, failure?.message].filter(Boolean).join(": ") || null,
+    ...(isOpen && (isSuspended(job) ? { suspended: true } : { wantedPods: wantedPods(job) })),
+    ...(failedIndexes && { failedIndexes }),
+    ...(failures.length > 0 && { failures }),
+    pods: { active, succeeded, failed },
+    timeline: timelineOf(resources.jobs, job, { podsOf: () => pods }),
+  };
+}
+
+export function podViewOf(pod: DeepReadonly<Pod>, source: Source): PodView {
+  const hasEvents = source.count(resources.events, []) !== undefined;
+  if (isUndecodable(pod)) return { ...identityOf(pod), phase: null, hasEvents, failures: [], story: [] };
+  const events = hasEvents
+    ? source.list(resources.events).filter(({ involvedObject }) => involvedObject?.uid === pod.metadata.uid)
+    : [];
+  const { entries } = storyOf(pod, events);
+  const told = new Set(entries.filter(({ event }) => event && event.type !== "Warning").map(keyOfEntry));
+  const story = entries
+    .filter((entry) => entry.event !== undefined || !told.has(keyOfEntry(entry)))
+    // The kubelet reports the sandbox only after the containers, which would look out of order.
+    .filter(({ event, step }) => event !== undefined || step !== "sandbox")
+    .map((entry) => ({
+      at: entry.atMs > 0 ? rfc3339(entry.atMs) : null,
+      step: entry.step ?? null,
+      text: textOf(entry),
+    }));
+  return { ...identityOf(pod), phase: pod.status.phase ?? "Pending", hasEvents, failures: failuresIn([pod]), story };
+}
+
+function keyOfEntry({ reason, container }: StoryEntry): string {
+  return `${reason} ${container}`;
+}
+
+function textOf({ step, outcome, container, reason, message, event }: StoryEntry): string {
+  const count = event?.series?.count ?? event?.count ?? 1;
+  const isNamed = container === "" || message.includes(`ontainer ${container}`);
+  const needsReason = outcome === "failed" || (step === "stop" && reason !== "Killing");
+  return `${needsReason && reason ? `${quoted(reason)}: ` : ""}${gistOf(message)}${isNamed ? "" : ` (container ${quoted(container)})`}${count > 1 ? `, ${count} times` : ""}`;
+}
+
+function identityOf(object: DeepReadonly<KubeObject>): Pick<JobView, "namespace" | "name" | "owner"> {
+  const { namespace = "", name } = object.metadata;
+  const owner = controllerOf(object);
+  return { namespace, name, owner: owner ? { kind: owner.kind, name: owner.name } : null };
+}
+
+/** The newest pod first. */
+function failuresIn(pods: readonly DeepReadonly<Pod>[]): readonly string[] {
+  const newestFirst = pods.toSorted(
+    (a, b) => compareText(b.metadata.creationTimestamp ?? "", a.metadata.creationTimestamp ?? "") || byName(a, b),
+  );
+  return firstLines(
+    newestFirst.flatMap((pod) => failureLinesOf(pod).map((line) => `${quoted(pod.metadata.name)}: ${line}`)),
+  );
+}
+
+function failureLinesOf(pod: DeepReadonly<Pod>): readonly string[] {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
+  const failure = pod.status.phase === "Failed" ? failureOf(pod) : undefined;
+  const restarts = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, restartCount = 0, lastState }) => {
+    const last = lastState?.terminated;
+    const why = last ? `, last because it ${describeExit(exitOf(pod, name, last))}` : "";
+    return restartCount > 0
+      ? `Container ${quoted(name)} has restarted ${restartCount === 1 ? "once" : `${restartCount} times`}${why}`
+      : [];
+  });
+  return failure ? [whyPodFailed(failure).message, ...restarts] : restarts;
+}

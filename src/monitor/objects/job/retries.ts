@@ -1,0 +1,56 @@
+import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
+import type { PodFailure } from "../cluster/cluster-view.ts";
+import { lastFailureIn } from "../pod/failure.ts";
+import { endOf, isTracked, podStart } from "../pod/pod.ts";
+import { recoveredAt } from "../pod/restarts.ts";
+import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
+
+/** The pods of an unfinished Job that have failed since one last succeeded. */
+export interface Retries {
+  readonly failed: number;
+  /** The one that explains the others. */
+  readonly pod: DeepReadonly<Pod>;
+  readonly firstMs: number;
+  /** The Job's status does not count all of them. */
+  readonly areIgnored: boolean;
+  /** When the failures no longer explain the state of the Job. Wall time in milliseconds. */
+  readonly untilMs: number;
+}
+
+/** The Job controller has replaced a pod by then, or else it is at fault itself. */
+const REPLACED_AFTER_MS = MAX_BACKOFF_MS + 60_000;
+
+/** Leaves out disruptions, which say nothing about the work. */
+export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Retries | undefined {
+  const all = pods.filter(
+    (pod) => pod.status.phase === "Failed" && !isDeleting(pod) && !conditionOf(pod, "DisruptionTarget"),
+  );
+  if (all.length === 0) return undefined;
+  const successMs = latestEndOf(pods.filter(({ status }) => status.phase === "Succeeded"));
+  const failed = all.filter((pod) => latestEndOf([pod]) >= successMs);
+  const failure = lastFailureIn(failed);
+  const pod = failed.find(({ metadata }) => metadata.name === failure?.pod);
+  if (!failure || !pod) return undefined;
+  const counted = all.filter((one) => !isTracked(one)).length;
+  return {
+    failed: failed.length,
+    pod,
+    firstMs: failed.reduce((ms, one) => Math.min(ms, latestEndOf([one])), Number.POSITIVE_INFINITY),
+    areIgnored:
+      job.spec.podFailurePolicy !== undefined &&
+      counted > (job.status.failed ?? 0) + (job.status.uncountedTerminatedPods?.failed?.length ?? 0),
+    untilMs: untilOf(pods, failure, latestEndOf(failed)),
+  };
+}
+
+function latestEndOf(pods: readonly DeepReadonly<Pod>[]): number {
+  return pods.reduce((ms, pod) => Math.max(ms, endOf(pod)?.sinceMs ?? 0), 0);
+}
+
+function untilOf(pods: readonly DeepReadonly<Pod>[], failure: PodFailure, lastMs: number): number {
+  const starts = pods.filter((pod) => !isFinishedPod(pod)).map((pod) => podStart(pod)?.sinceMs ?? 0);
+  const replacedMs = starts.reduce((a, b) => Math.max(a, b), 0);
+  return replacedMs < lastMs
+    ? lastMs + REPLACED_AFTER_MS
+    : recoveredAt(replacedMs, failure.container ?? {}, failure.atMs);
+}

@@ -1,0 +1,76 @@
+// What is known about the node of a pod.
+import { oneLine } from "../../../runtime/base/index.ts";
+import { type DeepReadonly, type Pod, resources } from "../../../runtime/kube/index.ts";
+import { type NextStep, type RawFinding, rfc3339, shell, type Since, sinceOf } from "../../findings/index.ts";
+import { type ClusterView, lookupResources } from "../cluster/cluster-view.ts";
+import { NODE_LEASES } from "../cluster/lease.ts";
+import { isEvictedByTaint, isMarkedNotReady } from "./pod.ts";
+
+export interface NodeState {
+  /** Safe to print. */
+  readonly name: string;
+  /** Completes "node worker-3 …", such as "does not exist". Undefined if the node is ready. */
+  readonly problem: string | undefined;
+  /** Its last heartbeat, or else since when it has had the problem. */
+  readonly since?: Since | undefined;
+}
+
+/** A kubelet renews its Lease every ten seconds, and the node controller gives up on it after less than this. */
+export const NODE_SILENT_MS: number = 60_000;
+
+/** Returns undefined if the pod has no node, or if the node is not known. The pod has looked wrong since `signMs`. Needs a lookup. */
+export function nodeOf(
+  pod: DeepReadonly<Pod>,
+  cluster: ClusterView,
+  signMs: number,
+  now: number,
+): NodeState | undefined {
+  const { nodeName } = pod.spec;
+  if (!nodeName) return undefined;
+  const name = oneLine(nodeName);
+  const node = cluster.find(lookupResources.nodes, { name: nodeName });
+  if (node === null) return { name, problem: "does not exist" };
+  const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
+  if (ready?.status === "True") return { name, problem: undefined };
+  const lease = cluster.find(resources.leases, { namespace: NODE_LEASES, name: nodeName });
+  const renewed = sinceOf(lease?.spec.renewTime, "Lease of the node, spec.renewTime");
+  const heartbeat = renewed && renewed.sinceMs < Math.min(signMs, now - NODE_SILENT_MS) ? renewed : undefined;
+  if (node) {
+    const since = heartbeat ?? sinceOf(ready?.lastTransitionTime, "node condition Ready");
+    return { name, problem: `has Ready=${oneLine(ready?.status ?? "absent")}`, since };
+  }
+  if (heartbeat) {
+    const problem = `is unreachable: it has not renewed its Lease since ${rfc3339(heartbeat.sinceMs)}`;
+    return { name, problem, since: heartbeat };
+  }
+  const problem = renewed ? undefined : problemInPod(pod);
+  return problem === undefined ? undefined : { name, problem };
+}
+
+function problemInPod(pod: DeepReadonly<Pod>): string | undefined {
+  if (hasLostNode(pod)) return "does not respond";
+  // A user may set such a taint too. But only the node controller makes a pod unready while its containers are ready.
+  return isEvictedByTaint(pod) && isMarkedNotReady(pod)
+    ? "is not ready: the taint manager has deleted the pod"
+    : undefined;
+}
+
+/** The node controller has marked the pod, because its kubelet does not respond. */
+export function hasLostNode({ status }: DeepReadonly<Pod>): boolean {
+  return status.phase === "Unknown" || status.reason === "NodeLost";
+}
+
+/** Ends a sentence about a pod with the state of its node. Empty if the node is not known. */
+export function nodeClause(node: NodeState | undefined): string {
+  return node ? `, and node ${node.name} ${node.problem ?? "is ready"}` : "";
+}
+
+/** For a finding that nothing about the pod itself explains. */
+export function suspectNode({ spec }: DeepReadonly<Pod>): Pick<RawFinding, "node"> {
+  return spec.nodeName ? { node: oneLine(spec.nodeName) } : {};
+}
+
+/** A step that shows whether the node is ready. */
+export function checkNode({ spec: { nodeName } }: DeepReadonly<Pod>, text: string): readonly NextStep[] {
+  return nodeName ? [{ text, command: shell`kubectl get node ${nodeName}` }] : [];
+}

@@ -1,0 +1,114 @@
+import { compareText } from "../../../runtime/base/index.ts";
+import type { DeepReadonly, Event, Pod } from "../../../runtime/kube/index.ts";
+import { entriesOfStatus, entryOfEvent, STEPS, type StoryEntry } from "./entries.ts";
+
+/** What has happened to a pod. */
+export interface PodStory {
+  /** The oldest first. */
+  readonly entries: readonly StoryEntry[];
+  /** What has begun or failed on the way to a running container, and is not over. The most telling first. */
+  readonly open: readonly StoryEntry[];
+}
+
+/** Puts the status and the events of one pod in order. A pod that was deleted has only events. A healthy pod needs no story. */
+export function storyOf(pod: DeepReadonly<Pod> | undefined, events: readonly DeepReadonly<Event>[] = []): PodStory {
+  const ofEvents = events.flatMap((event) => entryOfEvent(event) ?? []);
+  const entries = [...ofEvents, ...(pod ? entriesOfStatus(pod) : [])].sort(inOrder);
+  // Only the latest of its kind can end another entry.
+  const progress = [...new Map(entries.filter(isProgress).map((entry) => [kindOf(entry), entry])).values()];
+  const open = entries.filter((entry) => isObstacle(entry) && !progress.some((later) => ends(later, entry)));
+  return { entries, open: open.toReversed().sort((a, b) => vaguenessOf(a) - vaguenessOf(b)) };
+}
+
+function rankOf({ step }: Pick<StoryEntry, "step">): number {
+  return step === undefined ? -1 : STEPS.indexOf(step);
+}
+
+function inOrder(a: StoryEntry, b: StoryEntry): number {
+  // Some events have microseconds, and others only seconds.
+  const seconds = Math.floor(a.atMs / 1_000) - Math.floor(b.atMs / 1_000);
+  const outcomes = Number(a.outcome !== "begun") - Number(b.outcome !== "begun");
+  return (
+    seconds || rankOf(a) - rankOf(b) || outcomes || compareText(b.message, a.message) || compareText(b.reason, a.reason)
+  );
+}
+
+function kindOf({ step, outcome, container, subject }: StoryEntry): string {
+  return `${step} ${outcome} ${container} ${subject}`;
+}
+
+function isBeforeRunning(entry: StoryEntry): boolean {
+  return rankOf(entry) <= rankOf({ step: "start" });
+}
+
+function isObstacle(entry: StoryEntry): boolean {
+  return entry.outcome !== "done" && isBeforeRunning(entry);
+}
+
+/** Even a failure shows that the steps before it are done. That a pod was stopped shows nothing. */
+function isProgress(entry: StoryEntry): boolean {
+  return entry.step !== undefined && entry.outcome !== "echo" && isBeforeRunning(entry);
+}
+
+/** An entry is over once a later step has happened, or its own step has had another result. */
+function ends(later: StoryEntry, entry: StoryEntry): boolean {
+  const seconds = Math.floor(later.atMs / 1_000) - Math.floor(entry.atMs / 1_000);
+  if (seconds < 0 || entry.atMs === 0 || differ(later.container, entry.container)) return false;
+  if (entry.step === undefined) return later.outcome === "done" && seconds > 0;
+  if (later.step === entry.step) return endsOwnStep(later, entry, seconds);
+  // The next container may begin in the second in which another one has started.
+  const mayBeOfOther = rankOf(entry) >= rankOf({ step: "pull" }) && later.container === "";
+  return rankOf(later) > rankOf(entry) && (seconds > 0 || !mayBeOfOther);
+}
+
+function endsOwnStep(later: StoryEntry, entry: StoryEntry, seconds: number): boolean {
+  if (entry.outcome === "begun") return later.outcome !== "begun" && !differ(later.subject, entry.subject);
+  // A disk that is attached may still fail to mount.
+  if (entry.step === "volumes")
+    return later.outcome === "done" && later.subject === entry.subject && entry.reason === "FailedAttachVolume";
+  return later.outcome === "done" && seconds > 0 && !differ(later.subject, entry.subject);
+}
+
+function differ(a: string, b: string): boolean {
+  return a !== "" && b !== "" && a !== b;
+}
+
+function vaguenessOf({ step, outcome }: StoryEntry): number {
+  if (outcome === "echo") return 2;
+  return step === undefined ? 1 : 0;
+}
+
+const KILLED_FOR_PROBE = /^(?:Init c|C)ontainer \S+ failed (liveness|startup) probe/;
+const FAILED_PROBE = /^(Liveness|Startup) probe (?:failed|errored)/;
+
+/** Names the probe or the hook whose failure a message reports. The kubelet kills a container for each of them. */
+export function fatalCheckIn(message: string): string | undefined {
+  if (/^(?:Failed)?PostStartHook|^(?:Exec|HTTP) lifecycle hook/.test(message)) return "postStart hook";
+  const probe = (KILLED_FOR_PROBE.exec(message) ?? FAILED_PROBE.exec(message))?.[1];
+  return probe && `${probe.toLowerCase()} probe`;
+}
+
+/** The kubelet kills a container as soon as its probe has failed often enough. */
+const KILL_FOLLOWS_MS = 5_000;
+
+/** Returns the failure of a probe or a hook for which the kubelet has killed a container, or any container if `container` is empty. */
+export function whyKilled({ entries }: PodStory, container: string): StoryEntry | undefined {
+  const own = entries.filter((entry) => !differ(entry.container, container));
+  const kills = own.filter(({ reason }) => reason === "Killing");
+  // With restartPolicy Never, the event `Killing` gives no reason.
+  const led = (failure: StoryEntry): boolean =>
+    kills.some(
+      (kill) => !differ(kill.container, failure.container) && Math.abs(kill.atMs - failure.atMs) <= KILL_FOLLOWS_MS,
+    );
+  const isFatal = ({ message }: StoryEntry): boolean => fatalCheckIn(message) !== undefined;
+  const failure = own.findLast((entry) => entry.step === "probes" && isFatal(entry));
+  if (failure && (failure.reason === "FailedPostStartHook" || led(failure))) return failure;
+  return kills.findLast(isFatal);
+}
+
+/** Returns why the container runtime could not start a container. */
+export function whyNotStarted({ entries }: PodStory, container: string): StoryEntry | undefined {
+  return entries.findLast(
+    (entry) => entry.reason === "Failed" && entry.step !== "pull" && !differ(entry.container, container),
+  );
+}
