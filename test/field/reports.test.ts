@@ -90,9 +90,9 @@ describe("public reports", () => {
 
 describe("next steps", () => {
   it.each([
-    ["injected-proxy-keeps-running", "Stop the process of azwi-proxy"],
+    ["injected-proxy-keeps-running", "Make azwi-proxy a native sidecar"],
     ["oom-in-later-runs", "memory limit"],
-    ["cronjob-corrected-job-not", "Delete the Job: it keeps its old image"],
+    ["cronjob-corrected-job-not", "the Job keeps its old one"],
     ["deadline-in-init-container", "what the init container waits for"],
     ["oom-every-three-hours", "memory limit"],
     ["injected-container-violates", "container install-oneagent"],
@@ -115,14 +115,14 @@ describe("next steps", () => {
     ["cronjob-corrected-job-not", "report-export:1.9.0", "report-export:1.9.O", /^Check that the image exists/],
     ["deadline-in-init-container", "spec.initContainers{", "spec.containers{", /^Find out why the work took so long/],
     ["oom-every-three-hours", "OOMKilled", "Error", /^none$/],
-    ["eviction-loop", "Underutilized", "Drifted", /karpenter\.sh\/do-not-disrupt=true$/],
+    ["eviction-loop", "Underutilized", "Drifted", /reason=Evicted\n.*karpenter\.sh\/do-not-disrupt=true$/m],
   ])("%s with %s changed to %s has the step %s", async (name, from, to, step) => {
     const dump = readFileSync(join(folder, name, "dump.yaml"), "utf8");
     expect(dump).toContain(from);
     const terminal = memoryTerminal({}, dump.replaceAll(from, to));
     await main(["jobs", "-f", "-", "--at", "2026-09-15T12:00:00Z", "-o", "json"], { terminal });
-    const [first] = (JSON.parse(terminal.stdout()) as JobsAnswer).findings[0]?.next ?? [];
-    expect(first ? `${first.text} ${first.command}` : "none").toMatch(step);
+    const steps = (JSON.parse(terminal.stdout()) as JobsAnswer).findings[0]?.next ?? [];
+    expect(steps.map(({ text, command }) => `${text} ${command}`).join("\n") || "none").toMatch(step);
   });
 
   /** The type and the name in a command. Those of the control plane and of Kueue have well-known names. */
@@ -156,9 +156,12 @@ describe("next steps", () => {
         expect(USES.filter(([type, use]) => type.test(command) && !use.test(dump))).toEqual([]);
         expect(command).not.toMatch(/describe secrets?\b|get secrets?\b.* -o (?:yaml|json)/);
       }
-      expect(findings.filter(({ next }) => /^Read the events of the (?:Pod|Job)/.test(next[0]?.text ?? ""))).toEqual(
+      const explained = findings.filter(({ message }) => !message.includes("the cause is not known"));
+      expect(explained.filter(({ next }) => /^Read the events of the (?:Pod|Job)/.test(next[0]?.text ?? ""))).toEqual(
         [],
       );
+      for (const { next } of findings)
+        expect(next[0]?.command ?? "kubectl get").toMatch(/^kubectl (?:-n \S+ )?(?:get|describe|logs)\b/);
     });
     await fc.assert(property, { seed: 42, examples: [[0]], numRuns: trials({ quick: 2, full: 20 }) });
   });

@@ -53,8 +53,8 @@ export function renderJobs(
   const { findings } = answer;
   const summary = renderSummary(answer, namespaces);
   const young = renderYoungProblems(answer);
-  if (findings.length === 0) return summary + young;
-  return `${renderFindings(findings, terminal, isWide)}${findings.map(renderLog).join("")}\n${summary}${young}`;
+  if (findings.length === 0) return young + summary;
+  return `${renderFindings(findings, terminal, isWide)}${findings.map(renderLog).join("")}\n${young}${summary}`;
 }
 
 /** One line for each cause of the pending findings that the table leaves out. */
@@ -69,7 +69,9 @@ function renderYoungProblems({ youngProblems = [], young = {}, findings }: JobsA
     },
   );
   const omitted = Object.values(young).reduce((sum, one) => sum + one, 0) - youngProblems.length;
-  return lines.join("") + (lines.length > 0 && omitted > 0 ? `  and ${omitted} more\n` : "");
+  return lines.length === 0
+    ? ""
+    : `Young problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
 }
 
 function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): string {

@@ -246,7 +246,7 @@ export function ownerOrder(rules: OwnerRules): readonly Stage<OwnerObject>[] {
     { stage: "being deleted", applies: isDeleting, checks: [ownerDeletionBlocked(rules)], final: true },
     { stage: "any", applies: () => true, checks: [missingJob(rules)], final: false },
     { stage: "any", applies: () => true, checks: [nameConflict(rules)], final: false },
-    { stage: "any", applies: () => true, checks: [jobNotCreated(rules.resource)], final: false },
+    { stage: "any", applies: () => true, checks: [jobNotCreated(rules)], final: false },
     { stage: "any", applies: () => true, checks: [ownerStatus(rules)], final: false },
     { stage: "any", applies: () => true, checks: [runOverdueOwner(rules)], final: false },
     { stage: "any", applies: () => true, checks: [queuedOwner(rules)], final: false },

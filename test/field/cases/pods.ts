@@ -225,12 +225,12 @@ export const podCases: readonly FieldCase[] = [
     end: HOUR,
     restartAt: 15 * MINUTE,
     expected: [
-      { at: 10 * MINUTE, findings: [] },
-      // Evicted after 5 minutes, with a grace period of 30 s.
+      { at: 4 * MINUTE, findings: [] },
+      // Its eviction after 5 minutes does not change its age.
       {
         at: 12 * MINUTE,
         findings: [
-          { check: "pod-not-terminating", reason: "NodeLost", object: "Job/import-1", since: 330, severity: "warning" },
+          { check: "pod-not-terminating", reason: "NodeLost", object: "Job/import-1", since: 0, severity: "warning" },
         ],
       },
       {

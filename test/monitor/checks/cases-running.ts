@@ -87,7 +87,44 @@ const evicted = (...pods: readonly string[]): Scene => ({
   events: pods.map((pod, index) => podEvent(`export-1-${pod}`, "Evicted", 600 + index, "Evicted pod: Underutilized")),
 });
 
+const withFailedIndex = (needed: string): Scene => ({
+  job: job({
+    spec: {
+      completionMode: "Indexed",
+      completions: 2,
+      parallelism: 2,
+      successPolicy: { rules: [{ succeededIndexes: needed }] },
+    },
+    status: { startTime: CREATED, active: 1, ready: 1, failed: 1, failedIndexes: "0" },
+  }),
+  pods: [podOf(), endedPod(60, { phase: "Failed", metadata: { name: "export-1-0-bbbbb" } })],
+});
+
+const recreated = (reason: string): Scene => ({
+  job: job({ metadata: { creationTimestamp: time(500) }, status: { startTime: time(500), active: 1, ready: 1 } }),
+  pods: [podOf()],
+  events: [0, 100, 200, 300, 400].map((first) => {
+    const event = eventAbout(`earlier-${first}`, first === 400 ? reason : "SuccessfulCreate", { first });
+    return { ...event, involvedObject: { ...event.involvedObject, kind: "Job", name: "export-1" } };
+  }),
+});
+
 export const casesRunning: readonly CheckCase[] = [
+  {
+    id: "index-failed",
+    scene: withFailedIndex("0"),
+    reason: "IndexFailed",
+    since: 60,
+    healthy: { because: "the success policy needs only the other index", scene: withFailedIndex("1") },
+  },
+  {
+    id: "job-recreated",
+    scene: recreated("SuccessfulCreate"),
+    reason: "RecreatedRepeatedly",
+    since: 0,
+    lasts: 1_100,
+    healthy: { because: "the last Job with its name has completed", scene: recreated("Completed") },
+  },
   {
     id: "eviction-loop",
     scene: evicted("0-bbbbb", "0-ccccc", "0-ddddd"),

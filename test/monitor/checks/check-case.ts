@@ -11,6 +11,7 @@ export interface CheckCase {
   /** Seconds after `CREATED` from which the age counts. */
   readonly since: number;
   readonly cause?: string;
+  readonly node?: string;
   /** Replaces the check's thresholds if they follow from the scene. */
   readonly thresholds?: AgeThresholds;
   /** Seconds after `since` until which another check reports the object. */

@@ -85,16 +85,17 @@ describe("pod-replacement", () => {
 });
 
 describe("failure-not-recorded and success-not-recorded", () => {
-  it("counts from the end of the last grace period", () => {
+  it("reports a failure while a pod ends, and keeps its age after the grace period", () => {
     const scene = { job: finishing("FailureTarget", { terminating: 1 }), pods: [terminating] };
-    expect(findingAt(scene, 39)).toBeUndefined();
+    const { reason, since } = findingAt(scene, 39) ?? {};
+    expect([reason, since]).toEqual(["PodsEnding", scene.job.status.conditions?.[0]?.lastTransitionTime]);
     expect(evaluationAt(scene, 12).dueAt).toBe(Date.parse(time(40)));
     expect(findingAt(scene, 340)).toMatchObject({
       check: "failure-not-recorded",
       reason: "PodsTerminating",
-      since: time(40),
+      since,
       state: "stuck",
-      cause: "node worker-1",
+      node: "worker-1",
     });
   });
 
@@ -142,10 +143,10 @@ describe("job-deletion-blocked and orphan-finalizer", () => {
     );
   });
 
-  it("reports the node of a pod that does not terminate as the cause", () => {
+  it("names the node of a pod that does not terminate", () => {
     expect(findingAt({ job: deleted("foregroundDeletion"), pods: [terminating] }, HOUR)).toMatchObject({
       since: time(40),
-      cause: "node worker-1",
+      node: "worker-1",
     });
   });
 

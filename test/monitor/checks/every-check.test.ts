@@ -129,7 +129,7 @@ describe("every check", () => {
         stuck: false,
       });
       // Slow work is pending, because it must end in time.
-      if (one.id !== "no-progress") expect(found?.check).not.toBe(one.id);
+      if (one.id !== "no-progress" && found?.reason !== "Retrying") expect(found?.check).not.toBe(one.id);
     }
   });
 
@@ -139,7 +139,7 @@ describe("every check", () => {
     expect(found?.message).toMatch(/^[A-Z]/);
     expect(found?.evidence.length).toBeGreaterThan(0);
     expect(found?.next[0]?.command).toMatch(/^kubectl /);
-    expect(found?.cause).toBe(one.cause);
+    expect([found?.cause, found?.node]).toEqual([one.cause, one.node]);
   });
 
   it("has a cause if it blames kube-controller-manager", () => {

@@ -81,7 +81,7 @@ describe("a failed Job with a pod", () => {
   it("names the file that the image lacks", () => {
     const events = [podEvent(POD, "Failed", 1, 'Error: exec: "/bin/bash": stat /bin/bash: no such file or directory')];
     expect(findingAt({ job: object, pods: [exited(128, "StartError")], events }, 700)?.message).toBe(
-      "Container main could not start: its image has no /bin/bash",
+      "Container main could not start: its image has no executable /bin/bash",
     );
   });
 });

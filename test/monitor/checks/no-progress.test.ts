@@ -54,12 +54,12 @@ describe("a healthy life of a Job", () => {
       "Scheduler default-scheduler has not placed the pod",
       "scheduler default-scheduler",
     ],
-    ["pod scheduled", "PodNotReported", "The kubelet of node worker-1 does not report on the pod", "node worker-1"],
+    ["pod scheduled", "PodNotReported", "The kubelet of node worker-1 does not report on the pod", "worker-1"],
     [
       "pod accepted",
       "SandboxNotReady",
-      "The kubelet of node worker-1 has not set up the pod's sandbox and volumes",
-      "node worker-1",
+      "The pod's containers have not started, and the cause is not known: no event says why",
+      "worker-1",
     ],
     [
       "sandbox ready",
@@ -73,23 +73,19 @@ describe("a healthy life of a Job", () => {
       "The main containers wait for sidecar prepare, which does not count as started",
       undefined,
     ],
-    [
-      "pulling",
-      "ContainerNotStarted",
-      'The kubelet of node worker-1 has not started container main: image "export:v9"',
-      undefined,
-    ],
+    ["pulling", "ImagePullNotFinished", "The pull of image export:v9 has begun, and has not ended", undefined],
     [
       "container ended",
       "PodNotFinished",
       "The kubelet of node worker-1 has not stopped sidecar prepare, although the main containers have ended",
-      "node worker-1",
+      "worker-1",
     ],
   ])("frozen at %s names the step and who owes it, and never becomes critical", (name, reason, message, cause) => {
     const moments = momentsOf({ gated: true, init: "sidecar", fails: false, hasEvents: true, seconds: [10] });
     const found = findingAt(moments.find(({ step }) => step === name)?.scene ?? {}, 365 * DAY);
     expect(found).toMatchObject({ reason, message, severity: "warning" });
-    expect(found?.cause).toBe(cause);
+    expect(found?.cause ?? found?.node).toBe(cause);
+    expect(found?.cause ?? "").not.toMatch(/^node /);
   });
 });
 

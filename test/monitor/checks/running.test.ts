@@ -176,9 +176,11 @@ describe("stale-status", () => {
     expect(evaluateJob(version("11"), cluster, at(70)).finding).toBeUndefined();
   });
 
-  it("reports nothing during backoff", () => {
+  it("leaves the backoff to crash-loop", () => {
     const subject = job({ status: { startTime: CREATED, failed: 1 } });
-    expect(findingAt({ job: subject, pods: [endedPod(10, { phase: "Failed" })], events: [] }, 500)).toBeUndefined();
+    expect(findingAt({ job: subject, pods: [endedPod(10, { phase: "Failed" })], events: [] }, 500)?.reason).toBe(
+      "Retrying",
+    );
   });
 
   it("compares the number of finished pods if they have no finalizer", () => {

@@ -185,8 +185,8 @@ describe("volume-mount", () => {
     });
   });
 
-  it("looks up events two minutes after scheduling, and leaves the pod to no-progress without them", () => {
-    expect(evaluationAt({ job: job(), pods: [creating] }, 60).dueAt).toBe(at(120));
+  it("looks up events 30 seconds after scheduling, and leaves the pod to no-progress without them", () => {
+    expect(evaluationAt({ job: job(), pods: [creating] }, 15).dueAt).toBe(at(30));
     expect(seen([creating], DAY)?.check).toBe("no-progress");
   });
 

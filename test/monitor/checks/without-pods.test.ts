@@ -152,7 +152,7 @@ describe("a Job whose pods are rejected", () => {
     const again = rejectedWith('pods "b" is forbidden: exceeded quota: compute, used', { first: 700, last: 900 });
     const failed = endedPod(500, { phase: "Failed", metadata: { creationTimestamp: time(200) } });
     const subject = job({ status: { startTime: CREATED, failed: 1 } });
-    expect(seen([old], 560, { job: subject, pods: [failed] })).toBeUndefined();
+    expect(seen([old], 560, { job: subject, pods: [failed] })?.reason).toBe("Retrying");
     expect(seen([old, again], 910, { job: subject, pods: [failed] })).toMatchObject({
       check: "quota-exceeded",
       since: time(700),
@@ -291,7 +291,7 @@ describe("failures that a podFailurePolicy ignores", () => {
 
   it("are not a stale status", () => {
     const pods = [endedPod(60, { phase: "Failed" })];
-    expect(findingAt({ job: ignoring, pods, events: [] }, 60, 300)).toBeUndefined();
+    expect(findingAt({ job: ignoring, pods, events: [] }, 60, 300)?.reason).toBe("Retrying");
     expect(findingAt({ job: started, pods, events: [] }, 60, 300)?.check).toBe("stale-status");
   });
 
@@ -307,7 +307,7 @@ describe("no-pods", () => {
   it("waits for the longest backoff after a failed pod", () => {
     const subject = job({ status: { startTime: CREATED, failed: 1 } });
     const scene = { job: subject, pods: [endedPod(60, { phase: "Failed" })], events: [] };
-    expect(findingAt(scene, 659)).toBeUndefined();
+    expect(findingAt(scene, 659)?.reason).toBe("Retrying");
     expect(evaluationAt(scene, 100).dueAt).toBe(Date.parse(time(660)));
     expect(findingAt(scene, 660 + 600)).toMatchObject({ check: "no-pods", since: time(660), state: "stuck" });
   });

@@ -19,7 +19,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     ["couldn't find key URL in ConfigMap shop/settings", "Add key URL to ConfigMap settings"],
     ["container has runAsNonRoot and image will run as root", "runAsUser other than 0"],
     ['failed to prepare subPath for volumeMount "data" of container "main"', "mountPath or subPath"],
-    ["failed to sync secret cache: timed out waiting for the condition", "describe node worker-1"],
+    ["failed to sync secret cache: timed out waiting for the condition", "Check the load of the node"],
     ["something new", "Correct what the message names"],
   ],
   CreateContainerError: [
@@ -71,7 +71,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     [nodes(`${GPU}, ${SELECTOR}`), "selects, and that the pod tolerates taint gpu"],
     [nodes(`${CONTROL_PLANE}, ${GPU}`), "Tolerate taint gpu where"],
     [nodes(CONTROL_PLANE), "Tolerate taint node-role.kubernetes.io/control-plane"],
-    [nodes("3 node(s) had untolerated taint(s)"), "Tolerate the taints"],
+    [nodes("3 node(s) had untolerated taint(s)"), "Read the taints of the nodes"],
     [nodes(`1 node(s) were unschedulable, ${SELECTOR}`), "Uncordon"],
     [nodes("1 node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }"), "under disk pressure"],
     [nodes("3 node(s) didn't match PersistentVolume's node affinity"), "zones"],

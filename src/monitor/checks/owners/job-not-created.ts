@@ -1,12 +1,14 @@
-import {
-  type DeepReadonly,
-  type Event,
-  type KubeObject,
-  type Resource,
-  resources,
-} from "../../../runtime/kube/index.ts";
+import { type DeepReadonly, type Event, resources } from "../../../runtime/kube/index.ts";
 import { bySince, firstSeen, nameOf, quoted, showEvents, warningAfter } from "../../findings/index.ts";
-import { createdMs, eventLine, gistOf, latestFirst } from "../../objects/index.ts";
+import {
+  createdMs,
+  eventLine,
+  gistOf,
+  latestFirst,
+  type OwnerObject,
+  type OwnerRules,
+  phaseOf,
+} from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
 const WARNING_MS = 5 * 60_000;
@@ -24,13 +26,15 @@ export function rejectedJobIn({ type, message = "" }: DeepReadonly<Event>): stri
   return name ?? other;
 }
 
-export function jobNotCreated(type: Pick<Resource, "kind">): Check<KubeObject> {
+export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
+  const { kind } = rules.resource;
+  const isReady = (owner: DeepReadonly<OwnerObject>): boolean => phaseOf(owner, rules)?.phase === "ready";
   return {
     id: "job-not-created",
     title: "Owner cannot create its Job",
     description: "The API server rejects the Job that a custom resource needs.",
     detects:
-      "An owner has no Job, and its Warning event says that a Job is invalid or forbidden. In a cluster, this needs `--owners`, and an owner that is less than three hours old. In a dump, the event is enough.",
+      "An owner is not ready and has no Job, and its Warning event says that a Job is invalid or forbidden. In a cluster, this needs `--owners`, and an owner that is less than three hours old. In a dump, the event is enough.",
     healthyCase: "The Job exists now.",
     explanation:
       "No Job exists, so nothing else shows the problem. The controller retries, but the API server rejects the same Job each time.",
@@ -38,8 +42,9 @@ export function jobNotCreated(type: Pick<Resource, "kind">): Check<KubeObject> {
     thresholds: warningAfter(WARNING_MS),
     sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#writing-a-job-spec"],
     reasons: { JobRejected: "the API server rejects its Job" },
-    startsAt: (owner) => createdMs(owner) + WARNING_MS,
+    startsAt: (owner) => (isReady(owner) ? undefined : createdMs(owner) + WARNING_MS),
     evaluate(owner, cluster, now) {
+      if (isReady(owner)) return undefined;
       // An owner that only an event shows has no age.
       const ageMs = now - createdMs(owner);
       if (ageMs < WARNING_MS || ageMs >= MAX_EVENTS_AGE_MS || cluster.jobsOf(owner.metadata.uid).length > 0)
@@ -56,8 +61,8 @@ export function jobNotCreated(type: Pick<Resource, "kind">): Check<KubeObject> {
         ...since,
         untilMs: createdMs(owner) + MAX_EVENTS_AGE_MS,
         message: `Job ${quoted(job)} cannot be created: ${gistOf(latest.message?.replace(/^.* is (?:invalid|forbidden): /, ""))}`,
-        evidence: [`${nameOf(type.kind, owner)}: ${eventLine(latest)}`],
-        next: [showEvents(owner, name, `Correct what the event names in ${quoted(type.kind)} ${quoted(name)}.`)],
+        evidence: [`${nameOf(kind, owner)}: ${eventLine(latest)}`],
+        next: [showEvents(owner, name, `Correct what the event names in ${quoted(kind)} ${quoted(name)}.`)],
       };
     },
   };

@@ -26,10 +26,9 @@ export function ownersInEvents(snapshot: Snapshot, known: readonly OwnerRules[])
     if (uid === undefined || rejectedJobIn(event) === undefined) continue;
     const { group, version } = groupVersionOf(apiVersion);
     if (isBuiltIn(group) || evaluated.has(typeKey({ group, kind }))) continue;
-    const resource = ownerResource(
-      genericOwner({ group, version, kind, resource: `${kind.toLowerCase()}s`, namespaced: true }),
-    );
-    const order = [{ stage: "any", applies: () => true, checks: [jobNotCreated(resource)], final: true }];
+    const rules = genericOwner({ group, version, kind, resource: `${kind.toLowerCase()}s`, namespaced: true });
+    const resource = ownerResource(rules);
+    const order = [{ stage: "any", applies: () => true, checks: [jobNotCreated(rules)], final: true }];
     owners.set(uid, {
       type: { resource, order, reads: [] },
       object: { metadata: { namespace, name, uid, resourceVersion: "" } },

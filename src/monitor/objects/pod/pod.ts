@@ -122,7 +122,8 @@ export function unschedulablePods(job: DeepReadonly<Job>, cluster: ClusterView):
       const since = sinceOf(condition?.lastTransitionTime, "pod condition PodScheduled");
       if (condition?.status !== "False" || !since || isDeleting(pod)) return [];
       // The scheduler gives up with an error if a volume is not provisioned in time.
-      if (condition.reason !== "Unschedulable" && !claimProblem(condition)) return [];
+      const awaitsVolume = condition.reason === "SchedulerError" && claimProblem(condition) !== undefined;
+      if (condition.reason !== "Unschedulable" && !awaitsVolume) return [];
       return { pod, condition, ...since };
     })
     .toSorted(bySinceAndPod);

@@ -42,7 +42,8 @@ describe("no-success", () => {
     const at = (runs: number) => findingAt(after(runs, { concurrencyPolicy: "Replace" }, isActive), around, NOW);
     expect(at(2)).toBeUndefined();
     expect(at(3)).toMatchObject({ reason: "RunsReplaced", state: "stuck", since: iso(LAST_MS - 2 * HOUR) });
-    expect(at(3)?.next[0]?.command).toContain("Forbid");
+    expect(at(3)?.next[0]?.command).toContain(" logs job/");
+    expect(at(3)?.next.at(-1)?.command).toContain("Forbid");
   });
 
   it("ends the states that other checks no longer observe, because all of them have run", () => {

@@ -57,11 +57,11 @@ describe("run-blocked", () => {
     expect(findingAt(suspended, { jobs: [running] }, due + HOUR - 1)?.check).toBe("cronjob-suspended");
   });
 
-  it("waits for the duration of the longest earlier run", () => {
+  it("waits a tenth longer than the longest earlier run", () => {
     const earlier = finishedRun("export-0", LAST_MS - 3 * HOUR, LAST_MS - HOUR);
     const at = (ms: number) => findingAt(blocked, { jobs: [running, earlier] }, ms);
-    expect(at(LAST_MS + 2 * HOUR - 1_000)).toMatchObject({ check: "run-blocked", state: "pending" });
-    expect(at(LAST_MS + 2 * HOUR)).toMatchObject({
+    expect(at(LAST_MS + 2 * HOUR + 720_000 - 1_000)).toMatchObject({ check: "run-blocked", state: "pending" });
+    expect(at(LAST_MS + 2 * HOUR + 720_000)).toMatchObject({
       check: "run-blocked",
       state: "stuck",
       severity: "warning",

@@ -22,7 +22,7 @@ describe("run-overdue for a run that has missed its starting deadline", () => {
       message: `The run that was due at ${iso(due)} missed its starting deadline of 10s, and will not be made up`,
     });
     expect(found?.cause).toBeUndefined();
-    expect(found?.next[0]?.command).toBe("kubectl -n shop create job export-manual --from=cronjob/export");
+    expect(found?.next[1]?.command).toBe("kubectl -n shop create job export-manual --from=cronjob/export");
   });
 
   it("has another reason until the deadline", () => {

@@ -46,7 +46,7 @@ describe("name-conflict", () => {
       since: time(150),
       sinceSource: "event CreateError firstTimestamp",
     });
-    expect(evaluationAt(withoutMessage, { jobs: [old] }, 100).dueAt).toBe(at(100 + 5 * MINUTE));
+    expect(evaluationAt(withoutMessage, { jobs: [old] }, 5 * MINUTE).dueAt).toBe(at(100 + 5 * MINUTE));
   });
 
   it("ignores other errors", () => {
