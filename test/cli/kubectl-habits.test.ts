@@ -169,7 +169,7 @@ describe.each(["a cluster", "a file", "a sidecar"])("selecting Jobs and CronJobs
     const { code, out } = await run(`jobs --exit-code job/export ${source}`);
     expect(code).toBe(10);
     expect(out).toMatch(
-      /^Name: +export\nNamespace: +shop\nStatus: +stuck\nPods: +1 active, 0 succeeded, 0 failed\nTimeline:\n/,
+      /^Name: +export\nNamespace: +shop\nStatus: +stuck\nPods: +1 active of 1 wanted, 0 succeeded, 0 failed\nTimeline:\n/,
     );
     expect(out).toMatch(
       /ago +Start of image-pull\n[^]*Evidence:\n +Pod shop\/export-x: [^]*Next:\n +1\. .*\n +kubectl -n shop /,

@@ -39,6 +39,8 @@ describe("the summary and the table", () => {
       expect(summary.startsWith("No stuck Jobs found")).toBe(!hasRows);
       expect(summary.includes(", but ")).toBe(hasRows && all.healthy === total);
       expect(Number(/--all to see (\d+) young/.exec(summary)?.[1] ?? 0)).toBe(young);
+      const [first] = all.youngProblems ?? [];
+      expect(page.includes(`: ${first?.message}\n`) && page.includes("Young problems:")).toBe(young > 0);
       const [table = ""] = hasRows ? page.split("\n\n") : [];
       expect(table.split("\n").filter((line) => line.length > WIDTH)).toEqual([]);
     }

@@ -1,5 +1,5 @@
 import { eventually } from "../real/harness/index.ts";
-import { BUSYBOX } from "../real/harness/node/index.ts";
+import { BUSYBOX, REGISTRIES } from "../real/harness/node/index.ts";
 import { FATAL, type Fault, mounting, NO_RETRY, withConfigMap } from "../real/node/faults/fault.ts";
 import { describeFaults } from "../real/node/faults/suite.ts";
 import { container, type NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
@@ -27,17 +27,20 @@ const faults: readonly Fault[] = [
     name: "secret-volume",
     ...mounting({ secret: { secretName: "tls" } }),
     answer: /^volume-mount: .*secret "tls" not found Next: Create Secret tls/,
+    shows: /No resources found/,
   },
   {
     name: "configmap-key-volume",
     before: withConfigMap("settings", { data: { "app.yml": "x" } }),
     ...mounting({ configMap: { name: "settings", items: [{ key: "app.yaml", path: "app.yaml" }] } }),
     answer: /^volume-mount: .*non-existent config key: app.yaml Next: Add key app.yaml/,
+    shows: /app.yaml/,
   },
   {
     name: "hostpath-missing",
     ...mounting({ hostPath: { path: "/srv/no-such-exports", type: "Directory" } }, { readOnly: true }),
     answer: /^volume-mount: .*is not a directory Next: Create \/srv\/no-such-exports on the node/,
+    shows: /no-such-exports/,
   },
   {
     name: "runtime-handler",
@@ -45,6 +48,7 @@ const faults: readonly Fault[] = [
       node.raw.post("/apis/node.k8s.io/v1/runtimeclasses", { metadata: { name: "gvisor" }, handler: "runsc" }),
     pod: { runtimeClassName: "gvisor" },
     answer: /no runtime for "runsc" is configured Next: Install runtime runsc/,
+    shows: /handler: runsc/,
   },
   {
     name: "emptydir-limit",
@@ -52,6 +56,7 @@ const faults: readonly Fault[] = [
     ...mounting({ emptyDir: { sizeLimit: "5Mi" } }),
     spec: NO_RETRY,
     answer: /^job-failed: The pod was evicted: .*"v" exceeds the limit "5Mi".* Next: Raise the pod's storage limit/,
+    shows: /exceeds the limit/,
   },
   {
     name: "ephemeral-limit",
@@ -59,20 +64,28 @@ const faults: readonly Fault[] = [
     main: { resources: { limits: { "ephemeral-storage": "5Mi" } } },
     spec: NO_RETRY,
     answer: /^job-failed: The pod was evicted: .*5Mi.* Next: Raise the pod's storage limit/,
+    shows: /5Mi/,
   },
   {
     name: "job-deadline",
     script: WORKS,
     spec: { activeDeadlineSeconds: 120 },
     answer: /^job-failed: The Job exceeded its deadline of 2m Next: .*raise activeDeadlineSeconds/,
+    shows: /DeadlineExceeded/,
   },
   {
     name: "deadline-no-image",
     main: { image: `${BUSYBOX}:v8` },
     spec: { activeDeadlineSeconds: 120 },
     answer: /^job-failed: .*while its pod could not start: Failed to pull image .* Next: Push the image/,
+    shows: /busybox:v8/,
   },
-  { name: "admission-policy", before: requireTeam, answer: /^admission-denied: .*require-team/ },
+  {
+    name: "admission-policy",
+    shows: /pods need the label team/,
+    before: requireTeam,
+    answer: /^admission-denied: .*require-team/,
+  },
   {
     name: "namespace-terminating",
     script: WORKS,
@@ -82,12 +95,14 @@ const faults: readonly Fault[] = [
       await namespace.node.raw.delete(namespace.core);
     },
     answer: /^job-deletion-blocked: .*example.com\/archive/m,
+    shows: /example.com\/archive/,
   },
   {
     name: "cron-forbid-hangs",
-    script: WORKS,
+    script: `echo waiting for lock; ${WORKS}`,
     cronJob: { concurrencyPolicy: "Forbid" },
     answer: /^run-blocked: Job work-\d+ is still active.* Next: Read the log of the Job/m,
+    shows: /waiting for lock/,
   },
   {
     name: "cron-fails",
@@ -95,6 +110,45 @@ const faults: readonly Fault[] = [
     spec: NO_RETRY,
     cronJob: { concurrencyPolicy: "Forbid" },
     answer: /^job-failed: No success in 2 runs: Container main exited with code 1 .* Next: .* logs work-/,
+    shows: /FATAL/,
+  },
+  {
+    name: "memory-unit",
+    main: { resources: { limits: { memory: "128m" } } },
+    answer: /with a memory limit of only 128m.* Next: Raise the pod's memory limit/,
+    shows: /"memory":"128m"/,
+  },
+  {
+    name: "registry-hangs",
+    main: { image: `${REGISTRIES.hanging}/app:v1` },
+    answer: /^no-progress: The pull of image .* has not ended Next: Check that the registry answers/,
+    shows: /Pulling image/,
+  },
+  {
+    name: "poststart-hangs",
+    script: WORKS,
+    main: { lifecycle: { postStart: { exec: { command: ["sleep", "7200"] } } } },
+    answer: /^no-progress: Container main has started, but its postStart hook does not return/,
+    shows: /postStart.*7200/,
+  },
+  {
+    name: "cron-replace-hangs",
+    script: `echo waiting for lock; ${WORKS}`,
+    cronJob: { concurrencyPolicy: "Replace" },
+    answer: /^no-success: .*Replace deletes each one.* Next: Read the log of the Job/,
+    shows: /waiting for lock/,
+  },
+  {
+    name: "ok-late-secret",
+    script: WORKS,
+    ...mounting({ secret: { secretName: "tls" } }),
+    async after(namespace) {
+      const hasFailed = async (): Promise<boolean> =>
+        (await namespace.events()).some((event) => event["reason"] === "FailedMount");
+      await eventually("the mount fails", hasFailed, PATIENCE);
+      await namespace.kubectl("create", "secret", "generic", "tls");
+    },
+    healthyWith: /"phase":"Running"/,
   },
   {
     name: "ok-slow-init",
@@ -109,4 +163,4 @@ const faults: readonly Fault[] = [
   },
 ];
 
-describeFaults("faults of Jobs that take minutes on a real node", faults);
+describeFaults("faults of Jobs that take minutes on a real node", faults, 420_000);

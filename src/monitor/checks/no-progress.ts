@@ -1,5 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
+import type { DeepReadonly, Event, Job, Pod } from "../../runtime/kube/index.ts";
 import type { Check } from "./definition.ts";
 import {
   announcedNode,
@@ -20,6 +20,7 @@ import {
   lookupFrom,
   MAX_BACKOFF_MS,
   type PodStep,
+  type PodStory,
   SLOW_WORK_MS,
   startedSince,
   storyOf,
@@ -140,7 +141,6 @@ function stalledPod(
   const events = now < lookupMs || first.step === "ungated" ? undefined : cluster.eventsAbout(first.pod);
   const story = events && storyOf(first.pod, events);
   const { evidence, ...text } = describeStep(first, story);
-  const pull = story?.open.find(({ outcome }) => outcome === "begun")?.event;
   const others = waiting.filter((other) => other !== first && other.step === first.step);
   return {
     ...text,
@@ -149,9 +149,13 @@ function stalledPod(
     ...(first.step === "ungated" && { thresholds: warningAfter(DELEGATED_STEP_MS) }),
     ...(first.step === "scheduled" && events && announcedNode(events, now)),
     ...(mayPull(first) &&
-      (events ? imagePullWork(pull, events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
+      (events ? imagePullWork(pullIn(story), events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
     ...(now < lookupMs && { untilMs: lookupMs }),
   };
+}
+
+function pullIn(story: PodStory | undefined): DeepReadonly<Event> | undefined {
+  return story?.open.find(({ outcome }) => outcome === "begun")?.event;
 }
 
 /** The status of a pod that pulls an image does not differ from that of one without a sandbox. */

@@ -17,7 +17,7 @@ export {
   type Workload,
 } from "./cluster/cluster-view.ts";
 export { countIndexes, hasIndexIn, indexOfPod, needsFailedIndex, wantedPods } from "./job/indexes.ts";
-export { retriesOf } from "./job/retries.ts";
+export { type Retries, retriesOf } from "./job/retries.ts";
 export {
   describeExit,
   type ExitExplanation,
@@ -118,7 +118,7 @@ export { decisiveFailure, failureOf, lastFailureIn } from "./pod/failure.ts";
 export { lostNodeOf, nextLookAtNodes } from "./pod/lost-node.ts";
 export { nodeClause, nodeOf, suspectNode } from "./pod/node.ts";
 export { type RestartingContainer, restartingContainers } from "./pod/restarts.ts";
-export { storyOf } from "./pod/story.ts";
+export { type PodStory, storyOf } from "./pod/story.ts";
 export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod/waiting.ts";
 export {
   byName,

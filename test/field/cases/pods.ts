@@ -240,7 +240,7 @@ export const podCases: readonly FieldCase[] = [
             check: "pod-not-terminating",
             reason: "NodeLost",
             object: "Job/import-1",
-            since: 330,
+            since: 0,
             severity: "warning",
           },
         ],

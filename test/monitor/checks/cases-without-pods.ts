@@ -6,7 +6,13 @@ const waiting = job({ status: { startTime: "2026-01-02T03:04:05Z", ready: 0 } })
 const running = job({ status: { startTime: "2026-01-02T03:04:05Z", active: 1, ready: 1 } });
 /** Indexes 0 and 1 are complete, 2 and 3 have failed, 4 remains. */
 const indexed = job({
-  spec: { completionMode: "Indexed", completions: 5, parallelism: 2, backoffLimitPerIndex: 1 },
+  spec: {
+    completionMode: "Indexed",
+    completions: 5,
+    parallelism: 2,
+    backoffLimitPerIndex: 1,
+    successPolicy: { rules: [{ succeededCount: 3 }] },
+  },
   status: { startTime: "2026-01-02T03:04:05Z", succeeded: 2, failed: 4, completedIndexes: "0,1", failedIndexes: "2-3" },
 });
 const HOURS = 6 * 3_600;

@@ -25,8 +25,16 @@ describe("evaluateObject", () => {
   it("has each check in only one stage, except in stages that exclude each other", () => {
     const ids = jobOrder.flatMap((stage) => stage.checks.map(({ id }) => id));
     const repeated = ids.filter((id, index) => ids.indexOf(id) !== index);
-    // Pods are read or not, and a Job is suspended or has gated pods.
-    expect(repeated).toEqual(["long-running", "kueue-suspended", "kueue-inadmissible", "queued"]);
+    // A Job has no pods or some, they are read or not, and a Job is suspended or has gated pods.
+    expect(repeated).toEqual([
+      "quota-exceeded",
+      "service-account-missing",
+      "admission-denied",
+      "long-running",
+      "kueue-suspended",
+      "kueue-inadmissible",
+      "queued",
+    ]);
   });
 
   it("uses thresholds of the user", () => {

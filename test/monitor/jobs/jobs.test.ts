@@ -28,7 +28,7 @@ describe("a Job", () => {
 
   it("is evaluated again when a threshold is due", async () => {
     addJob(cluster, "untouched");
-    await cluster.settle();
+    await cluster.settle({ advance: 1_000 }); // the events of its predecessors are looked up
     expect(live.states()).toEqual(["untouched job-ignored pending warning"]);
     await cluster.settle({ advance: 59_999 });
     expect(live.logged).toEqual([]);

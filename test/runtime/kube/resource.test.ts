@@ -81,7 +81,7 @@ describe("built-in shapes", () => {
 
   it("never keep large or sensitive fields", () => {
     const text = JSON.stringify(Object.values(resources).map(({ shape }) => shape));
-    for (const name of ["managedFields", "env", "command", "args", "volumes"]) {
+    for (const name of ["managedFields", "env", "command", "args", "secret", "configMap", "csi"]) {
       expect(text).not.toContain(`"name":"${name}"`);
     }
     // Only a CronJob keeps a part of its template.

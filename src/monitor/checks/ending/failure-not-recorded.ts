@@ -79,9 +79,8 @@ export function endingCheck(
       const since = decided && sinceOf(decided.lastTransitionTime, `Job condition ${interim}`);
       if (!decided || conditionOf(job, terminal)) return undefined;
       const pods = cluster.podsOf(job.metadata.uid);
-      const { succeeded = [], failed = [] } = job.status.uncountedTerminatedPods ?? {};
-      const uncounted = succeeded.length + failed.length;
-      const line = `${nameOf("Job", job)}: ${interim}=True (${oneLine(decided.reason ?? "no reason")}), terminating ${job.status.terminating ?? 0}, uncounted ${uncounted}`;
+      const uncounted = uncountedOf(job);
+      const line = statusLine(job, decided);
       const held = heldByPod(pods, cluster, now) ?? (result === "failed" ? inGrace(pods, decided, now) : undefined);
       if (held) {
         // The failure is as old as its condition, whatever its pods do.
@@ -103,6 +102,15 @@ export function endingCheck(
       };
     },
   };
+}
+
+function uncountedOf({ status }: DeepReadonly<Job>): number {
+  const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
+  return succeeded.length + failed.length;
+}
+
+function statusLine(job: DeepReadonly<Job>, { type, reason = "no reason" }: DeepReadonly<Condition>): string {
+  return `${nameOf("Job", job)}: ${type}=True (${oneLine(reason)}), terminating ${job.status.terminating ?? 0}, uncounted ${uncountedOf(job)}`;
 }
 
 function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {

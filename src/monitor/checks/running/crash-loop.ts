@@ -17,6 +17,7 @@ import {
   podStart,
   type RestartingContainer,
   restartingContainers,
+  type Retries,
   retriesOf,
   startedSince,
   wordsAboutExit,
@@ -133,11 +134,10 @@ function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   if (!retries || !failure) return endless;
   const { message, ...steps } = failure;
   const first = { sinceMs: retries.firstMs, sinceSource: "end of the first failed pod" };
-  const isEndless = endless !== undefined || retries.failed > MAX_FAILURES * (job.spec.parallelism ?? 1);
   const ignored = retries.areIgnored ? ", which the podFailurePolicy ignores" : "";
   return {
     ...steps,
-    ...(isEndless ? { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" } : RETRYING),
+    ...reasonOf(job, retries, endless !== undefined),
     ...(succeeded === 0 && retries.failed > 1 ? (startedSince(job) ?? first) : first),
     ...(endless && sinceIn(endless)),
     untilMs: retries.untilMs,
@@ -146,6 +146,11 @@ function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
       `${nameOf("Job", job)}: failed ${failed}, succeeded ${succeeded}, backoffLimit ${job.spec.backoffLimit ?? "not set"}`,
     ],
   };
+}
+
+function reasonOf({ spec }: DeepReadonly<Job>, retries: Retries, isEndless: boolean): typeof RETRYING {
+  if (!isEndless && retries.failed <= MAX_FAILURES * (spec.parallelism ?? 1)) return RETRYING;
+  return { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" };
 }
 
 /** Needs no pods, which may have been deleted. */

@@ -17,7 +17,7 @@ export const indexFailed: Check<Job> = {
   title: "Indexed Job cannot succeed",
   description: "An index that the Job needs has failed for good, while other pods still run.",
   detects:
-    "`status.failedIndexes` is not empty, the Job has not finished, and no rule of its `successPolicy` can still be met.",
+    "`status.failedIndexes` is not empty, other pods are active, and no rule of its `successPolicy` can still be met.",
   healthyCase: "The index has retries left, or the `successPolicy` does not need it.",
   explanation:
     "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If they wait for the failed one, it runs forever.",
@@ -29,7 +29,7 @@ export const indexFailed: Check<Job> = {
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#backoff-limit-per-index"],
   reasons: { IndexFailed: "an index that it needs has failed for good" },
   evaluate(job, cluster, now) {
-    if (!needsFailedIndex(job)) return undefined;
+    if (!needsFailedIndex(job) || !job.status.active) return undefined;
     const indexes = job.status.failedIndexes ?? "";
     const pods = cluster
       .podsOf(job.metadata.uid)

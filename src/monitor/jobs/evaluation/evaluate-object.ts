@@ -73,11 +73,10 @@ export function evaluateObject<T extends KubeObject>(
     const judged = firstFinding(subject, stage, { cluster, now, rules, young, times });
     if (!judged) continue;
     const { finding, raw, check } = judged;
-    const counts = finding.state !== "pending";
-    if (counts && !raw.isSilence && (!silence || countedAt(judged, silence.raw.sinceMs))) {
+    if (isFinal(judged, silence)) {
       return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
-    if (counts && raw.isSilence) silence ??= judged;
+    if (finding.state !== "pending" && raw.isSilence) silence ??= judged;
     pending ??= finding;
     if (!raw.isSilence) young.push(raw);
     isWhole &&= check === stage.checks.at(-1);
@@ -122,9 +121,11 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
   return undefined;
 }
 
-/** Whether it was a warning at this wall time already. */
-function countedAt({ raw, thresholds, finding }: Judged, ms: number): boolean {
-  return finding.severity !== "info" && severityAt(ms - raw.sinceMs, thresholds) !== undefined;
+/** If a node is lost, only what was a warning at its last heartbeat comes first. */
+function isFinal({ raw, thresholds, finding }: Judged, silence: Judged | undefined): boolean {
+  if (finding.state === "pending" || raw.isSilence) return false;
+  if (!silence) return true;
+  return finding.severity !== "info" && severityAt(silence.raw.sinceMs - raw.sinceMs, thresholds) !== undefined;
 }
 
 function lacksThreshold<T extends KubeObject>(

@@ -25,9 +25,9 @@ import {
   typeOfOwner,
 } from "../../objects/index.ts";
 import { byLabel, byName, byOwner, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
-import { newestTimeIn, type ObservedStates, StateObservation } from "./observed-states.ts";
-import { RememberedEvents } from "./remembered-events.ts";
-import { RunMemory } from "./run-memory.ts";
+import { newestTimeIn, type ObservedStates, type StateObservation } from "./observed-states.ts";
+import type { RememberedEvents } from "./remembered-events.ts";
+import type { RunMemory } from "./run-memory.ts";
 
 interface ViewParts {
   readonly cronTimeZone: string | undefined;

@@ -17,7 +17,6 @@ import {
   podNotTerminating,
   podOrder,
   sidecarNotExiting,
-  type Stage,
   unschedulable,
   volumeMount,
 } from "../../checks/index.ts";
@@ -56,18 +55,17 @@ export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
 
 /** The pods with this name, whoever has created them. */
 export function namedPods(name: string): EvaluatedType<Pod> {
-  const stage = (checks: readonly Check<Pod>[]): Stage<Pod> => ({
-    stage: "any",
-    applies: () => true,
-    checks,
-    final: false,
-  });
   return {
     resource: resources.pods,
     order: [
       ...podOrder.map((ofOrphans) => ({ ...ofOrphans, final: false })),
       { stage: "finished", applies: isFinishedPod, checks: [podFailed], final: true },
-      ...[podNotTerminating, ...jobChecks].map((check) => stage([forPod(check)])),
+      ...[podNotTerminating, ...jobChecks].map((check) => ({
+        stage: "any",
+        applies: () => true,
+        checks: [forPod(check)],
+        final: false,
+      })),
     ],
     reads: [],
     select: ({ metadata }) => metadata.name === name,

@@ -16,7 +16,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import type { Since } from "../../findings/index.ts";
 
-export interface Taint {
+interface Taint {
   key: string;
   value?: string;
   effect?: string;

@@ -52,11 +52,7 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
   const isLate = condition.reason === "DeadlineExceeded";
   // An earlier attempt does not explain a deadline.
   const terminationMessage = isLate ? undefined : failure?.container?.terminationMessage;
-  const explanation = isLate
-    ? afterDeadline(known)
-    : failure
-      ? afterPodFailure(failure, known, words?.fate === "deleted" ? "" : words?.message)
-      : withoutPod(known);
+  const explanation = explain(known);
   const { failedIndexes } = job.status;
   return {
     ...explanation,
@@ -70,6 +66,12 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
     ],
     ...(terminationMessage && { terminationMessage }),
   };
+}
+
+function explain(known: JobFailure): Explanation {
+  const { condition, failure, words } = known;
+  if (condition.reason === "DeadlineExceeded") return afterDeadline(known);
+  return failure ? afterPodFailure(failure, known, words?.fate === "deleted" ? "" : words?.message) : withoutPod(known);
 }
 
 function afterDeadline({ job, words }: JobFailure): Explanation {

@@ -1,4 +1,4 @@
-import type { ContainerStatus, DeepReadonly, KubeObject, Pod } from "../../../runtime/kube/index.ts";
+import type { ContainerStatus, DeepReadonly, KubeObject, Pod, PodContainer } from "../../../runtime/kube/index.ts";
 import { CONTAINERS } from "../causes/containers.ts";
 import { stepsByRules } from "../causes/rule.ts";
 import type { ClusterView, ContainerExit } from "../cluster/cluster-view.ts";
@@ -42,9 +42,13 @@ export function exitOf(pod: DeepReadonly<Pod>, container: string, ended: Termina
     reason: quoted(reason),
     ...(startedMs > 0 && { startedMs }),
     ...(memory !== undefined && { memoryLimit: quoted(memory) }),
-    ...((spec?.livenessProbe ?? spec?.startupProbe ?? spec?.lifecycle?.postStart) !== undefined && { isProbed: true }),
+    ...(spec && hasFatalCheck(spec) && { isProbed: true }),
     ...(hasNeverRun({ reason }) && { startError: gistOf(message) }),
   };
+}
+
+function hasFatalCheck({ livenessProbe, startupProbe, lifecycle }: DeepReadonly<PodContainer>): boolean {
+  return (livenessProbe ?? startupProbe ?? lifecycle?.postStart) !== undefined;
 }
 
 /** Completes "Container main …", for a run that has failed. `words` is what an event says about its end. */

@@ -1,6 +1,6 @@
 // What is known about the node of a pod.
 import { oneLine } from "../../../runtime/base/index.ts";
-import { type DeepReadonly, type Pod, resources } from "../../../runtime/kube/index.ts";
+import { type Condition, type DeepReadonly, type Pod, resources } from "../../../runtime/kube/index.ts";
 import { type NextStep, type RawFinding, rfc3339, shell, type Since, sinceOf } from "../../findings/index.ts";
 import { type ClusterView, lookupResources } from "../cluster/cluster-view.ts";
 import { NODE_LEASES } from "../cluster/lease.ts";
@@ -32,19 +32,25 @@ export function nodeOf(
   if (node === null) return { name, problem: "does not exist" };
   const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
   if (ready?.status === "True") return { name, problem: undefined };
-  const lease = cluster.find(resources.leases, { namespace: NODE_LEASES, name: nodeName });
-  const renewed = sinceOf(lease?.spec.renewTime, "Lease of the node, spec.renewTime");
+  const renewed = renewalOf(nodeName, cluster);
   const heartbeat = renewed && renewed.sinceMs < Math.min(signMs, now - NODE_SILENT_MS) ? renewed : undefined;
-  if (node) {
-    const since = heartbeat ?? sinceOf(ready?.lastTransitionTime, "node condition Ready");
-    return { name, problem: `has Ready=${oneLine(ready?.status ?? "absent")}`, since };
-  }
+  if (node) return notReady(name, ready, heartbeat);
   if (heartbeat) {
     const problem = `is unreachable: it has not renewed its Lease since ${rfc3339(heartbeat.sinceMs)}`;
     return { name, problem, since: heartbeat };
   }
   const problem = renewed ? undefined : problemInPod(pod);
   return problem === undefined ? undefined : { name, problem };
+}
+
+function renewalOf(name: string, cluster: ClusterView): Since | undefined {
+  const lease = cluster.find(resources.leases, { namespace: NODE_LEASES, name });
+  return sinceOf(lease?.spec.renewTime, "Lease of the node, spec.renewTime");
+}
+
+function notReady(name: string, ready: DeepReadonly<Condition> | undefined, heartbeat: Since | undefined): NodeState {
+  const since = heartbeat ?? sinceOf(ready?.lastTransitionTime, "node condition Ready");
+  return { name, problem: `has Ready=${oneLine(ready?.status ?? "absent")}`, since };
 }
 
 function problemInPod(pod: DeepReadonly<Pod>): string | undefined {

@@ -37,12 +37,12 @@ export function restartingContainers(pod: DeepReadonly<Pod>): readonly Restartin
 }
 
 function restarting(pod: DeepReadonly<Pod>, status: DeepReadonly<ContainerStatus>): RestartingContainer | undefined {
-  const { name, state, lastState, restartCount = 0 } = status;
-  const last = state?.terminated ?? lastState?.terminated;
-  if (!last?.exitCode && state?.waiting?.reason !== "CrashLoopBackOff") return undefined;
-  const exit = exitOf(pod, name, last ?? {});
-  const ended = sinceOf(last?.finishedAt, "pod status: end of a container");
-  const startedMs = sinceOf(state?.running?.startedAt, "")?.sinceMs;
+  const { name, state = {}, lastState, restartCount = 0 } = status;
+  const last = state.terminated ?? lastState?.terminated ?? {};
+  if (!last.exitCode && state.waiting?.reason !== "CrashLoopBackOff") return undefined;
+  const exit = exitOf(pod, name, last);
+  const ended = sinceOf(last.finishedAt, "pod status: end of a container");
+  const startedMs = sinceOf(state.running?.startedAt, "")?.sinceMs;
   const recoveredMs = startedMs === undefined ? undefined : recoveredAt(startedMs, exit, ended?.sinceMs);
-  return { pod, container: name, exit, previous: !state?.terminated, restarts: restartCount, ended, recoveredMs };
+  return { pod, container: name, exit, previous: !state.terminated, restarts: restartCount, ended, recoveredMs };
 }

@@ -88,6 +88,10 @@ export function fatalCheckIn(message: string): string | undefined {
   return probe && `${probe.toLowerCase()} probe`;
 }
 
+function isFatal({ message }: StoryEntry): boolean {
+  return fatalCheckIn(message) !== undefined;
+}
+
 /** The kubelet kills a container as soon as its probe has failed often enough. */
 const KILL_FOLLOWS_MS = 5_000;
 
@@ -100,7 +104,6 @@ export function whyKilled({ entries }: PodStory, container: string): StoryEntry 
     kills.some(
       (kill) => !differ(kill.container, failure.container) && Math.abs(kill.atMs - failure.atMs) <= KILL_FOLLOWS_MS,
     );
-  const isFatal = ({ message }: StoryEntry): boolean => fatalCheckIn(message) !== undefined;
   const failure = own.findLast((entry) => entry.step === "probes" && isFatal(entry));
   if (failure && (failure.reason === "FailedPostStartHook" || led(failure))) return failure;
   return kills.findLast(isFatal);

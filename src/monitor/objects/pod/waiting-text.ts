@@ -24,23 +24,25 @@ type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause" | "node
 
 /** Names the step that a pod waits for, who must take it, and what Kubernetes last said about it. `story` is undefined if its events are not known. */
 export function describeStep(waiting: PodStep, story: PodStory | undefined): StepText & Pick<RawFinding, "evidence"> {
-  const { pod, step, container } = waiting;
+  const { pod, step } = waiting;
   const open = (story?.open ?? []).filter((entry) => isAbout(waiting, entry));
   const [last] = open;
-  const inStatus = wordsInStatus(waiting);
-  const words = step === "ungated" ? "" : gistOf(inStatus || last?.message || last?.reason);
-  const said = inStatus ? container?.state?.waiting : last;
-  const told = STARTING.has(step) ? startingText(waiting, story, said) : undefined;
-  const text = told ?? TEXTS[step](pod, quoted(container?.name));
+  const text = (STARTING.has(step) ? startingText(waiting, story, last) : undefined) ?? plainText(waiting, last);
   const warnings = open.flatMap(({ outcome, event }) => (event && outcome !== "begun" ? eventLine(event) : []));
   return {
     ...text,
-    message: words && !told ? `${text.message}: ${words}` : text.message,
     evidence: [
       `${nameOf("Pod", pod)}: phase ${quoted(pod.status.phase) || "not set"}, node ${quoted(pod.spec.nodeName) || "not set"}`,
       ...firstLines(warnings),
     ],
   };
+}
+
+function plainText(waiting: PodStep, last: StoryEntry | undefined): StepText {
+  const { pod, step, container } = waiting;
+  const text = TEXTS[step](pod, quoted(container?.name));
+  const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
+  return words ? { ...text, message: `${text.message}: ${words}` } : text;
 }
 
 /** At the other steps, a warning is from an earlier step, or its sender has stopped. */
@@ -56,21 +58,26 @@ function isAbout({ step, since }: PodStep, entry: StoryEntry): boolean {
 function startingText(
   waiting: PodStep,
   story: PodStory | undefined,
-  said: (Said & Partial<StoryEntry>) | undefined,
+  last: StoryEntry | undefined,
 ): StepText | undefined {
   const { pod, step, container } = waiting;
-  const hook = story && hangingHookOf(pod, story);
-  if (hook && said?.step === undefined) return hook;
-  if (said?.outcome === "begun") return pullText(pod, said.subject ?? "");
-  if (!said) return step === "sandbox" ? unexplainedText(pod, story) : undefined;
-  const known = stepsForCause(said, { pod });
-  const next = [...known, readEvents("Pod", pod)];
-  const words = gistOf(wordsInStatus(waiting) || said.message || said.reason);
+  const inStatus = wordsInStatus(waiting) ? container?.state?.waiting : undefined;
+  if (inStatus) return failureText(waiting, inStatus, undefined);
+  const hook = story && last?.step === undefined ? hangingHookOf(pod, story) : undefined;
+  if (hook) return hook;
+  if (!last) return step === "sandbox" ? unexplainedText(pod, story) : undefined;
+  return last.outcome === "begun" ? pullText(pod, last.subject) : failureText(waiting, last, last);
+}
+
+function failureText(waiting: PodStep, said: Said, last: StoryEntry | undefined): StepText {
+  const { pod, step } = waiting;
+  const next = [...stepsForCause(said, { pod }), readEvents("Pod", pod)];
   if (step !== "sandbox") {
-    const { reason, message } = TEXTS[step](pod, quoted(container?.name));
-    return { reason, message: `${message}: ${words}`, next };
+    const { reason, message } = plainText(waiting, last);
+    return { reason, message, next };
   }
-  if (said.step !== "sandbox") return { reason: "SandboxNotReady", message: `The pod does not start: ${words}`, next };
+  const words = gistOf(said.message || said.reason);
+  if (last?.step !== "sandbox") return { reason: "SandboxNotReady", message: `The pod does not start: ${words}`, next };
   const isOwnFault = OF_POD.test(words) || uselessMemoryLimit({ pod }) !== undefined;
   const message = `The pod's sandbox does not start${memoryClause(pod)}: ${words}`;
   return { reason: "SandboxNotReady", message, next, ...(!isOwnFault && suspectNode(pod)) };

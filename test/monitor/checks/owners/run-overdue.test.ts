@@ -42,7 +42,7 @@ describe("run-overdue for owners", () => {
     });
     expect(found(due + 2 * HOUR - 1)?.severity).toBe("warning");
     expect(found(due + 2 * HOUR)?.severity).toBe("warning");
-    expect(evaluationAt(ownerObject(checked, {}, hourly), { rules: cluster }, 0).dueAt).toBe(at(due));
+    expect(evaluationAt(ownerObject(checked, {}, hourly), { rules: cluster }, 300).dueAt).toBe(at(due));
   });
 
   it("reports nothing while a Job does the work", () => {

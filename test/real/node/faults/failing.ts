@@ -1,6 +1,6 @@
 import { NODE_NAME } from "../../harness/node/index.ts";
 import { container, WORKS } from "../node-namespace.ts";
-import { ALLOCATES, FATAL, type Fault, mounting, NO_RETRY, SMALL, withConfigMap } from "./fault.ts";
+import { ALLOCATES, evict, FATAL, type Fault, mounting, NO_RETRY, SMALL, withConfigMap } from "./fault.ts";
 
 /** Jobs whose pod ends with an error. */
 export const failing: readonly Fault[] = [
@@ -8,7 +8,8 @@ export const failing: readonly Fault[] = [
     name: "missing-command",
     main: { command: ["python", "migrate.py"] },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main could not start: its image has no python Next: .*check its command/,
+    answer: /^job-failed: Container main could not start: its image has no executable python Next: Correct the command/,
+    shows: /python/,
   },
   {
     name: "exec-format",
@@ -19,6 +20,7 @@ export const failing: readonly Fault[] = [
     pod: { volumes: [{ name: "v", configMap: { name: "bin", defaultMode: 0o755 } }] },
     spec: NO_RETRY,
     answer: /^job-failed: Container main exited with code (1|255) .* Next: .* logs work-\S+ -c main/,
+    shows: /exec format error/,
   },
   {
     name: "readonly-root",
@@ -26,19 +28,22 @@ export const failing: readonly Fault[] = [
     main: { securityContext: { readOnlyRootFilesystem: true } },
     spec: NO_RETRY,
     answer: /^job-failed: Container main exited with code 1 .* Next: .* logs work-\S+ -c main/,
+    shows: /Read-only file system/,
   },
   {
     name: "oom-main",
     script: `sleep 3; exec ${ALLOCATES}`,
     main: SMALL,
     spec: NO_RETRY,
-    answer: /^job-failed: Container main ran out of memory .* Next: .*memory limit/,
+    answer: /^job-failed: Container main ran out of memory with a limit of 32Mi .* Next: .*memory limit/,
+    shows: /OOMKilled[^]*32Mi/,
   },
   {
     name: "oom-init",
     pod: { initContainers: [container("load", `sleep 3; exec ${ALLOCATES}`, SMALL)] },
     spec: NO_RETRY,
     answer: /^job-failed: Container load ran out of memory .* Next: .*memory limit/,
+    shows: /OOMKilled[^]*32Mi/,
   },
   {
     name: "oom-child",
@@ -46,19 +51,23 @@ export const failing: readonly Fault[] = [
     main: SMALL,
     spec: NO_RETRY,
     answer: /^job-failed: Container main ran out of memory .* Next: .*memory limit/,
+    shows: /OOMKilled[^]*32Mi/,
   },
   {
     name: "onfailure-limit",
     script: FATAL,
     pod: { restartPolicy: "OnFailure" },
     spec: { backoffLimit: 1 },
-    answer: /^job-failed: .*the Job controller deleted its pod.* Next: Run the Job again with restartPolicy Never/,
+    answer:
+      /^job-failed: .*(the Job controller deleted its pod|exited with code 1).* Next: Run the Job again with restartPolicy Never/,
+    shows: /restartPolicy: OnFailure/,
   },
   {
     name: "sysctl",
     pod: { securityContext: { sysctls: [{ name: "net.core.somaxconn", value: "1024" }] } },
     spec: NO_RETRY,
     answer: /^job-failed: .*forbidden sysctl: "net.core.somaxconn"/,
+    shows: /somaxconn/,
   },
   {
     name: "node-rejects",
@@ -66,18 +75,21 @@ export const failing: readonly Fault[] = [
     pod: { nodeName: NODE_NAME },
     spec: NO_RETRY,
     answer: /^job-failed: The pod failed with OutOfcpu.* Next: .*Leave nodeName to the scheduler/,
+    shows: /cpu:/,
   },
   {
     name: "failure-policy",
-    script: "exit 42",
+    script: "echo invalid input; exit 42",
     spec: { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [42] } }] } },
     answer: /^job-failed: Container main exited with code 42 .* Next: .* logs work-\S+ -c main/,
+    shows: /invalid input/,
   },
   {
     name: "sidecar-main-failed",
     script: FATAL,
     others: [container("proxy", WORKS)],
     answer: /^sidecar-not-exiting: Container main exited with code 1 .*proxy still runs Next: .* logs work-\S+ -c main/,
+    shows: /FATAL/,
   },
   {
     name: "pod-deadline",
@@ -85,6 +97,101 @@ export const failing: readonly Fault[] = [
     pod: { activeDeadlineSeconds: 10 },
     spec: NO_RETRY,
     answer: /^job-failed: The pod exceeded its own activeDeadlineSeconds/,
+    shows: /DeadlineExceeded/,
+  },
+  {
+    name: "termination-message",
+    script: "echo 'ERROR: relation orders does not exist'; exit 3",
+    main: { terminationMessagePolicy: "FallbackToLogsOnError" },
+    spec: NO_RETRY,
+    answer: /^job-failed: Container main exited with code 3 .* Next: .* logs work-/,
+    shows: /relation orders/,
+  },
+  {
+    name: "exit-log-only",
+    script: FATAL,
+    answer: /^crash-loop: \d pods? ha(s|ve) failed: Container main exited with code 1 .* Next: .* logs work-/,
+    shows: /FATAL/,
+  },
+  {
+    name: "onfailure-forever",
+    script: FATAL,
+    pod: { restartPolicy: "OnFailure" },
+    spec: { backoffLimit: 1000 },
+    answer: /^crash-loop: Container main .*exited with code 1 .* Next: .* logs work-/,
+    shows: /FATAL/,
+  },
+  {
+    name: "policy-ignores-forever",
+    script: "echo lock is held; exit 75",
+    spec: { podFailurePolicy: { rules: [{ action: "Ignore", onExitCodes: { operator: "In", values: [75] } }] } },
+    answer: /^crash-loop: .*podFailurePolicy ignores: Container main exited with code 75 /,
+    shows: /lock is held/,
+  },
+  {
+    name: "native-sidecar-crash",
+    script: WORKS,
+    pod: {
+      initContainers: [container("proxy", "sleep 10; echo bad credentials; exit 2", { restartPolicy: "Always" })],
+    },
+    answer: /^crash-loop: Container proxy .*exited with code 2 .* logs work-\S+ -c proxy/,
+    shows: /bad credentials/,
+  },
+  {
+    name: "liveness",
+    script: "trap 'exit 1' TERM; sleep 7200 & wait",
+    main: { livenessProbe: { httpGet: { path: "/healthz", port: 8080 }, periodSeconds: 2 } },
+    spec: NO_RETRY,
+    answer: /^job-failed: Container main was killed because it failed its liveness probe/,
+    shows: /Liveness probe failed/,
+  },
+  {
+    name: "poststart-fails",
+    script: WORKS,
+    main: { lifecycle: { postStart: { exec: { command: ["sh", "-c", "sleep 1; exit 7"] } } } },
+    pod: { terminationGracePeriodSeconds: 2 },
+    spec: NO_RETRY,
+    answer: /^job-failed: Container main was killed because it failed its postStart hook/,
+    shows: /FailedPostStartHook/,
+  },
+  {
+    name: "api-eviction",
+    script: WORKS,
+    spec: NO_RETRY,
+    after: async (namespace) => evict(namespace, await namespace.podIn("Running")),
+    answer: /^job-failed: The pod was (evicted|removed while it ran).* Next: .*podFailurePolicy/,
+    shows: /Killing/,
+  },
+  {
+    name: "classic-sidecar",
+    others: [container("proxy", WORKS)],
+    answer: /^sidecar-not-exiting: Container main has finished, but proxy still runs Next: Make proxy a native sidecar/,
+    shows: /main .*"terminated".*\nproxy .*"running"/,
+  },
+  {
+    name: "failed-indexes",
+    script: `case $JOB_COMPLETION_INDEX in 1|3) echo bad shard; exit 5;; 4) ${WORKS};; esac`,
+    spec: { completionMode: "Indexed", completions: 5, parallelism: 3, backoffLimitPerIndex: 0, maxFailedIndexes: 1 },
+    answer: /^job-failed: Container main exited with code 5 .*failed indexes: 1,3 Next: .* logs work-[13]-/,
+    shows: /bad shard/,
+  },
+  {
+    name: "needed-index",
+    script: `[ $JOB_COMPLETION_INDEX = 0 ] && { echo bad shard; exit 5; }; ${WORKS}`,
+    spec: { completionMode: "Indexed", completions: 2, parallelism: 2, backoffLimitPerIndex: 0 },
+    answer: /^index-failed: Index 0 has failed for good: Container main exited with code 5 /,
+    shows: /bad shard/,
+  },
+  {
+    name: "sigterm-ignored",
+    script: "trap '' TERM; sleep 7200",
+    pod: { terminationGracePeriodSeconds: 3600 },
+    async after(namespace) {
+      await namespace.podIn("Running");
+      await namespace.node.raw.patch(`${namespace.batch}/jobs/work`, { spec: { activeDeadlineSeconds: 1 } });
+    },
+    answer: /^failure-not-recorded: The Job has failed with DeadlineExceeded.* still runs/,
+    shows: /^3600$/,
   },
   {
     name: "ttl-zero",
@@ -92,5 +199,6 @@ export const failing: readonly Fault[] = [
     spec: { ...NO_RETRY, ttlSecondsAfterFinished: 0 },
     needsSidecar: true,
     answer: /^job-failed: Container main exited with code 1 (?!.* logs )/,
+    shows: /BackoffLimitExceeded/,
   },
 ];

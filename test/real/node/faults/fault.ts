@@ -1,3 +1,4 @@
+import type { Json } from "../../harness/index.ts";
 import type { JobDraft, NodeNamespace } from "../node-namespace.ts";
 
 /** A Job `work` in a namespace of its own, and the right answer. The answers are model-labelled. */
@@ -13,7 +14,9 @@ export interface Fault extends JobDraft {
   readonly needsSidecar?: boolean;
   /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding. */
   readonly answer?: RegExp;
-  /** For a healthy Job instead: matches the statuses of its pods once the odd thing has happened. It must then have no finding. */
+  /** Matches the output of the first command, which must show the cause. */
+  readonly shows?: RegExp;
+  /** For a healthy Job instead: matches the statuses of its pods once the odd thing has happened. It must never raise an alarm. */
   readonly healthyWith?: RegExp;
 }
 
@@ -32,4 +35,13 @@ export function mounting(source: object, mount: object = {}): JobDraft {
 
 export function withConfigMap(name: string, content: object): (namespace: NodeNamespace) => Promise<unknown> {
   return ({ node, core }) => node.raw.post(`${core}/configmaps`, { metadata: { name }, ...content });
+}
+
+/** Evicts a pod as a drain does. */
+export function evict({ node, core }: NodeNamespace, { metadata: { name } }: Json): Promise<unknown> {
+  return node.raw.post(`${core}/pods/${name}/eviction`, {
+    apiVersion: "policy/v1",
+    kind: "Eviction",
+    metadata: { name },
+  });
 }

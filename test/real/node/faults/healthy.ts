@@ -1,5 +1,5 @@
 import { container, WORKS } from "../node-namespace.ts";
-import { ALLOCATES, type Fault, mounting, NO_RETRY, SMALL } from "./fault.ts";
+import { ALLOCATES, evict, type Fault, mounting, NO_RETRY, SMALL } from "./fault.ts";
 
 const DISRUPTED = [{ type: "DisruptionTarget", status: "True" }];
 
@@ -43,11 +43,17 @@ export const healthy: readonly Fault[] = [
     spec: { ...NO_RETRY, podFailurePolicy: { rules: [{ action: "Ignore", onPodConditions: DISRUPTED }] } },
     async after(namespace) {
       const pod = await namespace.podIn("Running");
-      const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod.metadata.name } };
-      await namespace.node.raw.post(`${namespace.core}/pods/${pod.metadata.name}/eviction`, eviction);
+      await evict(namespace, pod);
       await namespace.podIn("Running", { except: pod });
     },
     healthyWith: /"phase":"Running"/,
+  },
+  { name: "ok-suspended", spec: { suspend: true }, healthyWith: /^\[\]$/ },
+  {
+    name: "ok-two-workers",
+    script: WORKS,
+    others: [container("fetch-config", "true")],
+    healthyWith: /"phase":"Running".*"terminated"/,
   },
   {
     name: "ok-unused-pull-secret",

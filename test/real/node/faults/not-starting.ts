@@ -8,37 +8,44 @@ export const notStarting: readonly Fault[] = [
     name: "missing-tag",
     main: { image: `${BUSYBOX}:v9` },
     answer: /^image-pull: .*busybox:v9 .*not found in the registry Next: Push the image/,
+    shows: /busybox:v9/,
   },
   {
     name: "registry-refused",
     main: { image: `${REGISTRIES.refusing}/app:v1` },
     answer: /^image-pull: .*dial tcp 127.0.0.1:5999.* Next: Check the registry's address/,
+    shows: /connection refused/,
   },
   {
     name: "registry-401",
     main: { image: `${REGISTRIES.unauthorized}/app:v1` },
     answer: /^image-pull: .*unauthorized Next: Give the pod a valid pull secret/,
+    shows: /^$/,
   },
   {
     name: "pull-secret-typo",
     main: { image: `${REGISTRIES.unauthorized}/app:v2` },
     pod: { imagePullSecrets: [{ name: "regcerd" }] },
     answer: /^image-pull: .*unauthorized Next: Check that pull secret regcerd exists/,
+    shows: /No resources found/,
   },
   {
     name: "registry-429",
     main: { image: `${REGISTRIES.limited}/app:v1` },
     answer: /^image-pull: .*rate limited Next: Add a pull secret with a higher limit/,
+    shows: /^$/,
   },
   {
     name: "invalid-name",
     main: { image: `${REGISTRIES.working}/MyApp:v1` },
     answer: /^image-pull: .*must be lowercase Next: Correct the name of the image/,
+    shows: /MyApp/,
   },
   {
     name: "pull-never",
     main: { image: `${REGISTRIES.working}/local:v1`, imagePullPolicy: "Never" },
     answer: /^image-pull: .*pull policy of Never Next: Load the image onto the node/,
+    shows: /pull policy of Never/,
   },
   {
     name: "wrong-platform",
@@ -49,32 +56,38 @@ export const notStarting: readonly Fault[] = [
       await crane("index", "append", `--manifest=${registry}/foreign:single`, `--tag=${registry}/foreign:v1`);
     },
     answer: /^image-pull: .*not built for the platform of the node Next: Build the image/,
+    shows: /amd64|arm64/,
   },
   {
     name: "secret-env",
     main: { envFrom: [{ secretRef: { name: "db" } }] },
     answer: /^container-config: .*secret "db" not found Next: Create Secret db/,
+    shows: /No resources found/,
   },
   {
     name: "configmap-key-env",
     before: withConfigMap("settings", { data: { URL: "x" } }),
     main: { env: [{ name: "URL", valueFrom: { configMapKeyRef: { name: "settings", key: "url" } } }] },
     answer: /^container-config: .*couldn't find key url .* Next: Add key url to ConfigMap settings/,
+    shows: /^URL\n$/,
   },
   {
     name: "subpath-expr",
     ...mounting({ emptyDir: {} }, { subPathExpr: "$(RUN_ID)" }),
     answer: /^container-config: .*missing value for RUN_ID Next: Correct what the message names/,
+    shows: /missing value for RUN_ID/,
   },
   {
     name: "non-root",
     main: { securityContext: { runAsNonRoot: true } },
     answer: /^container-config: .*runAsNonRoot .* Next: Set a runAsUser/,
+    shows: /"runAsNonRoot":true/,
   },
   {
     name: "seccomp",
     main: { securityContext: { seccompProfile: { type: "Localhost", localhostProfile: "profiles/audit.json" } } },
     answer: /^container-config: .*cannot load seccomp profile .* Next: Install the profile on the node/,
+    shows: /audit.json/,
   },
   {
     name: "claim-unbound",
@@ -85,6 +98,7 @@ export const notStarting: readonly Fault[] = [
         spec: { accessModes: ["ReadWriteOnce"], storageClassName: "fast", resources: { requests: { storage: "1Gi" } } },
       }),
     answer: /^volume-mount: The pod waits for a volume claim.* Next: .*its StorageClass must exist/,
+    shows: /"fast" not found/,
   },
   {
     name: "hostport",
@@ -92,10 +106,12 @@ export const notStarting: readonly Fault[] = [
     main: { ports: [{ containerPort: 9099, hostPort: 9099 }] },
     spec: { parallelism: 2, completions: 2 },
     answer: /^unschedulable: .*free ports.* Next: Remove the hostPort/,
+    shows: /"hostPort":9099/,
   },
   {
     name: "init-waits",
-    pod: { initContainers: [container("wait-for-db", WORKS)] },
+    pod: { initContainers: [container("wait-for-db", `echo waiting for db; ${WORKS}`)] },
     answer: /^init-container: Init container wait-for-db has not completed Next: .* logs \S+ -c wait-for-db/,
+    shows: /waiting for db/,
   },
 ];

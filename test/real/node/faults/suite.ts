@@ -1,9 +1,14 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { eventually, pause, Sidecar, stalewatch } from "../../harness/index.ts";
-import { useNode } from "../../harness/node/index.ts";
+import { eventually, packedProduct, pause, Sidecar, stalewatch } from "../../harness/index.ts";
+import { type RealNode, useNode } from "../../harness/node/index.ts";
 import { deployedPermissions } from "../../stuck-jobs/findings.ts";
 import { jobSpecOf, NodeNamespace } from "../node-namespace.ts";
 import type { Fault } from "./fault.ts";
+import { runAsPrinted } from "./printed.ts";
 
 interface Finding {
   readonly check: string;
@@ -13,58 +18,86 @@ interface Finding {
   readonly next: readonly { readonly text: string; readonly command?: string }[];
 }
 
+type Answers = Record<"list" | "dump" | "sidecar" | "recording", readonly Finding[]>;
+
 /** What was last seen of a case. */
 interface Seen {
-  readonly findings: string;
-  readonly statuses: string;
+  /** The lines of each source that has not yet given the right answer. */
+  readonly wrong: Map<keyof Answers, string>;
+  statuses: string;
+  /** The first command of the right answer, and what it has printed. */
+  advice?: { readonly command: string; readonly code: number; readonly output: string };
 }
 
-const PATIENCE_MS = 420_000;
+const SOURCES = ["list", "dump", "sidecar", "recording"] as const;
 
-/** Runs all cases side by side on one node, and asks `stalewatch jobs` until each has its answer. */
-export function describeFaults(name: string, faults: readonly Fault[]): void {
+/** Runs all cases side by side on one node, and asks each source until it has the answer to each. */
+export function describeFaults(name: string, faults: readonly Fault[], patienceMs = 240_000): void {
   describe(name, () => {
     const node = useNode();
-    const seen = new Map<Fault, Seen>();
+    const seen = new Map(faults.map((fault): [Fault, Seen] => [fault, { wrong: sourcesOf(fault), statuses: "" }]));
     /** The namespaces that had a finding above its threshold at any time. */
     const alarms = new Set<string>();
-    let sidecar: Sidecar | undefined;
+    const running = new AsyncDisposableStack();
 
     beforeAll(async () => {
       const kubeconfig = node().kubeconfig({ credentials: await node().user("stalewatch", deployedPermissions()) });
-      const started = await Sidecar.start({ kubeconfig });
-      sidecar = started;
-      await eventually("the sidecar is ready", async () => (await started.readyz()).status === 200);
+      const sidecar = running.use(await Sidecar.start({ kubeconfig }));
+      const recording = join(node().directory, "faults.ndjson");
+      const recorder = spawn(
+        process.execPath,
+        [packedProduct().bin, "record", `--kubeconfig=${node().kubeconfig()}`, recording],
+        { stdio: "ignore" },
+      );
+      const ended = once(recorder, "exit");
+      running.defer(async () => void (recorder.kill(), await ended));
+      await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
       const play = async (fault: Fault): Promise<void> => cause(fault, await NodeNamespace.create(node(), fault.name));
       await Promise.all(faults.map(play));
 
-      const deadline = performance.now() + PATIENCE_MS;
-      let open = faults;
-      while (open.length > 0 && performance.now() < deadline) {
+      const deadline = performance.now() + patienceMs;
+      const open = (): Fault[] => faults.filter((fault) => !isRight(fault, seen.get(fault) as Seen));
+      while (open().length > 0 && performance.now() < deadline) {
         // Before the findings, so that those are at least as new.
         const pods = (await node().raw.get("/api/v1/pods")).items ?? [];
-        const listed = await findingsOf(`--kubeconfig=${kubeconfig}`);
-        const watched = (await started.api<{ findings: Finding[] }>("jobs?all")).findings;
-        for (const { state, object } of [...listed, ...watched]) if (state !== "pending") alarms.add(object.namespace);
-        for (const fault of open) {
-          const own = (fault.needsSidecar ? watched : listed).filter(({ object }) => object.namespace === fault.name);
-          const statuses = pods.filter(({ metadata }) => metadata.namespace === fault.name).map((pod) => pod["status"]);
-          seen.set(fault, { findings: own.map(lineOf).join("\n"), statuses: JSON.stringify(statuses) });
+        const answers: Answers = {
+          list: await findingsOf(`--kubeconfig=${kubeconfig}`, "--request-timeout=2m"),
+          dump: await findingsOf("-f", await dump(node()), `--at=${new Date().toISOString()}`),
+          sidecar: (await sidecar.api<{ findings: Finding[] }>("jobs?all")).findings,
+          recording: await findingsOf("-f", recording),
+        };
+        for (const { state, object } of Object.values(answers).flat())
+          if (state !== "pending") alarms.add(object.namespace);
+        for (const fault of open()) {
+          const own = seen.get(fault) as Seen;
+          own.statuses = JSON.stringify(
+            pods.filter(({ metadata }) => metadata.namespace === fault.name).map((pod) => pod["status"]),
+          );
+          await note(fault, own, answers, node());
         }
-        open = open.filter((fault) => !isRight(fault, seen.get(fault) as Seen));
         await pause(3_000);
       }
-    }, 3 * PATIENCE_MS);
-    afterAll(() => sidecar?.[Symbol.asyncDispose]());
+    }, 3 * patienceMs);
+    afterAll(() => running.disposeAsync());
 
     test.for(faults)("$name", (fault) => {
-      const { findings, statuses } = seen.get(fault) as Seen;
-      if (fault.answer) return expect(findings).toMatch(fault.answer);
-      expect(statuses).toMatch(fault.healthyWith as RegExp);
-      expect(findings).toBe("");
-      expect(alarms).not.toContain(fault.name);
+      const { wrong, statuses, advice } = seen.get(fault) as Seen;
+      if (!fault.answer) {
+        expect(statuses).toMatch(fault.healthyWith as RegExp);
+        expect(alarms).not.toContain(fault.name);
+        return;
+      }
+      expect(Object.fromEntries(wrong)).toEqual({});
+      // These verbs change nothing.
+      expect(advice?.command).toMatch(/^kubectl (?:-n \S+ )?(?:get|describe|logs) /);
+      expect(advice).toMatchObject({ code: 0, output: expect.stringMatching(fault.shows as RegExp) as string });
     });
   });
+}
+
+function sourcesOf({ answer, needsSidecar }: Fault): Seen["wrong"] {
+  const sources = needsSidecar ? (["sidecar", "recording"] as const) : SOURCES;
+  return new Map(answer ? sources.map((source) => [source, "not asked"]) : []);
 }
 
 async function cause(fault: Fault, namespace: NodeNamespace): Promise<void> {
@@ -78,16 +111,37 @@ async function cause(fault: Fault, namespace: NodeNamespace): Promise<void> {
   await fault.after?.(namespace);
 }
 
-async function findingsOf(source: string): Promise<Finding[]> {
-  const { code, stdout, stderr } = await stalewatch(
-    "jobs",
-    source,
-    "-A",
-    "--all",
-    "-o",
-    "json",
-    "--request-timeout=2m",
-  );
+/** Runs the first command as soon as a source gives the right answer. A container that restarts may lose its log meanwhile. */
+async function note(fault: Fault, seen: Seen, answers: Answers, node: RealNode): Promise<void> {
+  for (const source of SOURCES) {
+    const own = answers[source].filter(({ object }) => object.namespace === fault.name);
+    const right = own.find((finding) => fault.answer?.test(lineOf(finding)));
+    if (right) seen.wrong.delete(source);
+    else if (seen.wrong.has(source)) seen.wrong.set(source, own.map(lineOf).join("\n"));
+    const command = right?.next[0]?.command;
+    if (command !== undefined && !hasShown(fault, seen))
+      seen.advice = { command, ...(await runAsPrinted(node, command)) };
+  }
+}
+
+async function dump(node: RealNode): Promise<string> {
+  const file = join(node.directory, "dump.json");
+  const lists = await Promise.all(DUMPED.map(async (path) => JSON.stringify(await node.raw.get(path))));
+  writeFileSync(file, lists.join("\n"));
+  return file;
+}
+
+const DUMPED = [
+  "/apis/batch/v1/cronjobs",
+  "/apis/batch/v1/jobs",
+  "/api/v1/pods",
+  "/api/v1/events",
+  "/api/v1/nodes",
+  "/apis/coordination.k8s.io/v1/leases",
+];
+
+async function findingsOf(...source: readonly string[]): Promise<Finding[]> {
+  const { code, stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "-o", "json");
   if (code !== 0) throw new Error(`stalewatch jobs exited with ${code}: ${stderr}`);
   return (JSON.parse(stdout) as { findings: Finding[] }).findings;
 }
@@ -96,6 +150,12 @@ function lineOf({ check, message, next: [first] }: Finding): string {
   return `${check}: ${message} Next: ${first?.text} ${first?.command ?? ""}`;
 }
 
-function isRight({ answer, healthyWith }: Fault, { findings, statuses }: Seen): boolean {
-  return answer ? answer.test(findings) : findings === "" && healthyWith?.test(statuses) === true;
+function hasShown({ shows }: Fault, { advice }: Seen): boolean {
+  return advice?.code === 0 && shows?.test(advice.output) === true;
+}
+
+function isRight(fault: Fault, seen: Seen): boolean {
+  return fault.answer
+    ? seen.wrong.size === 0 && hasShown(fault, seen)
+    : fault.healthyWith?.test(seen.statuses) === true;
 }

@@ -17,7 +17,7 @@ import {
   pause,
   type Rule,
   sharedCluster,
-} from "./harness/index.ts";
+} from "../real/harness/index.ts";
 
 const example = join(import.meta.dirname, "../../examples/job-runner");
 const DELAY_MS = 4_000;
