@@ -34,7 +34,8 @@ test("prom-client 12 is rejected, and keeps its own metrics", async () => {
     const { register, Counter } = require("prom-client-12");
     const { InformerController } = require("stalewatch/client-node");
     new Counter({ name: "own_total", help: "Own." });
-    try { new InformerController("a", { registry: register, reconcile() {} }); } catch (error) { console.log(error.message); }
+    const source = { informer: { latestResourceVersion() {} }, list() {}, resource: { apiVersion: "v1", kind: "Pod" } };
+    try { new InformerController("a", { for: source, registry: register, reconcile() {} }); } catch (error) { console.log(error.message); }
     console.log(register.metrics());`;
   const { stdout } = await run(process.execPath, ["-e", script], installed.folder);
   expect(stdout).toMatch(/use prom-client 13 or newer[^]*^own_total 0$/m);

@@ -81,7 +81,7 @@ function keyOfEntry({ reason, container }: StoryEntry): string {
 
 function textOf({ step, outcome, container, reason, message, event }: StoryEntry): string {
   const count = event?.series?.count ?? event?.count ?? 1;
-  const isNamed = container === "" || message.includes(`ontainer ${container}`);
+  const isNamed = container === "" || message.split(/[ ,]/).includes(container);
   const needsReason = outcome === "failed" || (step === "stop" && reason !== "Killing");
   return `${needsReason && reason ? `${quoted(reason)}: ` : ""}${gistOf(message)}${isNamed ? "" : ` (container ${quoted(container)})`}${count > 1 ? `, ${count} times` : ""}`;
 }

@@ -4,7 +4,7 @@ import { Daemon, eventually, packedProduct, Sidecar, stalewatch } from "../harne
 import { type RealNode, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { deployedPermissions } from "../stuck-jobs/findings.ts";
-import { AWAITS_EXIT, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
+import { AWAITS_EXIT, container, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
 
 const NO_RETRY = { backoffLimit: 0 };
 
@@ -142,5 +142,24 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`)).toBe(
       "No stuck Jobs found: 1 of 1 Job healthy.\n",
     );
+  });
+
+  test("a pod without a Job has its story told", async () => {
+    const namespace = await NodeNamespace.create(node(), "bare");
+    const spec = { restartPolicy: "Never", containers: [container("main", "exit 3")] };
+    await node().raw.post(`${namespace.core}/pods`, { metadata: { name: "task" }, spec });
+    await namespace.podIn("Failed");
+    const { code, stdout } = await stalewatch(
+      "jobs",
+      "pod/task",
+      "-n",
+      "bare",
+      "--exit-code",
+      `--kubeconfig=${node().kubeconfig()}`,
+    );
+    expect(stdout).toMatch(
+      / scheduled [^]* start [^]* exit .*code 3[^]*Pod task has failed[^]*kubectl -n bare logs task -c main/,
+    );
+    expect(code).toBe(10);
   });
 });

@@ -58,6 +58,17 @@ export const CONTAINERS: readonly Rule[] = [
     /unable to find (?:user|group)|no (?:users|groups) found|runAsGroup is specified without/,
     (subject) => securityContext(subject, "Set a numeric runAsUser"),
   ],
+  [
+    /invalid UTF-8/,
+    (subject) => [
+      printSpec(
+        subject,
+        "Mount binary data of a Secret or ConfigMap as a file: a variable must be text.",
+        "containers[*].env[*].valueFrom",
+        "containers[*].envFrom",
+      ),
+    ],
+  ],
   [/no command specified/i, (subject) => [changeTemplate(subject, "The image has no entrypoint: set a command")]],
   [
     /executable file .*not found|exec: "[^"]*": /,

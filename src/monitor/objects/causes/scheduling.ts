@@ -45,6 +45,15 @@ const OBSTACLES: readonly Rule[] = [
     ],
   ],
   [
+    /existing pods anti-affinity/,
+    (subject) => [
+      {
+        text: "Find the pod whose anti-affinity matches the labels of this one, and change one of the two.",
+        command: inNamespace(subject)`get pods --show-labels`,
+      },
+    ],
+  ],
+  [
     /anti-affinity|pod affinity(?! terms conflict)/,
     (subject) => [
       printSpec(subject, "Check where the pods that its affinity names run, or relax the affinity.", "affinity"),

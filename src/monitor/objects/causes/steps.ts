@@ -30,8 +30,8 @@ const SET_UP = /^(?:FailedMount|FailedCreatePodSandBox|(?:Create|Run)ContainerEr
 const IMAGE_EVENT = /^Failed to pull image|ErrImage|ImagePull|ImageName/;
 const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValidationFailed)$/;
 
-const NETWORK = "Check the node's network plugin and container runtime.";
-const RUNTIME = "Check the node's container runtime, and the settings that it rejects.";
+/** A message that no rule knows is no evidence against the node. */
+const UNKNOWN = "Read the kubelet's whole message. It does not show whether the pod's spec or the node is at fault.";
 const DEVICES = "Check the device plugins on the node, and run the Job again.";
 const SYSCTL = "Remove the sysctl where the Job comes from, or allow it in the kubelet's allowedUnsafeSysctls.";
 const REFUSED =
@@ -46,7 +46,7 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject)
   ],
   [
     /^(?:FailedCreatePodSandBox|NetworkNotReady)$/,
-    (message, subject) => stepsByRules(SANDBOXES, message, subject) ?? [onNode(subject, NETWORK)],
+    (message, subject) => stepsByRules(SANDBOXES, message, subject) ?? [onNode(subject, UNKNOWN)],
   ],
   [/^FailedPrepareDynamicResources$/, (_, subject) => deviceSteps(subject)],
   [
@@ -56,7 +56,7 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject)
   ],
   [
     /^(?:(?:Create|Run)ContainerError|Failed)$/,
-    (message, subject) => stepsByRules(CONTAINERS, message, subject) ?? [onNode(subject, RUNTIME)],
+    (message, subject) => stepsByRules(CONTAINERS, message, subject) ?? [onNode(subject, UNKNOWN)],
   ],
   [/^Killing$/, (_, subject) => [printSpec(subject, "Check what the init container waits for.", "initContainers")]],
   [/^UnexpectedAdmissionError$/, (_, subject) => [podsOnNode(subject, DEVICES)]],

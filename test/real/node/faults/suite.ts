@@ -46,7 +46,7 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
       const recording = join(node().directory, "faults.ndjson");
       const recorder = spawn(
         process.execPath,
-        [packedProduct().bin, "record", `--kubeconfig=${node().kubeconfig()}`, recording],
+        [packedProduct().bin, "record", `--kubeconfig=${node().kubeconfig()}`, "-o", recording],
         { stdio: "ignore" },
       );
       const ended = once(recorder, "exit");
