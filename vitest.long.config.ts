@@ -9,6 +9,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
     globalSetup: ["test/real/harness/packed-product.ts"],
+    fsModuleCache: false, // a cached file would import the package of an earlier run
     fileParallelism: false,
     maxConcurrency: 10,
     testTimeout: 2 * 3_600_000,

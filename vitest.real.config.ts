@@ -10,8 +10,8 @@ process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 /** For suites that share nothing. More would starve each other on the two cores of CI. */
 const ONE_PER_CORE = { fileParallelism: true, maxWorkers: 2, sequence: { groupOrder: 1 } };
 
-/** Abandons a node, which the start of another one would remove. */
-const HARNESS = "test/real/node/harness.test.ts";
+/** One abandons a node, which the start of another would remove. The other needs each update, and a busy kubelet merges some. */
+const HARNESS = ["test/real/node/harness.test.ts", "test/real/node/simulation.test.ts"];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
@@ -19,6 +19,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
     globalSetup: ["test/real/harness/packed-product.ts"],
+    fsModuleCache: false, // a cached file would import the package of an earlier run
     fileParallelism: false,
     testTimeout: 120_000,
     hookTimeout: 600_000, // some hooks install packages
@@ -29,12 +30,12 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "node",
           include: ["test/real/node/*.test.ts"],
-          exclude: [HARNESS],
+          exclude: HARNESS,
           maxConcurrency: 10,
           ...ONE_PER_CORE,
         },
       },
-      { extends: true, test: { name: "harness", include: [HARNESS] } },
+      { extends: true, test: { name: "harness", include: HARNESS } },
     ],
   },
 });

@@ -77,10 +77,10 @@ it.each([
 });
 
 it.each([
-  [{ volumes: [{ name: "v", emptyDir: {} }] }, 10],
-  [{ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "v" } }] }, 0],
-  [{ schedulingGroup: { podGroupName: "gang" } }, 0],
-])("a scheduler that has not answered a pod with %j gives the exit code %d", async (spec, code) => {
+  [{ volumes: [{ name: "v", emptyDir: {} }] }, true],
+  [{ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "v" } }] }, false],
+  [{ schedulingGroup: { podGroupName: "gang" } }, false],
+])("a scheduler owes an answer to a pod with %j: %s", async (spec, isOwed) => {
   const waiting = {
     apiVersion: "v1",
     kind: "Pod",
@@ -88,5 +88,5 @@ it.each([
     spec: { schedulerName: "default-scheduler", ...spec },
     status: { phase: "Pending" },
   };
-  expect((await ask([waiting], "controllers", "--exit-code")).code).toBe(code);
+  expect((await ask([waiting], "controllers")).out.includes("No answer")).toBe(isOwed);
 });

@@ -45,7 +45,8 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     const script = "sleep 3; exec dd if=/dev/zero of=/dev/null bs=100M count=1";
     const main = { resources: { limits: { memory: "32Mi" } } };
     await namespace.createJob("job", { script, main, spec: NO_RETRY, metadata });
-    const line = /Job\/job +warning .* job-failed +Container main ran out of memory \(exit code 137\)\n/;
+    const line =
+      /Job\/job +warning .* job-failed +Container main ran out of memory with a limit of 32Mi \(exit code 137\)\n/;
     await expectOutput(namespace, line);
     await namespace.createJob("later", { script: AWAITS_EXIT, metadata });
     const pod = await namespace.podIn("Running");
@@ -54,7 +55,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     expect(direct).toMatch(line);
     expect(direct).not.toContain("pods/log");
     await namespace.exit(pod, 0);
-    await expectOutput(namespace, /^No stuck Jobs/);
+    await expectOutput(namespace, /^No stuck Jobs/m);
   });
 
   test("--logs needs the permission to read the log of a container that exited with an error", async () => {
@@ -132,7 +133,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     const first = await namespace.podIn("Running");
     await namespace.exit(first, 1);
     const retry = await namespace.podIn("Running", { except: first });
-    await expectOutput(namespace, /^No stuck Jobs/);
+    await expectOutput(namespace, /1 pod has failed: Container main exited with code 1 [^]*^No stuck Jobs/m);
     await namespace.exit(retry, 0);
     await eventually(
       "the Job is Complete",
