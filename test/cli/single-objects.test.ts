@@ -88,5 +88,5 @@ it.each([
     spec: { schedulerName: "default-scheduler", ...spec },
     status: { phase: "Pending" },
   };
-  expect((await ask([waiting], "controllers")).out.includes("No answer")).toBe(isOwed);
+  expect((await ask([waiting], "controllers")).out.includes("No answer to the creation")).toBe(isOwed);
 });

@@ -28,7 +28,7 @@ describe("a Job", () => {
 
   it("is evaluated again when a threshold is due", async () => {
     addJob(cluster, "untouched");
-    await cluster.settle({ advance: 1_000 }); // the events of its predecessors are looked up
+    await cluster.settle();
     expect(live.states()).toEqual(["untouched job-ignored pending warning"]);
     await cluster.settle({ advance: 59_999 });
     expect(live.logged).toEqual([]);
@@ -96,7 +96,7 @@ describe("a Job", () => {
     expect(live.states()).toEqual([]);
     expect(live.logged.at(-1)).toBe("info Object is no longer stuck Job job-ignored");
     addJob(cluster, "untouched");
-    await cluster.settle();
+    await cluster.settle({ advance: 1_000 }); // the events of its predecessor are looked up
     expect(live.states()).toEqual(["untouched job-ignored pending warning"]);
   });
 

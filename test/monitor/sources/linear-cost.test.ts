@@ -3,6 +3,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { type GrowingInput, growingInputs, MOST_GROWTH } from "../../../bench/load/growing-inputs.ts";
 import { main } from "../../../src/cli/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { trials } from "../../trials.ts";
 import { folderOf, wireJob, wirePod } from "./files.ts";
 import { after, end, event, listed, replay } from "./recordings.ts";
 import { StepCounter } from "./steps.ts";
@@ -29,7 +30,10 @@ function smallSizeOf({ name, command }: GrowingInput): number {
   return name.includes("CronJob") ? 1_000 : 250;
 }
 
-it.each(growingInputs)("the work for $name grows with its size", async (input) => {
+/** The inputs that need thousands of objects take as long as all others together. */
+const inputs = growingInputs.filter((input) => smallSizeOf(input) <= trials({ quick: 250, full: 1_000 }));
+
+it.each(inputs)("the work for $name grows with its size", async (input) => {
   const size = smallSizeOf(input);
   const small = await workFor(input, size);
   expect(small).toBeGreaterThanOrEqual(size);
