@@ -42,7 +42,7 @@ export function forceDeletion(pod: Target): NextStep {
 
 export function removeFinalizers(pod: Target): NextStep {
   const text =
-    "Remove all of them, if there is no other one. The clean-up that another one stands for would be skipped.";
+    "Remove all of them, if there is no other one. The clean-up that another one waits for would be skipped.";
   return patch("pod", pod, { metadata: { finalizers: null } }, text);
 }
 

@@ -92,7 +92,7 @@ export interface Finding extends FindingCore {
   readonly evidence: readonly string[];
   /** Findings with the same cause form a group. */
   readonly cause?: string;
-  /** The node on which a pod stands still, if nothing about the pod explains that. It is the cause only if other pods agree. */
+  /** The node on which a pod makes no progress, if nothing about the pod explains that. It is the cause only if other pods agree. */
   readonly node?: string;
   /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];

@@ -8,7 +8,7 @@ export function nodeCause(name: string): string {
   return `node ${name}`;
 }
 
-/** One slow pod is no evidence against its node. Pods of different owners that stand still there in the same way are. */
+/** One slow pod does not prove that its node is at fault. Pods of different owners that make no progress there in the same way are. */
 export class NodeBlame {
   readonly #owners: Map<string, Set<string>> = new Map();
 

@@ -39,7 +39,7 @@ describe("the story of a pod", () => {
     expect(openIn(pull, about("Pulled", 30, 'pulled image "b"'))).toEqual(["Pulling"]);
   });
 
-  it("quotes the message of an unknown runtime, and blames nobody", () => {
+  it("quotes the message of an unknown runtime, and has no shared cause", () => {
     const events = [about("FailedCreatePodSandBox", 10, "hypervisor says no")];
     const found = findingAt({ job: running, pods: [podOf({ status: waiting("ContainerCreating") })], events }, 3_600);
     expect(found?.message).toBe("The pod's sandbox does not start: hypervisor says no");
@@ -102,7 +102,7 @@ describe("a lost node", () => {
 it.each([
   ["another", "node worker-1"],
   ["export-1", undefined],
-])("a node is blamed only if a pod of the owner %s stands still too", (name, cause) => {
+])("a node is blamed only if a pod of the owner %s makes no progress too", (name, cause) => {
   const own = findingAt(
     { job: running, pods: [podOf({ status: waiting("ContainerCreating") })], events: [] },
     3_600,

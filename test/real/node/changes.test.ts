@@ -19,7 +19,7 @@ async function run<A extends unknown[]>(
   object: Json,
   ...more: A
 ): Promise<void> {
-  const { command = "" } = change(object as KubeObject, ...more);
+  const { command = "" } = change(object, ...more);
   expect(await runAsPrinted(node(), command)).toMatchObject({ code: 0 });
 }
 

@@ -145,7 +145,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     );
   });
 
-  test("a pod without a Job has its story told", async () => {
+  test("a pod without a Job has a story", async () => {
     const namespace = await NodeNamespace.create(node(), "bare");
     const spec = { restartPolicy: "Never", containers: [container("main", "exit 3")] };
     await node().raw.post(`${namespace.core}/pods`, { metadata: { name: "task" }, spec });

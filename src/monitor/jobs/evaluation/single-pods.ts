@@ -53,7 +53,7 @@ export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
   };
 }
 
-/** The pods with this name, whoever has created them. */
+/** The pods with this name, with or without a Job. */
 export function namedPods(name: string): EvaluatedType<Pod> {
   return {
     resource: resources.pods,

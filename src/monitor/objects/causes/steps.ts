@@ -30,7 +30,7 @@ const SET_UP = /^(?:FailedMount|FailedCreatePodSandBox|(?:Create|Run)ContainerEr
 const IMAGE_EVENT = /^Failed to pull image|ErrImage|ImagePull|ImageName/;
 const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValidationFailed)$/;
 
-/** A message that no rule knows is no evidence against the node. */
+/** A message that no rule knows does not prove that the node is at fault. */
 const UNKNOWN = "Read the kubelet's whole message. It does not show whether the pod's spec or the node is at fault.";
 const DEVICES = "Check the device plugins on the node, and run the Job again.";
 const SYSCTL = "Remove the sysctl where the Job comes from, or allow it in the kubelet's allowedUnsafeSysctls.";

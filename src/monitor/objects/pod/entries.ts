@@ -1,4 +1,4 @@
-// What an event or a field of a pod's status says about one step of its life.
+// Reads one step of a pod's life from an event or from its status.
 import {
   type ContainerStatus,
   type DeepReadonly,

@@ -1,4 +1,4 @@
-// What is known about the node of a pod.
+// The state of the node of a pod.
 import { oneLine } from "../../../runtime/base/index.ts";
 import { type Condition, type DeepReadonly, type Pod, resources } from "../../../runtime/kube/index.ts";
 import { type NextStep, type RawFinding, rfc3339, shell, type Since, sinceOf } from "../../findings/index.ts";
