@@ -1,7 +1,7 @@
 import type { ContainerStatus, Job, Pod } from "../../../src/runtime/kube/index.ts";
 import { CREATED, job, meta } from "../builders.ts";
 import type { CheckCase } from "./check-case.ts";
-import { condition, endedPod, podEvent, podOf, type Scene, time } from "./scene.ts";
+import { condition, endedPod, eventAbout, podEvent, podOf, type Scene, time } from "./scene.ts";
 
 const appEnded: ContainerStatus = { name: "main", state: { terminated: { exitCode: 0, finishedAt: time(60) } } };
 const proxyRuns: ContainerStatus = { name: "proxy", state: { running: { startedAt: time(1) } } };
