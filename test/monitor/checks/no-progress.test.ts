@@ -65,7 +65,7 @@ describe("a healthy life of a Job", () => {
       "sandbox ready",
       "InitNotDone",
       "The kubelet of node worker-1 does not get past init container prepare",
-      undefined,
+      "worker-1",
     ],
     [
       "init container runs",
@@ -91,7 +91,7 @@ describe("a healthy life of a Job", () => {
 
 describe("a Job that makes no progress", () => {
   /** These Jobs have finished, or their containers run. */
-  const OTHERS = new Set(["job-failed", "ttl-ignored", "long-running", "eviction-loop"]);
+  const OTHERS = new Set(["job-failed", "ttl-ignored", "long-running", "eviction-loop", "job-recreated"]);
   const cases = [...casesWithoutPods, ...casesStarting, ...casesRunning, ...casesEnding].filter(
     ({ id }) => !OTHERS.has(id),
   );
