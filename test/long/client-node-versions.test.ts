@@ -29,16 +29,16 @@ test.each(
   expectOneJob(installed, { clientNode, promClient, format }),
 );
 
-test("prom-client 12 is rejected, and keeps its own metrics", async () => {
+test("prom-client 12 gets no metrics of the controller, and keeps its own", async () => {
   const script = `
     const { register, Counter } = require("prom-client-12");
     const { InformerController } = require("stalewatch/client-node");
     new Counter({ name: "own_total", help: "Own." });
-    const source = { informer: { latestResourceVersion() {} }, list() {}, resource: { apiVersion: "v1", kind: "Pod" } };
-    try { new InformerController("a", { for: source, registry: register, reconcile() {} }); } catch (error) { console.log(error.message); }
+    const source = { informer: { latestResourceVersion() {}, on() {} }, list() {}, resource: { apiVersion: "v1", kind: "Pod" } };
+    new InformerController("a", { for: source, registry: register, reconcile() {} });
     console.log(register.metrics());`;
   const { stdout } = await run(process.execPath, ["-e", script], installed.folder);
-  expect(stdout).toMatch(/use prom-client 13 or newer[^]*^own_total 0$/m);
+  expect(stdout.match(/^\w+ .*$/gm)).toEqual(["own_total 0"]);
 });
 
 const [program = "", otherWrite = ""] = codeBlocks(read("docs/client-node.md"))

@@ -1,6 +1,7 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
 import { firstSeen, quoted } from "../../findings/index.ts";
+import { NO_VICTIMS } from "../causes/scheduling.ts";
 import type { LastWords } from "../cluster/cluster-view.ts";
 import { isEviction } from "../pod/entries.ts";
 import { storyOf, whyKilled } from "../pod/story.ts";
@@ -159,5 +160,12 @@ function unfinishedInit(events: Events): LastWords | undefined {
 }
 
 function wordsOf(fate: LastWords["fate"], event: DeepReadonly<Event> | undefined): LastWords | undefined {
-  return event && { fate, about: quoted(podOf(event)), reason: quoted(event.reason), message: gistOf(event.message) };
+  return (
+    event && {
+      fate,
+      about: quoted(podOf(event)),
+      reason: quoted(event.reason),
+      message: gistOf(event.message?.replace(NO_VICTIMS, "")),
+    }
+  );
 }
