@@ -29,7 +29,8 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
       for (const key of keys.split(" ")) await page.keyboard.press(key);
     };
     const [second = "", third = ""] = await page.locator(".row a.open").allInnerTexts();
-    await press("j j Enter");
+    const failed = await page.locator(".notes a.open").count();
+    await press(`j ${"j ".repeat(failed)}j Enter`);
     await shows(page, "h1:focus", second);
     await press("j Escape c");
     expect(await focusedText(page)).toBe(third);

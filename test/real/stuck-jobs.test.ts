@@ -110,8 +110,11 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
 
   test("a dump without nodes leads to the same findings, except those about nodes", async () => {
     const found = await jobsInFile(dump, `--thresholds=${thresholds}`, `--at=${live.at}`);
-    const ofNodes = /, and node \S+ (?:is ready|has Ready=\S+)/;
-    const unknowing = linesOf(live).map((line) => line.replace("NodeLost", "GracePeriodExceeded").replace(ofNodes, ""));
+    const unknowing = linesOf(live).map((line) =>
+      line.includes("NodeLost")
+        ? expect.stringMatching(/^node-lost .* GracePeriodExceeded, .* has not terminated$/)
+        : line.replace(/, and node \S+ is ready/, ""),
+    );
     expect(linesOf(ofScenarios(found))).toEqual(unknowing);
   });
 

@@ -47,9 +47,10 @@ export const healthy: readonly Setup[] = [
   },
   {
     name: "healthy-failed-index",
+    needs: { feature: "successPolicy", minor: 31 },
     async create(namespace) {
       const indexed = { completionMode: "Indexed", completions: 3, parallelism: 2, backoffLimitPerIndex: 0 };
-      await namespace.createJob(indexed);
+      await namespace.createJob({ ...indexed, successPolicy: { rules: [{ succeededCount: 2 }] } });
       const [first, second] = (await namespace.waitForPods(2)) as [Json, Json];
       await namespace.start(first);
       await namespace.start(second);

@@ -178,7 +178,10 @@ export const endings: readonly Scenario[] = [
     name: "node-lost",
     check: "pod-not-terminating",
     reason: "NodeLost",
-    since: graceEnd,
+    async since({ cluster }) {
+      const { conditions } = (await cluster.raw.get(`/api/v1/nodes/${LOST_WORKER}`))["status"];
+      return conditions.find(({ type }: { type: string }) => type === "Ready").lastTransitionTime;
+    },
     async create(namespace) {
       await namespace.createJob();
       await startAndEvict(namespace, LOST_WORKER);
