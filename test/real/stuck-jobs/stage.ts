@@ -11,7 +11,8 @@ const ALL: readonly Scenario[] = [...refused, ...waitingPods, ...endings, ...lef
 const MINOR = kubernetesMinor();
 
 /** Those that this version of Kubernetes can show. */
-export const scenarios: readonly Scenario[] = ALL.filter(({ needs }) => (needs?.minor ?? 0) <= MINOR);
+const isSupported = ({ needs }: Pick<Scenario, "needs">): boolean => (needs?.minor ?? 0) <= MINOR;
+export const scenarios: readonly Scenario[] = ALL.filter(isSupported);
 
 /** Excludes the controller that deletes finished Jobs. The Job controller runs separately, so that it can stop alone. */
 const OTHER_CONTROLLERS = [
@@ -66,7 +67,9 @@ async function play(cluster: RealCluster): Promise<ReadonlyMap<Setup, TestNamesp
     {
       await using _jobController = await ControllerManager.start(cluster, { controllers: ["job-controller"] });
       await Promise.all(
-        [...scenarios, ...healthy].map(async (act) => places.set(act, await TestNamespace.create(cluster, act.name))),
+        [...scenarios, ...healthy.filter(isSupported)].map(async (act) =>
+          places.set(act, await TestNamespace.create(cluster, act.name)),
+        ),
       );
       await each((act, namespace) => act.create?.(namespace, webhooks));
     }

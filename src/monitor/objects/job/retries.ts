@@ -3,6 +3,7 @@ import type { PodFailure } from "../cluster/cluster-view.ts";
 import { lastFailureIn } from "../pod/failure.ts";
 import { endOf, isTracked, podStart } from "../pod/pod.ts";
 import { recoveredAt } from "../pod/restarts.ts";
+import { hasIndexIn } from "./indexes.ts";
 import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
 
 /** The pods of an unfinished Job that have failed since one last succeeded. */
@@ -20,14 +21,15 @@ export interface Retries {
 /** The Job controller has replaced a pod by then, or else it is at fault itself. */
 const REPLACED_AFTER_MS = MAX_BACKOFF_MS + 60_000;
 
-/** Leaves out disruptions, which say nothing about the work. */
+/** Leaves out disruptions, which say nothing about the work, and indexes that are not tried again. */
 export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Retries | undefined {
   const all = pods.filter(
     (pod) => pod.status.phase === "Failed" && !isDeleting(pod) && !conditionOf(pod, "DisruptionTarget"),
   );
   if (all.length === 0) return undefined;
   const successMs = latestEndOf(pods.filter(({ status }) => status.phase === "Succeeded"));
-  const failed = all.filter((pod) => latestEndOf([pod]) >= successMs);
+  const { failedIndexes = "" } = job.status;
+  const failed = all.filter((pod) => latestEndOf([pod]) >= successMs && !hasIndexIn(pod, failedIndexes));
   const failure = lastFailureIn(failed);
   const pod = failed.find(({ metadata }) => metadata.name === failure?.pod);
   if (!failure || !pod) return undefined;
