@@ -16,13 +16,21 @@ test("a lost node is one cause, as old as its last heartbeat, also after its pod
   await eventually("the kubelet has a Lease", () => node().raw.get(LEASE), PATIENCE);
   using _paused = await node().pauseKubelet();
   await shop.createJob("new");
-  const areEvicted = async (): Promise<boolean> =>
-    (await shop.pods()).filter(({ metadata }) => "deletionTimestamp" in metadata).length === 2;
-  await eventually("both pods are evicted", areEvicted, { timeoutMs: 600_000, everyMs: 2_000 });
+  const isLost = async (): Promise<boolean> => (await shop.kubectl("get", "node", NODE_NAME)).includes("NotReady");
+  await eventually("the node is lost", isLost, PATIENCE);
+  // The node controller evicts nothing while all nodes are lost.
+  await shop.kubectl("taint", "node", NODE_NAME, "example.com/lost:NoExecute");
+  const findings = await eventually(
+    "both Jobs are stuck",
+    async () => {
+      const { stdout } = await stalewatch("jobs", "-n", "shop", "-o", "json", `--kubeconfig=${node().kubeconfig()}`);
+      const answer = JSON.parse(stdout) as { findings: Finding[] };
+      return answer.findings.length === 2 && answer.findings;
+    },
+    { timeoutMs: 420_000, everyMs: 20_000 },
+  );
 
   const lease = await node().raw.get(LEASE);
-  const { stdout } = await stalewatch("jobs", "-n", "shop", "-o", "json", `--kubeconfig=${node().kubeconfig()}`);
-  const { findings } = JSON.parse(stdout) as { findings: Finding[] };
   const since = `${lease["spec"].renewTime.slice(0, 19)}Z`;
   const lost = { reason: "NodeLost", state: "stuck", severity: "warning", cause: `node ${NODE_NAME}`, since };
   expect(findings).toMatchObject([lost, lost]);
