@@ -17,6 +17,10 @@ files: {}
 controllers: []
 # Environment variables of the container, such as OTEL_EXPORTER_OTLP_ENDPOINT.
 env: []
+logs:
+  # Keeps the last log lines of failed containers in memory, and grants get on pods/log. Everyone who may open the status page can then
+  # read those lines, of all namespaces. In mode sidecar, your controller gets the permission too.
+  enabled: false
 ports:
   metrics: 8444
   health: 8082

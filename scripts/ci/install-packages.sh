@@ -3,7 +3,7 @@
 set -euo pipefail
 
 packages=(prometheus prometheus-alertmanager openssl chromium fonts-dejavu-core fonts-liberation zsh fish curl)
-packages+=(containerd runc containernetworking-plugins busybox-static iptables iproute2 conntrack) # for the real node
+packages+=(containerd runc containernetworking-plugins busybox-static iptables iproute2 conntrack python3-minimal) # for the real node
 case "$*" in
   "") ;;
   --all) packages+=(victoria-metrics nginx-light python3-venv) ;;

@@ -108,7 +108,9 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
       if (parser.args.length > 0 && args.some((word) => /^--token=bearer$/i.test(word))) throw strayCredential();
       const settings = await settingsOf(command, parser, aliases, terminal);
       const { args: allArguments } = parser;
-      exitCode = await command.run(settings, { terminal, commands, argument: allArguments[0], allArguments, signal });
+      const afterDashes = args.includes("--") ? args.slice(args.indexOf("--") + 1) : undefined;
+      const context = { terminal, commands, argument: allArguments[0], allArguments, afterDashes, signal };
+      exitCode = await command.run(settings, context);
     });
   }
   try {

@@ -44,7 +44,7 @@ export interface Question<A extends AnswerBase> {
   ask(answers: Answers, namespaces: readonly string[]): A;
   askSidecar(): Promise<A>;
   /** Adds what only a cluster can tell. */
-  complete?(answer: A, connection: { transport: Transport; timeoutMs: number }): Promise<A>;
+  complete?(answer: A, transport: Transport): Promise<A>;
   /** Throws if the answer makes the question pointless. */
   check?(answer: A, namespaces: readonly string[]): void;
   /** Keeps the part that the user has named. `check` gets the whole answer. */
@@ -139,5 +139,5 @@ async function fromCluster<A extends AnswerBase>(
       return await askCluster(question.feature, options, (answers) => question.ask(answers, []));
     },
   );
-  return (await question.complete?.(answer, { transport: cluster.transport, timeoutMs })) ?? answer;
+  return (await question.complete?.(answer, cluster.transport)) ?? answer;
 }

@@ -1,3 +1,4 @@
+import { isatty } from "node:tty";
 import { styleText } from "node:util";
 import { oneLine } from "../runtime/base/index.ts";
 
@@ -17,6 +18,9 @@ export interface Terminal {
   readonly color: boolean;
   /** Whether a person reads `err`. */
   readonly interactive: boolean;
+  /** Whether `stdin` comes from a terminal, and whether `out` goes to one. Default to false. */
+  readonly isInputTerminal?: boolean;
+  readonly isOutputTerminal?: boolean;
 }
 
 export type Style = Parameters<typeof styleText>[0];
@@ -38,6 +42,8 @@ export function systemTerminal(): Terminal {
     width: stdout.isTTY && stdout.columns > 0 ? stdout.columns : undefined,
     color: stdout.isTTY && stdout.hasColors(env),
     interactive: stderr.isTTY,
+    isInputTerminal: isatty(0),
+    isOutputTerminal: stdout.isTTY,
   };
 }
 

@@ -1,11 +1,16 @@
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { waitForJobs, type WaitRequest } from "../../src/cli/wait/wait.ts";
+import { waitAround } from "../../src/cli/wait/around.ts";
+import type { Child } from "../../src/cli/wait/child.ts";
+import { scopeOf } from "../../src/cli/wait/command-scope.ts";
+import type { WaitRequest } from "../../src/cli/wait/observer.ts";
+import { waitForJobs } from "../../src/cli/wait/wait.ts";
 import { resolveEnv, seededRandom, type Transport } from "../../src/runtime/base/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../src/testing/index.ts";
 import { addJob, addPod } from "../monitor/jobs/rig.ts";
+import { withLogs } from "../monitor/logs/kubelet.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
@@ -87,15 +92,23 @@ function inNamespace(): Transport {
 }
 
 function withLog(status: number): Transport {
-  const transport = cluster.transport();
+  return withLogs(() => (status === 200 ? "step 1\nstep 2\n" : status), cluster.transport());
+}
+
+function fakeChild() {
+  const { promise: ended, resolve } = Promise.withResolvers<number>();
+  let isRunning = true;
   return {
-    async exchange(request) {
-      if (!request.path.includes("/pods/a-x/log?container=main")) return await transport.exchange(request);
-      const response = await transport.exchange({ ...request, path: "/version" });
-      for await (const _ of response.body);
-      return { ...response, status, body: ReadableStream.from([Buffer.from("step 1\nstep 2\n")]) };
+    name: "helm",
+    ended,
+    stops: 0,
+    stop() {
+      if (isRunning) this.stops++;
     },
-    close: () => transport.close(),
+    exit(code: number) {
+      isRunning = false;
+      resolve(code);
+    },
   };
 }
 
@@ -120,7 +133,7 @@ describe("waiting for Jobs", () => {
   });
 
   /** Resolves after the first look. */
-  async function start(request: Partial<WaitRequest> = {}, transport: Transport = cluster.transport()) {
+  async function start(request: Partial<WaitRequest> = {}, transport: Transport = cluster.transport(), child?: Child) {
     const [terminal, stop] = [memoryTerminal(), new AbortController()];
     stops.push(stop);
     let result: number | string = "waiting";
@@ -133,7 +146,10 @@ describe("waiting for Jobs", () => {
     };
     const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1) });
     const context = { cluster: { server: "embedded", transport }, terminal, signal: stop.signal, env };
-    waitForJobs({ ...defaults, ...request }, context).then(
+    const waiting = child
+      ? waitAround(() => Promise.resolve(child), { ...defaults, names: [], ...request }, context)
+      : waitForJobs({ ...defaults, ...request }, context);
+    waiting.then(
       (code) => (result = code),
       (error: unknown) => (result = String(error)),
     );
@@ -321,6 +337,31 @@ describe("waiting for Jobs", () => {
       expect(fast.out()).toMatch(/Next:[^]*\nJob default\/a is blocked\.\n$/);
       expect(await patient.after(0)).toBe("waiting");
     });
+
+    it("counts 30 s from the error, even if a long pull has made it a warning", async () => {
+      jobWith("a", { waiting: { reason: "ContainerCreating" } });
+      const wait = await start({
+        failFast: true,
+        thresholds: [{ check: "container-config", ages: { warningMs: 20 * SECOND } }],
+      });
+      await wait.after(40 * SECOND);
+      const containerStatuses = [{ name: "main", state: { waiting: config } }];
+      cluster.objects.patch(resources.pods, "default/a-x", { status: { containerStatuses } });
+      expect(await wait.after(28 * SECOND)).toBe("waiting");
+      expect(await wait.after(5 * SECOND)).toBe(10);
+    });
+
+    it.each([
+      ["a layer that is not found", pull("rpc error: code = NotFound desc = failed to copy: content not found")],
+      [
+        "a late cache of the kubelet",
+        () => jobWith("a", { waiting: { ...config, message: "failed to sync secret cache" } }),
+      ],
+    ])("waits for the next attempt after %s", async (_, create) => {
+      const wait = await start({ failFast: true });
+      create();
+      expect(await wait.after(40 * SECOND)).toBe("waiting");
+    });
   });
 
   describe("while the API server restarts", () => {
@@ -399,7 +440,85 @@ describe("waiting for Jobs", () => {
       failPod("a");
       finish("a", "Failed");
       expect(await wait.after(2 * SECOND)).toBe(10);
-      expect(wait.err()).toMatch(/^note: .*permission to get pods\/log\n$/);
+      expect(wait.out()).toMatch(/No log: .*permission to get pods\/log\n/);
+    });
+
+    it("explains a failed Job that Helm deletes at once, with its line", async () => {
+      let answer: string | number = "FATAL: no such table\n";
+      const wait = await start(
+        { logs: true },
+        withLogs(() => answer, cluster.transport()),
+      );
+      runningJob("a");
+      await wait.after(SECOND);
+      failPod("a");
+      await wait.after(SECOND);
+      answer = 404;
+      finish("a", "Failed");
+      remove("a");
+      expect(await wait.after(2 * SECOND)).toBe(10);
+      expect(wait.out()).toMatch(/Why: .*code 3 .* Its log says: FATAL: no such table\n[^]*default\/a \(deleted\)/);
+    });
+  });
+
+  describe("around a command", () => {
+    it("ends with the command and its code, and reports only the Jobs that it may have started", async () => {
+      jobWith("old", { waiting: { reason: "InvalidImageName" } });
+      runningJob("hook");
+      finish("hook", "Failed");
+      const helm = fakeChild();
+      const wait = await start({ failFast: true }, undefined, helm);
+      const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name: "c", uid: "c", controller: true }];
+      jobWith("scheduled", { waiting: { reason: "InvalidImageName" } }, { metadata: { ownerReferences } });
+      remove("hook");
+      addJob(cluster, "hook");
+      expect(await wait.after(5 * SECOND)).toBe("waiting");
+      finish("hook", "Complete");
+      expect(await wait.after(5 * SECOND)).toBe("waiting");
+      expect(helm.stops).toBe(0);
+      helm.exit(3);
+      expect(await wait.after(SECOND)).toBe(3);
+      expect(wait.steps()).toEqual(["hook: waiting for a pod to be created", "hook: succeeded"]);
+    });
+
+    it.each([
+      [true, 1, 10],
+      [false, 0, 1],
+    ])(
+      "with --fail-fast=%s, stops the command %d times at a missing image, and waits for it",
+      async (failFast, stops, code) => {
+        const helm = fakeChild();
+        const wait = await start({ failFast }, undefined, helm);
+        pull("manifest unknown")();
+        expect([await wait.after(MINUTE), helm.stops]).toEqual(["waiting", stops]);
+        helm.exit(1);
+        expect(await wait.after(SECOND)).toBe(code);
+        expect(wait.out()).toMatch(/Check: +image-pull[^]*Job default\/a is blocked\.\n$/);
+      },
+    );
+
+    it.each([
+      [3, 0, 1],
+      [7, 1, 10],
+    ])("gives a command that needs %d s the time to notice a failed Job", async (seconds, stops, code) => {
+      const helm = fakeChild();
+      const wait = await start({ failFast: true }, undefined, helm);
+      runningJob("a");
+      failPod("a");
+      finish("a", "Failed");
+      expect([await wait.after(seconds * SECOND), helm.stops]).toEqual(["waiting", stops]);
+      helm.exit(1);
+      expect(await wait.after(SECOND)).toBe(code);
+      expect(wait.out()).toMatch(/Why: .*code 3/);
+    });
+
+    it("stops the command at the timeout, which is no success", async () => {
+      const helm = fakeChild();
+      const wait = await start({ timeoutMs: 5 * SECOND }, undefined, helm);
+      expect([await wait.after(6 * SECOND), helm.stops]).toEqual(["waiting", 1]);
+      helm.exit(0);
+      expect(await wait.after(SECOND)).toBe(1);
+      expect(wait.err()).toMatch(/timed out: sending SIGTERM to helm[^]*saw no new Job in namespace default/);
     });
   });
 });
@@ -417,7 +536,68 @@ describe("stalewatch wait", () => {
     expect(await run(line)).toEqual({ code: 0, out, err: "" });
   });
 
+  const manifest =
+    "kind: Secret\napiVersion: v1\n---\nkind: Job\napiVersion: batch/v1\nmetadata: {name: a, namespace: shop}\n";
+  const created = "configmap/x unchanged\njob.batch/a created\n";
+
   it.each([
+    ["--for=condition=Complete job/a -n shop", ""],
+    ["-n shop configmap/x unchanged job.batch/a created", ""],
+    ["-n shop", created],
+    ["-n shop -", "configmap/x\njob.batch/a\n"],
+    ["-n shop", "a\r\n"],
+    ["-f -", manifest],
+    ["-f FILE", ""],
+    [
+      "",
+      JSON.stringify({
+        kind: "List",
+        items: [{ kind: "Job", apiVersion: "batch/v1", metadata: { name: "a", namespace: "shop" } }],
+      }),
+    ],
+    ["-n shop -- job/a", ""],
+    ["-n shop -- a", ""],
+  ])("takes %j with the input %j", async (line, input) => {
+    const conditions = [{ type: "Complete", status: "True" }];
+    addJob(cluster, "a", { metadata: { namespace: "shop" }, status: { conditions } });
+    const file = join(folderOf({ "job.yaml": manifest }), "job.yaml");
+    const out = expect.stringMatching(/^\S+ +job\/a: succeeded\n$/) as string;
+    expect(await run(line.replace("FILE", file), memoryTerminal({}, input))).toEqual({ code: 0, out, err: "" });
+  });
+
+  it.each([
+    ["-n other", manifest, "wait reads one namespace, but got other and shop"],
+    ["", manifest.replace("name: a", "generateName: a-"), "for generateName, use kubectl create"],
+    ["", "configmap/x created", "no Job in standard input"],
+    ["", "PASSWORD=hunter2", "error: line 1 of standard input names no Job"],
+    ["", "kind: [hunter2", "error: standard input is neither YAML nor JSON"],
+  ])("rejects %j with the input %j", async (line, input, message) => {
+    const { code, err } = await run(line, memoryTerminal({}, input));
+    expect([code, err]).toEqual([2, expect.stringContaining(message)]);
+    expect(err).not.toContain("hunter2");
+  });
+
+  it("exits with the code of its command", async () => {
+    expect(await run(`-- ${process.execPath} -e process.exit(7)`)).toMatchObject({ code: 7, out: "" });
+  });
+
+  it("exits with 127 if the command does not exist", async () => {
+    const err = expect.stringMatching(/^error: cannot run no-such-program: command not found/) as string;
+    expect(await run("-- no-such-program upgrade")).toEqual({ code: 127, out: "", err });
+  });
+
+  it.each([
+    ["helm upgrade a ./b -n shop --kube-context=prod", { namespace: "shop", context: "prod" }],
+    ["/bin/helm upgrade a ./b", { namespace: "of-helm" }],
+    ["kubectl -nshop --kubeconfig k create job a -- sh -n x", { namespace: "shop", kubeconfig: "k" }],
+    ["sh -n deploy.sh", {}],
+  ])("follows %s to its cluster", (line, scope) => {
+    expect(scopeOf(line.split(" "), { HELM_NAMESPACE: "of-helm" })).toEqual(scope);
+  });
+
+  it.each([
+    ["a --for=delete", "use condition=complete"],
+    ["-f missing.yaml", "cannot read missing.yaml"],
     ["", "no Job"],
     ["job", "no Job"],
     ["job/", "is not the name of a Job"],

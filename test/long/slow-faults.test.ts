@@ -1,166 +1,20 @@
 import { eventually } from "../real/harness/index.ts";
-import { BUSYBOX, REGISTRIES } from "../real/harness/node/index.ts";
-import { FATAL, type Fault, mounting, NO_RETRY, withConfigMap } from "../real/node/faults/fault.ts";
+import type { Fault } from "../real/node/faults/fault.ts";
+import { slow } from "../real/node/faults/slow.ts";
 import { describeFaults } from "../real/node/faults/suite.ts";
-import { container, type NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
 
-const ADMISSION = "/apis/admissionregistration.k8s.io/v1";
+const overlapping: Fault = {
+  name: "ok-cron-overlap",
+  script: "sleep 80",
+  cronJob: { concurrencyPolicy: "Forbid", successfulJobsHistoryLimit: 10 },
+  // The first run has no history, and may warn.
+  async after({ node, batch }) {
+    const hasSucceeded = async (): Promise<unknown> =>
+      (await node.raw.get(`${batch}/cronjobs/work`))["status"].lastSuccessfulTime;
+    await eventually("the first run has succeeded", hasSucceeded, { timeoutMs: 300_000, everyMs: 1_000 });
+  },
+  healthyWith: /("phase":"Succeeded".*){4}/,
+};
 
-/** Resolves when the API server rejects pods without the label `team` in this namespace. */
-async function requireTeam({ node, name, core }: NodeNamespace): Promise<void> {
-  const metadata = { name: "require-team" };
-  const resourceRules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }];
-  const validations = [{ expression: "'team' in object.metadata.labels", message: "pods need the label team" }];
-  const policy = { matchConstraints: { resourceRules }, validations };
-  await node.raw.post(`${ADMISSION}/validatingadmissionpolicies`, { metadata, spec: policy });
-  const matchResources = { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } };
-  const binding = { policyName: metadata.name, validationActions: ["Deny"], matchResources };
-  await node.raw.post(`${ADMISSION}/validatingadmissionpolicybindings`, { metadata, spec: binding });
-  const pod = { metadata: { name: "probe" }, spec: { containers: [container("main", "true")] } };
-  const applies = async (): Promise<boolean> =>
-    (await node.raw.exchange("POST", `${core}/pods?dryRun=All`, pod)).body.includes(metadata.name);
-  await eventually("the policy applies", applies, PATIENCE);
-}
-
-const faults: readonly Fault[] = [
-  {
-    name: "secret-volume",
-    ...mounting({ secret: { secretName: "tls" } }),
-    answer: /^volume-mount: .*secret "tls" not found Next: Create Secret tls/,
-    shows: /No resources found/,
-  },
-  {
-    name: "configmap-key-volume",
-    before: withConfigMap("settings", { data: { "app.yml": "x" } }),
-    ...mounting({ configMap: { name: "settings", items: [{ key: "app.yaml", path: "app.yaml" }] } }),
-    answer: /^volume-mount: .*non-existent config key: app.yaml Next: Add key app.yaml/,
-    shows: /app.yaml/,
-  },
-  {
-    name: "hostpath-missing",
-    ...mounting({ hostPath: { path: "/srv/no-such-exports", type: "Directory" } }, { readOnly: true }),
-    answer: /^volume-mount: .*is not a directory Next: Create \/srv\/no-such-exports on the node/,
-    shows: /no-such-exports/,
-  },
-  {
-    name: "runtime-handler",
-    before: ({ node }) =>
-      node.raw.post("/apis/node.k8s.io/v1/runtimeclasses", { metadata: { name: "gvisor" }, handler: "runsc" }),
-    pod: { runtimeClassName: "gvisor" },
-    answer: /no runtime for "runsc" is configured Next: Install runtime runsc/,
-    shows: /handler: runsc/,
-  },
-  {
-    name: "emptydir-limit",
-    script: `dd if=/dev/zero of=/v/f bs=1M count=20; ${WORKS}`,
-    ...mounting({ emptyDir: { sizeLimit: "5Mi" } }),
-    spec: NO_RETRY,
-    answer: /^job-failed: The pod was evicted: .*"v" exceeds the limit "5Mi".* Next: Raise the pod's storage limit/,
-    shows: /exceeds the limit/,
-  },
-  {
-    name: "ephemeral-limit",
-    script: `dd if=/dev/zero of=/tmp/f bs=1M count=20; ${WORKS}`,
-    main: { resources: { limits: { "ephemeral-storage": "5Mi" } } },
-    spec: NO_RETRY,
-    answer: /^job-failed: The pod was evicted: .*5Mi.* Next: Raise the pod's storage limit/,
-    shows: /5Mi/,
-  },
-  {
-    name: "job-deadline",
-    script: WORKS,
-    spec: { activeDeadlineSeconds: 120 },
-    answer: /^job-failed: The Job exceeded its deadline of 2m Next: .*raise activeDeadlineSeconds/,
-    shows: /DeadlineExceeded/,
-  },
-  {
-    name: "deadline-no-image",
-    main: { image: `${BUSYBOX}:v8` },
-    spec: { activeDeadlineSeconds: 120 },
-    answer: /^job-failed: .*while its pod could not start: Failed to pull image .* Next: Push the image/,
-    shows: /busybox:v8/,
-  },
-  {
-    name: "admission-policy",
-    shows: /pods need the label team/,
-    before: requireTeam,
-    answer: /^admission-denied: .*require-team/,
-  },
-  {
-    name: "namespace-terminating",
-    script: WORKS,
-    metadata: { finalizers: ["example.com/archive"] },
-    async after(namespace) {
-      await namespace.podIn("Running");
-      await namespace.node.raw.delete(namespace.core);
-    },
-    answer: /^job-deletion-blocked: .*example.com\/archive/m,
-    shows: /example.com\/archive/,
-  },
-  {
-    name: "cron-forbid-hangs",
-    script: `echo waiting for lock; ${WORKS}`,
-    cronJob: { concurrencyPolicy: "Forbid" },
-    answer: /^run-blocked: Job work-\d+ is still active.* Next: Read the log of the Job/m,
-    shows: /waiting for lock/,
-  },
-  {
-    name: "cron-fails",
-    script: FATAL,
-    spec: NO_RETRY,
-    cronJob: { concurrencyPolicy: "Forbid" },
-    answer: /^job-failed: No success in 2 runs: Container main exited with code 1 .* Next: .* logs work-/,
-    shows: /FATAL/,
-  },
-  {
-    name: "memory-unit",
-    main: { resources: { limits: { memory: "128m" } } },
-    answer: /with a memory limit of only 128m.* Next: Raise the pod's memory limit/,
-    shows: /"memory":"128m"/,
-  },
-  {
-    name: "registry-hangs",
-    main: { image: `${REGISTRIES.hanging}/app:v1` },
-    answer: /^no-progress: The pull of image .* has not ended Next: Check that the registry answers/,
-    shows: /Pulling image/,
-  },
-  {
-    name: "poststart-hangs",
-    script: WORKS,
-    main: { lifecycle: { postStart: { exec: { command: ["sleep", "7200"] } } } },
-    answer: /^no-progress: Container main has started, but its postStart hook does not return/,
-    shows: /postStart.*7200/,
-  },
-  {
-    name: "cron-replace-hangs",
-    script: `echo waiting for lock; ${WORKS}`,
-    cronJob: { concurrencyPolicy: "Replace" },
-    answer: /^no-success: .*Replace deletes each one.* Next: Read the log of the Job/,
-    shows: /waiting for lock/,
-  },
-  {
-    name: "ok-late-secret",
-    script: WORKS,
-    ...mounting({ secret: { secretName: "tls" } }),
-    async after(namespace) {
-      const hasFailed = async (): Promise<boolean> =>
-        (await namespace.events()).some((event) => event["reason"] === "FailedMount");
-      await eventually("the mount fails", hasFailed, PATIENCE);
-      await namespace.kubectl("create", "secret", "generic", "tls");
-    },
-    healthyWith: /"phase":"Running"/,
-  },
-  {
-    name: "ok-slow-init",
-    pod: { initContainers: [container("download", "sleep 120")] },
-    healthyWith: /"phase":"Succeeded"/,
-  },
-  {
-    name: "ok-sequential",
-    script: "sleep 20",
-    spec: { completionMode: "Indexed", completions: 5, parallelism: 1 },
-    healthyWith: /("phase":"Succeeded".*){5}/,
-  },
-];
-
-describeFaults("faults of Jobs that take minutes on a real node", faults, 420_000);
+describeFaults("faults of Jobs that take minutes on a real node", slow, 420_000);
+describeFaults("a CronJob whose runs overlap on a real node", [overlapping], 420_000);

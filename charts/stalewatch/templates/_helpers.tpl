@@ -61,6 +61,7 @@ stalewatch: {{ .Release.Name | quote }}
 {{- define "stalewatch.config" -}}
 {{- $config := dict "metrics-secure" (ne .Values.mode "namespace") }}
 {{- if eq .Values.mode "namespace" }}{{ $_ := set $config "namespace" .Release.Namespace }}{{ end }}
+{{- if (.Values.logs | default dict).enabled }}{{ $_ := set $config "keep-logs" true }}{{ end }}
 {{- $config = mergeOverwrite $config .Values.config }}
 {{- if .Values.controllers }}
 {{- $paths := get $config "controllers" | default list }}

@@ -36,6 +36,12 @@ rules:
   - apiGroups: [""]
     resources: [events{{ if $clusterWide }}, nodes{{ end }}]
     verbs: [list]
+  {{- if get (include "stalewatch.config" . | fromYaml) "keep-logs" | toString | eq "true" }}
+  # Read only when a container of a Job fails or is stopped.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
+  {{- end }}
   {{- if $clusterWide }}
   # Names the aggregated API that keeps a cache from syncing.
   - apiGroups: [apiregistration.k8s.io]

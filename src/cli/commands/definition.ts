@@ -28,6 +28,8 @@ export interface Context {
   /** The first of `allArguments`. */
   readonly argument: string | undefined;
   readonly allArguments: readonly string[];
+  /** The last of `allArguments`, which followed `--`. Undefined without that word. */
+  readonly afterDashes: readonly string[] | undefined;
   /** Stops a command that runs until it is interrupted. Defaults to SIGINT and SIGTERM. */
   readonly signal: AbortSignal | undefined;
 }

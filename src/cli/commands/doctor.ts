@@ -19,6 +19,7 @@ const RUN_FLAGS = [
   "kubeconfig",
   "context",
   "namespaces",
+  "keepLogs",
   "watchResources",
   "config",
   "owners",

@@ -1,9 +1,8 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
 import { isNarrow, type JobsAnswer, type JobsQuery } from "../../monitor/jobs/index.ts";
-import { groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
+import { type Finding, groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { withLogs } from "../container-logs.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import {
   checkFlags,
@@ -18,6 +17,15 @@ import { type Flags, toggle } from "../flags/definition.ts";
 import { fileFlags } from "../flags/files.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
+import {
+  type LogSettings,
+  logsFlags,
+  MAX_PRINTED_LOGS,
+  noteMissingLogs,
+  readLogs,
+  wantsLogs,
+  withLinesOf,
+} from "../logs.ts";
 import { isFound, lookupsOf, requireJob } from "../named-job.ts";
 import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { jobListing } from "../tables/job.ts";
@@ -30,9 +38,9 @@ import { countsBySidecar, mayHideFindings, type SidecarAnswer, unreadBySidecar }
 import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
 
 type JobsSettings = QuestionSettings &
-  CheckSettings & {
+  CheckSettings &
+  LogSettings & {
     readonly all: boolean;
-    readonly logs: boolean;
     readonly terminationMessages: boolean;
     readonly exitCode: boolean;
   };
@@ -45,7 +53,7 @@ const flags: Flags<JobsSettings> = {
   ...selectorFlags,
   ...fileFlags,
   all: toggle("--all", "also list findings that are younger than their warning threshold"),
-  logs: toggle("--logs", "also print the last 20 log lines of failed containers, for up to 10 Jobs", { only: "flag" }),
+  ...logsFlags,
   terminationMessages: terminationMessagesFlag,
   ...listingFlags,
   ...watchFlags,
@@ -76,8 +84,8 @@ export const command: Command<JobsSettings> = {
   async run(settings, context) {
     const { argument } = context;
     const request = argument === undefined ? settings : withName(settings);
-    if (settings.logs && !settings.watch && (settings.sidecar !== undefined || settings.files.length > 0)) {
-      throw new UsageError("--logs reads from the cluster: use it without --filename and --sidecar");
+    if (settings.logs && !settings.watch && settings.files.length > 0) {
+      throw new UsageError("--logs reads from the cluster or a sidecar", "use it without --filename");
     }
     return await runQuestion(questionOf(request, context), request, context);
   },
@@ -93,6 +101,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
   const { owners, thresholds, cronTimeZone, terminationMessages, all, selector } = request;
   const { terminal, signal, argument } = context;
   const [first = {}, second] = argument === undefined ? [] : lookupsOf(argument);
+  const logs = wantsLogs(request, terminal);
   return {
     feature: "jobs",
     types: [first.pod === undefined ? resources.jobs : resources.pods],
@@ -102,13 +111,20 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
       return !second || isFound(answer) ? answer : orFound(answers.jobs({ all, namespaces, ...second }), answer);
     },
     async askSidecar() {
-      const asked = await fromSidecar({ ...request, ...first }, context);
+      const asked = await fromSidecar({ ...request, ...first, logs }, context);
       if (first.owner !== undefined) requireApplied(asked.owners, "by owner");
       const answer =
-        !second || isFound(asked) ? asked : orFound(await fromSidecar({ ...request, ...second }, context), asked);
-      return terminationMessages ? answer : { ...answer, findings: answer.findings.map(withoutTerminationMessage) };
+        !second || isFound(asked) ? asked : orFound(await fromSidecar({ ...request, ...second, logs }, context), asked);
+      if (request.logs && !answer.keepsLogs)
+        note(terminal, "the sidecar keeps no logs: start it with --keep-logs, or omit --sidecar");
+      const findings = terminationMessages ? answer.findings : answer.findings.map(withoutTerminationMessage);
+      return { ...answer, findings: logs && answer.keepsLogs ? showingLogs(findings, request, context) : findings };
     },
-    complete: async (answer, connection) => (request.logs ? await withLogs(answer, { ...connection, signal }) : answer),
+    async complete(answer, transport) {
+      if (!logs) return answer;
+      const findings = await readLogs(answer.findings, { transport, timeoutMs: request.requestTimeoutMs, signal });
+      return { ...answer, findings: showingLogs(findings, request, context) };
+    },
     check(answer, namespaces) {
       if (argument !== undefined) requireJob(answer, argument, namespaces);
     },
@@ -121,6 +137,17 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
     },
     exitCode: (answer) => (request.exitCode ? exitCodeOf(answer, request) : EXIT.success),
   };
+}
+
+/** A list has the last lines only on request. The description of one object has room for them, and for why there are none. */
+function showingLogs(
+  findings: readonly Finding[],
+  { logs = false }: JobsSettings,
+  context: Context,
+): readonly Finding[] {
+  const isList = context.argument === undefined;
+  if (isList) noteMissingLogs(findings, logs, context.terminal);
+  return withLinesOf(findings, isList && !logs ? 0 : MAX_PRINTED_LOGS);
 }
 
 /** An older sidecar does not select by owner, and so has no `owners`. */
@@ -160,12 +187,12 @@ async function fromSidecar(settings: Request, { terminal, signal }: Context): Pr
 }
 
 function pathOf(request: Request): string {
-  const { all, name, owner } = request;
+  const { all, logs, name, owner } = request;
   const namespaces = namespacesOf(request);
   // The API applies namespaces only together with a name or a selector, and an empty selector matches everything.
   const selector = isNarrow(request) || namespaces.length === 0 ? request.selector : "";
   const selection = new URLSearchParams(omitUndefined({ selector, name, owner }));
   for (const namespace of namespaces) selection.append("namespace", namespace);
-  const query = [all ? "all" : "", selection.toString()].filter(Boolean).join("&");
+  const query = [all ? "all" : "", logs ? "logs" : "", selection.toString()].filter(Boolean).join("&");
   return query === "" ? "jobs" : `jobs?${query}`;
 }

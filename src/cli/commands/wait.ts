@@ -1,9 +1,9 @@
 import { constants } from "node:os";
-import { oneLine, resolveEnv } from "../../runtime/base/index.ts";
+import { resolveEnv, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+import { KubeClient, resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { UsageError } from "../errors.ts";
+import { errorText, UsageError } from "../errors.ts";
 import {
   checkFlags,
   type CheckSettings,
@@ -12,15 +12,21 @@ import {
   sidecarFlags,
   terminationMessagesFlag,
 } from "../flags/common.ts";
-import { durationOrZero, flag, type Flags, pickFlags, toggle } from "../flags/definition.ts";
+import { durationOrZero, flag, type Flags, list, pickFlags, text, toggle } from "../flags/definition.ts";
+import { splitPaths } from "../flags/lists.ts";
 import { namespacesFlag } from "../flags/names.ts";
-import { selectorFlags, type SelectorSettings } from "../flags/selection.ts";
+import { selectorFlags } from "../flags/selection.ts";
 import { openCluster } from "../open-cluster.ts";
 import { listOne } from "../own-namespace.ts";
 import { note } from "../terminal.ts";
+import { CannotStartError, startChild } from "../wait/child.ts";
+import { scopeOf } from "../wait/command-scope.ts";
+import { isJobName, startsWithJob } from "../wait/names.ts";
+import type { WaitContext, WaitRequest } from "../wait/observer.ts";
+import { type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
 
-interface WaitSettings extends ClusterSettings, SelectorSettings, Pick<CheckSettings, "thresholds"> {
-  readonly namespaces: readonly string[];
+interface WaitSettings extends ClusterSettings, SelectionSettings, Pick<CheckSettings, "thresholds"> {
+  readonly condition?: string;
   readonly timeoutMs?: number;
   readonly failFast: boolean;
   readonly logs: boolean;
@@ -29,8 +35,21 @@ interface WaitSettings extends ClusterSettings, SelectorSettings, Pick<CheckSett
 }
 
 const flags: Flags<WaitSettings> = {
-  namespaces: { ...namespacesFlag("namespace of the Jobs"), defaultHelp: "the namespace of the context" },
+  namespaces: {
+    ...namespacesFlag("namespace of the Jobs"),
+    defaultHelp: "that of the manifest, of helm or kubectl in COMMAND, or of the context",
+  },
   ...selectorFlags,
+  files: list("-f, --filename FILE", "wait for the Jobs in these manifests; - is standard input", text, {
+    split: splitPaths,
+    only: "flag",
+  }),
+  condition: flag(
+    "--for CONDITION",
+    "only condition=complete, as for kubectl wait; it has no effect",
+    { parse: parseCondition },
+    { only: "flag" },
+  ),
   timeoutMs: flag("--timeout DURATION", "maximum time to wait for the Jobs; 0 looks once", durationOrZero, {
     defaultHelp: "no limit",
   }),
@@ -42,68 +61,105 @@ const flags: Flags<WaitSettings> = {
   ...pickFlags(sidecarFlags([]), ["requestTimeoutMs"]),
 };
 
+function parseCondition(value: string): string {
+  if (/^condition=complete(?:=true)?$/i.test(value)) return value;
+  throw new Error("use condition=complete, which also ends at a failure, or use kubectl wait");
+}
+
 export const command: Command<WaitSettings> = {
   flags,
-  argument: ["[job/NAME...]", "the Jobs to wait for, which need not exist yet; NAME works too"],
+  argument: [
+    "[job/NAME...]",
+    "the Jobs to wait for, which need not exist yet; NAME works too, and - reads them from standard input. With -- COMMAND, it runs the command, and explains the Jobs that start meanwhile",
+  ],
   examples: [
     "stalewatch wait job/migrate -n shop --timeout 10m",
     "stalewatch wait job/migrate job/seed --fail-fast --logs",
     "stalewatch wait -l release=2026-01 --timeout 1h",
+    "kubectl create -f migrate.yaml | stalewatch wait",
+    "stalewatch wait --fail-fast --logs -- helm upgrade shop ./chart -n shop",
   ],
   async run(settings, context) {
-    const names = namesOf(context.allArguments, settings);
-    if (settings.namespaces.length > 1) throw new UsageError("wait reads one namespace", "select it with -n");
-    const signal = context.signal ?? stopOnSignals();
-    try {
-      const exitCode = await wait(names, settings, { ...context, signal });
-      if (!signal.aborted) return exitCode;
-    } catch (error) {
-      if (!signal.aborted) throw error;
-    }
-    return interrupted(signal, context);
+    const { allArguments, afterDashes = [], terminal } = context;
+    const commandLine = startsWithJob(afterDashes) ? [] : afterDashes;
+    if (commandLine[0] === "") throw new UsageError("the command after -- is empty", "name a program");
+    const words = allArguments.slice(0, allArguments.length - commandLine.length);
+    const selection = await selectionOf(words, settings, { terminal, hasCommand: commandLine.length > 0 });
+    return commandLine.length > 0
+      ? await runAround(commandLine, selection, settings, context)
+      : await runForJobs(selection, settings, context);
   },
 };
 
-async function wait(
-  names: readonly string[],
-  settings: WaitSettings,
-  { terminal, signal }: Context & { readonly signal: AbortSignal },
-): Promise<number> {
-  await using cluster = await openCluster(settings, terminal);
-  const { namespaces, requestTimeoutMs = 30_000 } = settings;
-  const [namespace = cluster.namespace] = namespaces;
-  // A cache would retry a wrong address or a missing permission forever.
-  await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });
+async function runForJobs(selection: Selection, settings: WaitSettings, context: Context): Promise<number> {
+  const signal = context.signal ?? stopOnSignals();
   // It needs most of the sidecar.
   const { waitForJobs } = await import("../wait/wait.ts");
-  const request = { ...settings, names, namespace, requestTimeoutMs };
-  return await waitForJobs(request, { cluster, terminal, signal, env: resolveEnv() });
+  try {
+    const exitCode = await inCluster(selection, settings, { ...context, signal }, waitForJobs);
+    if (!signal.aborted) return exitCode;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  note(context.terminal, "interrupted: this does not stop any Job");
+  return endBy(String(signal.reason).includes("SIGTERM") ? "SIGTERM" : "SIGINT", context);
 }
 
-/** `job/NAME` and `job NAME` in the spellings of kubectl. */
-const TYPE = /^jobs?(?:\.v1)?(?:\.batch)?(?:\/|$)/i;
-const NAME = /^[a-z\d](?:[-.a-z\d]*[a-z\d])?$/;
+async function runAround(
+  commandLine: readonly string[],
+  selection: Selection,
+  settings: WaitSettings,
+  context: Context,
+): Promise<number> {
+  const { terminal, signal = new AbortController().signal } = context;
+  const { namespace: ofCommand, ...connection } = scopeOf(commandLine, terminal.env);
+  const scoped = { ...selection, namespace: selection.namespace ?? ofCommand };
+  const { waitAround } = await import("../wait/around.ts");
+  const wait: Wait = async (request, waitContext) => {
+    try {
+      return await waitAround(() => startChild(commandLine, terminal), request, waitContext);
+    } catch (error) {
+      if (!(error instanceof CannotStartError)) throw error;
+      // Before there were commands, `--` could come before the names of Jobs.
+      if (commandLine.every(isJobName) && (await hasJob(commandLine[0] ?? "", request, waitContext))) {
+        return await runForJobs({ ...scoped, names: [...scoped.names, ...commandLine] }, settings, context);
+      }
+      terminal.err(errorText(error, false));
+      return error.exitCode;
+    }
+  };
+  const exitCode = await inCluster(scoped, { ...connection, ...settings }, { ...context, signal }, wait);
+  return exitCode === 128 + constants.signals.SIGINT ? endBy("SIGINT", context) : exitCode;
+}
 
-/** Throws a `UsageError`, also for a name that no Job can ever have. */
-function namesOf(words: readonly string[], { selector }: SelectorSettings): readonly string[] {
-  const [first = ""] = words;
-  const isType = TYPE.exec(first)?.[0] === first && !first.endsWith("/");
-  const names = words.slice(isType ? 1 : 0).map((word) => {
-    const name = word.includes("/") ? word.replace(TYPE, "") : word;
-    if (NAME.test(name)) return name;
-    throw new UsageError(`"${oneLine(word)}" is not the name of a Job`, "use job/NAME, and -n for the namespace");
-  });
-  if (names.length === 0 && selector === undefined) throw new UsageError("no Job", "use job/NAME or --selector");
-  if (names.length > 0 && selector !== undefined) {
-    throw new UsageError("--selector cannot be used with a name", "remove one");
-  }
-  return [...new Set(names)];
+async function hasJob(name: string, { namespace }: WaitRequest, { cluster, signal }: WaitContext): Promise<boolean> {
+  const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` });
+  const pages = client.list(resources.jobs, { namespace, fieldSelector: `metadata.name=${name}`, signal });
+  for await (const { items } of pages) if (items.length > 0) return true;
+  return false;
+}
+
+type Wait = (request: WaitRequest, context: WaitContext) => Promise<number>;
+
+async function inCluster(
+  selection: Selection,
+  settings: WaitSettings,
+  { terminal, signal }: Context & { readonly signal: AbortSignal },
+  wait: Wait,
+): Promise<number> {
+  await using cluster = await openCluster(settings, terminal);
+  const { requestTimeoutMs = 30_000 } = settings;
+  const { names, namespace = cluster.namespace } = selection;
+  // A cache would retry a wrong address or a missing permission forever.
+  await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });
+  return await wait(
+    { ...settings, names, namespace, requestTimeoutMs },
+    { cluster, terminal, signal, env: resolveEnv() },
+  );
 }
 
 /** A shell ends its script only if the command dies from the signal. Process 1 of a container cannot, and exits with the shell's code. */
-function interrupted({ reason }: AbortSignal, { terminal, signal }: Context): number {
-  const name = String(reason).includes("SIGTERM") ? "SIGTERM" : "SIGINT";
-  note(terminal, "interrupted: this does not stop any Job");
+function endBy(name: "SIGINT" | "SIGTERM", { signal }: Context): number {
   if (signal === undefined) process.kill(process.pid, name);
   return 128 + constants.signals[name];
 }

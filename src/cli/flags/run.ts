@@ -65,6 +65,8 @@ type SidecarSettings = Omit<
   | "delayHistoryMs"
   | "discoverOwners"
   | "env"
+  | "keepsDeletedFailures"
+  | "keepsLogsOf"
   | "metricsBindAddress"
   | "ownerRules"
   | "selector"
@@ -136,6 +138,10 @@ export const runFlags: Flags<RunSettings> = {
   ...checkFlags,
   profiles: controllersFlag,
   terminationMessages: terminationMessagesFlag,
+  keepLogs: toggle(
+    "--keep-logs",
+    "keep the last log lines of failed containers in memory, and show them to everyone who may open the status page; needs get on pods/log",
+  ),
   ...targetFlags,
   ...prometheusFlags,
   metricsBindAddress: flag("--metrics-bind-address ADDRESS", "address for /metrics; 0 disables it", text, {

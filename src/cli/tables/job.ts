@@ -1,6 +1,6 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { JobsAnswer, JobView } from "../../monitor/jobs/index.ts";
-import type { Finding } from "../../monitor/findings/index.ts";
+import { type Finding, WHY_NO_LOG } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, renderRows, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
@@ -100,11 +100,12 @@ function renderTimeline({ job, findings }: Described, now: number): string {
 }
 
 export function renderFinding(finding: Finding, terminal: Pick<Terminal, "color">): string {
-  const { headline, check, reason, ageSeconds, sinceSource, silencedUntil, evidence, next } = finding;
+  const { headline, check, reason, ageSeconds, sinceSource, silencedUntil, noLog, evidence, next } = finding;
   const fields = [
     ["Check:", `${check} (${reason})`],
     ["Age:", ageSeconds === null ? "unknown" : `${formatAge(ageSeconds * 1_000)} (${sinceSource})`],
     ["Why:", whyOf(finding)],
+    ...(noLog === undefined ? [] : [["No log:", WHY_NO_LOG[noLog]]]),
     ...(silencedUntil === undefined ? [] : [["Silenced until:", silencedUntil]]),
   ];
   const steps = next.flatMap(({ text, command }, index) => [

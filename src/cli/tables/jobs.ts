@@ -1,8 +1,8 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
 import type { JobsAnswer, YoungProblem } from "../../monitor/jobs/index.ts";
-import type { Finding, NextStep } from "../../monitor/findings/index.ts";
-import type { LogSource } from "../container-logs.ts";
+import { type Finding, logSentence, type NextStep, withWhatItSaid } from "../../monitor/findings/index.ts";
+import type { LogSubject } from "../../monitor/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, type Paint, renderFitted, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -116,10 +116,10 @@ function renderYoung({ young = {}, findings }: JobsAnswer): string {
   return ` Add --all to see ${pluralize(count, "young problem")} (${oneLine(Object.keys(young).join(", "))}).`;
 }
 
-export function renderLog({ object, log }: LogSource): string {
+export function renderLog({ object, log }: LogSubject): string {
   if (!log?.lines) return "";
   const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
-  return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}`)}:\n${lines.join("")}`;
+  return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}${log.previous ? ", before its restart" : ""}`)}:\n${lines.join("")}`;
 }
 
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
@@ -139,7 +139,14 @@ export function renderFindings(
   const cut = terminal.width !== undefined && [...byCause.values()].find(([one]) => one && one !== first && isCut(one));
   const rest = cut ? "\nFor the rest of a row: stalewatch jobs -n NAMESPACE OBJECT\n" : "";
   const step = renderStep(first?.next[0]);
-  return `${table}${why + step && "\n"}${why}${step}${rest}`;
+  const cutLogs = [...byCause.values()].flatMap(([one]) => (one && one !== first && isCut(one) ? logLineOf(one) : []));
+  const logs = cutLogs.length > 0 ? `\n${cutLogs.join("")}` : "";
+  return `${table}${why + step && "\n"}${why}${step}${logs}${rest}`;
+}
+
+/** The line of the log is at the end of a row, where a terminal cuts it off. */
+function logLineOf({ object, log }: Finding): readonly string[] {
+  return log?.line ? [`${oneLine(`${object.kind} ${keyOf(object)}: ${logSentence(log.line)}`)}\n`] : [];
 }
 
 function renderStep(step: NextStep | undefined): string {
@@ -150,8 +157,10 @@ function renderStep(step: NextStep | undefined): string {
 /** The runs of one owner share a row if nothing but their names, ages and counts differs. */
 function rowKeyOf(finding: Finding): string {
   const { cause, object, owner, check } = finding;
-  const why = whyOf(finding).replaceAll(/\d+ (?=restarts|pods)/g, "");
-  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), why]);
+  const { log, ...withoutLog } = finding;
+  const why = whyOf(withoutLog).replaceAll(/\d+ (?=restarts|pods)/g, "");
+  const said = log?.line?.isCause ? log.line.text.replaceAll(/\d+/g, "") : "";
+  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), why, said]);
 }
 
 function sharesRow(finding: Finding): boolean {
@@ -192,9 +201,10 @@ export function whyOf(finding: Finding): string {
   return [causeOf(finding), ...(finding.silenceMistakes ?? [])].join("; ");
 }
 
-function causeOf({ message, terminationMessage, causedBy }: Finding): string {
+function causeOf(finding: Finding): string {
+  const { message, causedBy } = finding;
   if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
-  return terminationMessage === undefined ? message : `${message}: ${terminationMessage}`;
+  return withWhatItSaid(finding);
 }
 
 export function statusOf({ state, severity, silencedUntil }: Finding): string {

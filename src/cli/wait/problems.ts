@@ -9,55 +9,67 @@ const ROLLOUT_SECONDS = 30;
 
 interface Lasting {
   readonly check: CheckId;
+  /** From the error on. 0 only if the evidence is certain. */
   readonly afterSeconds: number;
-  /** Defaults to all. */
-  readonly reason?: RegExp;
-  /** The end of the message, after the names. Needed where one reason also covers what a retry can end. */
-  readonly why?: RegExp;
+  /** Default to all. */
+  readonly reasons?: readonly string[];
+  readonly details?: readonly Finding["detail"][];
 }
 
 /** Problems that no retry ends. A full quota, a full cluster, a rate limit and a webhook that does not answer are not among them. */
 const LASTING: readonly Lasting[] = [
-  { check: "image-pull", afterSeconds: 0, reason: /^(?:InvalidImageName|ErrImageNeverPull)$/ },
-  { check: "image-pull", afterSeconds: 0, why: /^it is not (?:found|built for)/ },
-  { check: "image-pull", afterSeconds: ROLLOUT_SECONDS, why: /unauthorized/ },
-  { check: "container-config", afterSeconds: ROLLOUT_SECONDS, reason: /^CreateContainerConfigError$/ },
+  { check: "image-pull", afterSeconds: 0, reasons: ["InvalidImageName", "ErrImageNeverPull"] },
+  { check: "image-pull", afterSeconds: 0, details: ["NotFound", "WrongPlatform"] },
+  { check: "image-pull", afterSeconds: ROLLOUT_SECONDS, details: ["Unauthorized"] },
+  { check: "container-config", afterSeconds: ROLLOUT_SECONDS, details: ["Invalid"] },
   { check: "service-account-missing", afterSeconds: ROLLOUT_SECONDS },
-  { check: "volume-mount", afterSeconds: ROLLOUT_SECONDS, reason: /^VolumeClaimNotFound$/ },
+  { check: "volume-mount", afterSeconds: ROLLOUT_SECONDS, reasons: ["VolumeClaimNotFound"] },
+  { check: "volume-mount", afterSeconds: ROLLOUT_SECONDS, details: ["NotFound"] },
+  { check: "index-failed", afterSeconds: 0 },
+  { check: "failure-not-recorded", afterSeconds: PASSING_SECONDS, reasons: ["PodsEnding"] },
   {
-    check: "volume-mount",
-    afterSeconds: ROLLOUT_SECONDS,
-    why: /(?:secret|configmap) "[^"]*" not found|non-existent \w+ key/,
+    check: "admission-denied",
+    afterSeconds: 0,
+    reasons: ["WebhookDenied", "PolicyDenied", "PodSecurityDenied", "LimitRangeDenied"],
   },
-  { check: "failure-not-recorded", afterSeconds: PASSING_SECONDS, reason: /^PodsEnding$/ },
-  { check: "admission-denied", afterSeconds: 0, reason: /^(?:Webhook|Policy|PodSecurity|LimitRange)Denied$/ },
-  { check: "quota-exceeded", afterSeconds: 0, why: /must specify|more than its limit/ },
-  { check: "kueue-inadmissible", afterSeconds: ROLLOUT_SECONDS, reason: /^(?:QueueNotFound|ExceedsMaxQuota)$/ },
+  { check: "quota-exceeded", afterSeconds: 0, details: ["NeverFits"] },
+  { check: "kueue-inadmissible", afterSeconds: ROLLOUT_SECONDS, reasons: ["QueueNotFound", "ExceedsMaxQuota"] },
 ];
 
-/** Whether `--fail-fast` ends at this finding: its problem is lasting, or has become a warning. */
-export function needsPerson(finding: Finding): boolean {
-  const { check, reason, message, severity, ageSeconds, silencedUntil } = finding;
+/** Their age is that of the pod, because the status of a container does not say since when it has an error. */
+const AGED_BY_POD: ReadonlySet<CheckId> = new Set<CheckId>(["image-pull", "container-config"]);
+
+/**
+ * Whether `--fail-fast` ends at this finding: its problem is lasting, or has become a warning. `seenSeconds` is how long the command has
+ * seen it.
+ */
+export function needsPerson(finding: Finding, seenSeconds: number): boolean {
+  const { check, reason, detail, severity, ageSeconds, silencedUntil } = finding;
   // A slow Job may still succeed.
   if (silencedUntil !== undefined || check === "long-running") return false;
-  if (needsAttention(finding) && severity !== "info") return true;
-  const why = message.slice(message.indexOf(": ") + 2);
+  const isAgedByPod = AGED_BY_POD.has(check);
+  if (needsAttention(finding) && severity !== "info" && (!isAgedByPod || seenSeconds >= ROLLOUT_SECONDS)) return true;
+  const errorSeconds = isAgedByPod ? seenSeconds : (ageSeconds ?? 0);
   return LASTING.some(
     (lasting) =>
       lasting.check === check &&
-      (ageSeconds ?? 0) >= lasting.afterSeconds &&
-      (lasting.reason?.test(reason) ?? true) &&
-      (lasting.why?.test(why) ?? true),
+      errorSeconds >= lasting.afterSeconds &&
+      (lasting.reasons?.includes(reason) ?? true) &&
+      (lasting.details?.includes(detail) ?? true),
   );
 }
 
 /** Whether it is more than a moment in the life of a healthy Job. */
 export function isNotable(finding: Finding): boolean {
-  return finding.state !== "pending" || (finding.ageSeconds ?? 0) >= PASSING_SECONDS || needsPerson(finding);
+  return finding.state !== "pending" || (finding.ageSeconds ?? 0) >= PASSING_SECONDS || needsPerson(finding, 0);
 }
 
 /** Whether a Job that has this finding at the timeout counts as stuck. */
 export function isBlocking(finding: Finding): boolean {
-  // The next attempt may succeed.
-  return finding.state !== "queued" && finding.reason !== "Retrying" && isNotable(finding);
+  return finding.state !== "queued" && !isRetrying(finding) && isNotable(finding);
+}
+
+/** The next attempt may succeed. */
+export function isRetrying({ reason }: Finding): boolean {
+  return reason === "Retrying";
 }

@@ -1,6 +1,6 @@
 import { pluralize } from "../../runtime/base/index.ts";
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import type { Finding } from "../../monitor/findings/index.ts";
+import type { ContainerLog, Finding } from "../../monitor/findings/index.ts";
 import {
   conditionOf,
   finishedSince,
@@ -11,14 +11,23 @@ import {
 } from "../../monitor/objects/index.ts";
 import { formatAge } from "../output.ts";
 import type { AwaitedJob } from "./awaited-jobs.ts";
-import { isNotable } from "./problems.ts";
+import { isNotable, needsPerson } from "./problems.ts";
 
 /** An awaited Job at one moment. */
 export interface JobState extends AwaitedJob {
   readonly pods: readonly DeepReadonly<Pod>[];
   readonly finding: Finding | undefined;
+  /** How long the command has seen this kind of finding. */
+  readonly seenSeconds: number;
+  /** For `--logs`, if it has no finding. */
+  readonly log?: ContainerLog | undefined;
   /** Its state or its pods may be out of date or missing. */
   readonly isUnread: boolean;
+}
+
+/** Whether it has not ended, and has a problem that only a person can fix. */
+export function isStuckForGood({ outcome, finding, seenSeconds, isUnread }: JobState): boolean {
+  return outcome === undefined && !isUnread && finding !== undefined && needsPerson(finding, seenSeconds);
 }
 
 /** A result from this long before the start may be that of an earlier Job with the same name. */

@@ -99,7 +99,7 @@ const result: Stage<Job> = {
 };
 
 /** The checks for a Job that its TTL has removed. */
-export const removedJobOrder: readonly Stage<Job>[] = [result];
+export const removedJobOrder: readonly Stage<Job>[] = [{ ...result, applies: isFinishedJob }];
 
 /**
  * The checks for a Job, from the most certain explanation to the least certain one. `evaluateObject` reports the first finding that is

@@ -70,7 +70,7 @@ export interface Diagnosis {
 
 export interface DoctorOptions extends Pick<
   MonitorOptions,
-  "cluster" | "namespaces" | "watchResources" | "ownerRules" | "profiles" | "targets"
+  "cluster" | "namespaces" | "watchResources" | "ownerRules" | "profiles" | "targets" | "keepLogs"
 > {
   /** The metrics or the API need tokens. Defaults to false. */
   readonly reviewsTokens?: boolean;
@@ -156,6 +156,7 @@ async function* examineTypes(
   const lookups = [
     ...lookupTypes.flatMap((type) => lookupPermissions(type, namespaces, "to explain stuck Jobs")),
     ...lookupPermissions(apiServices, namespaces, "to explain caches that never sync"),
+    ...(options.keepLogs ? logPermissions(namespaces) : []),
   ];
   for (const needed of lookups) yield await access(needed);
   for (const needed of reviewPermissions(options)) yield await access(needed);
@@ -268,6 +269,11 @@ function lookupPermissions(
 ): readonly NeededPermission[] {
   if (!type.namespaced && namespaces.length > 0) return [];
   return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
+}
+
+function logPermissions(namespaces: readonly string[]): readonly NeededPermission[] {
+  const logs = { group: "", resource: "pods/log", namespaced: true };
+  return permissionsFor(logs, namespaces, ["get"]).map((needed) => ({ ...needed, purpose: "to keep logs" }));
 }
 
 function reviewPermissions({ reviewsTokens }: DoctorOptions): readonly NeededPermission[] {

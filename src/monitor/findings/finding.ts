@@ -1,6 +1,7 @@
 import { compareText } from "../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject, Pod } from "../../runtime/kube/index.ts";
 import type { CheckId } from "./check-ids.ts";
+import type { ContainerLog, NoLog } from "./log.ts";
 import type { Since } from "./since.ts";
 import type { AgeThresholds, Severity } from "./thresholds.ts";
 
@@ -13,7 +14,7 @@ export interface NextStep {
 }
 
 /** The result of a check, before its age decides how severe it is. */
-export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log" | "node"> {
+export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log" | "noLog" | "detail" | "node"> {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
@@ -98,13 +99,11 @@ export interface Finding extends FindingCore {
   readonly silenceMistakes?: readonly string[];
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
-  /** Where the log of a failed container is. Only `stalewatch jobs --logs` reads its last `lines`. */
-  readonly log?: {
-    readonly pod: string;
-    readonly container: string;
-    readonly previous: boolean;
-    readonly lines?: readonly string[];
-  };
+  /** The log that matters. Its text is read only on request. */
+  readonly log?: ContainerLog;
+  readonly noLog?: NoLog;
+  /** Tells cases of one `reason` apart, if no retry can end them. */
+  readonly detail?: "NotFound" | "WrongPlatform" | "Unauthorized" | "Invalid" | "NeverFits";
 }
 
 /** The id of the check whose findings of severity `info` are only a reminder. */

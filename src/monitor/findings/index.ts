@@ -4,6 +4,7 @@ export * as changes from "./changes.ts";
 export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
+export * from "./log.ts";
 export { NodeBlame, nodeCause } from "./node-blame.ts";
 export {
   blamesController,

@@ -21,6 +21,8 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly owners?: readonly OwnerName[];
   /** The pods with the name in the request, if it had one. */
   readonly pods?: readonly PodView[];
+  /** The request has asked a sidecar for logs, and it keeps them. */
+  readonly keepsLogs?: true;
 }
 
 export type YoungProblem = Pick<Finding, "object" | "check" | "message">;

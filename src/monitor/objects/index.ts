@@ -1,8 +1,8 @@
 // objects/: what Jobs, pods, CronJobs, leases and owners say about their state.
 // Start with cluster/cluster-view.ts, which is all that a check can read.
-export { memoryClause } from "./causes/containers.ts";
+export { isNodeBusy, memoryClause } from "./causes/containers.ts";
 export { annotationNames } from "./cluster/annotations.ts";
-export { pullProblem } from "./causes/images.ts";
+export { pullDetail, pullProblem } from "./causes/images.ts";
 export { autoscalerRefusal, NO_VICTIMS, withTaints } from "./causes/scheduling.ts";
 export { stepsForCause } from "./causes/steps.ts";
 export {
@@ -153,3 +153,5 @@ export { describeStep } from "./pod/waiting-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
 export { movingLine } from "./job/waiting-line.ts";
+export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
+export { isMissingReference } from "./causes/references.ts";

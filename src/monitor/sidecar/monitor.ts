@@ -1,10 +1,12 @@
 import { type Env, type MetricDefinition, Supervisor, whenAborted } from "../../runtime/base/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
 import { type Feature, Features } from "../answers/index.ts";
 import { controllerMetrics, publishControllers } from "../controllers/index.ts";
 import { cronJobMetrics } from "../cronjobs/index.ts";
 import { jobsMetrics, LiveEvaluation } from "../jobs/index.ts";
 import { headMetrics, lagMetrics } from "../lag/index.ts";
+import { KeptLogs } from "../logs/index.ts";
 import { type Task, WatchedSource } from "../sources/index.ts";
 import { targetMetrics } from "../targets/index.ts";
 import { CacheReport } from "./caches.ts";
@@ -29,6 +31,7 @@ export class ClusterMonitor {
   readonly source: WatchedSource;
   readonly features: Features;
   readonly caches: CacheReport;
+  readonly logs: KeptLogs | undefined;
   readonly #evaluation: LiveEvaluation;
   readonly #tasks: readonly Task[];
 
@@ -48,7 +51,18 @@ export class ClusterMonitor {
     if (only !== "cronJobs") features.useControllers();
     const publish: Task["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));
-    this.#tasks = [...evaluation.tasks, ...source.tasks(), ...cronJobs, ...this.caches.tasks, { run: publish }];
+    this.logs = options.keepLogs ? this.#keepLogs(env) : undefined;
+    const optional = [...cronJobs, ...(this.logs ? [this.logs] : [])];
+    this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
+  }
+
+  #keepLogs({ clock }: Env): KeptLogs {
+    const logs = new KeptLogs(this.options.cluster.transport, clock);
+    const { keepsLogsOf = () => true } = this.options;
+    this.source.follow(resources.pods, ({ type, object }) => {
+      if (type !== "delete" && keepsLogsOf(object)) logs.observe(object);
+    });
+    return logs;
   }
 
   /** Whether the first answer is complete, apart from what cannot be read. */

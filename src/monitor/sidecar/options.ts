@@ -1,3 +1,4 @@
+import type { DeepReadonly, Pod } from "../../runtime/kube/index.ts";
 import type { FeatureOptions } from "../answers/index.ts";
 import type { LiveOptions } from "../jobs/index.ts";
 import { LAG_BUDGET_MS } from "../lag/index.ts";
@@ -16,6 +17,10 @@ export interface MonitorOptions
   readonly targetIntervalMs?: number;
   /** If true, /readyz fails while a cache is stale. Defaults to false. */
   readonly strictReadiness?: boolean;
+  /** Saves the last lines of containers that fail or are stopped, in memory. Defaults to false. */
+  readonly keepLogs?: boolean;
+  /** Defaults to all pods of Jobs. */
+  readonly keepsLogsOf?: (pod: DeepReadonly<Pod>) => boolean;
 }
 
 /** Values of unset options, here and on the command line. */

@@ -3,24 +3,31 @@ import type { Part } from "../../runtime/process/index.ts";
 import { controllerStatus, type Undated } from "../../runtime/status/index.ts";
 import { controllersState, MAX_CONTROLLER_OBJECTS } from "../controllers/index.ts";
 import { cronJobsState } from "../cronjobs/page/index.ts";
-import { isNarrow } from "../jobs/index.ts";
+import type { Finding } from "../findings/index.ts";
+import { isNarrow, type JobsAnswer, type JobsQuery } from "../jobs/index.ts";
 import { type TargetsAnswer, targetView, type TargetView } from "../targets/index.ts";
 import { targetsState } from "../targets/page/index.ts";
 import type { ClusterMonitor } from "./monitor.ts";
 import { cacheChecks } from "./readiness.ts";
 
 /** What the monitor adds to the API, the page and the health checks. */
-export function partsOf({ options, source, features, caches }: ClusterMonitor, clock: Clock): readonly Part[] {
+export function partsOf({ options, source, features, caches, logs }: ClusterMonitor, clock: Clock): readonly Part[] {
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);
+  const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
+    logs ? findings.map((finding) => logs.explain(finding)) : findings;
+  const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
+    // Without a selector or a name, this route has always ignored the namespaces.
+    const answer = features.jobs(isNarrow(query) ? query : { all: query.all === true });
+    return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;
+  };
   return [
     {
       routes: { targets: (): Undated<TargetsAnswer> => ({ targets: targets() }) },
       pageState: () => targetsState(targets()),
     },
     {
-      // Without a selector or a name, this route has always ignored the namespaces.
-      routes: { jobs: (query) => features.jobs(isNarrow(query) ? query : { all: query.all }) },
-      pageState: () => features.useJobs().pageState(features.findings({ areAged: false })),
+      routes: { jobs },
+      pageState: () => features.useJobs().pageState(withKeptLogs(features.findings({ areAged: false }))),
     },
     { ...controllerStatus(caches, clock), readyz: cacheChecks(source, options, clock) },
     {

@@ -48,6 +48,11 @@ export class BoundedMap<K, V> {
   }
 
   /** Does not count as use. */
+  peek(key: K): V | undefined {
+    return this.#entries.get(key);
+  }
+
+  /** Does not count as use. */
   values(): MapIterator<V> {
     return this.#entries.values();
   }

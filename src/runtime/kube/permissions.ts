@@ -32,7 +32,9 @@ export async function deniedVerbs(
   signal?: AbortSignal,
 ): Promise<readonly string[]> {
   const where = namespace === undefined ? {} : { namespace };
-  const reviews = await Promise.all(verbs.map((verb) => client.review({ verb, group, resource, ...where }, signal)));
+  const [type = resource, subresource] = resource.split("/");
+  const what = { group, resource: type, ...(subresource !== undefined && { subresource }) };
+  const reviews = await Promise.all(verbs.map((verb) => client.review({ verb, ...what, ...where }, signal)));
   return verbs.filter((_, index) => !reviews[index]?.allowed);
 }
 

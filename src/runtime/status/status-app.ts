@@ -15,6 +15,7 @@ export type Undated<A extends { readonly at: string }> = Omit<A, "at">;
 interface Query {
   readonly limit: number;
   readonly all: boolean;
+  readonly logs?: boolean;
   readonly namespaces: readonly string[];
   /** A valid label selector. */
   readonly selector?: string | undefined;
@@ -22,7 +23,7 @@ interface Query {
   readonly owner?: string | undefined;
 }
 
-/** Called for every request, with the values of `?limit=`, `?all`, `?namespace=`, `?selector=`, `?name=` and `?owner=`. */
+/** Called for every request, with the values of `?limit=`, `?all`, `?logs`, `?namespace=`, `?selector=`, `?name=` and `?owner=`. */
 export type Routes = Readonly<Record<string, (query: Query) => object>>;
 
 /** What a part of a process adds to the API and the page. */
@@ -77,7 +78,7 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
         if (limit === undefined) {
           return sendError(response, 400, "BAD_QUERY", `limit must be an integer from 0 to ${MAX_LIMIT}`);
         }
-        const all = queryValues(request, "all").some((value) => value !== "false");
+        const isSet = (key: string): boolean => queryValues(request, key).some((value) => value !== "false");
         const namespaces = queryValues(request, "namespace");
         const [selector, name, owner] = ["selector", "name", "owner"].map((key) => queryValues(request, key).at(-1));
         try {
@@ -85,7 +86,7 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
         } catch (error) {
           return sendError(response, 400, "BAD_QUERY", messageOf(error));
         }
-        const query = { limit, all, namespaces, selector, name, owner };
+        const query = { limit, all: isSet("all"), logs: isSet("logs"), namespaces, selector, name, owner };
         await pages.send(request, response, JSON.stringify([path, query]), () => {
           const json = JSON.stringify({
             at: new Date(clock.now()).toISOString(),

@@ -310,13 +310,8 @@ describe("the events of a deleted pod", () => {
 describe("stalewatch jobs", () => {
   it.each([
     ["reads no log by default", [], 200, /--tail=50\n\n0 of 1/],
-    [
-      "prints the log with --logs",
-      ["--logs"],
-      200,
-      /Log of default\/a-x, container main:\n {2}first\n {2}\\x1b\[2Jlast\n/,
-    ],
-    ["warns if it may not read the log", ["--logs"], 403, /^warning: .* permission to get pods\/log\n[^]*job-failed/],
+    ["prints the log with --logs", ["--logs"], 200, /Log of default\/a-x, container main:\n {2}first\n {2}last\n/],
+    ["says so if it may not read the log", ["--logs"], 403, /^note: .* permission to get pods\/log\n[^]*job-failed/],
   ])("%s", async (_, flags, logStatus, expected) => {
     await start("a", WITH_MESSAGE);
     await finish("a");

@@ -1,12 +1,14 @@
 // Runs each step that changes something as it is printed, and checks what it promises.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { changes, type NextStep } from "../../../src/monitor/findings/index.ts";
 import type { KubeObject } from "../../../src/runtime/kube/index.ts";
-import { eventually, type Json } from "../harness/index.ts";
+import { eventually, type Json, stalewatch } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { runAsPrinted } from "./faults/printed.ts";
-import { container, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
+import { container, type JobDraft, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
 
 type Scenario = (namespace: NodeNamespace) => Promise<void>;
 
@@ -28,14 +30,26 @@ function createCronJob({ batch }: NodeNamespace, spec: object = {}): Promise<Jso
   return node().raw.post(`${batch}/cronjobs`, { metadata: { name: "work" }, spec: { ...usual, ...spec } });
 }
 
-/** For a step whose result is a field of the CronJob. What its controller then does is Kubernetes' own promise. */
-function setsInCronJob(change: (cronJob: KubeObject) => NextStep, before: object, after: object): Scenario {
-  return async (namespace) => {
-    const cronJob = await createCronJob(namespace, before);
-    expect(cronJob).not.toMatchObject(after);
-    await run(change, cronJob);
-    expect(await node().raw.get(`${namespace.batch}/cronjobs/work`)).toMatchObject(after);
-  };
+/** Makes the last yearly run due, which the CronJob controller then starts if it may. */
+async function makeDue({ batch }: NodeNamespace): Promise<void> {
+  const lastScheduleTime = "2020-01-01T00:00:00Z";
+  await node().raw.patch(`${batch}/cronjobs/work/status`, { status: { lastScheduleTime } });
+}
+
+async function expectEvent(namespace: NodeNamespace, reason: string): Promise<void> {
+  const isThere = async (): Promise<boolean> => (await namespace.events()).some((event) => event["reason"] === reason);
+  await eventually(`there is an event ${reason}`, isThere, PATIENCE);
+}
+
+async function expectJobs(namespace: NodeNamespace, ends: string): Promise<void> {
+  await eventually(`the Jobs are ${ends}`, async () => (await namespace.jobs()).map(endOf).join() === ends, PATIENCE);
+}
+
+/** A Job that the CronJob counts as one of its runs. */
+function createRun(namespace: NodeNamespace, cronJob: Json, name: string, draft: JobDraft): Promise<Json> {
+  const { uid } = cronJob.metadata;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name: "work", uid, controller: true }];
+  return namespace.createJob(name, { ...draft, metadata: { ownerReferences } });
 }
 
 /** Kueue does not run here, so only the object shows the result. */
@@ -85,11 +99,7 @@ const scenarios: Record<string, Scenario> = {
   },
   async resumeJob(namespace) {
     await run(changes.resumeJob, await namespace.createJob("work", { spec: { suspend: true } }));
-    await eventually(
-      "the Job is complete",
-      async () => (await namespace.jobs()).map(endOf).join() === "Complete",
-      PATIENCE,
-    );
+    await expectJobs(namespace, "Complete");
   },
   async protectPods(namespace) {
     const { job, pod } = await running(namespace);
@@ -122,31 +132,79 @@ const scenarios: Record<string, Scenario> = {
   },
   async runByHand(namespace) {
     await run(changes.runByHand, await createCronJob(namespace), "Start a run.");
-    await eventually(
-      "the Job is complete",
-      async () => (await namespace.jobs()).map(endOf).join() === "Complete",
-      PATIENCE,
-    );
+    await expectJobs(namespace, "Complete");
   },
-  suspendCronJob: setsInCronJob(changes.suspendCronJob, {}, { spec: { suspend: true } }),
-  resumeCronJob: setsInCronJob(changes.resumeCronJob, { suspend: true }, { spec: { suspend: false } }),
-  forbidOverlap: setsInCronJob(
-    changes.forbidOverlap,
-    { concurrencyPolicy: "Replace" },
-    { spec: { concurrencyPolicy: "Forbid" } },
-  ),
-  keepFailedJob: setsInCronJob(
-    changes.keepFailedJob,
-    { failedJobsHistoryLimit: 0 },
-    { spec: { failedJobsHistoryLimit: 1 } },
-  ),
-  setStartingDeadline: setsInCronJob(changes.setStartingDeadline, {}, { spec: { startingDeadlineSeconds: 600 } }),
-  touchCronJob: setsInCronJob(changes.touchCronJob, {}, { metadata: { annotations: { reconcile: "now" } } }),
-  setSucceedWithin: setsInCronJob(
-    (cronJob) => changes.setSucceedWithin(cronJob, "stalewatch.dev/succeed-within"),
-    {},
-    { metadata: { annotations: { "stalewatch.dev/succeed-within": "26h" } } },
-  ),
+  async suspendCronJob(namespace) {
+    const cronJob = await createCronJob(namespace);
+    await run(changes.suspendCronJob, cronJob);
+    await makeDue(namespace);
+    // The controller has seen the due run by the time it notices this later Job.
+    await createRun(namespace, cronJob, "later", { script: WORKS });
+    await expectEvent(namespace, "UnexpectedJob");
+    expect(await namespace.jobs()).toHaveLength(1);
+  },
+  async resumeCronJob(namespace) {
+    const cronJob = await createCronJob(namespace, { suspend: true });
+    await makeDue(namespace);
+    await run(changes.resumeCronJob, cronJob);
+    await expectJobs(namespace, "Complete");
+  },
+  async forbidOverlap(namespace) {
+    const jobTemplate = { spec: jobSpecOf({ script: WORKS }) };
+    const cronJob = await createCronJob(namespace, { concurrencyPolicy: "Replace", jobTemplate });
+    await makeDue(namespace);
+    const { uid } = (await namespace.podIn("Running")).metadata;
+    await run(changes.forbidOverlap, cronJob);
+    await makeDue(namespace);
+    await expectEvent(namespace, "JobAlreadyActive");
+    expect(await namespace.pods()).toMatchObject([{ metadata: { uid }, status: { phase: "Running" } }]);
+  },
+  async keepFailedJob(namespace) {
+    const cronJob = await createCronJob(namespace, { failedJobsHistoryLimit: 0 });
+    await run(changes.keepFailedJob, cronJob);
+    const fails = { script: "exit 1", spec: { backoffLimit: 0 } };
+    await createRun(namespace, cronJob, "first", fails);
+    await expectJobs(namespace, "Failed");
+    await createRun(namespace, cronJob, "second", fails);
+    await expectEvent(namespace, "SuccessfulDelete");
+    expect(await namespace.jobs()).toMatchObject([{ metadata: { name: "second" } }]);
+  },
+  async setStartingDeadline(namespace) {
+    // Its last run was due about half an hour ago, and about 50,000 before it.
+    const schedule = `${(new Date().getUTCMinutes() + 30) % 60} * * * *`;
+    const cronJob = await createCronJob(namespace, { schedule, timeZone: "UTC" });
+    await run(changes.setStartingDeadline, cronJob);
+    await makeDue(namespace);
+    await createRun(namespace, cronJob, "later", { script: WORKS });
+    await expectEvent(namespace, "UnexpectedJob");
+    expect(await namespace.jobs()).toHaveLength(1);
+    expect((await namespace.events()).map((event) => event["reason"])).not.toContain("TooManyMissedTimes");
+  },
+  async touchCronJob(namespace) {
+    // The controller repeats this event in each reconcile.
+    const cronJob = await createCronJob(namespace, { suspend: true });
+    await createRun(namespace, cronJob, "foreign", { pod: { schedulerName: "none" } });
+    const reconciles = async (): Promise<number> =>
+      (await namespace.events()).find((event) => event["reason"] === "UnexpectedJob")?.["count"] ?? 0;
+    await namespace.podIn("Pending");
+    const before = await eventually("it is reconciled", reconciles, PATIENCE);
+    await run(changes.touchCronJob, cronJob);
+    await eventually("it is reconciled again", async () => (await reconciles()) > before, PATIENCE);
+  },
+  async setSucceedWithin(namespace) {
+    const cronJob = await createCronJob(namespace, {
+      schedule: `0 0 1 ${((new Date().getUTCMonth() + 6) % 12) + 1} *`,
+    });
+    const dump = join(node().directory, "succeed-within.json");
+    const checksAfterTwoDays = async (): Promise<string> => {
+      writeFileSync(dump, JSON.stringify(await node().raw.get(`${namespace.batch}/cronjobs`)));
+      const at = new Date(Date.now() + 48 * 3_600_000).toISOString();
+      return (await stalewatch("jobs", "-f", dump, `--at=${at}`)).stdout;
+    };
+    expect(await checksAfterTwoDays()).not.toContain("success-overdue");
+    await run(changes.setSucceedWithin, cronJob, "stalewatch.dev/succeed-within");
+    expect(await checksAfterTwoDays()).toContain("success-overdue");
+  },
   async activateWorkload(namespace) {
     const { workload, path } = await createWorkload(namespace);
     await run(changes.activateWorkload, workload);

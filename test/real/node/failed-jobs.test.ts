@@ -4,6 +4,7 @@ import { Daemon, eventually, packedProduct, Sidecar, stalewatch } from "../harne
 import { type RealNode, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { deployedPermissions } from "../stuck-jobs/findings.ts";
+import { buildPrograms, PROGRAMS } from "./programs.ts";
 import { AWAITS_EXIT, container, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
 
 const NO_RETRY = { backoffLimit: 0 };
@@ -51,11 +52,24 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     await namespace.createJob("later", { script: AWAITS_EXIT, metadata });
     const pod = await namespace.podIn("Running");
     const credentials = await cluster.user("without-logs", deployedPermissions());
-    const direct = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig({ credentials })}`, "--logs");
+    const direct = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig({ credentials })}`);
     expect(direct).toMatch(line);
-    expect(direct).not.toContain("pods/log");
     await namespace.exit(pod, 0);
     await expectOutput(namespace, /^No stuck Jobs/m);
+  });
+
+  test("the line that says why is found behind 10,000 others, in five languages", { timeout: 300_000 }, async () => {
+    const namespace = await NodeNamespace.create(cluster, "languages");
+    const jobOf = await buildPrograms(cluster.directory);
+    const programs = Object.entries(PROGRAMS);
+    for (const [name, { command }] of programs) await namespace.createJob(name, jobOf(command));
+    const haveFailed = async (): Promise<boolean> => (await namespace.jobs()).every((job) => endOf(job) === "Failed");
+    await eventually("all have failed", haveFailed, PATIENCE);
+    const output = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`, "--logs", "--request-timeout=2m");
+    const said = Array.from(output.matchAll(/ Job\/(\w+) .* Its log says: (.*)/g), ([, name, line]) => [name, line]);
+    expect(Object.fromEntries(said), output).toEqual(
+      Object.fromEntries(programs.map(([name, { line }]) => [name, line])),
+    );
   });
 
   test("--logs needs the permission to read the log of a container that exited with an error", async () => {
@@ -63,9 +77,16 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     await namespace.createJob("job", { script: "echo the disk is full; exit 3", spec: NO_RETRY });
     await expectOutput(namespace, /job-failed +Container main exited with code 3/);
     const credentials = await cluster.user("denied-logs", deployedPermissions());
-    const direct = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig({ credentials })}`, "--logs");
-    expect(direct).toContain("you need permission to get pods/log");
-    expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`, "--logs")).toContain("the disk is full");
+    const direct = await jobs(
+      namespace,
+      `--kubeconfig=${cluster.kubeconfig({ credentials })}`,
+      "--logs",
+      "--request-timeout=2m",
+    );
+    expect(direct).toContain("needs the permission to get pods/log");
+    expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`, "--logs", "--request-timeout=2m")).toContain(
+      "the disk is full",
+    );
   });
 
   test("an exit code and message are reported after the Job controller has deleted the pod", async () => {

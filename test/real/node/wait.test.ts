@@ -1,11 +1,11 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { beforeAll, describe, test } from "vitest";
 import { parse } from "yaml";
 import { codeBlocks, read } from "../../docs/markdown.ts";
-import { eventually, packedProduct } from "../harness/index.ts";
+import { eventually } from "../harness/index.ts";
 import { BUSYBOX, type RealNode, useNode } from "../harness/node/index.ts";
-import { type JobDraft, NodeNamespace, PATIENCE } from "./node-namespace.ts";
+import { FATAL } from "./faults/fault.ts";
+import { type JobDraft, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
+import { installRelease, startWait as startWith } from "./wait-process.ts";
 
 const USER = "pipeline";
 const RBAC = "rbac.authorization.k8s.io";
@@ -35,31 +35,17 @@ async function createNamespace(namespace: string): Promise<NodeNamespace> {
 
 /** Starts the installed command, with the namespace in its context. */
 function startWait({ name: namespace }: NodeNamespace, ...flags: readonly string[]) {
-  const env = { KUBECONFIG: cluster.kubeconfig({ credentials, namespace }) };
-  const args = [packedProduct().bin, "wait", "job/migrate", "--request-timeout=2m", ...flags];
-  const child = spawn(process.execPath, args, { env });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (data: Buffer) => (output += data.toString()));
-  const closed = once(child, "close");
-  return {
-    child,
-    printed: (step: string) => eventually(`wait prints "${step}"`, () => output.includes(step), PATIENCE),
-    async result() {
-      await closed;
-      return { exit: child.exitCode ?? child.signalCode, output };
-    },
-    [Symbol.dispose]: () => void child.kill("SIGKILL"),
-  };
+  return startWith(cluster.kubeconfig({ credentials, namespace }), "job/migrate", ...flags);
 }
 
-describe("stalewatch wait with a Role in one namespace", () => {
+describe("stalewatch wait", () => {
   const node = useNode();
   beforeAll(() => {
     cluster = node();
     credentials = cluster.authority.issue(USER);
   });
 
-  describe("ends", { concurrent: true, timeout: 300_000 }, () => {
+  describe("with a Role in one namespace ends", { concurrent: true, timeout: 300_000 }, () => {
     // First, because the checks read the Events of a Job only after 30 s.
     test("with 10 at a quota that no pod fits", async ({ expect }) => {
       const namespace = await createNamespace("quota");
@@ -132,6 +118,59 @@ describe("stalewatch wait with a Role in one namespace", () => {
       await wait.printed("not created yet");
       wait.child.kill("SIGINT");
       expect(await wait.result()).toEqual({ exit: "SIGINT", output: expect.stringContaining("interrupted") });
+    });
+  });
+
+  describe("around Helm", { concurrent: true, timeout: 300_000 }, () => {
+    test("fails the release at a hook with a missing tag, and the next upgrade works", async ({ expect }) => {
+      const release = await installRelease(await NodeNamespace.create(cluster, "helm-tag"));
+      release.setHook({ main: { image: `${BUSYBOX}:v9` } });
+      using wait = release.upgrade(["--fail-fast"]);
+      const output = expect.stringMatching(/Why: .*busybox:v9 .* not found in the registry[^]*migrate is blocked\.\n$/);
+      expect(await wait.result()).toEqual({ exit: 10, output });
+      expect(await release.status()).toBe("failed");
+      release.setHook({});
+      using next = release.upgrade(["--fail-fast"]);
+      expect(await next.result()).toEqual({ exit: 0, output: expect.stringContaining("job/migrate: succeeded") });
+      expect(await release.status()).toBe("deployed");
+    });
+
+    test("explains a hook that hook-failed deletes", async ({ expect }) => {
+      const namespace = await NodeNamespace.create(cluster, "helm-deleted");
+      const release = await installRelease(namespace);
+      // The log of the first attempt is there for ten seconds.
+      release.setHook({ script: FATAL, spec: { backoffLimit: 1 } }, "hook-failed");
+      using wait = release.upgrade(["--logs"]);
+      const output = expect.stringMatching(
+        /job-failed.*\n.*\n +Why: .*exited with code 1 .* Its log says: FATAL: password/,
+      );
+      expect(await wait.result()).toEqual({ exit: 1, output });
+      expect(await namespace.jobs()).toEqual([]);
+    });
+
+    test("ends with Helm if the chart has no hook, or if Helm fails before it", async ({ expect }) => {
+      const release = await installRelease(await NodeNamespace.create(cluster, "helm-none"));
+      using plain = release.upgrade(["--fail-fast"]);
+      expect(await plain.result()).toEqual({
+        exit: 0,
+        output: expect.stringContaining("saw no new Job in namespace helm-none"),
+      });
+      release.setHook({});
+      using wrong = release.upgrade(["--fail-fast"], "--values=missing.yaml");
+      expect(await wrong.result()).toEqual({
+        exit: 1,
+        output: expect.stringMatching(/missing.yaml[^]*saw no new Job/),
+      });
+    });
+
+    test("passes on Ctrl-C, and waits until Helm has failed the release", async ({ expect }) => {
+      const release = await installRelease(await NodeNamespace.create(cluster, "helm-interrupted"));
+      release.setHook({ script: WORKS });
+      using wait = release.upgrade([]);
+      await wait.printed("job/migrate: running");
+      wait.child.kill("SIGINT");
+      expect(await wait.result()).toEqual({ exit: 1, output: expect.stringMatching(/cancel[^]*has not finished yet/) });
+      expect(await release.status()).toBe("failed");
     });
   });
 });

@@ -27,6 +27,7 @@ import {
   type OverdueRun,
   overdueRun,
   presentFacts,
+  runningLogIn,
 } from "../../objects/index.ts";
 
 const info: CheckInfo = {
@@ -118,6 +119,7 @@ export const runBlockedJob: Check<Job> = {
         `${nameOf("CronJob", cronJob)}: concurrencyPolicy Forbid, a run was due at ${rfc3339(overdue.since.sinceMs)}`,
       ],
       next: stepsForRunning(job),
+      ...runningLogIn(cluster.podsOf(job.metadata.uid)),
     };
   },
 };

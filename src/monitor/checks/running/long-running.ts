@@ -9,7 +9,7 @@ import {
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
-import { type ClusterView, historyAround, lastCrashIn, namePrefixOf } from "../../objects/index.ts";
+import { type ClusterView, historyAround, lastCrashIn, namePrefixOf, runningLogIn } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
 /** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
@@ -74,6 +74,7 @@ export const longRunning: Check<Job> = {
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
         `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
       ],
+      ...(crash?.log ? { log: crash.log } : runningLogIn(cluster.podsOf(job.metadata.uid))),
       next: [
         ...(crash?.next ?? []),
         readLog(job),

@@ -19,6 +19,8 @@ import {
   type FailedRun,
   hasEnded,
   isLeaving,
+  mainContainerOf,
+  unfinishedLog,
   podStart,
   wordsAboutExit,
 } from "../../objects/index.ts";
@@ -79,7 +81,14 @@ export const sidecarNotExiting: Check<Job> = {
       ),
     };
     if (first.mayWork)
-      return { ...facts, reason: "ContainerRunning", thresholds: MAY_WORK, isNormalWhileYoung: true, next: [readLog] };
+      return {
+        ...facts,
+        reason: "ContainerRunning",
+        thresholds: MAY_WORK,
+        isNormalWhileYoung: true,
+        next: [readLog],
+        log: unfinishedLog(pod, sidecar),
+      };
     return {
       ...facts,
       reason: failed ? "ContainerFailed" : "SidecarRunning",
@@ -100,9 +109,6 @@ export const sidecarNotExiting: Check<Job> = {
 };
 
 const CONTAINER_STATES = '{range .status.containerStatuses[*]}{.name}{" "}{.state}{"\\n"}{end}';
-
-/** Whole words in the names of containers that are put before the main one. */
-const SIDECAR_NAME = /(?:^|-)(?:proxy|sidecar|agent|envoy|daprd)(?:-|$)/;
 
 interface PodWithSidecar extends Since {
   readonly pod: DeepReadonly<Pod>;
@@ -130,11 +136,11 @@ function podWithSidecar(pod: DeepReadonly<Pod>): PodWithSidecar | undefined {
       ? { pod, container: name, exit: exitOf(pod, name, state.terminated), previous: false }
       : [],
   );
-  const main = pod.spec.containers?.find(({ name }) => !SIDECAR_NAME.test(name));
+  const main = mainContainerOf(pod);
   return {
     pod,
     failed,
-    mayWork: !failed && running.some(({ name }) => name === main?.name),
+    mayWork: !failed && running.some(({ name }) => name === main),
     finished: finished.map(({ name }) => name),
     running: running.map(({ name }) => name),
     ...since,

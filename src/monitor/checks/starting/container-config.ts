@@ -1,6 +1,6 @@
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { stepsForCause, waitingContainers, waitingLine } from "../../objects/index.ts";
+import { isNodeBusy, stepsForCause, waitingContainers, waitingLine } from "../../objects/index.ts";
 import { firstLines, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
 
 const REASONS = {
@@ -38,6 +38,7 @@ export const containerConfig: Check<Job> = {
     return {
       reason: first.reason,
       ...sinceIn(first),
+      ...(first.reason === "CreateContainerConfigError" && !isNodeBusy(first.message) && { detail: "Invalid" }),
       message: `Container ${first.container} cannot be created${first.message && `: ${quoted(first.message)}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),

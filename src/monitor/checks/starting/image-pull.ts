@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import {
   changes,
@@ -14,6 +15,7 @@ import {
   cronJobOf,
   gistOf,
   lookupFrom,
+  pullDetail,
   pullProblem,
   stepsForCause,
   storyOf,
@@ -80,6 +82,7 @@ export const imagePull: Check<Job> = {
       reason: first.reason,
       ...sinceIn(first),
       untilMs: lookupMs,
+      ...omitUndefined({ detail: pullDetail(words) }),
       message: `Image ${first.image} cannot be pulled${why && `: ${why}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),

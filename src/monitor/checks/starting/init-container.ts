@@ -31,6 +31,7 @@ import {
   podStart,
   stepAfterKill,
   storyOf,
+  unfinishedLog,
   wordsAboutExit,
 } from "../../objects/index.ts";
 
@@ -88,7 +89,7 @@ export const initContainer: Check<Job> = {
 
 function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView): ExitExplanation {
   const { name } = pod.metadata;
-  const log = { text: "Read the log of the init container.", command: kubectl(pod)`logs ${name} -c ${status.name}` };
+  const read = { text: "Read the log of the init container.", command: kubectl(pod)`logs ${name} -c ${status.name}` };
   const isProbed = reason === "SidecarNotStarted" && containerOf(pod, status.name)?.startupProbe !== undefined;
   const failure =
     isProbed &&
@@ -96,9 +97,10 @@ function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView)
       ({ step, container }) => step === "probes" && container === status.name,
     );
   const probe = failure && stepAfterKill(pod, name, failure.message);
+  const log = unfinishedLog(pod, status.name);
   return probe
-    ? { what: "fails its startup probe", next: [probe, log] }
-    : { what: "", next: [log, readEvents("Pod", pod)] };
+    ? { what: "fails its startup probe", next: [probe, read], log }
+    : { what: "", next: [read, readEvents("Pod", pod)], log };
 }
 
 const PROBLEMS = {

@@ -5,6 +5,7 @@ import {
   type ClusterView,
   eventLine,
   gistOf,
+  isMissingReference,
   lookupFrom,
   memoryClause,
   podStart,
@@ -101,6 +102,7 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   return {
     reason: isAttaching ? reason : "FailedMount",
     ...since,
+    ...(isMissingReference(message) && { detail: "NotFound" }),
     ...(first && { untilMs: first.sinceMs }),
     message: `A volume cannot be ${isAttaching ? "attached" : "mounted"}${memoryClause(oldest.pod)}: ${gistOf(message)}`,
     pods: starting.map(({ pod }) => pod),

@@ -46,6 +46,7 @@ export const quotaExceeded: Check<Job> = {
     return {
       reason: "QuotaDenied",
       ...rejectionFacts(rejection),
+      ...((Boolean(required) || isUnused(rejection.words)) && { detail: "NeverFits" }),
       ...(takesTurns(job) && { thresholds: infoAfter(WARNING_MS) }),
       message: `${missingPodsClause(job)}ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
@@ -60,10 +61,16 @@ function takesTurns({ spec, status }: DeepReadonly<Job>): boolean {
   return (status.active ?? 0) > 0 && (completionMode !== "Indexed" || parallelism < completions);
 }
 
+const USAGE = /used: (\S+), limited: (\S+)/;
+
 /** Omits the usage, which changes with every other pod of the namespace. */
 function shortage(words: string): string {
-  const [, used, limited] = /used: (\S+), limited: (\S+)/.exec(words) ?? [];
-  if (used === undefined) return words;
-  const isUnused = used.split(",").every((usage) => usage.endsWith("=0"));
-  return isUnused ? `each needs more than its limit of ${limited}` : `it is full, with a limit of ${limited}`;
+  const limited = USAGE.exec(words)?.[2];
+  if (limited === undefined) return words;
+  return isUnused(words) ? `each needs more than its limit of ${limited}` : `it is full, with a limit of ${limited}`;
+}
+
+function isUnused(words: string): boolean {
+  const used = USAGE.exec(words)?.[1];
+  return used?.split(",").every((usage) => usage.endsWith("=0")) === true;
 }

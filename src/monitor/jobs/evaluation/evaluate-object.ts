@@ -217,7 +217,8 @@ function findingOf<T extends KubeObject>(
       ...silence.mistakes,
     ],
     next: raw.next,
-    ...omitUndefined({ cause: raw.cause, node: raw.node, terminationMessage: raw.terminationMessage, log: raw.log }),
+    ...omitUndefined({ cause: raw.cause, node: raw.node, detail: raw.detail }),
+    ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...silenceFields(silence),
   };
 }

@@ -33,6 +33,8 @@ export interface CheckOptions {
 }
 
 export interface EvaluatorOptions extends CheckOptions {
+  /** The failure of a Job also counts after a user or a tool has deleted it. Defaults to false. */
+  readonly keepsDeletedFailures?: boolean | undefined;
   /** Where checks read other objects. */
   readonly objects: ObjectReader;
   readonly findings: Findings;
@@ -56,7 +58,7 @@ export interface EvaluatorOptions extends CheckOptions {
 export class Evaluator {
   readonly type: EvaluatedType;
   /** Empty unless the type is Job. */
-  readonly runs: RunMemory = new RunMemory();
+  readonly runs: RunMemory;
   readonly #options: EvaluatorOptions;
   readonly #findings: TypeFindings;
   readonly #dependencies: Dependencies = new Dependencies();
@@ -66,6 +68,7 @@ export class Evaluator {
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
+    this.runs = new RunMemory(options.keepsDeletedFailures);
     this.#options = options;
     this.#findings = options.findings.of(type.resource);
   }

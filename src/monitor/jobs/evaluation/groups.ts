@@ -11,7 +11,7 @@ import {
   OwnerDiscovery,
   type WatchedSource,
 } from "../../sources/index.ts";
-import type { CheckOptions } from "./evaluator.ts";
+import type { CheckOptions, EvaluatorOptions } from "./evaluator.ts";
 import type { FindingLog } from "./finding-log.ts";
 import type { LookupReader } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
@@ -19,7 +19,8 @@ import type { OwnerLabels } from "./owner-labels.ts";
 import { EvaluationControllers } from "./reconcilers.ts";
 import type { SavedStates } from "./saved-states.ts";
 
-export interface LiveOptions extends Partial<OwnerOptions>, CheckOptions {
+export interface LiveOptions
+  extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
   readonly syncPeriodMs?: number;
   /** Number of Jobs that are evaluated concurrently. */
   readonly concurrency?: number;
@@ -67,6 +68,7 @@ export function jobsEvaluators(
       nameOf: (plural) => (everywhere.length > 1 ? controllerName(plural, namespace ?? "", index) : plural),
       ownerRules,
       cronTimeZone: options.cronTimeZone,
+      keepsDeletedFailures: options.keepsDeletedFailures,
       onJob: (job) => owners?.observe(job),
       onEvaluated(before, after) {
         findingLog.evaluated(before, after);

@@ -38,7 +38,7 @@ const NextThreshold: Interval<"NextThreshold"> = defineInterval({
   duration: "1m",
 });
 
-export interface EvaluationControllersOptions extends CheckOptions {
+export interface EvaluationControllersOptions extends CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
   readonly findings: Findings;
   readonly lookups: LookupReader;
   readonly onEvaluated?: EvaluatorOptions["onEvaluated"];
@@ -155,6 +155,7 @@ export class EvaluationControllers {
       findings,
       thresholds,
       cronTimeZone: this.#options.cronTimeZone,
+      keepsDeletedFailures: this.#options.keepsDeletedFailures,
       ...omitUndefined({ onEvaluated }),
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),

@@ -84,6 +84,13 @@ export class RunMemory {
     MAX_KEPT,
   );
 
+  readonly #keepsDeleted: boolean;
+
+  /** With `keepsDeleted`, it treats each deletion of a failed Job like one by its TTL. */
+  constructor(keepsDeleted: boolean = false) {
+    this.#keepsDeleted = keepsDeleted;
+  }
+
   observePod(pod: DeepReadonly<Pod>): void {
     const failure = failureOf(pod);
     const job = failure && controllerOf(pod)?.uid;
@@ -121,8 +128,8 @@ export class RunMemory {
     }
     if (kept && createdMs(kept.job) > createdMs(job)) return undefined;
     this.#kept.delete(key);
-    const hasTtl = job.spec.ttlSecondsAfterFinished !== undefined;
-    const failedMs = hasTtl && conditionOf(job, "Failed") ? finishedSince(job)?.sinceMs : undefined;
+    const isKept = this.#keepsDeleted || job.spec.ttlSecondsAfterFinished !== undefined;
+    const failedMs = isKept && conditionOf(job, "Failed") ? finishedSince(job)?.sinceMs : undefined;
     if (failedMs === undefined) return undefined;
     this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + WITHOUT_OWNER_MS });
     const [oldest] = this.#kept.size > MAX_KEPT ? this.#kept.keys() : [];
@@ -175,7 +182,7 @@ export class RunMemory {
     const { metadata } = kept.job;
     if (!isDeleting(kept.job)) kept.job = { ...kept.job, metadata: { ...metadata, deletionTimestamp: rfc3339(now) } };
     const { job, untilMs } = kept;
-    if (!isRemovedByTtl(job)) return undefined;
+    if (!this.#keepsDeleted && !isRemovedByTtl(job)) return undefined;
     const owner = ownerOf(job, cluster);
     if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs };
     // A lookup of a CronJob says when it is deleted, and may be unanswered for a while.

@@ -16,7 +16,7 @@ import {
   type Tone,
   type View,
 } from "../../../runtime/status/page/index.ts";
-import type { Problem, ProblemList } from "../../findings/page/index.ts";
+import { logSentence, type Problem, type ProblemList, WHY_NO_LOG } from "../../findings/page/index.ts";
 import type { JobsPage as Page } from "./state.ts";
 
 /** Rows of a list on the first page. A link leads to all of them. */
@@ -68,12 +68,12 @@ export function openLink(view: View, { id }: Problem, text: string, classes = ""
 }
 
 function row(page: Page, problem: Problem): Html {
-  const { check, severity, message, since, next, silencedUntil } = problem.finding;
+  const { check, severity, message, log, since, next, silencedUntil } = problem.finding;
   const first = next[0]?.command;
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
     <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, titleOf(problem))}
       <span class="where">${whereOf(problem)}${silencedUntil && ", silenced"}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
-      <p class="what">${message}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
+      <p class="what">${message}${log?.line && `. ${logSentence(log.line)}`}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
     ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${titleOf(problem)}">${icon("copy")}</button>`}</li>`;
 }
@@ -137,9 +137,11 @@ export function failedList(page: Page, answered?: Problem): Content {
 
 function failures(page: Page, problems: readonly Problem[]): Content {
   const items = problems.map((problem) => {
-    const { since, message, terminationMessage, next } = problem.finding;
+    const { since, message, terminationMessage, log, next } = problem.finding;
+    const line = log?.line && logSentence(log.line);
+    const said = log?.line?.isCause ? line : (terminationMessage ?? line);
     return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, titleOf(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
-      <span class="under">${message}, in ${namespacesOf(problem)}</span>${terminationMessage && html`<code class="said">${terminationMessage}</code>`}</li>`;
+      <span class="under">${message}, in ${namespacesOf(problem)}</span>${said && html`<code class="said">${said}</code>`}</li>`;
   });
   return items.length > 0 && html`<ul class="notes">${items}</ul>`;
 }
@@ -165,7 +167,7 @@ export function detail(page: Page, problem: Problem): Html {
 }
 
 function explanation(page: Page, problem: Problem): Html {
-  const { check, owner, message, terminationMessage, next, evidence, silencedUntil } = problem.finding;
+  const { check, owner, message, terminationMessage, log, next, evidence, silencedUntil } = problem.finding;
   const info = page.state.findings.checks[check];
   const facts = {
     Namespace: namespacesOf(problem),
@@ -180,6 +182,7 @@ function explanation(page: Page, problem: Problem): Html {
   const parts = {
     "Next steps": html`<ol class="steps">${next.map((step) => html`<li><div><p>${step.text}</p>${command(step.command)}</div></li>`)}</ol>`,
     "Termination message": terminationMessage && html`<code>${terminationMessage}</code>`,
+    Log: logOf(problem),
     Timeline: timeline(page, problem),
     "Objects with this cause":
       members.length > 0 &&
@@ -188,9 +191,15 @@ function explanation(page: Page, problem: Problem): Html {
     "Why it happens": html`<p>${withCode(info?.explanation)}</p><p class="after">Healthy case: ${withCode(info?.healthyCase)}</p>
       <div class="next"><p>Read how to fix it.</p>${command(`stalewatch explain ${check}`)}</div>`,
   };
-  return html`<p class="why">${message}</p>
+  return html`<p class="why">${message}${log?.line && `. ${logSentence(log.line)}`}</p>
     <dl class="facts">${Object.entries(facts).map(([name, value]) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     ${Object.entries(parts).map(([title, content]) => content && html`<section><h2>${title}</h2>${content}</section>`)}`;
+}
+
+function logOf({ finding: { log, noLog } }: Problem): Content {
+  if (noLog) return html`<p>There is none: ${WHY_NO_LOG[noLog]}.</p>`;
+  if (!log?.lines) return false;
+  return html`<p>The end of container ${log.container} in pod ${log.pod}:</p><pre class="log">${log.lines.join("\n") || "<empty>"}</pre>`;
 }
 
 function withCode(markdown = ""): Content {

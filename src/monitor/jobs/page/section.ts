@@ -1,5 +1,5 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
-import type { Problem, ProblemList } from "../../findings/page/index.ts";
+import { type Problem, type ProblemList, withWhatItSaid } from "../../findings/page/index.ts";
 import { failedList, foldedProblems, headlineOf, openLink, queuedList, stuckList, toneOf, whereOf } from "./lists.ts";
 import type { JobsPage, JobsState } from "./state.ts";
 
@@ -39,8 +39,8 @@ function answered({ state }: JobsPage, answer: Answer | undefined): Problem | un
 function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] {
   const problem = findings.problems.find((one) => one.list === list);
   if (!problem) return [];
-  const { message, terminationMessage, next, since, check } = problem.finding;
-  const why = terminationMessage ? `${message}: ${terminationMessage}` : message;
+  const { next, since, check } = problem.finding;
+  const why = withWhatItSaid(problem.finding);
   const more: Answer["more"] = (view) =>
     html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, check ${check}</span>`;
   return [{ id: problem.id, tone: toneOf(problem), headline: headlineOf(problem), why, next: next[0], since, more }];

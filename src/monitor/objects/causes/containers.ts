@@ -24,6 +24,14 @@ export function uselessMemoryLimit({ pod }: Subject): string | undefined {
   return limits?.find((limit) => /^(?:\d{1,9}m|\d{1,6})$/.test(limit) && limit !== "0");
 }
 
+const NODE_IS_BUSY =
+  /failed to reserve (?:container|sandbox) name|name is reserved|is already in use by|failed to sync \w+ cache|services have not yet been read/;
+
+/** Whether the kubelet's next attempt may succeed without any change. */
+export function isNodeBusy(message: string): boolean {
+  return NODE_IS_BUSY.test(message);
+}
+
 const OF_RUNTIME: readonly Rule[] = [
   [MEMORY_TOO_LOW, raiseMemory],
   [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
@@ -41,10 +49,7 @@ const OF_RUNTIME: readonly Rule[] = [
     /nvidia-container|CDI devices/,
     (subject) => [podsOnNode(subject, "Check the device's driver and its plugin on the node.")],
   ],
-  [
-    /failed to reserve (?:container|sandbox) name|name is reserved|is already in use by|failed to sync \w+ cache|services have not yet been read/,
-    (subject) => [onNode(subject, "Check the load of the node, its kubelet and its container runtime.")],
-  ],
+  [NODE_IS_BUSY, (subject) => [onNode(subject, "Check the load of the node, its kubelet and its container runtime.")]],
 ];
 
 export const CONTAINERS: readonly Rule[] = [

@@ -1,5 +1,5 @@
 // Steps for an image that cannot be pulled.
-import { type NextStep, quoted } from "../../findings/index.ts";
+import { type Finding, type NextStep, quoted } from "../../findings/index.ts";
 import { inNamespace, onNode, printNode, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
 
 function image(subject: Subject, text: string): NextStep {
@@ -19,7 +19,7 @@ function pullSecret(subject: Subject): NextStep {
 }
 
 /** The first match counts. `why` replaces the words of the registry. */
-const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
+const PROBLEMS: readonly (readonly [...Rule, why?: string, detail?: Finding["detail"]])[] = [
   [
     /pull QPS exceeded/i,
     (subject) => [onNode(subject, "Start fewer pods at once, or raise registryPullQPS of the kubelet.")],
@@ -37,11 +37,13 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
       pullSecret(subject),
     ],
     "the repository does not exist, or the pod is unauthorized",
+    "Unauthorized",
   ],
   [
     /unauthorized|403 Forbidden|authorization failed|authentication required|no basic auth|access (?:to .* is )?denied|denied: /i,
     (subject) => [pullSecret(subject)],
     "the registry answers unauthorized",
+    "Unauthorized",
   ],
   [
     /no match for platform|no matching manifest|no image found in .* for architecture/i,
@@ -53,6 +55,7 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
       ),
     ],
     "it is not built for the platform of the node",
+    "WrongPlatform",
   ],
   [
     /(?:snapshot|content digest|lease|blob) \S+ (?:does not exist: )?not found|(?:snapshot|content digest|lease) \S+: not found/,
@@ -67,6 +70,7 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
     /manifest unknown|name unknown|[:"] not found$|404 Not Found|code = NotFound/i,
     (subject) => [image(subject, "Push the image, or change its name or tag where the Job comes from.")],
     "it is not found in the registry",
+    "NotFound",
   ],
   [
     /invalid reference format|couldn't parse image|InvalidImageName|short.name/i,
@@ -100,6 +104,14 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string])[] = [
 /** Says in a few words why a pull fails. Undefined if the error says it best. */
 export function pullProblem(error: string): string | undefined {
   return PROBLEMS.find(([pattern]) => pattern.test(withoutNames(error)))?.[2];
+}
+
+/** The registry has answered the request for the manifest. After that, "not found" is about a layer, or about the node's own store. */
+const BEFORE_LAYERS = /manifest|name unknown|failed to resolve|^: not found$/i;
+
+export function pullDetail(error: string): Finding["detail"] {
+  const detail = PROBLEMS.find(([pattern]) => pattern.test(withoutNames(error)))?.[3];
+  return detail === "NotFound" && !BEFORE_LAYERS.test(error) ? undefined : detail;
 }
 
 export function imageSteps(error: string, subject: Subject): readonly NextStep[] | undefined {

@@ -26,6 +26,10 @@ export const REFERENCES: readonly Rule[] = [
   ],
 ];
 
+export function isMissingReference(message: string): boolean {
+  return REFERENCES.some(([pattern]) => pattern.test(message));
+}
+
 function create(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {
   return {
     text: `Create ${kind} ${quoted(name)} in the pod's namespace, or correct its name where the Job comes from.`,

@@ -18,11 +18,13 @@ import {
   explainExit,
   type FailedRun,
   hasNeverRun,
+  hasProcess,
   needsWords,
   stepAfterKill,
   wordsAboutExit,
 } from "../pod/container-exit.ts";
-import { isDeleting } from "./job.ts";
+import { isDeleting, isRemovedByTtl } from "./job.ts";
+import { unfinishedLog } from "../pod/logs.ts";
 import { failureOf, lastFailureIn } from "../pod/failure.ts";
 
 /** What is known about a failed Job. */
@@ -38,7 +40,7 @@ export interface JobFailure {
 }
 
 type Why = Pick<RawFinding, "reason" | "message">;
-type Explanation = Why & Pick<RawFinding, "next" | "log">;
+type Explanation = Why & Pick<RawFinding, "next" | "log" | "noLog">;
 
 /** Whether the status of the pods leaves the reason open. */
 export function needsEvents({ condition, failure }: Pick<JobFailure, "condition" | "failure">): boolean {
@@ -55,10 +57,11 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
   const explanation = explain(known);
   const { failedIndexes } = job.status;
   return {
+    ...(!explanation.log && { noLog: hasNeverStarted(known) ? "NotStarted" : "Deleted" }),
     ...explanation,
     ...(failedIndexes && { message: `${explanation.message}; failed indexes: ${quoted(failedIndexes)}` }),
     evidence: [
-      `${nameOf("Job", job)}${isDeleting(job) ? " (removed by its TTL)" : ""}: ${conditionText(condition)}`,
+      `${nameOf("Job", job)}${removalOf(job)}: ${conditionText(condition)}`,
       ...(failure ? [`Pod ${failure.pod}${pod ? "" : " (deleted)"}: ${whyPodFailed(failure).message}`] : []),
       ...(words && !(isLate && words.fate === "deleted")
         ? [`Event ${words.reason} about ${words.about}: ${words.message}`]
@@ -66,6 +69,21 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
     ],
     ...(terminationMessage && { terminationMessage }),
   };
+}
+
+function hasNeverStarted({ failure, words }: JobFailure): boolean {
+  if (failure?.container) return hasNeverRun(failure.container);
+  return words?.fate === "notStarted" || words?.fate === "notCreated" || isRefused(failure?.stopped);
+}
+
+/** The kubelet has not admitted the pod. */
+function isRefused(stopped: PodFailure["stopped"]): boolean {
+  return stopped?.message.startsWith("Pod was rejected") === true;
+}
+
+function removalOf(job: DeepReadonly<Job>): string {
+  if (!isDeleting(job)) return "";
+  return isRemovedByTtl(job) ? " (removed by its TTL)" : " (deleted)";
 }
 
 function explain(known: JobFailure): Explanation {
@@ -122,8 +140,9 @@ function afterPodFailure(
   const { stopped, container } = failure;
   const why = whyPodFailed(failure);
   const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
-  if (why.reason === "DeadlineExceeded") return { ...why, next: [{ ...read, text: RAISE_DEADLINE }] };
-  if (stopped) return { ...why, next: stepsAfterStop(stopped, pod ? { pod } : { job }, read) };
+  const log = pod && container && hasProcess(container) && { log: unfinishedLog(pod, container.name) };
+  if (why.reason === "DeadlineExceeded") return { ...why, ...log, next: [{ ...read, text: RAISE_DEADLINE }] };
+  if (stopped) return { ...why, ...log, next: stepsAfterStop(stopped, pod ? { pod } : { job }, read) };
   if (!container) return { ...why, next: [read] };
   if (pod) {
     const { what, ...steps } = explainExit(failedRunOf(pod, container), said);
@@ -151,8 +170,10 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanati
     return { reason, message, next: [stepAfterKill(job, words.about, words.message) ?? readJob(job)] };
   }
   const later = lastCrashIn(laterPods());
-  if (later)
-    return { reason, message: `The Job reached its backoff limit. In a later run, ${later.what}`, next: later.next };
+  if (later) {
+    const { what, ...steps } = later;
+    return { reason, message: `The Job reached its backoff limit. In a later run, ${what}`, ...steps };
+  }
   if (hasRestartedInPlace(job)) {
     const message = "A container kept crashing, and the Job controller deleted its pod: restartPolicy is OnFailure";
     return { reason, message, next: [{ ...readJob(job, "get"), text: RUN_WITH_NEVER }] };
@@ -214,7 +235,7 @@ function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): 
   if (container.reason === "OOMKilled") return "Raise the container's memory limit where the Job comes from.";
   if (hasNeverRun(container)) return "Check the container's command and its image.";
   if (hasRestartedInPlace(job)) return RUN_WITH_NEVER;
-  const ttl = isDeleting(job) ? " with a longer ttlSecondsAfterFinished" : "";
+  const ttl = isRemovedByTtl(job) ? " with a longer ttlSecondsAfterFinished" : "";
   return `The log was deleted with the pod. Look in your log store, or run the Job again${ttl}.`;
 }
 

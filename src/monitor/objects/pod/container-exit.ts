@@ -106,8 +106,13 @@ export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
 }
 
 /** Whether the container's log can say why it ended. */
-function hasTellingLog({ reason = "" }: ContainerExit): boolean {
-  return reason !== "OOMKilled" && !NO_PROCESS.has(reason);
+function hasTellingLog(exit: ContainerExit): boolean {
+  return exit.reason !== "OOMKilled" && hasProcess(exit);
+}
+
+/** Whether the exit code and the message are those of a process, and not made up by the kubelet. */
+export function hasProcess({ reason = "" }: ContainerExit): boolean {
+  return !NO_PROCESS.has(reason);
 }
 
 /** A failed run of a container in a pod that still exists. */
@@ -119,19 +124,21 @@ export interface FailedRun {
   readonly previous: boolean;
 }
 
-export interface ExitExplanation extends Pick<RawFinding, "next" | "log"> {
+export interface ExitExplanation extends Pick<RawFinding, "next" | "log" | "noLog"> {
   /** Completes "Container main …". */
   readonly what: string;
 }
 
 /** Says why a run has failed, and what to do about it. */
 export function explainExit(run: FailedRun, words: string = ""): ExitExplanation {
+  return { what: describeExit(run.exit, words), next: stepsAfterExit(run, words), ...logOfRun(run, words) };
+}
+
+export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "log" | "noLog"> {
   const { pod, container, exit, previous } = run;
-  return {
-    what: describeExit(exit, words),
-    next: stepsAfterExit(run, words),
-    ...(hasTellingLog(exit) && { log: { pod: pod.metadata.name, container, previous } }),
-  };
+  if (!hasProcess(exit)) return { noLog: hasNeverRun(exit) ? "NotStarted" : "Deleted" };
+  const wasKilled = exit.reason === "OOMKilled" || isSignaled(exit) || failedCheck(exit, words) !== undefined;
+  return { log: { pod: pod.metadata.name, container, previous, ...(wasKilled && { isUnfinished: true }) } };
 }
 
 /** For a pod of this name, which may be gone. Undefined unless `words` name a probe or a hook. */

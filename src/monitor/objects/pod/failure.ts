@@ -3,7 +3,7 @@ import type { ContainerStatus, DeepReadonly, Pod } from "../../../runtime/kube/i
 import { quoted, sinceOf } from "../../findings/index.ts";
 import type { ContainerFailure, PodFailure } from "../cluster/cluster-view.ts";
 import { conditionOf } from "../job/job.ts";
-import { exitOf, isSignaled } from "./container-exit.ts";
+import { exitOf, hasNeverRun, hasProcess, isSignaled } from "./container-exit.ts";
 import { endOf, isNativeSidecar } from "./pod.ts";
 
 /** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
@@ -56,7 +56,8 @@ function containerFailure(
   const wasStopped = endedAfterDeletion(state, pod);
   const ended = (wasStopped ? undefined : state?.terminated) ?? lastState?.terminated;
   if (!ended?.exitCode) return undefined;
-  const message = ended.message?.trim() ?? "";
+  const isLost = !hasProcess(ended) && !hasNeverRun(ended);
+  const message = isLost ? "" : (ended.message?.trim() ?? "");
   return {
     ...exitOf(pod, name, ended),
     name: quoted(name),

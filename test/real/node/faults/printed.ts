@@ -3,10 +3,14 @@ import { delimiter, dirname } from "node:path";
 import type { RealNode } from "../../harness/node/index.ts";
 import { requireTool } from "../../harness/suites.ts";
 
-/** Runs the command of a step in a shell, as the admin of the node. */
-export function runAsPrinted(node: RealNode, command: string): Promise<{ code: number; output: string }> {
+/** Runs the command of a step in a shell. The user defaults to the admin of the node. */
+export function runAsPrinted(
+  node: RealNode,
+  command: string,
+  kubeconfig = node.kubeconfig(),
+): Promise<{ code: number; output: string }> {
   const PATH = [dirname(requireTool("kubectl")), process.env["PATH"]].join(delimiter);
-  const env = { PATH, HOME: node.directory, KUBECONFIG: node.kubeconfig() };
+  const env = { PATH, HOME: node.directory, KUBECONFIG: kubeconfig };
   return new Promise((resolve) => {
     execFile("sh", ["-c", command], { env }, (error, stdout, stderr) =>
       resolve({ code: error ? 1 : 0, output: stdout + stderr }),

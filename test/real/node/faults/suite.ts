@@ -29,6 +29,9 @@ interface Seen {
   advice?: { readonly command: string; readonly code: number; readonly output: string };
 }
 
+/** The first commands run with only this rule, so one that succeeds has left the pods unchanged. */
+const ONLY_READS = { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list"] };
+
 const SOURCES = ["list", "dump", "sidecar", "recording"] as const;
 
 /** Runs all cases side by side on one node, and asks each source until it has the answer to each. */
@@ -42,6 +45,7 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
 
     beforeAll(async () => {
       const kubeconfig = node().kubeconfig({ credentials: await node().user("stalewatch", deployedPermissions()) });
+      const reader = node().kubeconfig({ credentials: await node().user("reader", [ONLY_READS]) });
       const sidecar = running.use(await Sidecar.start({ kubeconfig }));
       const recording = join(node().directory, "faults.ndjson");
       const recorder = spawn(
@@ -73,7 +77,7 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
           own.statuses = JSON.stringify(
             pods.filter(({ metadata }) => metadata.namespace === fault.name).map((pod) => pod["status"]),
           );
-          await note(fault, own, answers, node());
+          await note(fault, own, answers, (command) => runAsPrinted(node(), command, reader));
         }
         await pause(3_000);
       }
@@ -88,7 +92,6 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
         return;
       }
       expect(Object.fromEntries(wrong)).toEqual({});
-      // These verbs change nothing.
       expect(advice?.command).toMatch(/^kubectl (?:-n \S+ )?(?:get|describe|logs) /);
       expect(advice).toMatchObject({ code: 0, output: expect.stringMatching(fault.shows as RegExp) as string });
     });
@@ -100,7 +103,7 @@ function sourcesOf({ answer, needsSidecar }: Fault): Seen["wrong"] {
   return new Map(answer ? sources.map((source) => [source, "not asked"]) : []);
 }
 
-async function cause(fault: Fault, namespace: NodeNamespace): Promise<void> {
+export async function cause(fault: Fault, namespace: NodeNamespace): Promise<void> {
   await fault.before?.(namespace);
   if (fault.cronJob) {
     const spec = { schedule: "* * * * *", jobTemplate: { spec: jobSpecOf(fault) }, ...fault.cronJob };
@@ -112,15 +115,19 @@ async function cause(fault: Fault, namespace: NodeNamespace): Promise<void> {
 }
 
 /** Runs the first command as soon as a source gives the right answer. A container that restarts may lose its log meanwhile. */
-async function note(fault: Fault, seen: Seen, answers: Answers, node: RealNode): Promise<void> {
+async function note(
+  fault: Fault,
+  seen: Seen,
+  answers: Answers,
+  run: (command: string) => ReturnType<typeof runAsPrinted>,
+): Promise<void> {
   for (const source of SOURCES) {
     const own = answers[source].filter(({ object }) => object.namespace === fault.name);
     const right = own.find((finding) => fault.answer?.test(lineOf(finding)));
     if (right) seen.wrong.delete(source);
     else if (seen.wrong.has(source)) seen.wrong.set(source, own.map(lineOf).join("\n"));
     const command = right?.next[0]?.command;
-    if (command !== undefined && !hasShown(fault, seen))
-      seen.advice = { command, ...(await runAsPrinted(node, command)) };
+    if (command !== undefined && !hasShown(fault, seen)) seen.advice = { command, ...(await run(command)) };
   }
 }
 

@@ -1,0 +1,61 @@
+// Decides whether a command reads logs, and how much of them it shows.
+import { pluralize, systemClock, type Transport } from "../runtime/base/index.ts";
+import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
+import { withLogs, withoutLogLines } from "../monitor/logs/index.ts";
+import { UsageError } from "./errors.ts";
+import { type Flags, toggle } from "./flags/definition.ts";
+import type { ListingSettings } from "./listing.ts";
+import { note, type Terminal } from "./terminal.ts";
+
+/** The others show only the line that says why. */
+export const MAX_PRINTED_LOGS = 10;
+/** For all logs together. */
+const TIMEOUT_MS = 2_000;
+
+export interface LogSettings {
+  readonly logs?: boolean;
+  readonly noLogs: boolean;
+}
+
+export const logsFlags: Flags<LogSettings> = {
+  logs: toggle("--logs", "show the line of each log that says why, and the last 20 lines of up to 10 logs", {
+    only: "flag",
+    defaultHelp: "only that line, and only in a table on a terminal",
+  }),
+  noLogs: toggle("--no-logs", "read no logs, even on a terminal", { only: "flag" }),
+};
+
+/** A log may hold secrets, so it reaches a pipe or a file only on request. */
+export function wantsLogs({ logs, noLogs, output }: LogSettings & ListingSettings, terminal: Terminal): boolean {
+  if (logs && noLogs) throw new UsageError("--logs cannot be used with --no-logs", "remove one");
+  const isTable = output === "table" || output === "wide";
+  return logs ?? (!noLogs && isTable && terminal.isOutputTerminal === true);
+}
+
+export interface LogRequest {
+  readonly transport: Transport;
+  /** Defaults to two seconds. */
+  readonly timeoutMs: number | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+export function readLogs(findings: readonly Finding[], request: LogRequest): Promise<readonly Finding[]> {
+  return withLogs(findings, { ...request, clock: systemClock, timeoutMs: request.timeoutMs ?? TIMEOUT_MS });
+}
+
+/** Keeps the last lines of the first `count` logs. */
+export function withLinesOf(findings: readonly Finding[], count: number): readonly Finding[] {
+  const printed = new Set(findings.filter(({ log }) => log?.lines).slice(0, count));
+  return findings.map((finding) => (printed.has(finding) ? finding : withoutLogLines(finding)));
+}
+
+/** One note for each reason. Without `isRequested`, it leaves out what the findings say themselves. */
+export function noteMissingLogs(findings: readonly Finding[], isRequested: boolean, terminal: Terminal): void {
+  for (const [noLog, [first, ...others]] of Map.groupBy(findings, (finding) => finding.noLog)) {
+    if (noLog === undefined || !first) continue;
+    if (!isRequested && (noLog === "NotStarted" || noLog === "Deleted")) continue;
+    const { kind, namespace, name } = first.object;
+    const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
+    note(terminal, `no log for ${kind} ${namespace}/${name}${more}: ${WHY_NO_LOG[noLog]}`);
+  }
+}

@@ -1,0 +1,55 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { constants } from "node:os";
+import { basename } from "node:path";
+import { codesOf, fileProblem, oneLine, StalewatchError } from "../../runtime/base/index.ts";
+import type { Terminal } from "../terminal.ts";
+
+/** A command that has started. */
+export interface Child {
+  readonly name: string;
+  /** Resolves with its exit code, or as in a shell with 128 plus the number of the signal that has ended it. */
+  readonly ended: Promise<number>;
+  /** Asks it to end. It is never killed: Helm would leave its release pending. */
+  stop(): void;
+}
+
+export class CannotStartError extends StalewatchError {
+  override readonly name: string = "CannotStartError";
+  /** As in a shell. */
+  readonly exitCode: 126 | 127;
+
+  constructor(program: string, thrown: unknown) {
+    const isMissing = codesOf(thrown).includes("ENOENT");
+    const message = `cannot run ${oneLine(program)}: ${isMissing ? "command not found" : fileProblem(thrown)}`;
+    super("CANNOT_START", message, "check its name, its permissions and PATH. It runs without a shell");
+    this.exitCode = isMissing ? 127 : 126;
+  }
+}
+
+const PASSED_SIGNALS = ["SIGINT", "SIGQUIT", "SIGTERM", "SIGHUP"] as const;
+/** A terminal sends these to the command too, and some programs skip their clean-up after a second one. */
+const FROM_KEYBOARD: ReadonlySet<NodeJS.Signals> = new Set<NodeJS.Signals>(["SIGINT", "SIGQUIT"]);
+
+/** Runs a command without a shell, with the standard streams of this process. Passes on signals until it has ended. */
+export async function startChild(words: readonly string[], { interactive }: Terminal): Promise<Child> {
+  const [program = "", ...args] = words;
+  const child = spawn(program, args, { stdio: "inherit" });
+  const pass = (signal: NodeJS.Signals): void => {
+    if (!interactive || !FROM_KEYBOARD.has(signal)) child.kill(signal);
+  };
+  const stopPassing = (): void => {
+    for (const signal of PASSED_SIGNALS) process.off(signal, pass);
+  };
+  for (const signal of PASSED_SIGNALS) process.on(signal, pass);
+  const ended = new Promise<number>((resolve) => {
+    child.once("exit", (code, signal) => resolve(signal ? 128 + constants.signals[signal] : (code ?? 0)));
+  });
+  try {
+    await once(child, "spawn");
+  } catch (thrown) {
+    stopPassing();
+    throw new CannotStartError(program, thrown);
+  }
+  return { name: basename(program), ended: ended.finally(stopPassing), stop: () => void child.kill("SIGTERM") };
+}

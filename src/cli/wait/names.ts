@@ -1,0 +1,118 @@
+// Finds the names of Jobs in what the users of kubectl type and pipe.
+import { CORE_SCHEMA, loadAll, mergeTag } from "js-yaml";
+import {
+  decodeText,
+  fileProblem,
+  isRecord,
+  type Json,
+  oneLine,
+  readText,
+  recordsIn,
+  withoutPaste,
+} from "../../runtime/base/index.ts";
+import { readBody } from "../../runtime/kube/index.ts";
+import { UsageError } from "../errors.ts";
+
+export interface NamedJob {
+  readonly name: string;
+  /** Only a manifest has one. */
+  readonly namespace?: string;
+}
+
+/** `job/NAME` and `job NAME` in the spellings of kubectl. */
+const TYPE = /^jobs?(?:\.v1)?(?:\.batch)?(?:\/|$)/i;
+const NAME = /^[a-z\d](?:[-.a-z\d]*[a-z\d])?$/;
+/** What kubectl prints after `TYPE/NAME`. */
+const RESULT = /^(?:created|configured|unchanged|replaced|serverside-applied)$/;
+const MAX_BYTES = 64 * 2 ** 20;
+
+/** Whether the words after `--` are no command, but Jobs. */
+export function startsWithJob([first = ""]: readonly string[]): boolean {
+  return TYPE.test(first);
+}
+
+export function isJobName(word: string): boolean {
+  return NAME.test(word);
+}
+
+/** Also takes the output of `kubectl create`. Throws a `UsageError`, also for a name that no Job can ever have. */
+export function jobsInArguments(args: readonly string[]): readonly NamedJob[] {
+  const words = args.flatMap((word) => word.trim().split(/\s+/));
+  const [first = ""] = words;
+  const isType = TYPE.exec(first)?.[0] === first && !first.endsWith("/");
+  return words.slice(isType ? 1 : 0).flatMap((word, index, all): readonly NamedJob[] => {
+    const isResult = RESULT.test(word) && all[index - 1]?.includes("/") === true;
+    const isOtherKind = word.includes("/") && !TYPE.test(word) && RESULT.test(all[index + 1] ?? "");
+    if (isResult || isOtherKind) return [];
+    const name = word.includes("/") ? word.replace(TYPE, "") : word;
+    if (NAME.test(name)) return [{ name }];
+    throw new UsageError(`"${oneLine(word)}" is not the name of a Job`, "use job/NAME, and -n for the namespace");
+  });
+}
+
+/** Takes manifests, or what `kubectl create`, `apply` or `get -o name` prints. Throws a `UsageError` if there is no Job. */
+export function jobsInText(text: string, source: string): readonly NamedJob[] {
+  const isManifest = /(?:^|[{,])\s{0,9}"?kind"? ?:/m.test(text);
+  const jobs = isManifest ? jobsInManifests(text, source) : jobsInLines(text, source);
+  if (jobs.length === 0) throw new UsageError(`no Job in ${source}`, "use job/NAME, --selector, or -- COMMAND");
+  return jobs;
+}
+
+function jobsInLines(text: string, source: string): readonly NamedJob[] {
+  return text.split("\n").flatMap((line, index) => {
+    const words = line.split(/\s+/).filter(Boolean);
+    const [first = ""] = words;
+    const isOtherKind = first.includes("/") && !TYPE.test(first);
+    // kubectl also reports deletions, as in `job.batch "migrate" deleted`.
+    if (words.length === 0 || isOtherKind || words[2] === "deleted" || first === "Warning:") return [];
+    try {
+      return jobsInArguments(words);
+    } catch {
+      // The line may be from another file, and contain a secret.
+      throw new UsageError(
+        `line ${index + 1} of ${source} names no Job`,
+        "pass the output of kubectl create, or job/NAME",
+      );
+    }
+  });
+}
+
+function jobsInManifests(text: string, source: string): readonly NamedJob[] {
+  const objects = recordsIn(documentsIn(text, source)).flatMap((one) =>
+    "items" in one ? recordsIn(one["items"]) : one,
+  );
+  return objects.filter(isJob).map(({ metadata }) => {
+    const { name, namespace } = isRecord(metadata) ? metadata : {};
+    if (typeof name !== "string" || !NAME.test(name)) {
+      const remedy = "for generateName, use kubectl create -f FILE | stalewatch wait";
+      throw new UsageError(`a Job in ${source} has no valid name`, remedy);
+    }
+    return typeof namespace === "string" && namespace !== "" ? { name, namespace } : { name };
+  });
+}
+
+function documentsIn(text: string, source: string): readonly unknown[] {
+  try {
+    return loadAll(withoutPaste(text), { schema: CORE_SCHEMA.withTags(mergeTag), json: true });
+  } catch {
+    // The error would quote lines, and the file may contain a Secret.
+    throw new UsageError(`${source} is neither YAML nor JSON`, "check it with kubectl apply --dry-run=client");
+  }
+}
+
+function isJob({ kind, apiVersion }: Json): boolean {
+  return kind === "Job" && typeof apiVersion === "string" && apiVersion.startsWith("batch/");
+}
+
+export async function jobsInFile(path: string): Promise<readonly NamedJob[]> {
+  const text = await readText(path, MAX_BYTES).catch((thrown: unknown) => {
+    throw new UsageError(`cannot read ${oneLine(path)}: ${fileProblem(thrown)}`, "pass the manifest of the Job");
+  });
+  return jobsInText(text, oneLine(path));
+}
+
+export async function jobsInInput(stdin: AsyncIterable<Uint8Array>): Promise<readonly NamedJob[]> {
+  const bytes = await readBody(stdin, MAX_BYTES);
+  if (bytes.length >= MAX_BYTES) throw new UsageError("standard input has more than 64 MiB", "pass only the Jobs");
+  return jobsInText(decodeText(bytes), "standard input");
+}

@@ -1,0 +1,183 @@
+import { type Env, pause, sleep, version } from "../../runtime/base/index.ts";
+import { type Cluster, isFinishedPod, resources } from "../../runtime/kube/index.ts";
+import type { FeatureOptions } from "../../monitor/answers/index.ts";
+import { type Finding, needsAttention } from "../../monitor/findings/index.ts";
+import type { KeptLogs } from "../../monitor/logs/index.ts";
+import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
+import { pluralOf } from "../../monitor/sources/index.ts";
+import type { Terminal } from "../terminal.ts";
+import type { AwaitedJobs, JobSelection } from "./awaited-jobs.ts";
+import { type Look, Progress } from "./progress.ts";
+import type { JobState } from "./steps.ts";
+
+export interface WaitRequest extends JobSelection, Pick<FeatureOptions, "thresholds" | "terminationMessages"> {
+  readonly namespace: string;
+  /** Defaults to no limit. */
+  readonly timeoutMs?: number;
+  /** For the first lists, and for the logs. */
+  readonly requestTimeoutMs: number;
+  readonly failFast: boolean;
+  readonly logs: boolean;
+}
+
+export interface WaitContext {
+  readonly cluster: Pick<Cluster, "server" | "transport">;
+  readonly terminal: Terminal;
+  readonly signal: AbortSignal;
+  readonly env: Env;
+}
+
+const SETTLE_INTERVAL_MS = 25;
+/** Between two looks at the caches, which cause no requests. */
+export const LOOK_INTERVAL_MS = 250;
+/** How long the end waits for the pods, Events and logs that explain it. */
+const EXPLAIN_MS = 10_000;
+
+/** Says where the awaited Jobs are, and prints each change. Results come from the watch of Jobs, and findings from `stalewatch jobs`. */
+export class Observer {
+  readonly #request: WaitRequest;
+  readonly #context: WaitContext;
+  readonly #monitor: ClusterMonitor;
+  readonly #awaited: AwaitedJobs;
+  readonly #progress: Progress;
+  /** Monotonic time. */
+  readonly #startedAt: number;
+  /** The elapsed time at which each current kind of finding was first seen. Undefined before the first look. */
+  #firstSights: ReadonlyMap<string, number> | undefined;
+
+  constructor(awaited: AwaitedJobs, request: WaitRequest, context: WaitContext) {
+    const { namespace, logs, thresholds = [], terminationMessages = true } = request;
+    const { cluster, terminal, env } = context;
+    this.#request = request;
+    this.#context = context;
+    this.#awaited = awaited;
+    this.#monitor = new ClusterMonitor(
+      {
+        cluster,
+        namespaces: [namespace],
+        thresholds,
+        terminationMessages,
+        version,
+        keepsDeletedFailures: true,
+        keepLogs: logs,
+        keepsLogsOf: (pod) => awaited.owns(pod),
+      },
+      env,
+      "jobs",
+    );
+    this.#monitor.source.follow(resources.jobs, awaited.observe);
+    this.#progress = new Progress(terminal, env.clock.now());
+    this.#startedAt = env.clock.monotonic();
+  }
+
+  get keptLogs(): KeptLogs | undefined {
+    return this.#monitor.logs;
+  }
+
+  /** Starts `task` after the first lists, and watches until it has finished. */
+  runDuring<T>(task: () => Promise<T>): Promise<T> {
+    return this.#monitor.runDuring(async () => {
+      await this.#settle(this.#request.requestTimeoutMs, () => true);
+      return await task();
+    });
+  }
+
+  isLate(): boolean {
+    return this.#elapsedMs() >= (this.#request.timeoutMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  #elapsedMs(): number {
+    return this.#context.env.clock.monotonic() - this.#startedAt;
+  }
+
+  /** A part of the first list could contain only the Jobs that have succeeded. */
+  hasListed(): boolean {
+    const { caches } = this.#monitor.source;
+    return caches.of(resources.jobs).some((cache) => cache.hasSynced()) && caches.haveDelivered;
+  }
+
+  /** Jobs and pods have separate watches, and the checks run after both. */
+  async lookAfterSettling(): Promise<Look> {
+    const { signal, env } = this.#context;
+    await sleep(env.clock, LOOK_INTERVAL_MS, signal);
+    await this.#settle(EXPLAIN_MS, () => this.#knowsFailedPods() && this.keptLogs?.isIdle !== false);
+    return this.look();
+  }
+
+  /** Also prints the gaps that are too young for a line of progress. */
+  printGaps(last: Look): void {
+    this.#progress.printGaps(last, this.#elapsedMs());
+  }
+
+  /** Waits until all changes so far are evaluated and `isReady`, but at most `limitMs`. */
+  async #settle(limitMs: number, isReady: () => boolean): Promise<void> {
+    const { signal, env } = this.#context;
+    const late = new AbortController();
+    const timer = env.clock.setTimer(() => late.abort(), limitMs);
+    const limited = AbortSignal.any([signal, late.signal]);
+    try {
+      while (await pause(env.clock, SETTLE_INTERVAL_MS, limited)) {
+        if (isReady() && (await this.#monitor.settle(limited))) break;
+      }
+    } catch (error) {
+      if (!limited.aborted) throw error;
+    } finally {
+      timer.cancel();
+    }
+    signal.throwIfAborted();
+  }
+
+  /** The pods of a failed Job have ended or are being deleted. A cache that shows another one is behind. */
+  #knowsFailedPods(): boolean {
+    return this.#awaited.list().every(({ job, outcome }) => {
+      const pods =
+        job && outcome === "failed" ? this.#monitor.source.podsOf(job.metadata.uid, job.metadata.namespace) : [];
+      return pods.every((pod) => isFinishedPod(pod) || pod.metadata.deletionTimestamp !== undefined);
+    });
+  }
+
+  /** Prints what has changed. */
+  look(): Look {
+    const { namespace, selector } = this.#request;
+    const { source, features } = this.#monitor;
+    const answer = features.jobs({ all: true, namespaces: [namespace] });
+    const findings = new Map(answer.findings.map((finding) => [finding.object.uid, finding]));
+    const seenSecondsOf = this.#noteSights(answer.findings);
+    const gaps = source.unread();
+    const lacksJobs = gaps.list().some(({ what }) => what === pluralOf(resources.jobs));
+    const awaited = selector === undefined || this.hasListed() ? this.#awaited.list() : [];
+    const jobs = awaited.map((state): JobState => {
+      const { job } = state;
+      if (!job) return { ...state, pods: [], finding: undefined, seenSeconds: 0, isUnread: lacksJobs };
+      const { uid } = job.metadata;
+      const finding = findings.get(uid);
+      const seenSeconds = finding ? seenSecondsOf(finding) : 0;
+      return { ...state, pods: source.podsOf(uid, namespace), finding, seenSeconds, isUnread: gaps.hides(job) };
+    });
+    // The answer adds failed lookups, but also Jobs whose lookup is merely in progress.
+    const unread = [...gaps.list(), ...answer.unread.filter(({ required }) => !required)];
+    const look = { jobs, unread, outage: answer.outage };
+    this.#progress.print(look, this.#elapsedMs());
+    return look;
+  }
+
+  /** Returns how long each finding has been seen. A warning that is older than the command counts as always seen. */
+  #noteSights(findings: readonly Finding[]): (finding: Finding) => number {
+    const before = this.#firstSights;
+    const elapsedMs = this.#elapsedMs();
+    const sights = new Map<string, number>();
+    for (const finding of findings) {
+      const isOldWarning = !before && needsAttention(finding);
+      sights.set(
+        kindOf(finding),
+        isOldWarning ? Number.NEGATIVE_INFINITY : (before?.get(kindOf(finding)) ?? elapsedMs),
+      );
+    }
+    this.#firstSights = sights;
+    return (finding) => (elapsedMs - (sights.get(kindOf(finding)) ?? elapsedMs)) / 1_000;
+  }
+}
+
+function kindOf({ object, check, detail }: Finding): string {
+  return `${object.uid} ${check} ${detail ?? ""}`;
+}

@@ -1,0 +1,59 @@
+import type { CheckId, ContainerLog, Finding, NoLog } from "../findings/index.ts";
+import { type LogOptions, readLog } from "./read-log.ts";
+
+const MAX_LOGS = 50;
+const CONCURRENT_READS = 10;
+
+/** A finding, or something else that names a container. */
+export interface LogSubject extends Partial<Pick<Finding, "check" | "log" | "noLog">> {
+  readonly object: Pick<Finding["object"], "namespace">;
+}
+
+/** Checks of a container that has not been created. */
+const BEFORE_START: ReadonlySet<CheckId | undefined> = new Set<CheckId>([
+  "admission-denied",
+  "container-config",
+  "image-pull",
+  "quota-exceeded",
+  "service-account-missing",
+  "unschedulable",
+  "volume-mount",
+]);
+
+/** Adds to each subject the text of its log, or why there is none. `timeoutMs` is for all of them together. */
+export async function withLogs<T extends LogSubject>(
+  subjects: readonly T[],
+  options: LogOptions,
+): Promise<readonly T[]> {
+  const { clock, timeoutMs, signal } = options;
+  const deadline = clock.monotonic() + timeoutMs;
+  const results = new Map<T, ContainerLog | NoLog>();
+  const wanted = subjects.filter(({ log }) => log && !log.lines);
+  const queue = wanted.slice(0, MAX_LOGS);
+  const readNext = async (): Promise<void> => {
+    const leftMs = deadline - clock.monotonic();
+    const subject = queue.shift();
+    if (!subject?.log || leftMs <= 0) return;
+    results.set(subject, await readLog(subject.object.namespace, subject.log, { ...options, timeoutMs: leftMs }));
+    await readNext();
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_READS }, readNext));
+  signal?.throwIfAborted();
+  return subjects.map((subject) => {
+    if (!subject.log) return BEFORE_START.has(subject.check) ? withResult(subject, "NotStarted") : subject;
+    return subject.log.lines ? subject : withResult(subject, results.get(subject) ?? "Skipped");
+  });
+}
+
+export function withResult<T extends LogSubject>(subject: T, result: ContainerLog | NoLog): T {
+  if (typeof result === "string") return { ...subject, noLog: result };
+  const { noLog: _, ...others } = subject;
+  return { ...others, log: result } as T;
+}
+
+/** Keeps only the line that says why. */
+export function withoutLogLines(finding: Finding): Finding {
+  if (!finding.log?.lines) return finding;
+  const { lines: _, ...log } = finding.log;
+  return { ...finding, log };
+}

@@ -1,0 +1,6 @@
+// logs/: reads the end of a container's log, and picks the line that says why. A log may hold secrets: keep it out of metrics, alerts,
+// traces, files and the log of this process.
+// Start with finding-logs.ts.
+export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
+export { KeptLogs } from "./kept-logs.ts";
+export type { LogOptions } from "./read-log.ts";

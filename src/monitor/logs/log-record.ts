@@ -1,0 +1,82 @@
+// Reads the level and the message of one line, in the usual formats of loggers.
+import { isRecord, parseJson } from "../../runtime/base/index.ts";
+
+export type Level = "fatal" | "error" | "warning" | "info";
+
+export interface LogRecord {
+  /** Without the time stamp. For JSON and logfmt, the message and its error. */
+  readonly text: string;
+  /** Undefined if the line names none. */
+  readonly level: Level | undefined;
+}
+
+const LEVELS: readonly (readonly [RegExp, Level])[] = [
+  [/^(?:f|ftl|fata|fatal|crit|critical|d?panic|emerg|emergency|alert|60)$/i, "fatal"],
+  [/^(?:e|err|erro|error|severe|fail|50)$/i, "error"],
+  [/^(?:w|wrn|warn|warning|40)$/i, "warning"],
+  [/^(?:i|d|inf|info|information|notice|dbg|debu|debug|trace|[123]0)$/i, "info"],
+];
+
+/** A date with a time, or only a time, perhaps in brackets. */
+const TIME =
+  /^\[?(?:\d{2,4}[-/.]\d\d[-/.]\d{2,4}[T ]{1,3})?\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?\]?(?: - |:? {1,3}|\t)/;
+const KLOG = /^([IWEF])\d{4} [\d:.]{8,15} {1,9}\d{1,9} \S{1,200}\] /;
+
+/** Loggers write the level in capitals, in brackets, between tabs, or before a colon. */
+const LEVEL_WORD =
+  /\b(FATAL?|FTL|CRIT(?:ICAL)?|PANIC|ERR(?:OR?)?|SEVERE|WARN(?:ING)?|WRN|INFO?|NOTICE|DEBUG?|DBG|TRACE)\b|(?:^|[[\t])(fatal|crit|emerg|error|fail|[Ww]arn(?:ing)?|info|debug)[\]:\t]/;
+/** Time, thread and logger come before it. */
+const LEVEL_WITHIN = 100;
+
+export function recordOf(line: string): LogRecord {
+  const klog = KLOG.exec(line);
+  if (klog) return { text: line.slice(klog[0].length), level: levelOf(klog[1]) };
+  const text = line.replace(TIME, "");
+  const fields = jsonFields(text) ?? logfmtFields(text);
+  if (fields) return fromFields(fields, text);
+  const [, capitals, word] = LEVEL_WORD.exec(text.slice(0, LEVEL_WITHIN)) ?? [];
+  return { text, level: levelOf(capitals ?? word) };
+}
+
+function levelOf(word: string = ""): Level | undefined {
+  return LEVELS.find(([pattern]) => pattern.test(word))?.[1];
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function jsonFields(text: string): Fields | undefined {
+  const value = text.startsWith("{") ? parseJson(text) : undefined;
+  return isRecord(value) ? value : undefined;
+}
+
+const LOGFMT_PAIR = /(?<=^| )([\w.@]{1,40})=("(?:[^"\\]|\\.)*"|\S*)/g;
+
+function logfmtFields(text: string): Fields | undefined {
+  if (!/^\w{1,20}=/.test(text) || !/\b(?:level|lvl)=/.test(text)) return undefined;
+  const pairs = Array.from(text.matchAll(LOGFMT_PAIR), ([, key = "", value = ""]): [string, unknown] => {
+    const unquoted = value.startsWith('"') ? parseJson(value) : undefined;
+    return [key, unquoted ?? value];
+  });
+  return Object.fromEntries(pairs);
+}
+
+const LEVEL_KEYS = ["level", "lvl", "severity", "levelname", "log.level", "@level", "@l", "LogLevel", "Level"];
+const MESSAGE_KEYS = ["msg", "message", "event", "@message", "@m", "@mt", "Message"];
+const ERROR_KEYS = ["error", "err", "error.message", "exception", "Exception", "@x"];
+
+function fromFields(fields: Fields, line: string): LogRecord {
+  const message = firstText(fields, MESSAGE_KEYS);
+  const error = firstText(fields, ERROR_KEYS);
+  const parts = message.includes(error) ? [message] : [message, error];
+  const level = levelOf(firstText(fields, LEVEL_KEYS));
+  return { text: parts.filter(Boolean).join(": ") || line, level };
+}
+
+function firstText(fields: Fields, keys: readonly string[]): string {
+  for (const key of keys) {
+    const field = fields[key];
+    const value = isRecord(field) ? field["message"] : field;
+    if (typeof value === "string" || typeof value === "number") return String(value).trim();
+  }
+  return "";
+}

@@ -1,0 +1,31 @@
+import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
+
+export type Answer = string | number | "hangs" | Iterable<Uint8Array>;
+
+export interface Logs extends Transport {
+  /** The paths of the requests for logs. */
+  readonly paths: string[];
+}
+
+/** Answers requests for logs with a text or a status, and passes the others on. */
+export function withLogs(answer: (pod: string, path: string) => Answer, others?: Transport): Logs {
+  const paths: string[] = [];
+  return {
+    paths,
+    async exchange(request) {
+      const pod = /\/pods\/([^/]+)\/log\?/.exec(request.path)?.[1];
+      if (pod === undefined) return await (others as Transport).exchange(request);
+      paths.push(request.path);
+      const given = answer(pod, request.path);
+      if (given === "hangs") return await untilAborted(request);
+      if (typeof given === "number") return { status: given, headers: {}, body: ReadableStream.from([]) };
+      const chunks = typeof given === "string" ? [Buffer.from(given)] : given;
+      return { status: 200, headers: {}, body: ReadableStream.from(chunks) };
+    },
+    close: async () => await others?.close(),
+  };
+}
+
+function untilAborted({ signal }: ExchangeRequest): Promise<never> {
+  return new Promise((_, reject) => signal?.addEventListener("abort", () => reject(signal.reason as Error)));
+}

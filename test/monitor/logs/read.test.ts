@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import { type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
+import { masked } from "../../../src/monitor/logs/mask.ts";
+import { VirtualClock } from "../../../src/runtime/base/index.ts";
+import { type Answer, withLogs } from "./kubelet.ts";
+
+const subjectOf = (pod: string): LogSubject => ({
+  object: { namespace: "shop" },
+  log: { pod, container: "main", previous: false },
+});
+
+async function readOne(answer: Answer): Promise<LogSubject | undefined> {
+  const options = { transport: withLogs(() => answer), clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
+  return (await read([subjectOf("a")], options))[0];
+}
+
+function* repeated(text: string, times: number, end: string): Generator<Uint8Array> {
+  const chunk = Buffer.from(text);
+  for (let count = 0; count < times; count++) yield chunk;
+  yield Buffer.from(end);
+}
+
+describe("reading a log", () => {
+  it.each([
+    ["many lines", repeated(`${"x".repeat(999)}\n`.repeat(64), 200, "FATAL: the end\n")],
+    ["one endless line", repeated("x".repeat(65_536), 200, " FATAL: the end")],
+  ])("keeps the end of %s", async (_, chunks) => {
+    const { lines = [], line } = (await readOne(chunks))?.log ?? {};
+    expect(lines.at(-1)).toMatch(/FATAL: the end$/);
+    expect(line?.text).toMatch(/FATAL: the end$/);
+    expect(lines.join("").length).toBeLessThanOrEqual(20_000);
+  });
+
+  it("keeps what a terminal would show, and a character that two chunks share", async () => {
+    const bytes = Buffer.from("10%\r100%\r\n\u001B[31merror: größe\u001B[0m\n\n");
+    const cut = bytes.indexOf("ö") + 1;
+    const { log } = (await readOne([bytes.subarray(0, cut), bytes.subarray(cut)])) ?? {};
+    expect(log).toMatchObject({ lines: ["100%", "error: größe"], line: { text: "error: größe", isCause: true } });
+  });
+
+  it("names no cause in binary data", async () => {
+    const bytes = Uint8Array.from({ length: 5_000 }, (_, index) => (index * 37) % 256);
+    expect((await readOne([bytes]))?.log?.line?.isCause).toBe(false);
+  });
+
+  it.each([
+    [403, "Forbidden"],
+    [404, "Deleted"],
+    [400, "Deleted"],
+    [500, "Unavailable"],
+    ["unable to retrieve container logs for containerd://1f", "Deleted"],
+  ])("says why there is none after %s", async (answer, noLog) => {
+    expect(await readOne(answer)).toEqual({ ...subjectOf("a"), noLog });
+  });
+
+  it("gives 1,000 logs two seconds together if the kubelet does not answer", async () => {
+    const clock = new VirtualClock();
+    const transport = withLogs((pod) => (pod === "0" ? "error: no disk" : "hangs"));
+    const subjects = Array.from({ length: 1_000 }, (_, index) => subjectOf(`${index}`));
+    const reading = read(subjects, { transport, clock, timeoutMs: 2_000, signal: undefined });
+    await expect.poll(() => transport.paths).toHaveLength(11);
+    await clock.advance(2_000);
+    const reasons = Map.groupBy(await reading, ({ noLog }) => noLog ?? "read");
+    expect(Array.from(reasons, ([reason, { length }]) => `${length} ${reason}`)).toEqual([
+      "1 read",
+      "10 Unavailable",
+      "989 Skipped",
+    ]);
+  });
+
+  it("masks the lines, and the one that says why", async () => {
+    const { log } = (await readOne("error: cannot open postgres://app:hunter2@db/shop")) ?? {};
+    const text = "error: cannot open postgres://app:***@db/shop";
+    expect(log).toMatchObject({ lines: [text], line: { text } });
+  });
+});
+
+describe("the mask", () => {
+  it.each([
+    ["redis://:p@ss@cache:6379", "redis://:***@cache:6379"],
+    ["Authorization: Basic YWRtaW4=", "Authorization: Basic ***"],
+    ["sent Bearer abc.DEF-123456", "sent Bearer ***"],
+    ["DB_PASSWORD=hunter2 USER=app", "DB_PASSWORD=*** USER=app"],
+    ['{"apiKey":"two words","user":"app"}', '{"apiKey":"***","user":"app"}'],
+    [String.raw`{\"token\":\"abc\"}`, String.raw`{\"token\":\"***\"}`],
+    ["password: hunter22", "password: ***"],
+    ["+ login --password hunter2", "+ login --password ***"],
+    ["GET /f?X-Amz-Signature=1f2e&x=1", "GET /f?X-Amz-Signature=***&x=1"],
+    [`got eyJ${"a".repeat(12)}.${"b".repeat(12)}.c back`, "got *** back"],
+    ["aB3/".repeat(16), "***"],
+  ])("hides the credential in %s", (line, expected) => {
+    expect(masked(line)).toBe(expected);
+  });
+
+  it.each([
+    'FATAL: password authentication failed for user "app"',
+    "invalid token: expired",
+    "the bearer authentication has failed",
+    'secret "db" not found',
+    "cannot reach https://example.com:8443/a@b",
+  ])("leaves %s", (line) => {
+    expect(masked(line)).toBe(line);
+  });
+});

@@ -1,0 +1,56 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { stringify } from "yaml";
+import { helm } from "../chart/tools.ts";
+import { eventually, packedProduct, requireTool } from "../harness/index.ts";
+import { type JobDraft, jobSpecOf, type NodeNamespace, PATIENCE } from "./node-namespace.ts";
+
+/** Starts the installed command, with Helm in its path. */
+export function startWait(kubeconfig: string, ...args: readonly string[]) {
+  const PATH = [dirname(requireTool("helm")), process.env["PATH"]].join(delimiter);
+  const env = { KUBECONFIG: kubeconfig, PATH, HOME: dirname(kubeconfig) };
+  const child = spawn(process.execPath, [packedProduct().bin, "wait", "--request-timeout=2m", ...args], { env });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (data: Buffer) => (output += data.toString()));
+  const closed = once(child, "close");
+  return {
+    child,
+    printed: (step: string) => eventually(`wait prints "${step}"`, () => output.includes(step), PATIENCE),
+    async result() {
+      await closed;
+      return { exit: child.exitCode ?? child.signalCode, output };
+    },
+    [Symbol.dispose]: () => void child.kill("SIGKILL"),
+  };
+}
+
+/** Installs a release without hooks. Its upgrades can have one. */
+export async function installRelease({ node, name: namespace }: NodeNamespace) {
+  const chart = join(node.directory, `chart-${namespace}`);
+  mkdirSync(join(chart, "templates"), { recursive: true });
+  writeFileSync(join(chart, "Chart.yaml"), stringify({ apiVersion: "v2", name: "shop", version: "1.0.0" }));
+  const kubeconfig = node.kubeconfig();
+  const scope = ["-n", namespace, `--kubeconfig=${kubeconfig}`];
+  await helm("install", "shop", chart, ...scope);
+  return {
+    setHook(draft: JobDraft, deletePolicy = "before-hook-creation"): void {
+      const annotations = { "helm.sh/hook": "pre-upgrade", "helm.sh/hook-delete-policy": deletePolicy };
+      const job = {
+        apiVersion: "batch/v1",
+        kind: "Job",
+        metadata: { name: "migrate", annotations },
+        spec: jobSpecOf(draft),
+      };
+      writeFileSync(join(chart, "templates/hook.yaml"), stringify(job));
+    },
+    /** Only Helm is given the namespace. */
+    upgrade: (flags: readonly string[], ...helmFlags: readonly string[]) =>
+      startWait(kubeconfig, ...flags, "--", "helm", "upgrade", "shop", chart, "-n", namespace, ...helmFlags),
+    async status(): Promise<string> {
+      return (JSON.parse(await helm("status", "shop", "-o=json", ...scope)) as { info: { status: string } }).info
+        .status;
+    },
+  };
+}
