@@ -512,7 +512,7 @@ describe("waiting for Jobs", () => {
       expect(wait.out()).toMatch(/Why: .*code 3/);
     });
 
-    it("stops the command at the timeout, which is no success", async () => {
+    it("stops the command at the timeout, and does not exit with 0", async () => {
       const helm = fakeChild();
       const wait = await start({ timeoutMs: 5 * SECOND }, undefined, helm);
       expect([await wait.after(6 * SECOND), helm.stops]).toEqual(["waiting", 1]);

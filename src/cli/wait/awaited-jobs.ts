@@ -1,4 +1,4 @@
-import type { InformerHandler } from "../../runtime/cache/index.ts";
+import type { InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -49,9 +49,16 @@ export class AwaitedJobs {
   /** Takes the changes of the Jobs of one namespace. */
   readonly observe: InformerHandler<Job> = (event) => {
     const { name, uid } = event.object.metadata;
-    if (this.#older && !this.#hasCommandStarted) this.#older.add(uid);
-    if (this.#older?.has(uid)) return;
-    if (this.#older && this.#jobs.get(name)?.job?.metadata.uid !== uid) this.#jobs.delete(name);
+    if (this.#older) {
+      if (!this.#hasCommandStarted) this.#older.add(uid);
+      if (this.#older.has(uid)) return;
+      if (this.#jobs.get(name)?.job?.metadata.uid !== uid) this.#jobs.delete(name);
+    }
+    this.#note(event);
+  };
+
+  #note(event: InformerEvent<Job>): void {
+    const { name, uid } = event.object.metadata;
     const known = this.#jobs.get(name);
     if (known ? known.outcome !== undefined : !this.#isSelected(event.object)) return;
     // Only a list can show a successor without the deletion, and only a deletion can be undecodable.
@@ -63,7 +70,7 @@ export class AwaitedJobs {
     const removal = event.type === "delete" && (event.tombstone ? "lost" : "deleted");
     const outcome = isFinishedJob(job) ? resultOf(job) : removal;
     this.#jobs.set(name, { name, job, ...(outcome && { outcome }) });
-  };
+  }
 
   owns(pod: DeepReadonly<Pod>): boolean {
     const owner = controllerOf(pod);

@@ -26,7 +26,7 @@ const NAME = /^[a-z\d](?:[-.a-z\d]*[a-z\d])?$/;
 const RESULT = /^(?:created|configured|unchanged|replaced|serverside-applied)$/;
 const MAX_BYTES = 64 * 2 ** 20;
 
-/** Whether the words after `--` are no command, but Jobs. */
+/** Whether the words after `--` name Jobs instead of a command. */
 export function startsWithJob([first = ""]: readonly string[]): boolean {
   return TYPE.test(first);
 }
@@ -51,7 +51,7 @@ export function jobsInArguments(args: readonly string[]): readonly NamedJob[] {
 }
 
 /** Takes manifests, or what `kubectl create`, `apply` or `get -o name` prints. Throws a `UsageError` if there is no Job. */
-export function jobsInText(text: string, source: string): readonly NamedJob[] {
+function jobsInText(text: string, source: string): readonly NamedJob[] {
   const isManifest = /(?:^|[{,])\s{0,9}"?kind"? ?:/m.test(text);
   const jobs = isManifest ? jobsInManifests(text, source) : jobsInLines(text, source);
   if (jobs.length === 0) throw new UsageError(`no Job in ${source}`, "use job/NAME, --selector, or -- COMMAND");

@@ -10,13 +10,11 @@ import {
   isUnauthorized,
   isWatchable,
   KubeClient,
-  type Permission,
   type Resource,
   ruleToAdd,
   type ServedTypes,
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
-import { reviewTypes } from "../../runtime/server/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
 import { examineSelectors, type MonitorOptions, type SelectedObject } from "../sidecar/index.ts";
@@ -40,6 +38,13 @@ import { examineCoverage } from "./coverage.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
 import { examineNamespaceLabel } from "./namespace-label.ts";
+import {
+  logPermissions,
+  lookupPermissions,
+  type NeededPermission,
+  permissionsFor,
+  reviewPermissions,
+} from "./permissions.ts";
 
 /** Result of one check of `stalewatch doctor`. */
 export interface Diagnosis {
@@ -240,47 +245,6 @@ async function clockSkew({ cluster, clock, signal }: DoctorOptions): Promise<num
   for await (const _ of response.body); // frees the connection
   const date = Date.parse(response.headers["date"] ?? "");
   return Number.isNaN(date) ? undefined : date + 500 - middle;
-}
-
-interface NeededPermission {
-  readonly permission: Permission;
-  /** For all namespaces, or for a cluster-scoped type. */
-  readonly namespaced: boolean;
-  readonly purpose?: string;
-}
-
-type NamespacedType = Pick<Resource, "group" | "resource" | "namespaced">;
-
-function permissionsFor(
-  type: NamespacedType,
-  namespaces: readonly string[],
-  verbs: readonly string[] = ["list", "watch"],
-): readonly NeededPermission[] {
-  const { group, resource, namespaced } = type;
-  const scopes = namespaced && namespaces.length > 0 ? namespaces : [undefined];
-  return scopes.map((namespace) => ({ permission: { verbs, group, resource, namespace }, namespaced }));
-}
-
-/** Cluster-scoped types are only looked up if all namespaces are watched. */
-function lookupPermissions(
-  type: NamespacedType,
-  namespaces: readonly string[],
-  purpose: string,
-): readonly NeededPermission[] {
-  if (!type.namespaced && namespaces.length > 0) return [];
-  return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
-}
-
-function logPermissions(namespaces: readonly string[]): readonly NeededPermission[] {
-  const logs = { group: "", resource: "pods/log", namespaced: true };
-  return permissionsFor(logs, namespaces, ["get"]).map((needed) => ({ ...needed, purpose: "to keep logs" }));
-}
-
-function reviewPermissions({ reviewsTokens }: DoctorOptions): readonly NeededPermission[] {
-  return (reviewsTokens ? reviewTypes : []).map(({ group, resource }) => {
-    const permission = { verbs: ["create"], group, resource, namespace: undefined };
-    return { permission, namespaced: false, purpose: "to check the tokens of scrapes" };
-  });
 }
 
 async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<Diagnosis> {

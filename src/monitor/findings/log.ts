@@ -1,4 +1,4 @@
-// What a finding says about the log of a container.
+// The fields and words of a finding about the log of a container.
 
 /** Where a log is, and its end once that has been read. The text may contain secrets: never put it into metrics, alerts, logs or files. */
 export interface ContainerLog {

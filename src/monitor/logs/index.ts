@@ -3,4 +3,3 @@
 // Start with finding-logs.ts.
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
 export { KeptLogs } from "./kept-logs.ts";
-export type { LogOptions } from "./read-log.ts";

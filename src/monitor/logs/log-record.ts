@@ -1,7 +1,7 @@
 // Reads the level and the message of one line, in the usual formats of loggers.
 import { isRecord, parseJson } from "../../runtime/base/index.ts";
 
-export type Level = "fatal" | "error" | "warning" | "info";
+type Level = "fatal" | "error" | "warning" | "info";
 
 export interface LogRecord {
   /** Without the time stamp. For JSON and logfmt, the message and its error. */

@@ -38,7 +38,7 @@ export async function readLog(
       return whyMissing(response.status, lines) ?? withText(log, lines);
     });
   } catch {
-    // What has arrived until then is not the end of the log.
+    // The part that has arrived is not the end of the log.
     return "Unavailable";
   }
 }

@@ -1,6 +1,7 @@
 import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
 
-export type Answer = string | number | "hangs" | Iterable<Uint8Array>;
+/** The text "hangs" means that no response comes. */
+export type Answer = string | number | Iterable<Uint8Array>;
 
 export interface Logs extends Transport {
   /** The paths of the requests for logs. */

@@ -78,6 +78,22 @@ describe("the cause in a log", () => {
       'time=2026-01-02T03:04:05Z level=ERROR msg="cannot load \\"a\\"" err="permission denied"',
       'cannot load "a": permission denied',
     ],
+    ["an error before one last line", "ERROR no answer from sso\nINFO ran for 2m", "ERROR no answer from sso"],
+    [
+      "the error that ends a program, not one of the clean-up",
+      "dump: aborting because of a wrong version\nERROR: cannot remove the file: not found",
+      "dump: aborting because of a wrong version",
+    ],
+    [
+      "an error before frames of Go",
+      `error: disk is read-only\n${"example.com/a/b.convert\n\tb/c.go:12\n".repeat(8)}`,
+      "error: disk is read-only",
+    ],
+    [
+      "any complaint of a shell",
+      "/run.sh: line 2: ${A B}: bad substitution",
+      "/run.sh: line 2: ${A B}: bad substitution",
+    ],
     ["klog", "F0102 03:04:05.000001       1 main.go:7] no such secret", "no such secret"],
     ["a shell's complaint", "/run.sh: line 4: pg_dump: not found\ncleaning up", "/run.sh: line 4: pg_dump: not found"],
     [
@@ -97,11 +113,13 @@ describe("the cause in a log", () => {
   it.each([
     [
       "an error after which the work went on",
-      "ERROR: row 7 is invalid\nINFO wrote the report",
+      "ERROR: row 7 is invalid\nINFO row 8\nINFO wrote the report",
       "INFO wrote the report",
     ],
     ["an error many lines ago", `error: slow disk\n${"copying\n".repeat(6)}copying`, "copying"],
     ["an error that is retried", "error: connection refused, retrying", "error: connection refused, retrying"],
+    ["an error before a success", "ERROR: no lock\nmigration succeeded", "migration succeeded"],
+    ["the result of a wrapper", "Command ended with error: exit status 1", "Command ended with error: exit status 1"],
     ["a warning", json({ level: "warn", msg: "cannot find the cache" }), "cannot find the cache"],
     ["a count of errors", "imported: 12, errors: 0", "imported: 12, errors: 0"],
     ["a command that a shell traces", "+ grep 'error: x' out", "+ grep 'error: x' out"],

@@ -35,7 +35,7 @@ export const jobFailed: Check<Job> = {
   explanation:
     "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when a user deletes the Job. If the next run of a CronJob fails too, its finding counts the runs since the last success, and is as old as the first of them. If a TTL removes the Job, a sidecar keeps the finding until a later run finishes, or for 24 hours if it cannot read an owner. It keeps up to 2,000 such Jobs. If no pod shows the reason of a failure in the last three hours, the reason comes from events. If an owner other than a CronJob deletes its successful Jobs without a TTL, an older failed Job is reported again.",
   remedy: [
-    "If a container exited with an error, read its log: `stalewatch jobs --logs`.",
+    "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` has it after the pod is deleted.",
     "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
     "Run the Job again, for a CronJob with `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
   ],

@@ -1,0 +1,122 @@
+// Says what one line of a log is, from its words and from the lines next to it.
+import type { LogRecord } from "./log-record.ts";
+
+/**
+ * The complaints, from the weakest to the strongest. `vague` does not even say what has failed, and `summary` not why. `complaint` has no
+ * level. `fatal` says that it ends the program, and `crash` is the head of a stack trace.
+ */
+export const COMPLAINTS: readonly ["vague", "summary", "complaint", "error", "fatal", "crash"] = [
+  "vague",
+  "summary",
+  "complaint",
+  "error",
+  "fatal",
+  "crash",
+];
+
+/** `detail` belongs to another line. `progress` and `success` show that the program went on. */
+export type LineKind = (typeof COMPLAINTS)[number] | "detail" | "progress" | "success" | "other";
+
+/** Lines that belong to another one: frames of a stack, details, and the help of a command. */
+const DETAIL =
+  /^(?:$|\s|[}\])╷╵│]|[*-] |\W+$|at |#\d|goroutine \d|created by |[\w./-]{1,200}\.[\w.()*[\]-]{1,200}(?:\(.*\))$|\/\S{1,300}:\d|\[signal |Traceback |Stack trace:|[A-Z][\w ]{1,24}:$|(?:DETAIL|HINT|CONTEXT|LINE \d+|note|Usage):)/;
+const GO_LOCATION = /^\s+\S{1,300}\.(?:go|s):\d/;
+
+/** Says only that the program or its wrapper has ended. */
+const EPILOGUE =
+  /^(?:exit status \d|npm (?:ERR!|error|notice)|make(?:\[\d\])?: \*\*\*|Node\.js v\d|error Command failed with exit| ?ELIFECYCLE|command terminated|Aborted|(?:rake|rails|bin\/rails) aborted)/;
+
+/** Starts a crash, wherever it is. */
+const CRASH =
+  /^(?:panic: |fatal error: |thread '.{1,200} panicked at |Exception in thread |Unhandled [Ee]xception\. |Caused by: \S|(?:PHP )?Fatal error: |terminate called | {1,4}(?:\[cause\]:|--->) )/;
+const EXCEPTION = /(?:^|[ (])[\w.:$\\]{0,200}(?:Error|Exception)(?: \[\w{1,60}\])?(?::|\)?$)/;
+export const ONLY_EXCEPTION: RegExp = /^ {0,3}[\w.\\]{1,200}Exception$/;
+const FRAME = /^(?:\s+(?:at|from) |\/\S{1,300}:\d+:in )/;
+const PYTHON_FRAME = /^(.{0,100}?) {2}File "[^"]{1,300}", line \d/;
+
+/** Programs without a logger mark an error like this. */
+const MARKED_ERROR = /(?:^|[:\]│] ?)(?:error|fatal)(?: [\w ()]{1,40}| ?\[\w{1,20}\])?: \S/i;
+/** A failed test with `[` does not end a script. */
+const OF_SHELL = /^\S{1,200}: (?:line )?\d{1,6}: (?!\[)/;
+const COMPLAINT =
+  /\b(?:errors?|fail(?:s|ed|ure)?|cannot|can't|could ?n[o']t|unable to|not found|no such|denied|refused|forbidden|unauthorized|invalid|timed out|timeout|does not exist|no space left|not permitted|read-only file|unbound variable|not set|is required|segmentation fault|aborting|out of memory|unrecognized|unknown (?:flag|option|command))\b|^Killed$| at \S{1,200} line \d+\.$/i;
+/** Counts and settings that only contain such a word. */
+const HARMLESS = /\b(?:0|no|without) (?:errors?|fail\w{0,4})|\b(?:errors?|fail\w{0,4}|timeout)(?:=|: ?\d)|^\+{1,9} /i;
+const SURVIVED = /\b(?:retrying|will retry|retry in|trying again|ignor(?:ed|ing)|continuing|skipping|falling back)\b/i;
+
+/** A reason usually follows a colon. */
+const HAS_REASON = /\w.{0,200}: \S|because|denied|refused|not found|no such|does not exist|not set|timed out/i;
+const NAMES_OBJECT = /["`]|\s'/;
+const LEVEL_PREFIX = /^.{0,100}?\b(?:error|fatal)\b\W{1,4}/i;
+const ONLY_RESULT = /\b(?:exit(?:ed with)?(?: status| code| with code)?:? \d+|failed)\W*$/i;
+const NAMES_OPERATION = /\b(?:failed|failure|exiting|aborting|giving up)\b/i;
+const ENDS_PROGRAM = /\b(?:aborting|giving up)\b/i;
+
+const WINDS_DOWN =
+  /shut|stop|clos|exit|terminat|clean|delet|remov|releas|disconnect|destroy|roll(?:ing|ed) back|flush|fail|error|abort|elapsed|total time|finished at|^\W*\w*\W*$/i;
+const SUCCESS = /\b(?:succe\w{2,9}|connected|recovered|established|ready|done|completed?|OK)\b/i;
+
+export function kindOf(records: readonly LogRecord[], index: number): LineKind {
+  const record = records[index] as LogRecord;
+  const { text, level } = record;
+  if (isCrash(records, index)) return "crash";
+  if (EPILOGUE.test(text) || GO_LOCATION.test(records[index + 1]?.text ?? "")) return "detail";
+  const complaint = complaintIn(record);
+  if (complaint) return complaint;
+  if (DETAIL.test(text)) return "detail";
+  // A program that has begun to shut down makes no more progress.
+  const before = records[index - 1];
+  if (WINDS_DOWN.test(text) || (before?.level === "info" && WINDS_DOWN.test(before.text))) return "other";
+  if (SUCCESS.test(text)) return "success";
+  return level === "info" ? "progress" : "other";
+}
+
+function complaintIn({ text, level }: LogRecord): LineKind | undefined {
+  if (level === "info" || level === "warning" || SURVIVED.test(text)) return undefined;
+  if (level === undefined && /^\s/.test(text)) return undefined;
+  if (level !== undefined || MARKED_ERROR.test(text) || EXCEPTION.test(text))
+    return kindOfError(text, level === "fatal");
+  return plainComplaintIn(text);
+}
+
+/** "ERROR: failed to back up" often follows the line with the reason. */
+function kindOfError(text: string, isFatal: boolean): LineKind {
+  const message = text.replace(LEVEL_PREFIX, "");
+  if (isOnlyResult(message)) return "vague";
+  if (NAMES_OPERATION.test(message) && !HAS_REASON.test(message)) return "summary";
+  return isFatal || ENDS_PROGRAM.test(message) ? "fatal" : "error";
+}
+
+function plainComplaintIn(text: string): LineKind | undefined {
+  if (OF_SHELL.test(text)) return "complaint";
+  // A path starts a frame of Ruby, but also the complaint of a script.
+  if (!COMPLAINT.test(text) || HARMLESS.test(text) || DETAIL.test(text.replace(/^\/\S+/, "x"))) return undefined;
+  if (isOnlyResult(text) || !(HAS_REASON.test(text) || NAMES_OBJECT.test(text))) return "vague";
+  return ENDS_PROGRAM.test(text) ? "fatal" : "complaint";
+}
+
+/** "authentication failed" is a reason, unlike "Job failed". */
+function isOnlyResult(message: string): boolean {
+  return (
+    ONLY_RESULT.test(message) &&
+    !/\b(?:authentication|login|verif\w{1,9}|allocation|resolution|lookup|check) failed/i.test(message)
+  );
+}
+
+function isCrash(records: readonly LogRecord[], index: number): boolean {
+  const text = records[index]?.text ?? "";
+  if (CRASH.test(text) || ONLY_EXCEPTION.test(text)) return true;
+  if (/^\s/.test(text) || text === "") return false;
+  const hasFrames = FRAME.test(records[index + 1]?.text ?? "");
+  return (hasFrames && EXCEPTION.test(text)) || endsPythonTraceback(records, index);
+}
+
+/** A frame has at most a few lines of source code. A launcher may put the same prefix before each line. */
+function endsPythonTraceback(records: readonly LogRecord[], index: number): boolean {
+  const texts = records.slice(Math.max(0, index - 10), index + 1).map(({ text }) => text);
+  const frame = texts.findLastIndex((text) => PYTHON_FRAME.test(text));
+  const prefix = PYTHON_FRAME.exec(texts[frame] ?? "")?.[1];
+  if (prefix === undefined) return false;
+  const afterFrame = texts.slice(frame).map((text) => text.slice(prefix.length));
+  return afterFrame.findIndex((text) => /^\S/.test(text)) === afterFrame.length - 1;
+}
