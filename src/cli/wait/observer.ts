@@ -100,7 +100,8 @@ export class Observer {
   async lookAfterSettling(): Promise<Look> {
     const { signal, env } = this.#context;
     await sleep(env.clock, LOOK_INTERVAL_MS, signal);
-    await this.#settle(EXPLAIN_MS, () => this.#knowsFailedPods() && this.keptLogs?.isIdle !== false);
+    const isReady = (): boolean => !this.#lacksJobs() && this.#knowsFailedPods() && this.keptLogs?.isIdle !== false;
+    await this.#settle(EXPLAIN_MS, isReady);
     return this.look();
   }
 
@@ -127,6 +128,11 @@ export class Observer {
     signal.throwIfAborted();
   }
 
+  #lacksJobs(): boolean {
+    const gaps = this.#monitor.source.unread().list();
+    return gaps.some(({ what }) => what === pluralOf(resources.jobs));
+  }
+
   /** The pods of a failed Job have ended or are being deleted. A cache that shows another one is behind. */
   #knowsFailedPods(): boolean {
     return this.#awaited.list().every(({ job, outcome }) => {
@@ -144,7 +150,7 @@ export class Observer {
     const findings = new Map(answer.findings.map((finding) => [finding.object.uid, finding]));
     const seenSecondsOf = this.#noteSights(answer.findings);
     const gaps = source.unread();
-    const lacksJobs = gaps.list().some(({ what }) => what === pluralOf(resources.jobs));
+    const lacksJobs = this.#lacksJobs();
     const awaited = selector === undefined || this.hasListed() ? this.#awaited.list() : [];
     const jobs = awaited.map((state): JobState => {
       const { job } = state;

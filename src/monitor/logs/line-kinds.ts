@@ -59,7 +59,7 @@ const SUCCESS = /\b(?:succe\w{2,9}|connected|recovered|established|ready|done|co
 export function kindOf(records: readonly LogRecord[], index: number): LineKind {
   const record = records[index] as LogRecord;
   const { text, level } = record;
-  if (isCrash(records, index)) return "crash";
+  if (isCrash(records, index)) return /^panic: exit status \d+$/.test(text) ? "vague" : "crash";
   if (EPILOGUE.test(text) || GO_LOCATION.test(records[index + 1]?.text ?? "")) return "detail";
   const complaint = complaintIn(record);
   if (complaint) return complaint;

@@ -25,6 +25,8 @@ const KLOG = /^([IWEF])\d{4} [\d:.]{8,15} {1,9}\d{1,9} \S{1,200}\] /;
 /** Loggers write the level in capitals, in brackets, between tabs, or before a colon. */
 const LEVEL_WORD =
   /\b(FATAL?|FTL|CRIT(?:ICAL)?|PANIC|ERR(?:OR?)?|SEVERE|WARN(?:ING)?|WRN|INFO?|NOTICE|DEBUG?|DBG|TRACE)\b|(?:^|[[\t])(fatal|crit|emerg|error|fail|[Ww]arn(?:ing)?|info|debug)[\]:\t]/;
+/** After a time stamp, and before a bar or a path. */
+const LEVEL_LETTER = /^[DIWEF](?= (?:\||\S{1,200}:\d+\]))/;
 /** Time, thread and logger come before it. */
 const LEVEL_WITHIN = 100;
 
@@ -34,8 +36,9 @@ export function recordOf(line: string): LogRecord {
   const text = line.replace(TIME, "");
   const fields = jsonFields(text) ?? logfmtFields(text);
   if (fields) return fromFields(fields, text);
+  const letter = text === line ? undefined : LEVEL_LETTER.exec(text)?.[0];
   const [, capitals, word] = LEVEL_WORD.exec(text.slice(0, LEVEL_WITHIN)) ?? [];
-  return { text, level: levelOf(capitals ?? word) };
+  return { text, level: levelOf(letter ?? capitals ?? word) };
 }
 
 function levelOf(word: string = ""): Level | undefined {

@@ -94,6 +94,11 @@ describe("the cause in a log", () => {
       "/run.sh: line 2: ${A B}: bad substitution",
       "/run.sh: line 2: ${A B}: bad substitution",
     ],
+    [
+      "the error before a panic that has only its status",
+      "nft: unable to open 'nat'\npanic: exit status 2",
+      "nft: unable to open 'nat'",
+    ],
     ["klog", "F0102 03:04:05.000001       1 main.go:7] no such secret", "no such secret"],
     ["a shell's complaint", "/run.sh: line 4: pg_dump: not found\ncleaning up", "/run.sh: line 4: pg_dump: not found"],
     [
@@ -120,6 +125,11 @@ describe("the cause in a log", () => {
     ["an error that is retried", "error: connection refused, retrying", "error: connection refused, retrying"],
     ["an error before a success", "ERROR: no lock\nmigration succeeded", "migration succeeded"],
     ["the result of a wrapper", "Command ended with error: exit status 1", "Command ended with error: exit status 1"],
+    [
+      "a warning with a letter as its level",
+      "2026-01-02 03:04:05 W | open a: no such file",
+      "W | open a: no such file",
+    ],
     ["a warning", json({ level: "warn", msg: "cannot find the cache" }), "cannot find the cache"],
     ["a count of errors", "imported: 12, errors: 0", "imported: 12, errors: 0"],
     ["a command that a shell traces", "+ grep 'error: x' out", "+ grep 'error: x' out"],

@@ -155,6 +155,7 @@ const scenarios: Record<string, Scenario> = {
     await makeDue(namespace);
     const { uid } = (await namespace.podIn("Running")).metadata;
     await run(changes.forbidOverlap, cronJob);
+    await node().raw.patch(`${namespace.batch}/cronjobs/work`, { spec: { schedule: "0 0 1 7 *" } });
     await makeDue(namespace);
     await expectEvent(namespace, "JobAlreadyActive");
     expect(await namespace.pods()).toMatchObject([{ metadata: { uid }, status: { phase: "Running" } }]);

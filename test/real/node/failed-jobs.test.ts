@@ -60,9 +60,15 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
 
   test("the line that says why is found behind 10,000 others, in five languages", { timeout: 300_000 }, async () => {
     const namespace = await NodeNamespace.create(cluster, "languages");
-    const jobOf = await buildPrograms(cluster.directory);
+    const { jobOf, release } = await buildPrograms(cluster.directory);
     const programs = Object.entries(PROGRAMS);
     for (const [name, { command }] of programs) await namespace.createJob(name, jobOf(command));
+    for (const [name] of programs) {
+      const hasNoise = async (): Promise<boolean> =>
+        (await namespace.kubectl("logs", `job/${name}`, "--tail=1")).includes("row 10000");
+      await eventually(`${name} has written its noise`, hasNoise, { ...PATIENCE, everyMs: 1_000 });
+    }
+    release();
     const haveFailed = async (): Promise<boolean> => (await namespace.jobs()).every((job) => endOf(job) === "Failed");
     await eventually("all have failed", haveFailed, PATIENCE);
     const output = await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`, "--logs", "--request-timeout=2m");

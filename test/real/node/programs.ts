@@ -37,8 +37,13 @@ export const PROGRAMS: Readonly<Record<string, { readonly command: string; reado
   shell: { command: "sh -ec 'pg_dump shop; echo done'", line: "sh: pg_dump: not found" },
 };
 
-/** Builds the programs, and returns a function that makes a Job for one of them. */
-export async function buildPrograms(directory: string): Promise<(command: string) => JobDraft> {
+export interface Programs {
+  readonly jobOf: (command: string) => JobDraft;
+  /** Lets them fail. Call it when their noise is in the log: a busy containerd loses what it has not read soon after an exit. */
+  readonly release: () => void;
+}
+
+export async function buildPrograms(directory: string): Promise<Programs> {
   const folder = join(directory, "programs");
   mkdirSync(folder);
   writeFileSync(join(folder, "panics.go"), GO);
@@ -53,10 +58,11 @@ export async function buildPrograms(directory: string): Promise<(command: string
   const mounts = Object.entries(folders).filter(([, path]) => existsSync(path));
   const volumes = mounts.map(([, path], index) => ({ name: `v${index}`, hostPath: { path: realpathSync(path) } }));
   const volumeMounts = mounts.map(([mountPath], index) => ({ name: `v${index}`, mountPath, readOnly: true }));
-  return (command) => ({
-    script: `${NOISE}; ${command}`,
+  const jobOf = (command: string): JobDraft => ({
+    script: `${NOISE}; until [ -e /programs/continue ]; do sleep 0.2; done; ${command}`,
     main: { volumeMounts },
     pod: { volumes },
     spec: { backoffLimit: 0 },
   });
+  return { jobOf, release: () => writeFileSync(join(folder, "continue"), "") };
 }

@@ -121,7 +121,8 @@ describe("stalewatch wait", () => {
     });
   });
 
-  describe("around Helm", { concurrent: true, timeout: 300_000 }, () => {
+  // One after the other, and not next to the tests above: so many processes would starve the API server.
+  describe("around Helm", { timeout: 300_000 }, () => {
     test("fails the release at a hook with a missing tag, and the next upgrade works", async ({ expect }) => {
       const release = await installRelease(await NodeNamespace.create(cluster, "helm-tag"));
       release.setHook({ main: { image: `${BUSYBOX}:v9` } });
