@@ -50,7 +50,8 @@ function unknownWords([command = "", ...words]: readonly string[]): string[] {
   const known = flags.get(command);
   if (!known) return [command];
   // "-" alone means standard input.
-  const given = words.map((word) => word.replace(/=.*/, "")).filter((word) => /^-./.test(word));
+  const own = words.includes("--") ? words.slice(0, words.indexOf("--")) : words;
+  const given = own.map((word) => word.replace(/=.*/, "")).filter((word) => /^-./.test(word));
   return given.filter((word) => !known.includes(word));
 }
 
@@ -70,7 +71,7 @@ describe("commands in the docs", () => {
     const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
     // The first column of the upgrade steps names old flags.
     const current = document === "docs/upgrade-d025546.md" ? text.replaceAll(/^\|[^|]*/gm, "") : text;
-    const named = codeSpans(current).filter((code) => code.startsWith("--"));
+    const named = codeSpans(current).filter((code) => /^--\S/.test(code));
     expect(named.filter((flag) => !known.has(flag.replace(/[= ].*/, "")))).toEqual([]);
   });
 

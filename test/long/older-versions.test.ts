@@ -7,7 +7,14 @@ import { controllerManager, kopf, scheduler } from "./silent-controllers/program
 import { describeSilentControllers } from "./silent-controllers/suite.ts";
 import { expectToPass } from "./other-suites.ts";
 
-const LIBRARY_SUITES = ["consistency-wait", "election", "half-open-connections", "readme-trace"];
+const LIBRARY_SUITES = [
+  "consistency-wait",
+  "election",
+  "half-open-connections",
+  "readme-trace",
+  "contract",
+  "read-your-writes",
+];
 const programs = [controllerManager, scheduler, kopf];
 
 // At their full length, these suites would take three hours per version.
@@ -24,5 +31,5 @@ describe.each(OLDER_VERSIONS)("Kubernetes %s", (version) => {
   // CI runs all of test/real with that version.
   if (version === CI_KUBERNETES)
     test("passes the long tests of the library", () => expectToPass("long", LIBRARY_SUITES));
-  else test("passes the tests of the checks of Jobs", () => expectToPass("real", ["stuck-jobs"]));
+  test("passes the tests of the checks of Jobs", () => expectToPass("long", ["stuck-jobs"]));
 });

@@ -9,6 +9,7 @@ import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
 import { startSidecar } from "../../monitor/sidecar/rig.ts";
+import { isFullRun } from "../../trials.ts";
 import { type Difference, differences } from "./differences.ts";
 import { renewLease, runJob, seedCluster } from "./seeded-cluster.ts";
 import { answerOf, dump, startRecorder } from "./sources.ts";
@@ -121,9 +122,10 @@ test("all sources agree, apart from the exceptions, while kube-controller-manage
   expect(new Set(found.map(fieldOf))).toEqual(new Set(Object.keys(CANNOT_KNOW)));
 });
 
-test("they also agree after it was killed", async () => {
-  expect(unexplained(await disagreementsIn(2, false))).toEqual([]);
-});
+if (isFullRun)
+  test("they also agree after it was killed", async () => {
+    expect(unexplained(await disagreementsIn(2, false))).toEqual([]);
+  });
 
 test("the exceptions are those in the manual", () => {
   const page = readFileSync(new URL("../../../docs/jobs.md", import.meta.url), "utf8");

@@ -74,7 +74,7 @@ describe("a failed Job with a pod", () => {
     ["was evicted", exited(137, "Error", { reason: "Evicted" }), false],
   ])("whose container %s points to the log only if that can help", (_, pod, hasLog) => {
     const found = findingAt({ job: object, pods: [pod] }, 700);
-    expect(found?.log !== undefined).toBe(hasLog);
+    expect(found?.log !== undefined && !found.log.isUnfinished).toBe(hasLog);
     expect(found?.next[0]?.command).toContain(hasLog ? ` logs ${POD}` : ` describe pod ${POD}`);
   });
 

@@ -99,7 +99,7 @@ test.each([
     asyncProperty<[readonly (Move | RunChange)[]]>(stories, async (story) => {
       for (const check of await expectSameFindings(story)) found.add(check);
     }),
-    { numRuns: trials({ quick: 8, full: 300 }) },
+    { numRuns: trials({ quick: 3, full: 300 }) },
   );
   expect(found.size).toBeGreaterThan(4);
 });

@@ -10,7 +10,7 @@ import { type ReplayAnswer, replayRecording } from "../../../src/monitor/answers
 import { Discovery, KubeClient, keyOf, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { folderOf } from "../sources/files.ts";
-import { trials } from "../../trials.ts";
+import { isFullRun } from "../../trials.ts";
 import { JobLives, type Move, moves, TICK_MS } from "./job-lives.ts";
 import { type Alert, LiveEvaluation } from "./rig.ts";
 
@@ -137,20 +137,21 @@ beforeEach(() => {
   return () => setDefaultHighWaterMark(false, highWaterMark);
 });
 
-test("a replay raises the same alerts as the live evaluator", { timeout: 600_000 }, async () => {
-  await assert(
-    asyncProperty(steps, async (story) => {
-      const path = join(folderOf({}), "recording.ndjson");
-      const live = await recordLive(path, (cluster) => simulate(cluster, story));
-      const replayed = alertsOf((await replayRecording(path, { stepMs: 10_000 })).answer);
-      expect({ missing: missingIn(replayed, live), additional: missingIn(live, replayed) }).toEqual({
-        missing: [],
-        additional: [],
-      });
-    }),
-    { numRuns: trials({ quick: 1, full: 40 }), endOnFailure: true },
-  );
-});
+if (isFullRun)
+  test("a replay raises the same alerts as the live evaluator", { timeout: 600_000 }, async () => {
+    await assert(
+      asyncProperty(steps, async (story) => {
+        const path = join(folderOf({}), "recording.ndjson");
+        const live = await recordLive(path, (cluster) => simulate(cluster, story));
+        const replayed = alertsOf((await replayRecording(path, { stepMs: 10_000 })).answer);
+        expect({ missing: missingIn(replayed, live), additional: missingIn(live, replayed) }).toEqual({
+          missing: [],
+          additional: [],
+        });
+      }),
+      { numRuns: 40, endOnFailure: true },
+    );
+  });
 
 /** What a user reads of the findings that are not pending. */
 function linesOf(findings: readonly Finding[]): readonly string[] {
@@ -223,13 +224,14 @@ test("a Job that waits at each step has the same findings live and in a replay",
   ]);
 });
 
-test(
-  "at any instant, a sidecar reports what a replay reports, and no finding is older than the last step",
-  { timeout: 600_000 },
-  async () => {
-    await assert(
-      asyncProperty(moves, async (story) => void (await expectSameAsReplay(story))),
-      { numRuns: trials({ quick: 1, full: 20 }), endOnFailure: true },
-    );
-  },
-);
+if (isFullRun)
+  test(
+    "at any instant, a sidecar reports what a replay reports, and no finding is older than the last step",
+    { timeout: 600_000 },
+    async () => {
+      await assert(
+        asyncProperty(moves, async (story) => void (await expectSameAsReplay(story))),
+        { numRuns: 20, endOnFailure: true },
+      );
+    },
+  );

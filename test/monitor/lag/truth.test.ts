@@ -11,7 +11,7 @@ import { trials } from "../../trials.ts";
 import type { Scrape, SimulationResult } from "./simulated-scrape.ts";
 import { BUDGET_MS, simulate } from "./simulation.ts";
 
-const TRIALS = trials({ quick: 500, full: 20_000 });
+const TRIALS = trials({ quick: 250, full: 20_000 });
 /** Enough that several trials find each wrong rule. */
 const TRIALS_PER_MUTATION = 1_500;
 

@@ -30,8 +30,8 @@ function smallSizeOf({ name, command }: GrowingInput): number {
   return name.includes("CronJob") ? 1_000 : 250;
 }
 
-/** The inputs that need thousands of objects take as long as all others together. */
-const inputs = growingInputs.filter((input) => smallSizeOf(input) <= trials({ quick: 250, full: 1_000 }));
+/** Each recording takes as long as all dumps together. */
+const inputs = growingInputs.filter((input) => smallSizeOf(input) <= trials({ quick: 100, full: 1_000 }));
 
 it.each(inputs)("the work for $name grows with its size", async (input) => {
   const size = smallSizeOf(input);

@@ -265,7 +265,13 @@ describe("/api/v1", () => {
   ])("gives %j to the route of a part", async (query, all) => {
     const app = statusApp(statusOf(nothing, testEnv(), { jobs: (passed) => passed }), testEnv());
     const answer = await get(`${await serve(app)}/api/v1/jobs${query}`);
-    expect(JSON.parse(answer.text)).toEqual({ at: "2026-01-02T03:04:05.000Z", limit: 500, all, namespaces: [] });
+    expect(JSON.parse(answer.text)).toEqual({
+      at: "2026-01-02T03:04:05.000Z",
+      limit: 500,
+      all,
+      logs: false,
+      namespaces: [],
+    });
   });
 
   it("returns queues with ready, processed and waiting keys", async () => {

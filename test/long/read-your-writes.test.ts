@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { clusterTools, describeReal, sampleOf, sharedCluster } from "./harness/index.ts";
-import { owners, runExample } from "./read-your-writes/example.ts";
+import { clusterTools, describeReal, sampleOf, sharedCluster } from "../real/harness/index.ts";
+import { owners, runExample } from "../real/read-your-writes/example.ts";
 
 /** Each test makes 4,000 writes. */
 const SLOW = { timeout: 400_000 };

@@ -2,9 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { clusterTools, describeReal, eventually, Sidecar } from "./harness/index.ts";
-import { type Answer, dumpOf, type Finding, deployedPermissions, jobsInFile, linesOf } from "./stuck-jobs/findings.ts";
-import { scenarios, ScenarioCluster } from "./stuck-jobs/stage.ts";
+import { clusterTools, describeReal, eventually, Sidecar } from "../real/harness/index.ts";
+import {
+  type Answer,
+  dumpOf,
+  type Finding,
+  deployedPermissions,
+  jobsInFile,
+  linesOf,
+} from "../real/stuck-jobs/findings.ts";
+import { scenarios, ScenarioCluster } from "../real/stuck-jobs/stage.ts";
 
 const PULLING = "healthy-first-pull";
 const CHECKS = [...new Set(scenarios.map(({ check }) => check))];

@@ -18,8 +18,8 @@ import {
   RawClient,
   RealCluster,
   sharedCluster,
-} from "./harness/index.ts";
-import { createJob, endOf } from "./jobs.ts";
+} from "../real/harness/index.ts";
+import { createJob, endOf } from "../real/jobs.ts";
 
 test("an import from src/ loads the installed package", () => {
   const frame = `${packedProduct().project}/node_modules/stalewatch/dist/runtime/controller/`;
