@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { Finding } from "../../src/monitor/findings/index.ts";
-import { eventually, stalewatch } from "../real/harness/index.ts";
+import { eventually, pause } from "../real/harness/index.ts";
 import { NODE_NAME, useNode } from "../real/harness/node/index.ts";
 import { runAsPrinted } from "../real/node/faults/printed.ts";
+import { SOURCES, startSources } from "../real/node/faults/sources.ts";
 import { NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
 
 const LEASE = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${NODE_NAME}`;
@@ -10,6 +10,8 @@ const LEASE = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${
 const node = useNode();
 
 test("a lost node is one cause, as old as its last heartbeat, also after its pods are evicted", async () => {
+  await using running = new AsyncDisposableStack();
+  const ask = await startSources(node(), running);
   const shop = await NodeNamespace.create(node(), "shop");
   await shop.createJob("running", { script: WORKS });
   await shop.podIn("Running");
@@ -20,20 +22,16 @@ test("a lost node is one cause, as old as its last heartbeat, also after its pod
   await eventually("the node is lost", isLost, PATIENCE);
   // The node controller evicts nothing while all nodes are lost.
   await shop.kubectl("taint", "node", NODE_NAME, "example.com/lost:NoExecute");
-  const findings = await eventually(
-    "both Jobs are stuck",
-    async () => {
-      const { stdout } = await stalewatch("jobs", "-n", "shop", "-o", "json", `--kubeconfig=${node().kubeconfig()}`);
-      const answer = JSON.parse(stdout) as { findings: Finding[] };
-      return answer.findings.length === 2 && answer.findings;
-    },
-    { timeoutMs: 420_000, everyMs: 20_000 },
-  );
+  const areStuck = async (): Promise<boolean> =>
+    (await ask()).list.filter(({ state }) => state === "stuck").length === 2;
+  await eventually("both Jobs are stuck", areStuck, { timeoutMs: 420_000, everyMs: 20_000 });
+  await pause(15_000); // a recording ends with its last line
+  const answers = await ask();
 
   const lease = await node().raw.get(LEASE);
   const since = `${lease["spec"].renewTime.slice(0, 19)}Z`;
   const lost = { reason: "NodeLost", state: "stuck", severity: "warning", cause: `node ${NODE_NAME}`, since };
-  expect(findings).toMatchObject([lost, lost]);
-  const advice = await runAsPrinted(node(), findings[0]?.next[0]?.command ?? "");
+  for (const source of SOURCES) expect.soft(answers[source], source).toMatchObject([lost, lost]);
+  const advice = await runAsPrinted(node(), answers.list[0]?.next[0]?.command ?? "");
   expect(advice).toEqual({ code: 0, output: expect.stringContaining("NotReady") as string });
 });

@@ -39,7 +39,8 @@ export async function waitAround(
     try {
       return await explain(child, observer, request, context);
     } finally {
-      child.stop();
+      // An error in explaining must not break a deployment.
+      if (context.signal.aborted) child.stop();
       await child.ended;
     }
   });

@@ -1,6 +1,6 @@
 import { BoundedMap, type Clock, pause, TokenBucket, type Transport } from "../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Pod } from "../../runtime/kube/index.ts";
-import type { ContainerLog, Finding, NoLog } from "../findings/index.ts";
+import type { ContainerLog, Finding, NextStep, NoLog } from "../findings/index.ts";
 import { decisiveFailure, type EndedRun, failedRunIn, stoppedRunIn } from "../objects/index.ts";
 import { withResult } from "./finding-logs.ts";
 import { readLog } from "./read-log.ts";
@@ -122,9 +122,17 @@ export class KeptLogs {
     const slots = endings.flatMap((ending) => this.#slots.peek(keyOf(object.uid, ending)) ?? []);
     const own = slots.filter(({ run }) => !log || isSameKind(run.log, log));
     const slot = own.find(hasText) ?? own[0];
-    return slot ? withResult(finding, slot.result ?? "Skipped") : finding;
+    if (!slot) return finding;
+    const explained = withResult(finding, slot.result ?? "Skipped");
+    const lackedOnlyLog = !log && finding.reason === "Error" && hasText(slot) && explained.log?.isUnfinished !== true;
+    return lackedOnlyLog ? { ...explained, next: [READ_KEPT_LOG] } : explained;
   }
 }
+
+/** Replaces the advice to run the Job again for its log. */
+const READ_KEPT_LOG: NextStep = {
+  text: "Read the end of the log, which was saved before its pod was deleted. The status page and --logs show it.",
+};
 
 /** Reasons of a failed Job whose container did not end by itself. */
 const STOPPED: ReadonlySet<string> = new Set(["DeadlineExceeded", "Evicted", "PodFailed", "BackoffLimitExceeded"]);

@@ -82,6 +82,7 @@ describe("a sidecar with --keep-logs", () => {
   it("shows the line after the pod and its Job are gone, on a terminal and on request", async () => {
     await failed();
     expect(await jobs(true)).toContain(`(application error). Its log says: ${LINE}\n`);
+    expect(await jobs(true)).toContain("Next: Read the end of the log, which was saved");
     expect(await jobs(true)).not.toContain("starting");
     expect(await jobs(true, "a")).toContain("Log of default/a-x, container main:\n  starting\n");
     expect(await jobs(false, "--logs")).toContain(`\n  starting\n  ${LINE}\n`);

@@ -1,24 +1,11 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { eventually, packedProduct, pause, Sidecar, stalewatch } from "../../harness/index.ts";
-import { type RealNode, useNode } from "../../harness/node/index.ts";
-import { deployedPermissions } from "../../stuck-jobs/findings.ts";
+import type { Finding } from "../../../../src/monitor/findings/index.ts";
+import { pause } from "../../harness/index.ts";
+import { useNode } from "../../harness/node/index.ts";
 import { jobSpecOf, NodeNamespace } from "../node-namespace.ts";
 import type { Fault } from "./fault.ts";
 import { runAsPrinted } from "./printed.ts";
-
-interface Finding {
-  readonly check: string;
-  readonly state: string;
-  readonly message: string;
-  readonly object: { readonly namespace: string };
-  readonly next: readonly { readonly text: string; readonly command?: string }[];
-}
-
-type Answers = Record<"list" | "dump" | "sidecar" | "recording", readonly Finding[]>;
+import { type Answers, SOURCES, startSources } from "./sources.ts";
 
 /** What was last seen of a case. */
 interface Seen {
@@ -32,8 +19,6 @@ interface Seen {
 /** The first commands run with only this rule, so one that succeeds has left the pods unchanged. */
 const ONLY_READS = { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list"] };
 
-const SOURCES = ["list", "dump", "sidecar", "recording"] as const;
-
 /** Runs all cases side by side on one node, and asks each source until it has the answer to each. */
 export function describeFaults(name: string, faults: readonly Fault[], patienceMs = 240_000): void {
   describe(name, () => {
@@ -44,18 +29,8 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
     const running = new AsyncDisposableStack();
 
     beforeAll(async () => {
-      const kubeconfig = node().kubeconfig({ credentials: await node().user("stalewatch", deployedPermissions()) });
+      const ask = await startSources(node(), running);
       const reader = node().kubeconfig({ credentials: await node().user("reader", [ONLY_READS]) });
-      const sidecar = running.use(await Sidecar.start({ kubeconfig }));
-      const recording = join(node().directory, "faults.ndjson");
-      const recorder = spawn(
-        process.execPath,
-        [packedProduct().bin, "record", `--kubeconfig=${node().kubeconfig()}`, "-o", recording],
-        { stdio: "ignore" },
-      );
-      const ended = once(recorder, "exit");
-      running.defer(async () => void (recorder.kill(), await ended));
-      await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
       const play = async (fault: Fault): Promise<void> => cause(fault, await NodeNamespace.create(node(), fault.name));
       await Promise.all(faults.map(play));
 
@@ -64,12 +39,7 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
       while (open().length > 0 && performance.now() < deadline) {
         // Before the findings, so that those are at least as new.
         const pods = (await node().raw.get("/api/v1/pods")).items ?? [];
-        const answers: Answers = {
-          list: await findingsOf(`--kubeconfig=${kubeconfig}`, "--request-timeout=2m"),
-          dump: await findingsOf("-f", await dump(node()), `--at=${new Date().toISOString()}`),
-          sidecar: (await sidecar.api<{ findings: Finding[] }>("jobs?all")).findings,
-          recording: await findingsOf("-f", recording),
-        };
+        const answers = await ask();
         for (const { state, object } of Object.values(answers).flat())
           if (state !== "pending") alarms.add(object.namespace);
         for (const fault of open()) {
@@ -129,28 +99,6 @@ async function note(
     const command = right?.next[0]?.command;
     if (command !== undefined && !hasShown(fault, seen)) seen.advice = { command, ...(await run(command)) };
   }
-}
-
-async function dump(node: RealNode): Promise<string> {
-  const file = join(node.directory, "dump.json");
-  const lists = await Promise.all(DUMPED.map(async (path) => JSON.stringify(await node.raw.get(path))));
-  writeFileSync(file, lists.join("\n"));
-  return file;
-}
-
-const DUMPED = [
-  "/apis/batch/v1/cronjobs",
-  "/apis/batch/v1/jobs",
-  "/api/v1/pods",
-  "/api/v1/events",
-  "/api/v1/nodes",
-  "/apis/coordination.k8s.io/v1/leases",
-];
-
-async function findingsOf(...source: readonly string[]): Promise<Finding[]> {
-  const { code, stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "-o", "json");
-  if (code !== 0) throw new Error(`stalewatch jobs exited with ${code}: ${stderr}`);
-  return (JSON.parse(stdout) as { findings: Finding[] }).findings;
 }
 
 function lineOf({ check, message, next: [first] }: Finding): string {

@@ -1,0 +1,52 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Finding } from "../../../../src/monitor/findings/index.ts";
+import { eventually, packedProduct, Sidecar, stalewatch } from "../../harness/index.ts";
+import type { RealNode } from "../../harness/node/index.ts";
+import { deployedPermissions } from "../../stuck-jobs/findings.ts";
+
+export const SOURCES = ["list", "dump", "sidecar", "recording"] as const;
+
+export type Answers = Record<(typeof SOURCES)[number], readonly Finding[]>;
+
+/** Starts a sidecar and a recorder, which `running` stops. Returns a function that asks each source for all findings. */
+export async function startSources(node: RealNode, running: AsyncDisposableStack): Promise<() => Promise<Answers>> {
+  const kubeconfig = node.kubeconfig({ credentials: await node.user("stalewatch", deployedPermissions()) });
+  const sidecar = running.use(await Sidecar.start({ kubeconfig }));
+  const recording = join(node.directory, "faults.ndjson");
+  const args = [packedProduct().bin, "record", `--kubeconfig=${node.kubeconfig()}`, "-o", recording];
+  const recorder = spawn(process.execPath, args, { stdio: "ignore" });
+  const ended = once(recorder, "exit");
+  running.defer(async () => void (recorder.kill(), await ended));
+  await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
+  return async () => ({
+    list: await findingsOf(`--kubeconfig=${kubeconfig}`, "--request-timeout=2m"),
+    dump: await findingsOf("-f", await dump(node), `--at=${new Date().toISOString()}`),
+    sidecar: (await sidecar.api<{ findings: Finding[] }>("jobs?all")).findings,
+    recording: await findingsOf("-f", recording),
+  });
+}
+
+async function dump(node: RealNode): Promise<string> {
+  const file = join(node.directory, "dump.json");
+  const lists = await Promise.all(DUMPED.map(async (path) => JSON.stringify(await node.raw.get(path))));
+  writeFileSync(file, lists.join("\n"));
+  return file;
+}
+
+const DUMPED = [
+  "/apis/batch/v1/cronjobs",
+  "/apis/batch/v1/jobs",
+  "/api/v1/pods",
+  "/api/v1/events",
+  "/api/v1/nodes",
+  "/apis/coordination.k8s.io/v1/leases",
+];
+
+async function findingsOf(...source: readonly string[]): Promise<Finding[]> {
+  const { code, stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "-o", "json");
+  if (code !== 0) throw new Error(`stalewatch jobs exited with ${code}: ${stderr}`);
+  return (JSON.parse(stdout) as { findings: Finding[] }).findings;
+}
