@@ -1,6 +1,7 @@
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { SlowestFirst } from "./test/slowest-first.ts";
 import { trials } from "./test/trials.ts";
 
 export const sourceConditions: string[] = ["stalewatch-source", "node"];
@@ -17,6 +18,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   ssr: { resolve: { conditions: sourceConditions } },
   test: {
     setupFiles: ["test/setup.ts"],
+    sequence: { sequencer: SlowestFirst },
     // Files share workers, so a patch that a test leaves behind would reach the next file.
     restoreMocks: true,
     unstubEnvs: true,

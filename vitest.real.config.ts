@@ -2,6 +2,7 @@ import { defineConfig } from "vitest/config";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
 import { projectsOf } from "./test/real/harness/projects.ts";
 import { ciKubernetesFolder } from "./test/real/harness/suites.ts";
+import { SlowestFirst } from "./test/slowest-first.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
 // `test.env` would not reach the global setup.
@@ -10,8 +11,8 @@ process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 /** For suites that share nothing. More would starve each other on the two cores of CI. */
 const ONE_PER_CORE = { fileParallelism: true, maxWorkers: 2, sequence: { groupOrder: 1 } };
 
-/** One abandons a node, which the start of another would remove. The other needs each update, and a busy kubelet merges some. */
-const HARNESS = ["test/real/node/harness.test.ts", "test/real/node/simulation.test.ts"];
+/** It abandons a node, which the start of another would remove. */
+const HARNESS = ["test/real/node/harness.test.ts"];
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
@@ -21,6 +22,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     globalSetup: ["test/real/harness/packed-product.ts"],
     fsModuleCache: false, // a cached file would import the package of an earlier run
     fileParallelism: false,
+    sequence: { sequencer: SlowestFirst },
     testTimeout: 120_000,
     hookTimeout: 600_000, // some hooks install packages
     projects: [

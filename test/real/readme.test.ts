@@ -27,6 +27,7 @@ const RUN_ELSEWHERE = [
   "npm ci && npm test",
   "npm ci && npm run executable", // test/long/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
+  "stalewatch wait --fail-fast --logs -- helm upgrade ", // node/wait.test.ts
   "npm run image -- ",
   "helm install ", // chart.test.ts
   "npm install ../stalewatch/", // installs the packed product

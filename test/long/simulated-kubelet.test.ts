@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
-import { eventually, type Json, Kubelet, type PodStep } from "../harness/index.ts";
-import { BUSYBOX, useNode } from "../harness/node/index.ts";
-import { forEach } from "../jobs.ts";
-import { type JobDraft, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
+import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../src/testing/index.ts";
+import { eventually, type Json, Kubelet, type PodStep } from "../real/harness/index.ts";
+import { BUSYBOX, useNode } from "../real/harness/node/index.ts";
+import { forEach } from "../real/jobs.ts";
+import { type JobDraft, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
 
 /** One Job with one pod. The Job is deleted when the status of the pod contains `until`. */
 interface Scenario {

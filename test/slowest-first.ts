@@ -1,0 +1,35 @@
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+
+/** The slowest first. In a fresh clone, Vitest goes by the size of a file, and one of these could start last and run alone. */
+const SLOWEST = [
+  "real/package",
+  "real/chart",
+  "real/released",
+  "real/status-page",
+  "real/node/installation",
+  "real/node/wait",
+  "real/node/faults",
+  "monitor/mixin/rules",
+  "cli/sources/sources",
+  "docs/runtime-guide",
+  "monitor/sidecar/discovery",
+  "monitor/jobs/replay-of-live",
+  "field/missing-fields",
+  "field/summaries",
+  "field/related-tests",
+  "docs/errors",
+  "runtime/tuning/model",
+];
+
+function rankOf({ moduleId }: TestSpecification): number {
+  const index = SLOWEST.findIndex((name) => moduleId.endsWith(`/test/${name}.test.ts`));
+  return index < 0 ? SLOWEST.length : index;
+}
+
+export class SlowestFirst extends BaseSequencer {
+  /** Keeps the files of a project together, because only they can share a worker. */
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project);
+    return [...byProject.values()].flatMap((own) => own.toSorted((a, b) => rankOf(a) - rankOf(b)));
+  }
+}
