@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
@@ -30,6 +30,7 @@ describe("a sidecar with the chart's logs.enabled on a real node", () => {
       );
       const kubeconfig = node().kubeconfig({ credentials: await node().user("stalewatch", role?.["rules"]) });
       const stateDir = join(node().directory, "state");
+      mkdirSync(stateDir);
       await using jaeger = await Jaeger.start();
       await using sidecar = await Sidecar.start({
         kubeconfig,
