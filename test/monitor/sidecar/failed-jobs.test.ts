@@ -56,8 +56,12 @@ const reported = async (rig = sidecar): Promise<string[]> =>
   (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
 const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
 
-async function jobs(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
-  const terminal = memoryTerminal();
+function jobs(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  return jobsOn({}, ...argv);
+}
+
+async function jobsOn(screen: object, ...argv: string[]): Promise<{ code: number; out: string; err: string }> {
+  const terminal = { ...memoryTerminal(), ...screen };
   const code = await main(["jobs", ...argv], { terminal });
   return { code, out: terminal.stdout(), err: terminal.stderr() };
 }
@@ -309,7 +313,8 @@ describe("the events of a deleted pod", () => {
 
 describe("stalewatch jobs", () => {
   it.each([
-    ["reads no log by default", [], 200, /--tail=50\n\n0 of 1/],
+    ["reads no log for a pipe", [], 200, /--tail=50\n\n0 of 1/],
+    ["reads the log on a terminal", ["TERMINAL"], 200, /--tail=50\n\n0 of 1/],
     ["prints the log with --logs", ["--logs"], 200, /Log of default\/a-x, container main:\n {2}first\n {2}last\n/],
     ["says so if it may not read the log", ["--logs"], 403, /^note: .* permission to get pods\/log\n[^]*job-failed/],
   ])("%s", async (_, flags, logStatus, expected) => {
@@ -334,7 +339,12 @@ describe("stalewatch jobs", () => {
       contexts: [{ name: "a", context: { cluster: "a" } }],
       "current-context": "a",
     });
-    const { out, err } = await jobs("--kubeconfig", join(folderOf({ kubeconfig }), "kubeconfig"), ...flags);
+    const { out, err } = await jobsOn(
+      { isOutputTerminal: flags.includes("TERMINAL") },
+      `--kubeconfig=${join(folderOf({ kubeconfig }), "kubeconfig")}`,
+      "--request-timeout=2m",
+      ...flags.filter((flag) => flag !== "TERMINAL"),
+    );
     expect(err + out).toMatch(expected);
     expect(server.requests.filter(({ path }) => path.includes("/log"))).toHaveLength(flags.length);
   });
