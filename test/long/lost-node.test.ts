@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { eventually, pause } from "../real/harness/index.ts";
 import { NODE_NAME, useNode } from "../real/harness/node/index.ts";
 import { runAsPrinted } from "../real/node/faults/printed.ts";
-import { SOURCES, startSources } from "../real/node/faults/sources.ts";
+import { startSources } from "../real/node/faults/sources.ts";
 import { NodeNamespace, PATIENCE, WORKS } from "../real/node/node-namespace.ts";
 
 const LEASE = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${NODE_NAME}`;
@@ -31,7 +31,11 @@ test("a lost node is one cause, as old as its last heartbeat, also after its pod
   const lease = await node().raw.get(LEASE);
   const since = `${lease["spec"].renewTime.slice(0, 19)}Z`;
   const lost = { reason: "NodeLost", state: "stuck", severity: "warning", cause: `node ${NODE_NAME}`, since };
-  for (const source of SOURCES) expect.soft(answers[source], source).toMatchObject([lost, lost]);
+  const { recording, ...others } = answers;
+  expect(others).toMatchObject({ list: [lost, lost], dump: [lost, lost], sidecar: [lost, lost] });
+  // A recording has no Leases of nodes, and counts from when the pods showed the loss.
+  const named = { reason: lost.reason, cause: lost.cause };
+  expect(recording).toMatchObject([named, named]);
   const advice = await runAsPrinted(node(), answers.list[0]?.next[0]?.command ?? "");
   expect(advice).toEqual({ code: 0, output: expect.stringContaining("NotReady") as string });
 });

@@ -20,7 +20,12 @@ const CASES: readonly (readonly [string, string, number, RegExp])[] = [
     10,
     /Why: +The Job exceeded its deadline of 2m\n[^]*main:\n {2}<empty>|No log: +it was deleted/,
   ],
-  ["emptydir-limit", "--logs", 10, /Why: +The pod was evicted: .*"5Mi"\.\n +No log: +it was deleted/],
+  [
+    "emptydir-limit",
+    "--logs",
+    10,
+    /Why: +The pod was evicted: .*"5Mi"\.(?:\n +No log: +it was deleted| Only the last line of its log: 20\+0)/,
+  ],
   ["exit-log-only", "--timeout=120s", 1, /Why: +4 pods have failed: Container main exited with code 1[^]*tried again/],
   ["secret-volume", "--timeout=100s", 10, /Why: .*secret "tls" not found[^]*1\. Create Secret tls/],
   ["secret-volume", "--fail-fast --timeout=100s", 10, /secret "tls" not found[^]*\nJob \S+ is blocked\.\n$/],

@@ -41,11 +41,16 @@ interface Said {
 /** The message of a finding with what its container has said. Not safe to print. */
 export function withWhatItSaid({ message, terminationMessage, log }: Said): string {
   const line = log?.line;
-  if (terminationMessage === undefined) return line ? `${message}. ${logSentence(line)}` : message;
+  if (terminationMessage === undefined) return withLogLine(message, line);
   if (!line?.isCause) return `${message}: ${terminationMessage}`;
   // With the policy FallbackToLogsOnError, the message is the end of the log.
   const said = terminationMessage.includes(line.text) ? message : `${message}: ${terminationMessage}`;
-  return `${said}. ${logSentence(line)}`;
+  return withLogLine(said, line);
+}
+
+/** A message may end with a sentence of Kubernetes. */
+export function withLogLine(message: string, line: LogLine | undefined): string {
+  return line ? `${message.replace(/\.$/, "")}. ${logSentence(line)}` : message;
 }
 
 export function logSentence({ text, isCause }: LogLine): string {

@@ -1,5 +1,5 @@
 // Exports for the status page. Unlike the folder's own index, they also work in a browser.
-export { logSentence, WHY_NO_LOG, withWhatItSaid } from "../log.ts";
+export { logSentence, WHY_NO_LOG, withLogLine, withWhatItSaid } from "../log.ts";
 export {
   type FindingsState,
   type ObjectName,

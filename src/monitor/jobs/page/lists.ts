@@ -16,7 +16,7 @@ import {
   type Tone,
   type View,
 } from "../../../runtime/status/page/index.ts";
-import { logSentence, type Problem, type ProblemList, WHY_NO_LOG } from "../../findings/page/index.ts";
+import { logSentence, type Problem, type ProblemList, WHY_NO_LOG, withLogLine } from "../../findings/page/index.ts";
 import type { JobsPage as Page } from "./state.ts";
 
 /** Rows of a list on the first page. A link leads to all of them. */
@@ -73,7 +73,7 @@ function row(page: Page, problem: Problem): Html {
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
     <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, titleOf(problem))}
       <span class="where">${whereOf(problem)}${silencedUntil && ", silenced"}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
-      <p class="what">${message}${log?.line && `. ${logSentence(log.line)}`}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
+      <p class="what">${withLogLine(message, log?.line)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
     ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${titleOf(problem)}">${icon("copy")}</button>`}</li>`;
 }
@@ -191,7 +191,7 @@ function explanation(page: Page, problem: Problem): Html {
     "Why it happens": html`<p>${withCode(info?.explanation)}</p><p class="after">Healthy case: ${withCode(info?.healthyCase)}</p>
       <div class="next"><p>Read how to fix it.</p>${command(`stalewatch explain ${check}`)}</div>`,
   };
-  return html`<p class="why">${message}${log?.line && `. ${logSentence(log.line)}`}</p>
+  return html`<p class="why">${withLogLine(message, log?.line)}</p>
     <dl class="facts">${Object.entries(facts).map(([name, value]) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     ${Object.entries(parts).map(([title, content]) => content && html`<section><h2>${title}</h2>${content}</section>`)}`;
 }
