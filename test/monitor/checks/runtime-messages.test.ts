@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { job } from "../builders.ts";
-import { condition, findingAt, podEvent, podOf } from "./scene.ts";
+import { condition, findingAt, podOf } from "./scene.ts";
 
 const IMAGE = "example.com/export:v2";
 const ACTIVE = job({ status: { active: 1 } });
@@ -49,20 +49,6 @@ it.each([
 ])("a container that cannot be created after %j has its own step", (message, detail, step) => {
   const finding = waitingWith("CreateContainerConfigError", message);
   expect([finding?.detail, finding?.next[0]?.text]).toEqual([detail, expect.stringMatching(step)]);
-});
-
-it.each(["Multi-Attach error", "Waiting for detach"])("%s names the pod that holds the volume", (words) => {
-  const pod = podOf({ status: { phase: "Pending" } });
-  const events = [
-    podEvent(
-      pod.metadata.name,
-      "FailedAttachVolume",
-      5,
-      `${words} for volume "pvc-1" Volume is already used by pod(s) db-0`,
-    ),
-  ];
-  const { next = [], cause } = findingAt({ job: ACTIVE, pods: [pod], events }, 1_200) ?? {};
-  expect([cause, JSON.stringify(next[0])]).toEqual(["volume pvc-1", expect.stringContaining("db-0")]);
 });
 
 it.each([

@@ -102,6 +102,7 @@ describe("a sidecar with --keep-logs", () => {
     await failed();
     const page = (await sidecar.get("status", "/?finding=default/Job/a/job-failed")).body;
     expect(page).toContain("FATAL: &#60;b&#62;marker");
+    expect(page).toContain("<span>starting</span><span>FATAL");
     expect(page).not.toContain("<b>marker");
     const others = [
       (await sidecar.get("metrics", "/metrics")).body,
