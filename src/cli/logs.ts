@@ -7,7 +7,7 @@ import { type Flags, toggle } from "./flags/definition.ts";
 import type { ListingSettings } from "./listing.ts";
 import { note, type Terminal } from "./terminal.ts";
 
-/** The others show only the line that says why. */
+/** So many findings show their last lines. The others show only the line that says why. */
 export const MAX_PRINTED_LOGS = 10;
 /** For all logs together. */
 const TIMEOUT_MS = 2_000;

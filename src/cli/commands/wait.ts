@@ -120,7 +120,7 @@ async function runAround(
       return await waitAround(() => startChild(commandLine, terminal), request, waitContext);
     } catch (error) {
       if (!(error instanceof CannotStartError)) throw error;
-      // Before there were commands, `--` could come before the names of Jobs.
+      // `--` may also come before the bare names of Jobs.
       if (commandLine.every(isJobName) && (await hasJob(commandLine[0] ?? "", request, waitContext))) {
         return await runForJobs({ ...scoped, names: [...scoped.names, ...commandLine] }, settings, context);
       }

@@ -98,7 +98,7 @@ const result: Stage<Job> = {
   general: true,
 };
 
-/** The checks for a Job that its TTL has removed. */
+/** The checks for a Job that is gone, and whose failure still counts. */
 export const removedJobOrder: readonly Stage<Job>[] = [{ ...result, applies: isFinishedJob }];
 
 /**

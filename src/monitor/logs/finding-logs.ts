@@ -28,8 +28,7 @@ export async function withLogs<T extends LogSubject>(
   const { clock, timeoutMs, signal } = options;
   const deadline = clock.monotonic() + timeoutMs;
   const results = new Map<T, ContainerLog | NoLog>();
-  const wanted = subjects.filter(({ log }) => log && !log.lines);
-  const queue = wanted.slice(0, MAX_LOGS);
+  const queue = subjects.filter(({ log }) => log).slice(0, MAX_LOGS);
   const readNext = async (): Promise<void> => {
     const leftMs = deadline - clock.monotonic();
     const subject = queue.shift();
@@ -41,7 +40,7 @@ export async function withLogs<T extends LogSubject>(
   signal?.throwIfAborted();
   return subjects.map((subject) => {
     if (!subject.log) return BEFORE_START.has(subject.check) ? withResult(subject, "NotStarted") : subject;
-    return subject.log.lines ? subject : withResult(subject, results.get(subject) ?? "Skipped");
+    return withResult(subject, results.get(subject) ?? "Skipped");
   });
 }
 

@@ -4,6 +4,7 @@ import type { ContainerLog, Finding, NextStep, NoLog } from "../findings/index.t
 import { decisiveFailure, type EndedRun, failedRunIn, stoppedRunIn } from "../objects/index.ts";
 import { withResult } from "./finding-logs.ts";
 import { readLog } from "./read-log.ts";
+import { tellingLine } from "./telling-line.ts";
 
 /** SECURITY.md states these limits. */
 const MAX_LOGS = 1_000;
@@ -122,10 +123,12 @@ export class KeptLogs {
     const slots = endings.flatMap((ending) => this.#slots.peek(keyOf(object.uid, ending)) ?? []);
     const own = slots.filter(({ run }) => !log || isSameKind(run.log, log));
     const slot = own.find(hasText) ?? own[0];
-    if (!slot) return finding;
-    const explained = withResult(finding, slot.result ?? "Skipped");
-    const lackedOnlyLog = !log && finding.reason === "Error" && hasText(slot) && explained.log?.isUnfinished !== true;
-    return lackedOnlyLog ? { ...explained, next: [READ_KEPT_LOG] } : explained;
+    if (!slot) return noLog ? finding : withResult(finding, "NotKept");
+    const result = slot.result ?? "Skipped";
+    if (typeof result === "string") return withResult(finding, result);
+    if (wasStopped) return withResult(finding, withoutCause(result));
+    const lackedOnlyLog = !log && finding.reason === "Error" && result.isUnfinished !== true;
+    return { ...withResult(finding, result), ...(lackedOnlyLog && { next: [READ_KEPT_LOG] }) };
   }
 }
 
@@ -136,6 +139,12 @@ const READ_KEPT_LOG: NextStep = {
 
 /** Reasons of a failed Job whose container did not end by itself. */
 const STOPPED: ReadonlySet<string> = new Set(["DeadlineExceeded", "Evicted", "PodFailed", "BackoffLimitExceeded"]);
+
+/** An error of an earlier attempt does not explain a deadline, and one after SIGTERM does not explain a failed probe. */
+function withoutCause(log: ContainerLog): ContainerLog {
+  const line = tellingLine(log.lines ?? [], false);
+  return log.line?.isCause && line ? { ...log, isUnfinished: true, line } : log;
+}
 
 function keyOf(uid: string, ending: Ending): string {
   return `${uid} ${ending}`;

@@ -134,6 +134,29 @@ describe("a sidecar with --keep-logs", () => {
   });
 
   it.each([
+    ["BackoffLimitExceeded", true],
+    ["DeadlineExceeded", false],
+  ])("after %s, calls the error of an earlier attempt the cause: %s", async (reason, isCause) => {
+    await start();
+    run("a");
+    crash("a");
+    await second();
+    await failAndRemove("a", reason);
+    expect((await findings())[0]?.log?.line).toEqual({ text: LINE, isCause });
+  });
+
+  it("says that it has not kept the log of a container that runs", async () => {
+    await start();
+    const { uid } = addJob(cluster, "a", { status: { startTime: now(), active: 1 } });
+    const initContainerStatuses = [{ name: "init", state: { running: { startedAt: now() } } }];
+    addPod(cluster, "a", uid, { spec: { nodeName: "worker" }, status: { phase: "Pending", initContainerStatuses } });
+    await second();
+    expect(await jobs(false, "--all", "--logs")).toContain(
+      "note: no log for Job default/a: the sidecar has not kept it",
+    );
+  });
+
+  it.each([
     [404, "it was deleted before Stalewatch could save it"],
     [403, "reading it needs the permission to get pods/log"],
   ])("names status %d", async (status, why) => {

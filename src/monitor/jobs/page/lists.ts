@@ -197,7 +197,7 @@ function explanation(page: Page, problem: Problem): Html {
 }
 
 function logOf({ finding: { log, noLog } }: Problem): Content {
-  if (noLog) return html`<p>There is none: ${WHY_NO_LOG[noLog]}.</p>`;
+  if (noLog) return html`<p>No log: ${WHY_NO_LOG[noLog]}.</p>`;
   if (!log?.lines) return false;
   const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => html`<span>${line}</span>`);
   return html`<p>The end of container ${log.container} in pod ${log.pod}:</p><pre class="log">${lines}</pre>`;
