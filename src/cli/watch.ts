@@ -13,7 +13,6 @@ import type { Question, QuestionSettings } from "./question.ts";
 import { warn } from "./terminal.ts";
 import { mayHideFindings } from "./unread.ts";
 
-const SETTLE_INTERVAL_MS = 25;
 /** Between two looks at the caches, which cause no requests. */
 const LOOK_INTERVAL_MS = 500;
 
@@ -33,12 +32,8 @@ export async function watchCluster<A extends AnswerBase>(
   const printer = new ChangePrinter(terminal, settings);
   await monitor.runDuring(async () => {
     using progress = new ListProgress(terminal);
-    const end = systemClock.monotonic() + timeoutMs;
-    let isSettled = false;
-    while (!isSettled && systemClock.monotonic() < end) {
-      if (!(await pause(systemClock, SETTLE_INTERVAL_MS, stop))) return;
-      isSettled = await monitor.settle(stop);
-    }
+    const isSettled = await monitor.whenSettled(timeoutMs, stop);
+    if (stop.aborted) return;
     progress.end();
     if (!isSettled) warn(terminal, "not all objects were evaluated within --request-timeout: more rows may follow");
     question.check?.(question.ask(monitor.features, []), namespaces);

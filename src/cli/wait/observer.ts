@@ -1,4 +1,4 @@
-import { type Env, pause, sleep, version } from "../../runtime/base/index.ts";
+import { type Env, sleep, version } from "../../runtime/base/index.ts";
 import { type Cluster, isFinishedPod, resources } from "../../runtime/kube/index.ts";
 import type { FeatureOptions } from "../../monitor/answers/index.ts";
 import { type Finding, needsAttention } from "../../monitor/findings/index.ts";
@@ -27,7 +27,6 @@ export interface WaitContext {
   readonly env: Env;
 }
 
-const SETTLE_INTERVAL_MS = 25;
 /** Between two looks at the caches, which cause no requests. */
 export const LOOK_INTERVAL_MS = 250;
 /** How long the end waits for the pods, Events and logs that explain it. */
@@ -112,19 +111,8 @@ export class Observer {
 
   /** Waits until all changes so far are evaluated and `isReady`, but at most `limitMs`. */
   async #settle(limitMs: number, isReady: () => boolean): Promise<void> {
-    const { signal, env } = this.#context;
-    const late = new AbortController();
-    const timer = env.clock.setTimer(() => late.abort(), limitMs);
-    const limited = AbortSignal.any([signal, late.signal]);
-    try {
-      while (await pause(env.clock, SETTLE_INTERVAL_MS, limited)) {
-        if (isReady() && (await this.#monitor.settle(limited))) break;
-      }
-    } catch (error) {
-      if (!limited.aborted) throw error;
-    } finally {
-      timer.cancel();
-    }
+    const { signal } = this.#context;
+    await this.#monitor.whenSettled(limitMs, signal, isReady);
     signal.throwIfAborted();
   }
 

@@ -1,9 +1,10 @@
-import { type Clock, messageOf, sleep } from "../../runtime/base/index.ts";
+import { type Clock, Deadline, messageOf, sleep, systemClock } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
-import { LOOP_WINDOW_MS, PRECISION_MS, type Shares } from "../controllers/index.ts";
+import { type FollowedObjects, LOOP_WINDOW_MS } from "../controllers/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
 import { evaluateList, type JobsEvaluation, OfflineEvaluation, type OnceOptions } from "../jobs/index.ts";
+import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
 
@@ -29,8 +30,8 @@ export async function askCluster<A>(
   options: ClusterOptions,
   ask: (answers: Answers) => A,
 ): Promise<A> {
-  const late = new AbortController();
-  const signal = options.signal ? AbortSignal.any([options.signal, late.signal]) : late.signal;
+  using deadline = new Deadline(options.env?.clock ?? systemClock, options.signal);
+  const { signal } = deadline;
   await using source = new ListedSource({ ...options, signal, isOnlyControlPlane: feature === "jobs" });
   const { clock } = source.env;
   let evaluation: JobsEvaluation = new OfflineEvaluation(source.snapshot, { types: [] });
@@ -42,18 +43,17 @@ export async function askCluster<A>(
     evaluation = await evaluate(source, options);
     if (evaluation.findings.filter(mayFollowFromControlPlane, undefined).length > 0) {
       features.useControllers();
-      const timer = clock.setTimer(() => late.abort(), Math.max(0, lookUpUntil - clock.monotonic()));
+      deadline.set(lookUpUntil - clock.monotonic());
       // The findings stand without their cause.
       await source
         .watchDigests()
         .then(() => source.confirm())
-        .catch(() => options.signal?.throwIfAborted())
-        .finally(() => timer.cancel());
+        .catch(() => options.signal?.throwIfAborted());
     }
   } else {
-    const { shares } = features.useControllers();
+    const { followed } = features.useControllers();
     await source.watchDigests();
-    await Promise.all([watchLoops(shares, clock, options), source.readFoundTypes()]);
+    await Promise.all([watchLoops(followed, clock, options), source.readDiscoveredTypes()]);
     evaluation = await evaluate(source, options).catch((error: unknown) => {
       options.signal?.throwIfAborted();
       for (const type of [resources.jobs, resources.cronJobs])
@@ -79,13 +79,13 @@ async function evaluate(source: ListedSource, options: ClusterOptions): Promise<
 }
 
 /** Returns at once unless an object may be in a loop. `timeoutMs` does not limit this. */
-async function watchLoops(shares: Shares, clock: Clock, { signal, onWait }: ClusterOptions): Promise<void> {
+async function watchLoops(followed: FollowedObjects, clock: Clock, { signal, onWait }: ClusterOptions): Promise<void> {
   const startedAt = clock.now();
-  if (shares.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
+  if (followed.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
   onWait?.(`an object was written just now: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
   // The window of an object starts with its next write.
   await sleep(clock, LOOP_WINDOW_MS + PRECISION_MS, signal);
-  const isPending = (): boolean => shares.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
+  const isPending = (): boolean => followed.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
   if (isPending()) onWait?.("an object is rewritten in a loop: watching until it stops or reaches its threshold");
   while (isPending()) await sleep(clock, LOOP_POLL_MS, signal);
 }

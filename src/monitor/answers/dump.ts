@@ -117,7 +117,7 @@ function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): Con
         own.includes(what) &&
         (status === "unknown" || waitingObjects.some(({ kind, since }) => kind === type.kind && since === null)),
     );
-    if (!isUndated || type.origin === "found") return [];
+    if (!isUndated || !type.policy.isRequested) return [];
     const hasWrites = [...objects.values()].some(({ object }) => object.specWrite ?? object.otherWrite);
     const message = hasWrites
       ? `the dump does not show since when some ${what} wait: use stalewatch record, which sees the changes`

@@ -1,6 +1,6 @@
 import type { FindingCore } from "../findings/index.ts";
+import type { Wait } from "../profiles/index.ts";
 import type { AnswerBase, Unchecked } from "../sources/index.ts";
-import type { Wait } from "./waits/deadlines.ts";
 
 // The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null.
 

@@ -19,8 +19,8 @@ import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
 import { rowsOf } from "./rows.ts";
-import type { QueryContext } from "./share.ts";
-import { Shares } from "./shares.ts";
+import type { QueryContext } from "./row.ts";
+import { FollowedObjects } from "./objects/followed-objects.ts";
 
 export interface ControllersOptions {
   readonly thresholds?: ThresholdRules | undefined;
@@ -37,7 +37,7 @@ export interface ControllersQuery extends Query {
 
 /** Finds the controllers that have stopped answering, and measures how long the others take. */
 export class Controllers {
-  readonly shares: Shares;
+  readonly followed: FollowedObjects;
   readonly delays: Delays;
   readonly #source: Source;
   readonly #thresholds: ThresholdRules;
@@ -46,13 +46,13 @@ export class Controllers {
     this.#source = source;
     this.#thresholds = thresholds ?? [];
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
-    this.shares = new Shares({
+    this.followed = new FollowedObjects({
       thresholds,
       headOf: (type, object) => source.digests.headOf?.(type, object),
       onGeneration: (type, object, measured) => this.delays.addGeneration(type, object, measured),
       env,
     });
-    source.digests.follow(this.shares);
+    source.digests.follow(this.followed);
   }
 
   /** Without the controllers of Jobs and CronJobs. `findings` are those of objects that blame a controller or a lease. */
@@ -63,12 +63,12 @@ export class Controllers {
   /** Whether no controller can have a finding. Much cheaper than an answer. */
   isQuiet(): boolean {
     const now = this.#source.now();
-    return this.shares.isQuiet(now) && !mayHaveStopped(this.#source.leases().items, this.shares.workloads, now);
+    return this.followed.isQuiet(now) && !mayHaveStopped(this.#source.leases().items, this.followed.workloads, now);
   }
 
   #views(context: QueryContext): readonly ControllerView[] {
-    const shown = this.shares.shown().filter((share) => !whyUnselected(share, context));
-    return controllerViews(rowsOf(shown, context), context, this.shares.times);
+    const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
+    return controllerViews(rowsOf(shown, context), context, this.followed.times);
   }
 
   /** Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
@@ -87,7 +87,7 @@ export class Controllers {
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
     const unread = [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)];
     const { checked, unchecked } = coverageOf(
-      this.shares.all(),
+      this.followed.all(),
       source.digests.unchecked(),
       unreadIn(unread, namespaces),
       context,
@@ -97,7 +97,7 @@ export class Controllers {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
       checked: [...checked, ...(selector === undefined ? withOwnChecks.map(pluralOf) : [])].toSorted(compareText),
       unchecked,
-      notes: [...source.notes([]), ...this.shares.notes(context.isSelected), ...source.digests.notes()],
+      notes: [...source.notes([]), ...this.followed.notes(context.isSelected), ...source.digests.notes()],
       unread,
     });
   }
@@ -108,7 +108,7 @@ export class Controllers {
     const lag = source.serverLag();
     const ofServer = source.describe().outage?.until === null ? "the API server is unavailable" : lag.problem;
     const [now, recentFrom] = [source.now(), source.startedAt - UNINSTALLED_AFTER_MS];
-    const evidence = { leases: source.leases().items, workloads: this.shares.workloads, causes: new RootCauses(all) };
+    const evidence = { leases: source.leases().items, workloads: this.followed.workloads, causes: new RootCauses(all) };
     return {
       now,
       limit,

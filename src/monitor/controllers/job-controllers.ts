@@ -1,14 +1,15 @@
 import { controllerOf, type DeepReadonly, type Job, keyOf } from "../../runtime/kube/index.ts";
 import { noAnswer } from "../checks/index.ts";
-import { controllerCause, type Finding, needsAttention, referenceTo } from "../findings/index.ts";
+import { causeOfController, controllerCause, type Finding, needsAttention } from "../findings/index.ts";
 import { CONTROLLER_MANAGER } from "../profiles/index.ts";
 import type { ControllerView, WaitingObject } from "./answer.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
-import { findingOf, type Problem, stopProblem, worstOf } from "./problems.ts";
+import { findingOf, type Problem, worstOf } from "./problems/problem.ts";
+import { stopProblem } from "./problems/stopped-process.ts";
 import { describeStop, diagnose, evidenceOf } from "./process/diagnosis.ts";
 import { causeInside } from "./process/inside.ts";
 import type { Process } from "./process/processes.ts";
-import type { QueryContext } from "./share.ts";
+import type { QueryContext } from "./row.ts";
 import { calmStatus, durationsView, responseView, timeOrNull } from "./views.ts";
 
 /** When the Job controller last started a Job, and when the CronJob controller last created one. */
@@ -106,7 +107,7 @@ function problemOf({ name, process, waiting, lastAnswerAt }: JobCase, { targets 
     since,
     message: `${first.message}${program.remark}`,
     cause: program.cause,
-    causedBy: referenceTo(process.leaseFinding ?? first),
+    ...causeOfController({ lease: process.leaseFinding, object: first }),
     next: [...program.next, { text: "List the objects that wait.", command: "stalewatch jobs" }],
     ...(silencedUntil && { silencedUntil }),
   };

@@ -1,11 +1,9 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
-import type { Digest } from "../profiles/index.ts";
+import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
 import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
-import type { Wait } from "./waits/deadlines.ts";
-import { FIRST_SEEN } from "./waits/starts.ts";
-import type { Loop } from "./waits/write-loops.ts";
+import type { Loop } from "./objects/write-loops.ts";
 
 /** An older answer says nothing about now. */
 const OK_FOR_MS = 3_600_000;

@@ -8,11 +8,11 @@ export * from "./log.ts";
 export { NodeBlame, nodeCause } from "./node-blame.ts";
 export {
   blamesController,
+  causeOfController,
   explainByKueue,
   explainByServer,
   leaderCause,
   mayFollowFromControlPlane,
-  referenceTo,
   RootCauses,
   serverFinding,
 } from "./root-causes.ts";

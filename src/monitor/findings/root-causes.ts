@@ -72,10 +72,7 @@ export class RootCauses<F extends AnyFinding = AnyFinding> {
   }
 }
 
-export function referenceTo({
-  check,
-  object: { kind, namespace, name },
-}: FindingCore): NonNullable<Finding["causedBy"]> {
+function referenceTo({ check, object: { kind, namespace, name } }: FindingCore): NonNullable<Finding["causedBy"]> {
   return { check, kind, namespace, name };
 }
 
@@ -181,4 +178,26 @@ export function explainByServer(finding: Finding, server: FindingCore | undefine
   const { message, next } = server;
   const headline = `${kind} ${name} waits for the API server`;
   return { ...finding, headline, message, cause: "the API server", causedBy: referenceTo(server), next };
+}
+
+/** What may explain the finding of a controller. */
+export interface ControllerCauses {
+  /** The name of a stopped controller whose objects it needs. */
+  readonly stoppedDependency?: string | undefined;
+  /** The finding about its Lease, if its own finding is about its process and not only about some objects. */
+  readonly lease?: FindingCore | undefined;
+  /** The finding of an object that already raises the alert for it. */
+  readonly object?: FindingCore | undefined;
+}
+
+/** The `causedBy` of the finding of a controller. */
+export function causeOfController({
+  stoppedDependency,
+  lease,
+  object,
+}: ControllerCauses): Pick<FindingCore, "causedBy"> {
+  if (stoppedDependency !== undefined)
+    return { causedBy: { check: "no-answer", kind: "Controller", namespace: "", name: stoppedDependency } };
+  const root = lease ?? object;
+  return root ? { causedBy: referenceTo(root) } : {};
 }

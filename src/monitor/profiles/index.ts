@@ -1,8 +1,9 @@
 // profiles/: how the objects of a type show that their controller has answered.
-// Start with profile.ts, then digest.ts.
+// Start with profile.ts, then digest.ts and rules/rule.ts.
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
 export { domainOf, isOfKubernetes } from "./conventions.ts";
 export { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
+export type { TypeOrigin } from "./policy.ts";
 export type { Profile } from "./profile.ts";
 export {
   allProfiles,
@@ -15,4 +16,18 @@ export {
   usualPluralOf,
 } from "./profiled-type.ts";
 export type { KeptLabels } from "./read-digest.ts";
+export { mayWait, waitsAmong } from "./rules/apply.ts";
+export type { ObjectHistory, Wait } from "./rules/rule.ts";
+export {
+  answeredChangeAt,
+  covers,
+  FIRST_SEEN,
+  type Need,
+  needOf,
+  type Observation,
+  PRECISION_MS,
+  seenChangeAt,
+  type Start,
+  startOf,
+} from "./starts.ts";
 export { type LatestWrites, latestWrites, type Write } from "./writes.ts";

@@ -3,22 +3,18 @@ import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from
 import { matcherOf } from "../language/index.ts";
 import { builtInProfiles, profileByConventions } from "./built-in.ts";
 import type { Digest } from "./digest.ts";
+import { POLICIES, type Policy, type TypeOrigin } from "./policy.ts";
 import type { Profile } from "./profile.ts";
 import { type DigestReader, digestReader, isAssumed, type KeptLabels } from "./read-digest.ts";
 
 /** A resource type as the API server serves it. A dump does not know the plural. */
 export type ServedType = Pick<Resource, "group" | "version" | "kind" | "resource" | "namespaced">;
 
-/**
- * Why a type is checked. built-in, user: it has such a profile. named: it has none, but is in `--watch-resource` or `--owners`. found: it
- * has a status, and only the conventions apply.
- */
-export type TypeOrigin = "built-in" | "user" | "named" | "found";
-
 /** A resource type with its profile. */
 export interface ProfiledType extends ServedType {
   readonly profile: Profile;
   readonly origin: TypeOrigin;
+  readonly policy: Policy;
   readonly controller: string;
   /** Its profile does not say how it acknowledges, so its objects must show which conventions it follows. */
   readonly isAssumed: boolean;
@@ -85,6 +81,7 @@ export function profiledType(
     namespaced,
     profile,
     origin,
+    policy: POLICIES[origin],
     controller,
     isAssumed: isAssumed(profile),
     deletionMs,

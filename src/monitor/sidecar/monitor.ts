@@ -1,4 +1,12 @@
-import { type Env, type MetricDefinition, Supervisor, whenAborted } from "../../runtime/base/index.ts";
+import {
+  type Clock,
+  Deadline,
+  type Env,
+  type MetricDefinition,
+  pause,
+  Supervisor,
+  whenAborted,
+} from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
 import { type Feature, Features } from "../answers/index.ts";
@@ -25,6 +33,8 @@ export const catalog: readonly MetricDefinition[] = [
   apiServerUnreachable,
 ];
 
+const SETTLE_INTERVAL_MS = 25;
+
 /** Runs the features on a watched cluster. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while. */
 export class ClusterMonitor {
   readonly options: MonitorOptions & typeof defaults;
@@ -33,15 +43,17 @@ export class ClusterMonitor {
   readonly caches: CacheReport;
   readonly logs: KeptLogs | undefined;
   readonly #evaluation: LiveEvaluation;
+  readonly #clock: Clock;
   readonly #tasks: readonly Task[];
 
   /** With `only`, it watches what a command needs for that feature. Throws `BAD_FEATURE_GATE`. */
   constructor(given: MonitorOptions, env: Env, only?: Feature | "lag") {
     const options = (this.options = { ...defaults, ...given });
+    this.#clock = env.clock;
     const needs = {
       isOnlyControlPlane: only === "jobs",
       triesAllLeases: only === "jobs" || only === "controllers",
-      skipsFoundTypes: only !== undefined && only !== "controllers",
+      skipsDiscoveredTypes: only !== undefined && only !== "controllers",
     };
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
     const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
@@ -65,9 +77,13 @@ export class ClusterMonitor {
     return logs;
   }
 
-  /** Whether the first answer is complete, apart from what cannot be read. */
-  async settle(signal: AbortSignal): Promise<boolean> {
-    return this.#evaluation.isSettled && (await this.source.settle(signal));
+  /** Waits until the answer is complete, apart from what cannot be read, and `isReady`. Returns false after `limitMs` or an abort. */
+  async whenSettled(limitMs: number, signal: AbortSignal, isReady: () => boolean = () => true): Promise<boolean> {
+    using deadline = new Deadline(this.#clock, signal).set(limitMs);
+    while (await pause(this.#clock, SETTLE_INTERVAL_MS, deadline.signal)) {
+      if (isReady() && this.#evaluation.isSettled && (await this.source.settle(deadline.signal))) return true;
+    }
+    return false;
   }
 
   /** Runs until the signal aborts. If one task fails, stops the others and rejects. */

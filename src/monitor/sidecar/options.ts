@@ -9,7 +9,7 @@ export interface MonitorOptions
   extends
     Omit<
       WatchedOptions,
-      keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases" | "skipsFoundTypes"
+      keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases" | "skipsDiscoveredTypes"
     >,
     LiveOptions,
     FeatureOptions {

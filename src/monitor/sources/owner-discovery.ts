@@ -50,7 +50,7 @@ export class OwnerDiscovery {
   readonly #refusedAt: Map<string, number> = new Map();
   /** Wanted types that have not been looked for. */
   readonly #new: Set<string> = new Set();
-  #found = 0;
+  #discovered = 0;
   #isDiscovering = false;
   #wake: () => void = () => {};
 
@@ -133,7 +133,7 @@ export class OwnerDiscovery {
     this.#wanted.delete(key);
     this.#problems.delete(key);
     this.#evaluated.add(key);
-    this.#found += 1;
+    this.#discovered += 1;
     const { group, version, kind: name, resource: plural, namespaced } = resource;
     this.#options.env.log.info("Evaluating owner type", { type: key });
     this.#options.onFound(genericOwner({ group, version, kind: name, resource: plural, namespaced }));
@@ -141,7 +141,7 @@ export class OwnerDiscovery {
 
   async #problemOf(found: DiscoveredResource, signal: AbortSignal): Promise<string | undefined> {
     const { client, namespace } = this.#options;
-    if (this.#found >= MAX_DISCOVERED_TYPES) {
+    if (this.#discovered >= MAX_DISCOVERED_TYPES) {
       return `${MAX_DISCOVERED_TYPES} other types are already evaluated: name the types that matter in a file for --owners`;
     }
     if (!found.namespaced && namespace !== undefined) {

@@ -31,18 +31,18 @@ export interface WantedTypes {
   readonly isOnlyControlPlane?: boolean;
 }
 
-export interface FoundTypes {
+export interface TypesToCheck {
   readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
   /** The user's profiles without a type, the types beyond the limit, and what discovery could not read. */
   readonly unread: readonly Unread[];
-  /** The other types to which the conventions apply. They get the origin `found` if they can be read. */
+  /** The other types to which the conventions apply. They get the origin `discovered` if they can be read. */
   readonly candidates: readonly ServedType[];
   /** All remaining types that have objects to list, except Jobs and CronJobs. */
   readonly unchecked: readonly Unchecked[];
 }
 
 /** Returns one version of each served type that has a profile or is wanted. */
-export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes): FoundTypes {
+export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes): TypesToCheck {
   const { profiles: own, others, namespaces, isOnlyControlPlane = false } = wanted;
   const { types: served, failure } = discovered;
   if (failure !== undefined) {
@@ -88,7 +88,7 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
 function withoutProfile(
   served: readonly DiscoveredResource[],
   namespaces: readonly string[],
-): Pick<FoundTypes, "candidates" | "unchecked"> {
+): Pick<TypesToCheck, "candidates" | "unchecked"> {
   const candidates: ServedType[] = [];
   const unchecked: Unchecked[] = [];
   // Types that cannot be listed are requests, such as TokenReview.
@@ -140,7 +140,7 @@ function notServed({ group, version, resource }: Profile, served: readonly Disco
   return { what, namespace: null, required: true, message: problem };
 }
 
-function tooMany(excess: FoundTypes["types"]): readonly Unread[] {
+function tooMany(excess: TypesToCheck["types"]): readonly Unread[] {
   const [first] = excess;
   if (!first) return [];
   const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones: name fewer in --controllers`;

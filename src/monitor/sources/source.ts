@@ -1,7 +1,7 @@
 import type { InformerHandler } from "../../runtime/cache/index.ts";
 import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../../runtime/kube/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
-import type { Digest, ProfiledType } from "../profiles/index.ts";
+import type { Digest, Observation, ProfiledType } from "../profiles/index.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
 import type { Unchecked } from "./unchecked.ts";
 
@@ -10,7 +10,7 @@ import type { Unchecked } from "./unchecked.ts";
  * the same way for all four. Times are wall time in milliseconds, and an empty list of namespaces means all.
  */
 export interface Source {
-  /** Those that it has read. */
+  /** The namespaces that it has read. */
   readonly namespaces: readonly string[];
   /** It saw each object once, and no change. */
   readonly isOnce: boolean;
@@ -103,23 +103,17 @@ export interface DigestObserver {
   addType(type: ProfiledType): void;
   removeType(type: ProfiledType): void;
   /** For each new or updated object, in the order of the changes. */
-  set(type: ProfiledType, object: Digest, sighting: Sighting): void;
+  set(type: ProfiledType, object: Digest, observation: Observation): void;
   /** `object` is the final state if a watch delivered it, and otherwise the last known one. */
-  remove(type: ProfiledType, object: Digest, sighting: Sighting): void;
-  /** The objects that a cluster should be asked about, because a finding depends on them. `isNew` if it differs from that at `knownUntil`. */
+  remove(type: ProfiledType, object: Digest, observation: Observation): void;
+  /** The objects that a cluster should be asked about, because a finding depends on them. */
   suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[];
 }
 
 export interface Suspect {
   readonly object: Digest;
+  /** The finding would differ from the one at `knownUntil`. */
   readonly isNew: boolean;
-}
-
-/** How an object became known. */
-export interface Sighting {
-  readonly at: number;
-  /** A watch delivered it, so it was written just before. An object of a list can have any age. */
-  readonly isLive: boolean;
 }
 
 /** How well the objects of a type are known. */

@@ -105,6 +105,38 @@ export async function endsWithin(
   }
 }
 
+/** A signal that aborts with another one, or when its time is over. Dispose of it to cancel the timer. */
+export class Deadline implements Disposable {
+  readonly signal: AbortSignal;
+  readonly #late: AbortController = new AbortController();
+  readonly #clock: Clock;
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, signal?: AbortSignal) {
+    this.#clock = clock;
+    this.signal = signal ? AbortSignal.any([signal, this.#late.signal]) : this.#late.signal;
+  }
+
+  get hasPassed(): boolean {
+    return this.#late.signal.aborted;
+  }
+
+  /** Replaces an earlier time. `reason` creates the reason of the abort. */
+  set(ms: number, reason?: () => Error): this {
+    this.clear();
+    this.#timer = this.#clock.setTimer(() => this.#late.abort(reason?.()), Math.max(0, ms));
+    return this;
+  }
+
+  clear(): void {
+    this.#timer?.cancel();
+  }
+
+  [Symbol.dispose](): void {
+    this.clear();
+  }
+}
+
 export interface TimeLimit {
   readonly clock: Clock;
   readonly ms: number;
@@ -117,15 +149,14 @@ export interface TimeLimit {
 /** Calls a function with a signal that aborts after `ms`. Rejects with `timeoutError()` then, otherwise settles like the call. */
 export async function withTimeout<R>(limit: TimeLimit, call: (limited: AbortSignal) => Promise<R>): Promise<R> {
   const { clock, ms, signal, timeoutError } = limit;
-  const timeout = new AbortController();
-  const timer = clock.setTimer(() => timeout.abort(timeoutError()), ms);
+  const deadline = new Deadline(clock, signal).set(ms, timeoutError);
   try {
-    return await call(signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal);
+    return await call(deadline.signal);
   } catch (thrown) {
-    if (timeout.signal.aborted && !signal?.aborted) throw timeout.signal.reason;
+    if (deadline.hasPassed && !signal?.aborted) throw deadline.signal.reason;
     throw thrown;
   } finally {
-    timer.cancel();
+    deadline.clear();
   }
 }
 

@@ -14,6 +14,7 @@ export {
 } from "./duration.ts";
 export {
   type Clock,
+  Deadline,
   endsWithin,
   type Env,
   pause,

@@ -100,7 +100,7 @@ interface Seen {
 
 /** The number of objects of each found type of the group, or why it is unchecked. */
 function stateOf({ digests, observer }: Seen): Record<string, number | string> {
-  const found = [...observer.types].filter(([type]) => type.origin === "found" && type.group === group);
+  const found = [...observer.types].filter(([type]) => type.origin === "discovered" && type.group === group);
   const unchecked = digests.unchecked().filter(({ type }) => type.endsWith(group));
   const entries = [
     ...found.map(([{ resource }, { size }]) => [resource, size] as const),
@@ -150,7 +150,7 @@ async function list(more: object = {}, namespaces: readonly string[] = []): Prom
   const state = { isDone: false };
   const reading = source
     .watchDigests()
-    .then(() => source.readFoundTypes())
+    .then(() => source.readDiscoveredTypes())
     .finally(() => (state.isDone = true));
   while (!state.isDone) await cluster.settle({ advance: 100 });
   await reading;
@@ -305,7 +305,7 @@ describe("a list of the types without a profile", () => {
     expect([requestsFor("widgets").length, requestsFor("gadgets").length, cluster.openWatches(widgets)]).toEqual([
       2, 1, 0,
     ]);
-    const all = [...seen.observer.types.keys()].filter(({ origin }) => origin === "found").length;
+    const all = [...seen.observer.types.keys()].filter(({ origin }) => origin === "discovered").length;
     expect(reports.at(-1)).toMatchObject({ done: all, all });
   });
 
@@ -367,7 +367,7 @@ describe.each([
     install("zebra", 1);
     const seen = await (await open())();
     expect(stateOf(seen)).toMatchObject({ widgets: 2, gadgets: 2, zebras: 1, empty204xs: "limit" });
-    expect([...seen.observer.types.keys()].filter(({ origin }) => origin === "found")).toHaveLength(200);
+    expect([...seen.observer.types.keys()].filter(({ origin }) => origin === "discovered")).toHaveLength(200);
   });
 
   it("ask about a forbidden one about once an hour", async () => {
@@ -436,7 +436,7 @@ describe("watches of the types without a profile", () => {
     install("zebra", 1);
     await cluster.settle({ advance: 70_000 });
     expect(stateOf(seen)).toMatchObject({ widgets: 2, zebras: 1 });
-    expect([...seen.observer.types.keys()].filter(({ origin }) => origin === "found")).toHaveLength(200);
+    expect([...seen.observer.types.keys()].filter(({ origin }) => origin === "discovered")).toHaveLength(200);
   });
 
   it("spread their later questions about forbidden types", async () => {

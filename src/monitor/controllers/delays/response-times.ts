@@ -1,9 +1,8 @@
 import { type Env, getOrCreate, type SpanContext } from "../../../runtime/base/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
-import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { type Digest, PRECISION_MS, type ProfiledType } from "../../profiles/index.ts";
 import { responseSeconds, runLatenessSeconds } from "../metrics.ts";
-import { PRECISION_MS } from "../waits/starts.ts";
-import type { Change, WaitsListener } from "../waits/waits.ts";
+import type { Change, WaitsListener } from "../objects/waits.ts";
 import { type CommitBounds, commitBoundsOf } from "./commit-bounds.ts";
 import { DelayAccount, type DelayBounds } from "./delay-account.ts";
 

@@ -1,3 +1,4 @@
+import { Deadline } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
 import { Snapshot } from "../../objects/index.ts";
@@ -66,14 +67,13 @@ export async function evaluateList(
   const changed = (dependency: Dependency): void => evaluation.evaluateDependents(dependency, now);
   lookups.addUser({ hasSuspect: () => true, changed });
   const done = new AbortController();
-  const running = lookups.run({ signal: AbortSignal.any([signal, done.signal]) });
-  const timer = env.clock.setTimer(() => done.abort(), Math.max(0, options.lookUpUntil - env.clock.monotonic()));
+  using deadline = new Deadline(env.clock, signal).set(options.lookUpUntil - env.clock.monotonic());
+  const running = lookups.run({ signal: AbortSignal.any([deadline.signal, done.signal]) });
   try {
     evaluation.evaluateAll(now);
     await lookups.whenIdle();
     signal.throwIfAborted();
   } finally {
-    timer.cancel();
     done.abort();
     await running;
   }

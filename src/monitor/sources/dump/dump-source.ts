@@ -98,9 +98,9 @@ function deliver(
   for (const { object, file } of objects.values()) observer.set(type, object, { at: timeOf(file), isLive: false });
   // A bound pod shows only that the scheduler has answered its creation. Its later writes are those of the kubelet.
   for (const { object, file } of answered.values()) {
-    const sighting = { at: timeOf(file), isLive: false };
+    const observation = { at: timeOf(file), isLive: false };
     const writes = { specWrite: undefined, otherWrite: undefined, statusWrite: undefined, deletedAt: undefined };
-    observer.set(type, { ...object, ...writes, state: "active", isReconciled: true }, sighting);
-    observer.remove(type, object, sighting);
+    observer.set(type, { ...object, ...writes, state: "active", isReconciled: true }, observation);
+    observer.remove(type, object, observation);
   }
 }

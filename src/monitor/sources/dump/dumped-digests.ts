@@ -72,7 +72,7 @@ export class DumpedDigests {
     // The copy does not keep the text of the file in memory.
     const object = structuredClone(result.object) as Digest;
     const { metadata } = object;
-    if (!metadata.uid) return type.origin === "found" ? undefined : MANIFEST;
+    if (!metadata.uid) return !type.policy.isRequested ? undefined : MANIFEST;
     dumped.hasStatus ||= json["status"] !== undefined || object.handled !== undefined || object.finalizer !== undefined;
     dumped.namespaces.add(metadata.namespace ?? "");
     const key = keyOf(metadata);
@@ -82,7 +82,7 @@ export class DumpedDigests {
     }
     const { isOlder, problem } = compareWithKnown(metadata, known.get(key), isEvent);
     if (!isOlder) keep(dumped, { object, file }, json);
-    return type.origin === "found" ? undefined : problem;
+    return !type.policy.isRequested ? undefined : problem;
   }
 
   /** A wildcard also matches types that no controller answers. Only discovery can tell them from those that it has never answered. */
@@ -93,7 +93,7 @@ export class DumpedDigests {
     const types = all.filter((dumped) => {
       const { type, hasStatus, namespaces } = dumped;
       const [what, problem] = [pluralOf(type), this.#unread.get(dumped)];
-      if (type.origin === "found") {
+      if (!type.policy.isRequested) {
         const why = problem ? ({ type: what, reason: "unreadable", message: problem.message } as const) : undefined;
         const reason = why ?? whyNotByConventions({ ...type, hasStatus });
         if (reason) unchecked.push(reason);
@@ -124,7 +124,11 @@ export class DumpedDigests {
     }
     return getOrCreate(this.#types, key, () => {
       const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
-      const type = profiledType({ group, version, kind, resource, namespaced }, profile, profile ? undefined : "found");
+      const type = profiledType(
+        { group, version, kind, resource, namespaced },
+        profile,
+        profile ? undefined : "discovered",
+      );
       const empty = {
         objects: new Map(),
         known: new Map(),

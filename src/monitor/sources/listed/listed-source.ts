@@ -1,8 +1,8 @@
 import {
+  Deadline,
   type Env,
   messageOf,
   omitUndefined,
-  pause,
   resolveEnv,
   StalewatchError,
   withTimeout,
@@ -28,7 +28,7 @@ import { cachedScope, eachNamespace } from "../scopes.ts";
 import type { Leases, SourceInfo } from "../source.ts";
 import { UnreadParts } from "../unread.ts";
 import { type DigestChoice, WatchedDigests } from "../watched/watched-digests.ts";
-import { ListedFound, type TypesProgress } from "./listed-found.ts";
+import { ListedDiscovered, type TypesProgress } from "./listed-discovered.ts";
 
 export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly cluster: Pick<Cluster, "server" | "transport">;
@@ -45,8 +45,6 @@ export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly onTypes?: (progress: TypesProgress) => void;
 }
 
-const SYNC_POLL_MS = 10;
-
 /** A cluster that is read once. It lists only what it is asked to, and watches the profiled types until it is closed. */
 export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly namespaces: readonly string[];
@@ -58,7 +56,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly env: Env;
   readonly #options: ListedOptions;
   readonly #discovery: Discovery;
-  readonly #found: ListedFound;
+  readonly #discovered: ListedDiscovered;
   readonly #notes: string[] = [];
   #leases: Leases | undefined;
 
@@ -72,8 +70,8 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     this.ownerRules = [...ownerRules];
     this.client = new KubeClient({ transport: cluster.transport, env, userAgent });
     this.#discovery = new Discovery({ transport: cluster.transport, env, userAgent });
-    const found = (this.#found = new ListedFound({ ...options, client: this.client, clock: env.clock }));
-    this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, found, env });
+    const discovered = (this.#discovered = new ListedDiscovered({ ...options, client: this.client, clock: env.clock }));
+    this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, discovered, env });
   }
 
   now(): number {
@@ -106,14 +104,9 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   /** Unlike `withinTimeout`, it lets the task end with what it has. */
   async #inTime(task: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { cluster, signal, timeoutMs } = this.#options;
-    const late = new AbortController();
-    const timer = this.env.clock.setTimer(() => late.abort(timeoutError(cluster)), timeoutMs);
-    try {
-      await task(signal ? AbortSignal.any([signal, late.signal]) : late.signal);
-      signal?.throwIfAborted();
-    } finally {
-      timer.cancel();
-    }
+    using deadline = new Deadline(this.env.clock, signal).set(timeoutMs, () => timeoutError(cluster));
+    await task(deadline.signal);
+    signal?.throwIfAborted();
   }
 
   /** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
@@ -196,13 +189,13 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       // Fails early with an error that would otherwise appear once per type.
       await this.client.serverVersion(signal);
       await this.digests.update(this.#discovery.latest ?? (await this.#discovery.read(signal)), signal);
-      while (!this.digests.isSettled && !signal.aborted) await pause(this.env.clock, SYNC_POLL_MS, signal);
+      await this.digests.whenSettled(signal);
     });
   }
 
   /** Lists the types without a profile that `watchDigests` has discovered. Rejects only after an abort. */
-  async readFoundTypes(): Promise<void> {
-    await this.#found.read();
+  async readDiscoveredTypes(): Promise<void> {
+    await this.#discovered.read();
   }
 
   /** Reads the leases and the objects that wait. Call it last, because an old copy of a lease looks expired. */

@@ -1,5 +1,12 @@
 import { isRecord, type Json, messageOf } from "../../../runtime/base/index.ts";
-import { allProfiles, type Digest, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import {
+  allProfiles,
+  type Digest,
+  type Profile,
+  profiledType,
+  type ProfiledType,
+  type TypeOrigin,
+} from "../../profiles/index.ts";
 import { type Unchecked, UNCHECKED_REASONS } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
@@ -78,11 +85,17 @@ function uncheckedIn(json: unknown): Unchecked {
   return { type: String(json["type"]), reason, message: String(json["message"]) };
 }
 
-const ORIGINS: readonly ProfiledType["origin"][] = ["built-in", "user", "named", "found"];
+/** The word in the file for each origin. */
+export const RECORDED_ORIGINS: Readonly<Record<TypeOrigin, string>> = {
+  "built-in": "built-in",
+  user: "user",
+  named: "named",
+  discovered: "found",
+};
 
 /** Earlier releases did not write it. */
 function originOf(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
-  const written = ORIGINS.find((known) => known === origin);
+  const written = (Object.keys(RECORDED_ORIGINS) as TypeOrigin[]).find((known) => RECORDED_ORIGINS[known] === origin);
   if (written || !profile) return written ?? "named";
   const isBuiltIn = allProfiles().some(
     ({ group, resource }) => group === profile.group && resource === profile.resource,

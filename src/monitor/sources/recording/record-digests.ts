@@ -9,10 +9,11 @@ import {
   type Scope,
 } from "../../../runtime/kube/index.ts";
 import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
-import { type Admission, Admissions } from "../found/admissions.ts";
-import { findProfiledTypes, type FoundTypes } from "../profiled-types.ts";
+import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
+import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
 import { scopesOf } from "../scopes.ts";
 import { sortedByType } from "../unchecked.ts";
+import { RECORDED_ORIGINS } from "./digest-lines.ts";
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
@@ -37,19 +38,19 @@ interface Shared {
 /** Records the digests of the types that a sidecar would watch, also of those that are installed later. Rejects only with errors of the file. */
 export async function recordDigests(options: DigestOptions, shared: Shared, signal: AbortSignal): Promise<void> {
   const { discovery, namespaces, profiles = [], onNote = () => {} } = options;
-  const admissions = new Admissions(options);
+  const slots = new WatchSlots(options);
   const recorders = new Map<string, AbortController>();
-  const started = new WeakSet<Admission>();
-  let latest: FoundTypes | undefined;
+  const started = new WeakSet<WatchSlot>();
+  let latest: TypesToCheck | undefined;
   let written: string | undefined;
   let noted: ReadonlySet<string> = new Set();
   shared.parts.start(async (stop) => {
     for await (const served of discovery.follow(stop)) {
       latest = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
-      admissions.setCandidates(latest.candidates);
+      slots.setCandidates(latest.candidates);
     }
   });
-  await admissions.run(signal, async () => {
+  await slots.run(signal, async () => {
     if (!latest) return;
     const { unread } = latest;
     const types = new Map(latest.types.map((one) => [resourceName(one.type), one]));
@@ -58,7 +59,7 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       recorder.abort();
       recorders.delete(name);
     }
-    const admitted = admissions.admitted();
+    const admitted = slots.admitted();
     const all = [
       ...latest.types.map(({ type, profile }) => typeFields(profiledType(type, profile), profile)),
       ...admitted.map(({ type }) => typeFields(type)),
@@ -67,10 +68,10 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       types: all,
       namespaces,
       unread,
-      unchecked: sortedByType(latest.unchecked, admissions.unchecked()),
+      unchecked: sortedByType(latest.unchecked, slots.unchecked()),
     };
     const text = JSON.stringify(fields);
-    if (text === written && admitted.every((admission) => started.has(admission))) return;
+    if (text === written && admitted.every((slot) => started.has(slot))) return;
     written = text;
     await shared.file.write("PROFILES", fields);
     for (const { message } of unread) if (!noted.has(message)) onNote(message);
@@ -81,16 +82,16 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       recorders.set(name, recorder);
       start({ ...options, type: profiledType(type, profile), onProblem: onNote, signal: recorder.signal }, shared);
     }
-    for (const admission of admitted.filter((other) => !started.has(other))) {
-      started.add(admission);
-      start({ ...options, ...admission, onProblem: () => {} }, shared);
+    for (const slot of admitted.filter((other) => !started.has(other))) {
+      started.add(slot);
+      start({ ...options, ...slot, onProblem: () => {} }, shared);
     }
   });
 }
 
 /** `profile` is as it was given, without the conventions. */
 function typeFields({ group, version, kind, resource, namespaced, origin }: ProfiledType, profile?: Profile): object {
-  return { group, version, kind, resource, namespaced, origin, profile };
+  return { group, version, kind, resource, namespaced, origin: RECORDED_ORIGINS[origin], profile };
 }
 
 interface Recorder extends Pick<DigestOptions, "namespaces">, Pick<TypeOptions, "client" | "onProblem" | "env"> {

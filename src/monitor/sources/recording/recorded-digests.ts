@@ -1,7 +1,7 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
-import { NOT_LISTED_YET, type Refusal, unreadable } from "../found/refusals.ts";
+import { NOT_LISTED_YET, type Refusal, unreadable } from "../discovered/refusals.ts";
 import { noLongerServed } from "../profiled-types.ts";
 import { eachNamespace } from "../scopes.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
@@ -24,7 +24,7 @@ interface RecordedType {
   readonly type: ProfiledType;
   /** By namespace. */
   readonly scopes: Map<string | undefined, Watched>;
-  /** The observer has the type. It has a found one only while all its objects are known. */
+  /** The observer has the type. It has a discovered one only while all its objects are known. */
   isDelivered: boolean;
 }
 
@@ -110,7 +110,7 @@ export class RecordedDigests implements DigestSource {
     for (const [name, { type, isDelivered }] of this.#types) {
       if (origins.get(name) === type.origin) continue;
       this.#types.delete(name);
-      this.#removed.set(name, type.origin !== "found");
+      this.#removed.set(name, type.policy.isRequested);
       if (isDelivered) this.#observer?.removeType(type);
     }
     for (const type of types.filter((other) => !this.#types.has(resourceName(other)))) {
@@ -140,17 +140,17 @@ export class RecordedDigests implements DigestSource {
   ): void {
     const { objects, undecodable } = watched;
     const observer = isDelivered ? this.#observer : undefined;
-    const sighting = { at, isLive: false };
+    const observation = { at, isLive: false };
     watched.isListed = true;
     const uids = new Set(line.items.map(({ metadata }) => metadata.uid));
     for (const [uid, object] of objects) {
       if (uids.has(uid)) continue;
       objects.delete(uid);
-      observer?.remove(type, object, sighting);
+      observer?.remove(type, object, observation);
     }
     for (const object of line.items) {
       objects.set(object.metadata.uid, object);
-      observer?.set(type, object, sighting);
+      observer?.set(type, object, observation);
     }
     undecodable.clear();
     if (line.undecodable > 0) undecodable.add("");
@@ -189,7 +189,7 @@ function unlisted(at: number): Watched {
 
 /** A watch that fails leaves the type checked until then: the recorder gives it up if that lasts. */
 function refusalOf({ type, scopes }: RecordedType): Refusal | undefined {
-  if (type.origin !== "found") return undefined;
+  if (type.policy.isRequested) return undefined;
   for (const { isListed, undecodable } of scopes.values()) {
     if (!isListed) return NOT_LISTED_YET;
     if (undecodable.size > 0) return unreadable("some of its objects could not be decoded");
@@ -198,7 +198,7 @@ function refusalOf({ type, scopes }: RecordedType): Refusal | undefined {
 }
 
 function unreadOf({ type, scopes }: RecordedType): readonly Unread[] {
-  if (type.origin === "found") return [];
+  if (!type.policy.isRequested) return [];
   return [...scopes].flatMap(([namespace = null, { failure, undecodable }]) => {
     const problem = failure?.problem ?? (undecodable.size > 0 ? "some objects could not be decoded" : undefined);
     const message = `the recording of ${resourceName(type)} is incomplete: ${problem}`;

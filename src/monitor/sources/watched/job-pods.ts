@@ -5,7 +5,7 @@ import { asCacheOf } from "./checked-caches.ts";
 
 type CachedPod = DeepReadonly<Pod>;
 
-/** Receives the pods without a node. `isLive` as in `Sighting`. */
+/** Receives the pods without a node. `isLive` as in `Observation`. */
 export interface UnscheduledListener {
   digestOf(pod: CachedPod): Digest;
   set(object: Digest, isLive: boolean): void;

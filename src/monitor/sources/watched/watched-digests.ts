@@ -3,12 +3,12 @@ import { type Discovery, parseLabelSelector, resourceName, type ServedTypes } fr
 import type { ThresholdRules } from "../../findings/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
-import type { FoundDigests } from "../found/found-digests.ts";
+import type { DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
 import { sortedByType, type Unchecked } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
-import { TypeCache, type TypeCacheOptions } from "./type-cache.ts";
+import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 
 /** Which objects to read for controllers. */
 export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">> {
@@ -20,22 +20,23 @@ export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "is
 interface WatchedDigestsOptions
   extends
     DigestChoice,
-    Pick<TypeCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
+    Pick<DigestCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
     Pick<DigestSource, "headOf"> {
   readonly discovery: Discovery;
   /** Reads the types without a profile. The caller runs it. */
-  readonly found: FoundDigests | undefined;
+  readonly discovered: DiscoveredDigests | undefined;
   /** Called repeatedly, because there may be more. */
   readonly others?: () => WantedTypes["others"];
 }
 
 const CONFIRM_INTERVAL_MS = 5_000;
+const SYNC_POLL_MS = 10;
 
 /** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */
 export class WatchedDigests implements DigestSource {
   readonly #options: WatchedDigestsOptions;
   /** By `resourceName`. */
-  readonly #caches: Map<string, TypeCache> = new Map();
+  readonly #caches: Map<string, DigestCache> = new Map();
   #unserved: readonly Unread[] = [
     { what: "profiles", namespace: null, required: true, message: "the resource types have not been discovered yet" },
   ];
@@ -99,17 +100,22 @@ export class WatchedDigests implements DigestSource {
       this.#removed.delete(pluralOf(type));
       if (this.#caches.has(resourceName(type))) continue;
       const options = { ...this.#options, observer, keptLabels };
-      this.#caches.set(resourceName(type), new TypeCache(profiledType(type, profile), options));
+      this.#caches.set(resourceName(type), new DigestCache(profiledType(type, profile), options));
     }
     [this.#unserved, this.#unchecked] = [unread, unchecked];
     for (const type of candidates) this.#removed.delete(pluralOf(type));
-    this.#options.found?.update(candidates, { observer, keptLabels });
+    this.#options.discovered?.update(candidates, { observer, keptLabels });
     for (const cache of this.#caches.values()) await cache.open(signal);
   }
 
   /** `run` has tried to discover the types, and has started their caches. */
   get hasStarted(): boolean {
     return this.#hasStarted;
+  }
+
+  /** Resolves when `isSettled`, or after the abort. */
+  async whenSettled(signal: AbortSignal): Promise<void> {
+    while (!this.isSettled && !signal.aborted) await pause(this.#options.env.clock, SYNC_POLL_MS, signal);
   }
 
   /** Each cache has its first list, or has failed. */
@@ -127,8 +133,8 @@ export class WatchedDigests implements DigestSource {
   }
 
   coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
-    const { found } = this.#options;
-    if (found && type.origin === "found") return found.coverageOf(type);
+    const { discovered } = this.#options;
+    if (discovered && !type.policy.isRequested) return discovered.coverageOf(type);
     return this.#caches.get(resourceName(type))?.coverage(namespaces) ?? { knownUntil: this.#options.env.clock.now() };
   }
 
@@ -137,7 +143,7 @@ export class WatchedDigests implements DigestSource {
   }
 
   unchecked(): readonly Unchecked[] {
-    return sortedByType(this.#unchecked, this.#options.found?.unchecked() ?? []);
+    return sortedByType(this.#unchecked, this.#options.discovered?.unchecked() ?? []);
   }
 
   notes(): readonly string[] {

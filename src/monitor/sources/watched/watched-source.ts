@@ -29,7 +29,7 @@ import { asCacheOf, CheckedCaches, isExpected } from "./checked-caches.ts";
 import { JobPods } from "./job-pods.ts";
 import { serverLagOf } from "./server-lag.ts";
 import { type DigestChoice, WatchedDigests } from "./watched-digests.ts";
-import { WatchedFound } from "./watched-found.ts";
+import { WatchedDiscovered } from "./watched-discovered.ts";
 import { type WatchedResource, WatchedResources } from "./watched-resources.ts";
 
 /** What to watch in a cluster, and how. */
@@ -41,7 +41,7 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
   /** With `namespaces`, also tries to watch the leases of all others. A Role cannot grant that. */
   readonly triesAllLeases?: boolean;
   /** Reads only the types that have a profile or are named. */
-  readonly skipsFoundTypes?: boolean;
+  readonly skipsDiscoveredTypes?: boolean;
   /** Types to cache in addition to those that the checks need. Only their metadata is cached. */
   readonly watchResources?: readonly WatchedResource[];
   /** Interval between probes of the API server. 0 disables probes; lag then has no upper bound. Defaults to probes on demand. */
@@ -80,7 +80,7 @@ export class WatchedSource implements Source {
   readonly #options: WatchedOptions;
   readonly #env: Env;
   readonly #localCaches: LocalCaches;
-  readonly #found: WatchedFound | undefined;
+  readonly #discovered: WatchedDiscovered | undefined;
   readonly #allLeases: Informer | undefined;
   readonly #allLeasesSeenUntil: () => number;
   readonly #headsOfCaches: WeakMap<Informer, HeadWatch> = new WeakMap();
@@ -100,13 +100,13 @@ export class WatchedSource implements Source {
     this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
     this.caches = new CheckedCaches(env.clock);
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
-    if (!options.skipsFoundTypes) this.#found = new WatchedFound({ client, namespaces, env });
+    if (!options.skipsDiscoveredTypes) this.#discovered = new WatchedDiscovered({ client, namespaces, env });
     this.digests = new WatchedDigests({
       ...options,
       client,
       discovery,
       namespaces,
-      found: this.#found,
+      discovered: this.#discovered,
       jobPods: new JobPods(client, () => this.caches.started()),
       others: () => this.#withoutProfile(),
       headOf: (type, { metadata }) => this.#headOf(type, metadata.namespace),
@@ -122,16 +122,16 @@ export class WatchedSource implements Source {
   /** What must run, each until the signal aborts. */
   tasks(): readonly Task[] {
     const { discovery, targets, watchedResources, digests, heads } = this;
-    const optional = [this.#allLeases ?? [], this.#found ?? []].flat();
+    const optional = [this.#allLeases ?? [], this.#discovered ?? []].flat();
     return [discovery, targets, watchedResources, digests, heads, this.#localCaches, ...optional];
   }
 
   /** Whether the followers have each first list that can be read. If so, it confirms the waits now, instead of seconds later. */
   async settle(signal: AbortSignal): Promise<boolean> {
     const hasLeases = !this.#allLeases || this.#allLeases.hasSynced() || listProblem(this.#allLeases) !== undefined;
-    const hasDigests = this.digests.hasStarted && this.digests.isSettled && (this.#found?.isSettled ?? true);
+    const hasDigests = this.digests.hasStarted && this.digests.isSettled && (this.#discovered?.isSettled ?? true);
     const isSettled = hasLeases && this.caches.haveDelivered && hasDigests;
-    if (isSettled) await Promise.all([this.digests.confirm(signal), this.#found?.confirm()]);
+    if (isSettled) await Promise.all([this.digests.confirm(signal), this.#discovered?.confirm()]);
     return isSettled;
   }
 

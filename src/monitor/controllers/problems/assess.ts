@@ -1,4 +1,4 @@
-import { noAnswer, silenceOf, writeLoop } from "../checks/index.ts";
+import { noAnswer, silenceOf, writeLoop } from "../../checks/index.ts";
 import {
   type AgeThresholds,
   atMost,
@@ -7,10 +7,9 @@ import {
   severityAt,
   type ThresholdRules,
   thresholdsFor,
-} from "../findings/index.ts";
-import type { Digest } from "../profiles/index.ts";
-import type { Wait } from "./waits/deadlines.ts";
-import type { Loop } from "./waits/write-loops.ts";
+} from "../../findings/index.ts";
+import type { Digest, Wait } from "../../profiles/index.ts";
+import type { Loop } from "../objects/write-loops.ts";
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
 export interface Assessment {

@@ -1,4 +1,4 @@
-import { type Env, pause, type Timer } from "../../../runtime/base/index.ts";
+import { Deadline, type Env, pause } from "../../../runtime/base/index.ts";
 import {
   type KubeClient,
   type KubeObject,
@@ -32,15 +32,15 @@ const INTERVAL_MS = 5_000;
 /** While requests are in progress, so that a slow one does not block other types for longer. */
 const BUSY_INTERVAL_MS = 1_000;
 
-export interface AdmissionsOptions {
+export interface WatchSlotsOptions {
   readonly client: Pick<KubeClient, "quiet">;
   /** Empty means all. */
   readonly namespaces: readonly string[];
   readonly env: Pick<Env, "clock" | "random">;
 }
 
-/** The permission to watch a found type. */
-export interface Admission {
+/** The permission to watch a discovered type. */
+export interface WatchSlot {
   readonly type: ProfiledType;
   /** For all its requests. */
   readonly client: GuardedClient;
@@ -52,18 +52,18 @@ export interface Admission {
 /** Times are monotonic. */
 interface Candidate {
   readonly type: ServedType;
-  /** Why it has no admission. */
+  /** Why it has no slot. */
   refusal: Refusal;
   askAt: number;
   /** Set if its last list allows a watch. */
   objects: number | undefined;
   retryMs: number;
-  watch: { readonly admission: Admission; readonly stop: AbortController; readonly since: number } | undefined;
+  watch: { readonly slot: WatchSlot; readonly stop: AbortController; readonly since: number } | undefined;
 }
 
-/** Decides which found types a sidecar or a recorder watches. It asks about each with a list of one object, and later only seldom. */
-export class Admissions {
-  readonly #options: AdmissionsOptions;
+/** Decides which discovered types a sidecar or a recorder watches. It asks about each with a list of one object, and later only seldom. */
+export class WatchSlots {
+  readonly #options: WatchSlotsOptions;
   /** By `resourceName`. */
   readonly #candidates: Map<string, Candidate> = new Map();
   readonly #asking: Set<Candidate> = new Set();
@@ -72,11 +72,11 @@ export class Admissions {
   #lastSent: Promise<void> | undefined;
   #isSettled = true;
 
-  constructor(options: AdmissionsOptions) {
+  constructor(options: WatchSlotsOptions) {
     this.#options = options;
   }
 
-  /** Ends the admissions of all other types at once. */
+  /** Ends the slots of all other types at once. */
   setCandidates(types: readonly ServedType[]): void {
     const names = new Set(types.map(resourceName));
     for (const [name, { watch }] of this.#candidates) {
@@ -116,8 +116,8 @@ export class Admissions {
     return this.#isSettled;
   }
 
-  admitted(): readonly Admission[] {
-    return this.#all().flatMap(({ watch }) => watch?.admission ?? []);
+  admitted(): readonly WatchSlot[] {
+    return this.#all().flatMap(({ watch }) => watch?.slot ?? []);
   }
 
   unchecked(): readonly Unchecked[] {
@@ -171,26 +171,24 @@ export class Admissions {
     namespace: string | undefined,
     stop: AbortSignal,
   ): Promise<ListPage<KubeObject> | undefined> {
-    const [before, sent, late] = [this.#lastSent, Promise.withResolvers<void>(), new AbortController()];
+    const before = this.#lastSent;
+    const sent = Promise.withResolvers<void>();
     this.#lastSent = sent.promise;
     await before;
-    let timer: Timer | undefined;
+    using deadline = new Deadline(this.#options.env.clock, stop);
+    // The time starts after the rate limit, and includes the retries.
+    let isSent = false;
     const beforeSend = (): void => {
       sent.resolve();
-      timer ??= this.#options.env.clock.setTimer(() => late.abort(noResponse(ASK_TIMEOUT_MS)), ASK_TIMEOUT_MS);
+      if (!isSent) deadline.set(ASK_TIMEOUT_MS, () => noResponse(ASK_TIMEOUT_MS));
+      isSent = true;
     };
-    const options = {
-      ...(namespace && { namespace }),
-      limit: 1,
-      beforeSend,
-      signal: AbortSignal.any([stop, late.signal]),
-    };
+    const options = { ...(namespace && { namespace }), limit: 1, beforeSend, signal: deadline.signal };
     try {
       for await (const page of this.#client().list(metadataOf(type), options)) return page;
       return undefined;
     } finally {
       sent.resolve();
-      timer?.cancel();
     }
   }
 
@@ -199,7 +197,7 @@ export class Admissions {
     const waiting = this.#all().filter(({ watch, objects }) => !watch && objects !== undefined);
     if (waiting.length === 0) return;
     const watched = this.#all().filter(({ watch }) => watch);
-    const empty = watched.filter(({ watch, objects }) => (watch?.admission.client.objects ?? objects) === 0);
+    const empty = watched.filter(({ watch, objects }) => (watch?.slot.client.objects ?? objects) === 0);
     let room = MAX_WATCHED_TYPES - watched.length;
     for (const candidate of waiting.toSorted((a, b) => Number(a.objects === 0) - Number(b.objects === 0))) {
       const displaced = room === 0 && candidate.objects !== 0 ? empty.pop() : undefined;
@@ -208,7 +206,9 @@ export class Admissions {
         displaced.objects = 0;
         room += 1;
       }
-      if (room > (candidate.objects === 0 ? this.#asking.size : 0)) {
+      // An empty type leaves a slot for each type whose list is still on its way, because that one may have objects.
+      const reserved = candidate.objects === 0 ? this.#asking.size : 0;
+      if (room > reserved) {
         this.#start(candidate);
         room -= 1;
       } else if (room === 0) candidate.refusal = TOO_MANY_TYPES;
@@ -223,9 +223,9 @@ export class Admissions {
       this.#refuse(candidate, refusal);
       this.#wake.abort();
     };
-    const type = profiledType(candidate.type, undefined, "found");
+    const type = profiledType(candidate.type, undefined, "discovered");
     const client = new GuardedClient({ client: this.#client(), type, clock, onRefusal: refuse });
-    candidate.watch = { admission: { type, client, signal: stop.signal, refuse }, stop, since: clock.monotonic() };
+    candidate.watch = { slot: { type, client, signal: stop.signal, refuse }, stop, since: clock.monotonic() };
   }
 
   #refuse(candidate: Candidate, refusal: Refusal): void {

@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
-import { Habits } from "../../../src/monitor/controllers/waits/habits.ts";
+import { ResponseStats } from "../../../src/monitor/controllers/objects/response-stats.ts";
+import { POLICIES } from "../../../src/monitor/profiles/policy.ts";
 import type { ProfiledType } from "../../../src/monitor/profiles/index.ts";
 
-const ofKopf = { origin: "user", profile: { handledSpec: "metadata.annotations[last].spec" } } as ProfiledType;
+const ofKopf = { policy: POLICIES.user, profile: { handledSpec: "metadata.annotations[last].spec" } } as ProfiledType;
 
 it.each([
   ["slow from the start", [300, 300], 900],
@@ -10,7 +11,7 @@ it.each([
   ["late once", [1, 1, 40, 40], 0],
   ["back from a long outage", [1, ...Array.from({ length: 15 }, () => 600)], 0],
 ])("a controller that is %s, with answers after %j s, gets %i s more", (_, seconds, more) => {
-  const habits = new Habits(ofKopf);
-  for (const took of seconds) habits.addAnswer(took * 1_000);
-  expect(habits.graceMs).toBe(more * 1_000);
+  const stats = new ResponseStats(ofKopf);
+  for (const took of seconds) stats.addAnswer(took * 1_000);
+  expect(stats.graceMs).toBe(more * 1_000);
 });

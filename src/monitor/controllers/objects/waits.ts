@@ -1,17 +1,22 @@
-import type { Digest, ProfiledType, Run } from "../../profiles/index.ts";
-import type { Sighting } from "../../sources/index.ts";
-import { mayWait, type ObjectHistory, type Wait, waitsAmong } from "./deadlines.ts";
-import { Habits } from "./habits.ts";
 import {
   answeredChangeAt,
   covers,
+  type Digest,
+  mayWait,
   type Need,
   needOf,
+  type ObjectHistory,
+  type Observation,
   PRECISION_MS,
+  type ProfiledType,
+  type Run,
   seenChangeAt,
   type Start,
   startOf,
-} from "./starts.ts";
+  type Wait,
+  waitsAmong,
+} from "../../profiles/index.ts";
+import { ResponseStats } from "./response-stats.ts";
 
 /** A change that has no answer yet. */
 export interface Change extends Start {
@@ -57,7 +62,7 @@ export class Waits {
   hasReconciled = false;
   /** The latest write of any status. */
   lastStatusAt: number = NEVER;
-  readonly habits: Habits;
+  readonly stats: ResponseStats;
   readonly #listener: WaitsListener;
   readonly #entries: Map<string, Entry> = new Map();
   /** The time of the newest change that has an answer, and the due time of the newest run. */
@@ -69,7 +74,7 @@ export class Waits {
 
   constructor(type: ProfiledType, listener: WaitsListener) {
     this.type = type;
-    this.habits = new Habits(type);
+    this.stats = new ResponseStats(type);
     this.#listener = listener;
   }
 
@@ -92,59 +97,59 @@ export class Waits {
     return state === "paused" || isReleased;
   }
 
-  set(object: Digest, sighting: Sighting): void {
+  set(object: Digest, observation: Observation): void {
     const { uid } = object.metadata;
     const known = this.#entries.get(uid);
-    const entry = known ?? { object, changes: NONE, skewMs: 0, activeSinceMs: NEVER, changedAt: sighting.at };
+    const entry = known ?? { object, changes: NONE, skewMs: 0, activeSinceMs: NEVER, changedAt: observation.at };
     const old = known?.object;
     entry.object = object;
     this.#entries.set(uid, entry);
     this.#usesFinalizer ||= object.hasFinalizer;
     const need = this.isPaused(object) ? undefined : needOf(object);
-    if (old) this.#compare(entry, old, need, sighting);
-    if (!sighting.isLive) this.#readTraces(object, need);
+    if (old) this.#compare(entry, old, need, observation);
+    if (!observation.isLive) this.#readTraces(object, need);
     this.hasReconciled ||= object.isReconciled;
     this.lastStatusAt = Math.max(this.lastStatusAt, object.statusWrite?.at ?? NEVER);
     this.#sawUpTo = Math.max(this.#sawUpTo, seenChangeAt(object) ?? NEVER);
-    this.habits.observe(object, old === undefined && !sighting.isLive);
-    if (need) this.#addChange(entry, need, old, sighting);
+    this.stats.observe(object, old === undefined && !observation.isLive);
+    if (need) this.#addChange(entry, need, old, observation);
     else entry.changes = NONE;
   }
 
   /** Without `last`, the final state is unknown. */
-  remove(uid: string, last: Digest | undefined, sighting: Sighting): void {
+  remove(uid: string, last: Digest | undefined, observation: Observation): void {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
     if (!entry || !last) return;
     const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
     if (hasLeftSelection || needOf(entry.object) === "DeletionWaiting")
-      this.#answer(entry, entry.changes.length, sighting);
+      this.#answer(entry, entry.changes.length, observation);
     // A scheduler also answers when it binds a pod that it had found unschedulable.
     if (hasLeftSelection) this.hasReconciled = true;
   }
 
   at(now: number): readonly Wait[] {
-    const { type, habits, lastAnswerAt, lastRunAt } = this;
+    const { type, stats, lastAnswerAt, lastRunAt } = this;
     const progress = { answeredUpTo: this.#answeredUpTo, ranUpTo: this.#ranUpTo, sawUpTo: this.#sawUpTo };
-    const controller = { type, habits, lastAnswerAt, lastRunAt, hasReconciled: this.hasReconciled, ...progress };
+    const controller = { type, stats, lastAnswerAt, lastRunAt, hasReconciled: this.hasReconciled, ...progress };
     const entries = this.#entries.values().filter((entry) => mayWait(entry) && !this.isPaused(entry.object));
     return waitsAmong([...entries], this.size, controller, now);
   }
 
-  #compare(entry: Entry, old: Digest, need: Need | undefined, sighting: Sighting): void {
+  #compare(entry: Entry, old: Digest, need: Need | undefined, observation: Observation): void {
     const { object, changes } = entry;
     const hasAnswered = isAnswer(object, old);
     if (hasAnswered) {
       const answered = need
         ? changes.findLastIndex(({ wanted }) => covers(object.handled, wanted)) + 1
         : changes.length;
-      this.#answer(entry, answered, sighting);
+      this.#answer(entry, answered, observation);
     }
-    this.#compareActivity(entry, old, sighting.at);
+    this.#compareActivity(entry, old, observation.at);
     // A change that has no answer yet must not make an overdue run younger.
-    if ((changes.length > 0 && hasAnswered) || object.state !== old.state) entry.activeSinceMs = sighting.at;
-    if (sighting.isLive && object.run?.dueAt !== old.run?.dueAt)
-      this.#ran(entry, old, changes.length === 0, sighting.at);
+    if ((changes.length > 0 && hasAnswered) || object.state !== old.state) entry.activeSinceMs = observation.at;
+    if (observation.isLive && object.run?.dueAt !== old.run?.dueAt)
+      this.#ran(entry, old, changes.length === 0, observation.at);
   }
 
   #compareActivity(entry: Entry, old: Digest, at: number): void {
@@ -153,14 +158,14 @@ export class Waits {
     if (work?.name !== old.work?.name || Boolean(request) !== Boolean(old.request)) entry.changedAt = at;
   }
 
-  #answer(entry: Entry, count: number, { at, isLive }: Sighting): void {
+  #answer(entry: Entry, count: number, { at, isLive }: Observation): void {
     const answered = entry.changes.slice(0, count);
     const [first] = answered;
     if (!first) return;
     entry.changes = entry.changes.slice(count);
     this.#noteAnswer(Math.max(...answered.map(({ sinceMs }) => sinceMs)), at);
     if (!isLive) return;
-    this.habits.addAnswer(at - first.sinceMs);
+    this.stats.addAnswer(at - first.sinceMs);
     this.#listener.onAnswer(first, entry.object, at);
   }
 
@@ -195,16 +200,16 @@ export class Waits {
     if (object.isReconciled) this.lastListedWriteAt = Math.max(this.lastListedWriteAt, object.otherWrite?.at ?? NEVER);
   }
 
-  #addChange(entry: Entry, need: Need, old: Digest | undefined, sighting: Sighting): void {
+  #addChange(entry: Entry, need: Need, old: Digest | undefined, observation: Observation): void {
     const { object } = entry;
     if (need === "DeletionWaiting" && old?.deletedAt === undefined) entry.changes = NONE;
     const last = entry.changes.at(-1);
     if (last && (last.wanted === object.wanted || need === "DeletionWaiting" || entry.changes.length >= MAX_CHANGES))
       return;
-    const known = { isKnown: old !== undefined, mayWriteFirst: this.type.origin === "found" };
-    const change = { ...startOf(object, need, sighting, known), wanted: object.wanted };
+    const known = { isKnown: old !== undefined, mayWriteFirst: !this.type.policy.answersAtOnce };
+    const change = { ...startOf(object, need, observation, known), wanted: object.wanted };
     entry.changes = [...entry.changes, change];
-    if (sighting.isLive) this.#listener.onChange(change, object);
+    if (observation.isLive) this.#listener.onChange(change, object);
   }
 }
 

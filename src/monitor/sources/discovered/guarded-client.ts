@@ -32,7 +32,7 @@ interface GuardOptions {
   readonly onRefusal: (refusal: Refusal) => void;
 }
 
-/** The client of the lists and watches of one found type. It ends them before they deliver too many objects, or one that is undecodable. */
+/** The client of the lists and watches of one discovered type. It ends them before they deliver too many objects, or one that is undecodable. */
 export class GuardedClient implements ListerWatcher {
   readonly #options: GuardOptions;
   /** By namespace. */

@@ -2,11 +2,11 @@ import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, ScrapedProcess } from "../sources/index.ts";
 import type { Process, Processes } from "./process/processes.ts";
-import type { Waits } from "./waits/waits.ts";
-import type { WriteLoops } from "./waits/write-loops.ts";
+import type { Waits } from "./objects/waits.ts";
+import type { WriteLoops } from "./objects/write-loops.ts";
 
 /** The objects of one type that one controller is responsible for. */
-export interface Share {
+export interface ControllerObjects {
   /** From the profile, the kind, or the objects. */
   readonly controller: string;
   readonly waits: Waits;
@@ -19,8 +19,8 @@ export interface Share {
 export interface Row {
   readonly name: string;
   readonly program: string;
-  /** Those with a profile first. Empty for a process whose types are not known. */
-  readonly shares: readonly Share[];
+  /** The types with a profile first. Empty for a process whose types are not known. */
+  readonly byType: readonly ControllerObjects[];
   readonly process: Process;
 }
 

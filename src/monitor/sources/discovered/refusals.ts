@@ -10,10 +10,10 @@ import type { ServedType } from "../../profiles/index.ts";
 import type { Unchecked } from "../unchecked.ts";
 import { describeUndecodable } from "../unread.ts";
 
-/** Why a found type is not read. */
+/** Why a discovered type is not read. */
 export type Refusal = Omit<Unchecked, "type">;
 
-/** Of one found type, in all namespaces together. */
+/** Of one discovered type, in all namespaces together. */
 export const MAX_OBJECTS = 50_000;
 /** Each costs the API server a watch per namespace. */
 export const MAX_WATCHED_TYPES = 200;

@@ -1,15 +1,15 @@
-import { noAnswer } from "../checks/index.ts";
-import { atMost, type Severity, severityAt, thresholdsFor } from "../findings/index.ts";
-import type { ProfiledType } from "../profiles/index.ts";
+import { noAnswer } from "../../checks/index.ts";
+import { atMost, type Severity, severityAt, thresholdsFor } from "../../findings/index.ts";
+import type { ProfiledType } from "../../profiles/index.ts";
 import type { Assessment } from "./assess.ts";
-import { diagnose, type Diagnosis } from "./process/diagnosis.ts";
-import { causeInside } from "./process/inside.ts";
-import type { Process } from "./process/processes.ts";
-import type { QueryContext, Row, Share } from "./share.ts";
+import { diagnose, type Diagnosis } from "../process/diagnosis.ts";
+import { causeInside } from "../process/inside.ts";
+import type { Process } from "../process/processes.ts";
+import type { QueryContext, Row, ControllerObjects } from "../row.ts";
 
 /** The waits of one type, and whose they are. */
 export interface Case {
-  readonly share: Share;
+  readonly objects: ControllerObjects;
   readonly row: Row;
   readonly assessment: Assessment;
   /** A stopped controller whose objects they need. */
@@ -23,7 +23,7 @@ interface Judgement extends Diagnosis {
   readonly isOwnFault: boolean;
 }
 
-export function isTested({ controller, waits: { type } }: Share): boolean {
+export function isTested({ controller, waits: { type } }: ControllerObjects): boolean {
   return type.profile.tested === true && controller === type.controller;
 }
 
@@ -31,8 +31,8 @@ const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
 
 /** A page needs a dead process with work to do, or silence about several objects of a type whose answers are known. */
 export function judge(given: Case, context: QueryContext): Judgement {
-  const { share, row, assessment } = given;
-  const { type } = share.waits;
+  const { objects, row, assessment } = given;
+  const { type } = objects.waits;
   const names = { ...type, program: row.program, queue: type.profile.queue ?? type.kind.toLowerCase() };
   const diagnosis = diagnose(row.process, causeInside(names, context.targets));
   const { limit, ...rest } = byProcess(given, context) ?? byObjects(given, diagnosis, context);
@@ -43,7 +43,7 @@ type Limited = Partial<Judgement> & { readonly limit: Severity };
 
 /** Undefined unless a process decides: its own, or one that it depends on. */
 function byProcess(
-  { share, row: { process }, assessment, dependency }: Case,
+  { objects, row: { process }, assessment, dependency }: Case,
   context: QueryContext,
 ): Limited | undefined {
   if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
@@ -52,31 +52,36 @@ function byProcess(
     return { ...ABOUT_OBJECTS, limit: "warning", remark, next: diagnose(dependency.process, undefined).next };
   }
   const hasWork = assessment.due.some(({ isHeld, isRemark }) => !isHeld && !isRemark);
-  const pages = hasWork && share.waits.type.origin !== "user" && severityOfStop(process, context) !== undefined;
+  const pages =
+    hasWork && objects.waits.type.policy.trustsConventions && severityOfStop(process, context) !== undefined;
   return pages ? { limit: "critical", severity: "critical" } : undefined;
 }
 
 function byObjects(given: Case, { remark }: Diagnosis, context: QueryContext): Limited {
-  const { share, row, assessment } = given;
+  const { objects, row, assessment } = given;
   const { pattern, due } = assessment;
-  const isFound = share.waits.type.origin === "found";
+  const { answersAtOnce, isRequested } = objects.waits.type.policy;
   // Without a profile, one object may be one that its controller cannot handle.
-  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (isFound && due.length === 1);
-  const presence = presenceOf(share, row.process, context.recentFrom);
+  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (!answersAtOnce && due.length === 1);
+  const presence = presenceOf(objects, row.process, context.recentFrom);
   // A deletion that hangs is a problem even if its controller is gone.
   const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
   // Users do not change the leftovers of an uninstalled controller.
-  const matters = isFound
-    ? isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom)
-    : isAboutObjects && (isDeletion || pattern !== "held");
-  if (presence === "none" && !matters) return { ...notInstalled(share), limit: "info" };
+  const matters = isRequested
+    ? isAboutObjects && (isDeletion || pattern !== "held")
+    : isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom);
+  if (presence === "none" && !matters) return { ...notInstalled(objects), limit: "info" };
   if (isAboutObjects) return { ...ABOUT_OBJECTS, limit: "warning" };
   if (presence === "certain") return { limit: mayPage(given, context) ? "critical" : "warning" };
   return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should run" };
 }
 
 /** Whether the controller is installed. */
-function presenceOf({ waits }: Share, { state }: Process, recentFrom: number): "certain" | "likely" | "none" {
+function presenceOf(
+  { waits }: ControllerObjects,
+  { state }: Process,
+  recentFrom: number,
+): "certain" | "likely" | "none" {
   const { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt, lastListedWriteAt } = waits;
   if (state !== "unknown" || Math.max(lastAnswerAt, lastRunAt) >= recentFrom) return "certain";
   // A part of the control plane that has ever answered was not uninstalled.
@@ -85,20 +90,20 @@ function presenceOf({ waits }: Share, { state }: Process, recentFrom: number): "
 }
 
 /** Whether silence alone is enough. */
-function mayPage({ share, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
-  const { type, habits, lastAnswerAt, lastRunAt } = share.waits;
+function mayPage({ objects, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
+  const { type, stats, lastAnswerAt, lastRunAt } = objects.waits;
   if (
     process.state !== "no-leader" &&
     process.stoppedAt === undefined &&
-    habits.mayBeWork(now - (assessment.due[0]?.sinceMs ?? now))
+    stats.mayBeWork(now - (assessment.due[0]?.sinceMs ?? now))
   )
     return false;
-  if (type.origin === "built-in") return share.controller === type.controller;
-  return isTested(share) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
+  if (type.policy.isBuiltIn) return objects.controller === type.controller;
+  return isTested(objects) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
 }
 
-function notInstalled({ waits: { type, hasReconciled } }: Share): Partial<Judgement> {
-  const isDoubtful = !hasReconciled && !type.profile.tested && (type.origin === "user" || type.origin === "named");
+function notInstalled({ waits: { type, hasReconciled } }: ControllerObjects): Partial<Judgement> {
+  const isDoubtful = !hasReconciled && !type.profile.tested && type.policy.isRequested && !type.policy.isBuiltIn;
   const wrongPath = isDoubtful ? `, or its profile is wrong: ${missingAcknowledgement(type)}` : "";
   return { cause: "not-installed", remark: `: nothing shows that it is installed${wrongPath}` };
 }

@@ -3,7 +3,7 @@ import type { Coverage, DigestObserver } from "../source.ts";
 import type { Unchecked } from "../unchecked.ts";
 
 /** Reads the types that only the conventions apply to. The observer gets a type whole or not at all, and `unchecked` names the others. */
-export interface FoundDigests {
+export interface DiscoveredDigests {
   /** Called after each discovery. */
   update(candidates: readonly ServedType[], delivery: Delivery): void;
   /** Never has a problem, because a type with one is unchecked. */

@@ -1,16 +1,16 @@
-import { getOrCreate, pluralize } from "../../runtime/base/index.ts";
-import type { ThresholdRules } from "../findings/index.ts";
-import { type Digest, GARBAGE_COLLECTOR, type ProfiledType } from "../profiles/index.ts";
-import type { DigestObserver, Sighting, Suspect } from "../sources/index.ts";
-import { assess, severityOfLoop } from "./assess.ts";
-import { ResponseTimes, type ResponseTimesOptions } from "./delays/response-times.ts";
-import { nameOf } from "./problems.ts";
-import { Workloads } from "./process/workloads.ts";
-import type { Share } from "./share.ts";
-import { Waits } from "./waits/waits.ts";
-import { WriteLoops } from "./waits/write-loops.ts";
+import { getOrCreate, pluralize } from "../../../runtime/base/index.ts";
+import type { ThresholdRules } from "../../findings/index.ts";
+import { type Digest, GARBAGE_COLLECTOR, type Observation, type ProfiledType } from "../../profiles/index.ts";
+import type { DigestObserver, Suspect } from "../../sources/index.ts";
+import { assess, severityOfLoop } from "../problems/assess.ts";
+import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
+import { nameOf } from "../problems/problem.ts";
+import { Workloads } from "../process/workloads.ts";
+import type { ControllerObjects } from "../row.ts";
+import { Waits } from "./waits.ts";
+import { WriteLoops } from "./write-loops.ts";
 
-interface SharesOptions extends ResponseTimesOptions {
+interface FollowedOptions extends ResponseTimesOptions {
   readonly thresholds?: ThresholdRules | undefined;
 }
 
@@ -19,50 +19,53 @@ const MAX_NAMES = 20;
 const OTHER_NAMES = "others";
 
 /** Follows the objects of all checked types, each with the controller that should answer it. */
-export class Shares implements DigestObserver {
+export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
   readonly workloads: Workloads = new Workloads(() => this.#workloads());
-  readonly #options: SharesOptions;
+  readonly #options: FollowedOptions;
   /** By type, then by the name of the controller. */
-  readonly #shares: Map<ProfiledType, Map<string, Share>> = new Map();
+  readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
   #lastWriteAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(options: SharesOptions) {
+  constructor(options: FollowedOptions) {
     this.#options = options;
     this.times = new ResponseTimes(options);
   }
 
   /** Lists its controller even without objects. */
   addType(type: ProfiledType): void {
-    this.#shareOf(type, type.controller);
+    this.#objectsOf(type, type.controller);
     // From now on, the deletion of its workload is noticed.
     this.workloads.named(type.profile.workload);
   }
 
   removeType(type: ProfiledType): void {
-    this.#shares.delete(type);
+    this.#byType.delete(type);
   }
 
-  set(type: ProfiledType, object: Digest, sighting: Sighting): void {
+  set(type: ProfiledType, object: Digest, observation: Observation): void {
     const { uid } = object.metadata;
-    const { waits, loops } = this.#shareOf(type, object.controller ?? type.controller);
+    const { waits, loops } = this.#objectsOf(type, object.controller ?? type.controller);
     const old = waits.get(uid);
     // An object passes to the garbage collector and back.
-    if (!old) for (const other of this.#shares.get(type)?.values() ?? []) other.waits.remove(uid, undefined, sighting);
-    if (old && sighting.isLive) loops.onWrite(object, old, sighting.at);
-    waits.set(object, sighting);
+    if (!old)
+      for (const other of this.#byType.get(type)?.values() ?? []) other.waits.remove(uid, undefined, observation);
+    if (old && observation.isLive) loops.onWrite(object, old, observation.at);
+    waits.set(object, observation);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object, !old);
     // The command does not watch the types without a profile.
-    if (type.origin === "found") return;
-    const writtenAt = sighting.isLive ? sighting.at : Math.max(object.specWrite?.at ?? 0, object.otherWrite?.at ?? 0);
+    if (!type.policy.isRequested) return;
+    const writtenAt = observation.isLive
+      ? observation.at
+      : Math.max(object.specWrite?.at ?? 0, object.otherWrite?.at ?? 0);
     this.#lastWriteAt = Math.max(this.#lastWriteAt, writtenAt);
   }
 
-  remove(type: ProfiledType, object: Digest, sighting: Sighting): void {
+  remove(type: ProfiledType, object: Digest, observation: Observation): void {
     const { uid } = object.metadata;
     // The final state has no finalizers, which decide whose the object is.
-    for (const { waits, loops } of this.#shares.get(type)?.values() ?? []) {
-      waits.remove(uid, sighting.isLive ? object : undefined, sighting);
+    for (const { waits, loops } of this.#byType.get(type)?.values() ?? []) {
+      waits.remove(uid, observation.isLive ? object : undefined, observation);
       loops.remove(uid);
     }
     if (type.profile.replicas !== undefined) this.workloads.remove(type.kind, object);
@@ -71,8 +74,8 @@ export class Shares implements DigestObserver {
   /** For each controller whose finding would appear, grow or stay open, the object that began to wait last. */
   suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[] {
     const { thresholds = [] } = this.#options;
-    return [...(this.#shares.get(type)?.values() ?? [])].flatMap((share) => {
-      const waits = share.waits.at(now);
+    return [...(this.#byType.get(type)?.values() ?? [])].flatMap((objects) => {
+      const waits = objects.waits.at(now);
       const { severity, due } = assess(waits, thresholds, now);
       const object = due.at(-1)?.object;
       const isNew = object !== undefined && severity !== assess(waits, thresholds, knownUntil).severity;
@@ -87,13 +90,13 @@ export class Shares implements DigestObserver {
 
   /** Whether nothing waits and nothing loops. */
   isQuiet(now: number): boolean {
-    return this.all().every((share) => share.waits.at(now).length + share.loops.at(now).length === 0);
+    return this.all().every((objects) => objects.waits.at(now).length + objects.loops.at(now).length === 0);
   }
 
   /** Whether a loop would reach a threshold between these wall times. */
   hasPendingLoop(now: number, until: number): boolean {
     const { thresholds = [] } = this.#options;
-    const loops = now < until ? this.all().flatMap((share) => share.loops.at(now)) : [];
+    const loops = now < until ? this.all().flatMap((objects) => objects.loops.at(now)) : [];
     return loops.some((loop) => severityOfLoop(loop, thresholds, now) !== severityOfLoop(loop, thresholds, until));
   }
 
@@ -102,33 +105,33 @@ export class Shares implements DigestObserver {
   }
 
   /** Those that belong in a row. A name that objects have chosen is forgotten with them, unless that controller has answered. */
-  shown(): readonly Share[] {
+  shown(): readonly ControllerObjects[] {
     return this.all().filter(({ controller, waits: { type, size, hasReconciled } }) => {
-      if (size > 0 || controller === GARBAGE_COLLECTOR || type.origin === "found") return size > 0;
+      if (size > 0 || controller === GARBAGE_COLLECTOR || !type.policy.isRequested) return size > 0;
       return controller === type.controller || hasReconciled;
     });
   }
 
-  all(): readonly Share[] {
-    return [...this.#shares.values()].flatMap((byName) => [...byName.values()]);
+  all(): readonly ControllerObjects[] {
+    return [...this.#byType.values()].flatMap((byName) => [...byName.values()]);
   }
 
   #workloads(): readonly (readonly [string, Iterable<Digest>])[] {
-    const shares = this.all().filter(({ waits }) => waits.type.profile.replicas !== undefined);
-    return shares.map(({ waits }) => [waits.type.kind, waits.objects()]);
+    const byType = this.all().filter(({ waits }) => waits.type.profile.replicas !== undefined);
+    return byType.map(({ waits }) => [waits.type.kind, waits.objects()]);
   }
 
-  #shareOf(type: ProfiledType, name: string): Share {
-    const byName = getOrCreate(this.#shares, type, () => new Map());
+  #objectsOf(type: ProfiledType, name: string): ControllerObjects {
+    const byName = getOrCreate(this.#byType, type, () => new Map());
     const controller = byName.has(name) || byName.size < MAX_NAMES ? name : OTHER_NAMES;
     return getOrCreate(byName, controller, () => {
-      const counts = (): boolean => !type.isAssumed || share.waits.habits.acknowledges;
+      const counts = (): boolean => !type.isAssumed || objects.waits.stats.acknowledges;
       const waits = new Waits(
         type,
-        this.times.listenerFor(type, () => share.row, counts),
+        this.times.listenerFor(type, () => objects.row, counts),
       );
-      const share: Share = { controller, row: controller, waits, loops: new WriteLoops() };
-      return share;
+      const objects: ControllerObjects = { controller, row: controller, waits, loops: new WriteLoops() };
+      return objects;
     });
   }
 }

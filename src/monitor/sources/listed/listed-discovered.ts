@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../runtime/base/index.ts";
+import { type Clock, Deadline } from "../../../runtime/base/index.ts";
 import type { KubeClient, KubeObject, ListerWatcher, ListPage, Resource, Scope } from "../../../runtime/kube/index.ts";
 import {
   type Digest,
@@ -8,7 +8,7 @@ import {
   type ProfiledType,
   type ServedType,
 } from "../../profiles/index.ts";
-import type { Delivery, FoundDigests } from "../found/found-digests.ts";
+import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import {
   failedRequest,
   noResponse,
@@ -16,8 +16,8 @@ import {
   type Refusal,
   refusalOfPage,
   unreadable,
-} from "../found/refusals.ts";
-import { severalAtOnce } from "../found/several.ts";
+} from "../discovered/refusals.ts";
+import { severalAtOnce } from "../discovered/several.ts";
 import { scopesOf } from "../scopes.ts";
 import type { Coverage } from "../source.ts";
 import type { Unchecked } from "../unchecked.ts";
@@ -33,7 +33,7 @@ export interface TypesProgress {
   readonly objects: number;
 }
 
-interface ListedFoundOptions {
+interface ListedDiscoveredOptions {
   readonly client: Pick<KubeClient, "quiet">;
   /** Empty means all. */
   readonly namespaces: readonly string[];
@@ -50,9 +50,9 @@ interface Listed {
   readonly objects: readonly Digest[];
 }
 
-/** Lists each found type once, without a watch. */
-export class ListedFound implements FoundDigests {
-  readonly #options: ListedFoundOptions;
+/** Lists each discovered type once, without a watch. */
+export class ListedDiscovered implements DiscoveredDigests {
+  readonly #options: ListedDiscoveredOptions;
   readonly #client: ListerWatcher;
   #types: readonly ProfiledType[] = [];
   #delivery: Delivery | undefined;
@@ -61,13 +61,13 @@ export class ListedFound implements FoundDigests {
   /** On the monotonic clock. */
   #answeredAt = 0;
 
-  constructor(options: ListedFoundOptions) {
+  constructor(options: ListedDiscoveredOptions) {
     this.#options = options;
     this.#client = options.client.quiet();
   }
 
   update(candidates: readonly ServedType[], delivery: Delivery): void {
-    this.#types = candidates.map((type) => profiledType(type, undefined, "found"));
+    this.#types = candidates.map((type) => profiledType(type, undefined, "discovered"));
     this.#delivery = delivery;
   }
 
@@ -131,23 +131,18 @@ export class ListedFound implements FoundDigests {
   async *#pages(resource: Resource<Digest>, scope: Scope): AsyncGenerator<ListPage<KubeObject>, void, void> {
     const { timeoutMs, signal, clock } = this.#options;
     const ms = Math.ceil(timeoutMs * PAGE_SHARE);
-    const late = new AbortController();
-    const limit = (): Timer => clock.setTimer(() => late.abort(noResponse(ms)), ms);
-    let timer = limit();
+    using deadline = new Deadline(clock, signal).set(ms, () => noResponse(ms));
     try {
-      const limited = signal ? AbortSignal.any([signal, late.signal]) : late.signal;
-      for await (const page of this.#client.list(resource, { ...scope, signal: limited })) {
-        timer.cancel();
+      for await (const page of this.#client.list(resource, { ...scope, signal: deadline.signal })) {
+        deadline.clear();
         this.#answeredAt = clock.monotonic();
         yield page;
-        timer = limit();
+        deadline.set(ms, () => noResponse(ms));
       }
     } catch (error) {
-      if (late.signal.aborted) throw late.signal.reason;
+      if (deadline.hasPassed) throw deadline.signal.reason;
       this.#answeredAt = clock.monotonic();
       throw error;
-    } finally {
-      timer.cancel();
     }
   }
 

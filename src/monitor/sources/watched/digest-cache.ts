@@ -1,9 +1,17 @@
-import { type Env, messageOf, Supervisor } from "../../../runtime/base/index.ts";
+import {
+  Deadline,
+  type Env,
+  messageOf,
+  noopLog,
+  noopMeter,
+  Supervisor,
+  whenAborted,
+} from "../../../runtime/base/index.ts";
 import { type HandlerRegistration, Informer, type InformerEvent } from "../../../runtime/cache/index.ts";
 import {
   isUndecodable,
   JOB_NAME_LABEL,
-  type KubeClient,
+  type ListerWatcher,
   type ListOptions,
   NO_OBJECTS,
   type Pod,
@@ -13,20 +21,27 @@ import {
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { type Digest, digestResource, type KeptLabels, type ProfiledType, scheduler } from "../../profiles/index.ts";
+import { noResponse, unreadable } from "../discovered/refusals.ts";
 import { cacheName, scopesOf } from "../scopes.ts";
 import type { Coverage, DigestObserver } from "../source.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
+import type { WatchSlot } from "../discovered/watch-slots.ts";
 import { Confirmations, firstOf } from "./confirmations.ts";
 import type { JobPods } from "./job-pods.ts";
 
-export interface TypeCacheOptions {
-  readonly client: KubeClient;
+export interface DigestCacheOptions {
+  readonly client: ListerWatcher;
   readonly observer: DigestObserver;
   /** Empty for all. */
   readonly namespaces: readonly string[];
   readonly keptLabels: KeptLabels;
   /** With it, the watches of the built-in profile of the scheduler leave out the pods of Jobs. */
   readonly jobPods?: JobPods;
+  /**
+   * Set for a discovered type. Its cache has no metrics and logs, and the observer has all its objects or none. A problem ends the slot,
+   * where a requested type would be unread.
+   */
+  readonly slot?: WatchSlot;
   readonly env: Env;
 }
 
@@ -40,22 +55,30 @@ interface ScopeCaches {
 /** The label `name` of the metrics of these caches. */
 const CACHE_NAME = "stalewatch-profiles";
 
-/** Watches one profiled type with one watch per scope. */
-export class TypeCache {
+const CONFIRM_TIMEOUT_MS = 10_000;
+/** About a minute, with two relists. */
+const MAX_FAILED_CONFIRMATIONS = 12;
+
+/** Watches one type with one watch per scope, and passes its digests to the observer. */
+export class DigestCache {
   readonly type: ProfiledType;
-  readonly #options: TypeCacheOptions;
+  readonly #options: DigestCacheOptions;
   readonly #resource: Resource<Digest>;
   /** By namespace. */
   readonly #caches: Map<string | undefined, ScopeCaches> = new Map();
   /** Why a scope has no cache, by its namespace. */
   readonly #denied: Map<string | undefined, string> = new Map();
   readonly #stop: AbortController = new AbortController();
-  readonly #tasks: Supervisor = new Supervisor(this.#stop.signal);
+  readonly #tasks: Supervisor;
   readonly #confirmations: Confirmations;
+  #confirming: Promise<void> | undefined;
+  /** The observer has the type. */
+  #isDelivered = false;
 
-  constructor(type: ProfiledType, options: TypeCacheOptions) {
+  constructor(type: ProfiledType, options: DigestCacheOptions) {
     this.type = type;
     this.#options = options;
+    this.#tasks = new Supervisor(AbortSignal.any([this.#stop.signal, ...(options.slot ? [options.slot.signal] : [])]));
     this.#resource = digestResource(type, options.keptLabels);
     this.#confirmations = new Confirmations({
       ...options,
@@ -64,7 +87,31 @@ export class TypeCache {
       relist: (object) => this.#holderOf(object)?.relist("verification"),
       clock: options.env.clock,
     });
-    options.observer.addType(type);
+    if (!options.slot) this.#deliver();
+  }
+
+  get isDelivered(): boolean {
+    return this.#isDelivered;
+  }
+
+  /** For a cache with a slot, instead of `open` and `close`. Resolves when the slot has ended. */
+  async runInSlot({ signal }: WatchSlot): Promise<void> {
+    for (const scope of scopesOf(this.type, this.#options.namespaces))
+      this.#caches.set(scope.namespace, this.#start(scope));
+    // They reject only after the abort.
+    await Promise.allSettled(Array.from(this.#caches.values(), ({ own }) => own.whenSynced(signal)));
+    if (!signal.aborted) this.#deliver();
+    await whenAborted(signal);
+    await this.close();
+    await this.#confirming;
+  }
+
+  /** In one step, so that no answer has a part of the type. */
+  #deliver(): void {
+    this.#options.observer.addType(this.type);
+    this.#isDelivered = true;
+    for (const { own } of this.#caches.values())
+      for (const object of own.lister.list()) this.#set(object as Digest, false);
   }
 
   /** Starts the caches that may be listed. A cache would retry a forbidden list forever, and raise an alert. */
@@ -90,7 +137,8 @@ export class TypeCache {
   }
 
   #start(scope: Scope): ScopeCaches {
-    const { client, namespaces, env } = this.#options;
+    const { client, namespaces, slot } = this.#options;
+    const env = slot ? { ...this.#options.env, meter: noopMeter, log: noopLog } : this.#options.env;
     const { namespace } = scope;
     const name = cacheName(namespaces, namespace, CACHE_NAME);
     const borrowed = this.#borrow(namespace);
@@ -117,7 +165,8 @@ export class TypeCache {
   async close(): Promise<void> {
     this.#stop.abort();
     for (const { borrowed } of this.#caches.values()) borrowed?.handler.remove();
-    this.#options.observer.removeType(this.type);
+    if (this.#isDelivered) this.#options.observer.removeType(this.type);
+    this.#isDelivered = false;
     await this.#tasks.ended();
   }
 
@@ -129,8 +178,12 @@ export class TypeCache {
     );
   }
 
+  get confirmedAt(): number {
+    return this.#confirmations.confirmedAt;
+  }
+
   coverage(namespaces: readonly string[]): Coverage {
-    return { knownUntil: this.#confirmations.confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
+    return { knownUntil: this.confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
   }
 
   unread(): readonly Unread[] {
@@ -153,8 +206,19 @@ export class TypeCache {
   }
 
   /** Reads an object from the API server if a finding depends on it. Never rejects. */
-  confirm(signal: AbortSignal): Promise<void> {
-    return this.#confirmations.confirm(signal);
+  async confirm(signal: AbortSignal): Promise<void> {
+    const { slot } = this.#options;
+    if (!slot) return await this.#confirmations.confirm(signal);
+    if (!this.#isDelivered) return undefined;
+    this.#confirming ??= this.#confirmInSlot(slot, signal).finally(() => (this.#confirming = undefined));
+    return await this.#confirming;
+  }
+
+  async #confirmInSlot(slot: WatchSlot, signal: AbortSignal): Promise<void> {
+    using deadline = new Deadline(this.#options.env.clock, signal);
+    await this.#confirmations.confirm(deadline.set(CONFIRM_TIMEOUT_MS, () => noResponse(CONFIRM_TIMEOUT_MS)).signal);
+    const problem = this.#confirmations.problemAfter(MAX_FAILED_CONFIRMATIONS);
+    if (problem !== undefined) slot.refuse(unreadable(`its cache is not up to date: ${problem}`));
   }
 
   /** The cache that has this object now. */
@@ -177,15 +241,19 @@ export class TypeCache {
     else if (isReadable) this.#set(object, isLive);
   }
 
+  #isOpen(): boolean {
+    return this.#isDelivered && !this.#tasks.signal.aborted;
+  }
+
   #set(object: Digest, isLive: boolean): void {
     const { observer, env } = this.#options;
-    if (!this.#stop.signal.aborted) observer.set(this.type, object, { at: env.clock.now(), isLive });
+    if (this.#isOpen()) observer.set(this.type, object, { at: env.clock.now(), isLive });
   }
 
   #remove(object: Digest, isLive: boolean): void {
     const { observer, env } = this.#options;
     // A pod whose label has changed moves between two caches, and the other may have received it first.
-    if (this.#stop.signal.aborted || this.#holderOf(object)) return;
+    if (!this.#isOpen() || this.#holderOf(object)) return;
     observer.remove(this.type, object, { at: env.clock.now(), isLive });
   }
 }

@@ -1,5 +1,11 @@
-import type { Digest } from "../../profiles/index.ts";
-import type { Sighting } from "../../sources/index.ts";
+import type { Digest } from "./digest.ts";
+
+/** How an object became known. */
+export interface Observation {
+  readonly at: number;
+  /** A watch delivered it, so it was written just before. An object of a list can have any age. */
+  readonly isLive: boolean;
+}
 
 /** When a wait began: after `earliestMs` if that is known, and by `sinceMs`. Wall time in milliseconds. */
 export interface Start {
@@ -40,7 +46,7 @@ interface Known {
 }
 
 /** The arrival of an event dates it even if clocks differ. */
-export function startOf(object: Digest, need: Need, { at, isLive }: Sighting, known: Known): Start {
+export function startOf(object: Digest, need: Need, { at, isLive }: Observation, known: Known): Start {
   const [stampMs, source] = stampOf(object, need, known, isLive);
   if (isLive)
     return { sinceMs: at, earliestMs: stampMs === undefined ? undefined : Math.min(stampMs, at), source: "watch" };

@@ -1,6 +1,5 @@
 import { noAnswer } from "../../checks/index.ts";
-import type { Digest, ProfiledType } from "../../profiles/index.ts";
-import { needOf } from "./starts.ts";
+import { type Digest, needOf, type ProfiledType } from "../../profiles/index.ts";
 
 const MAX_SAMPLES = 15;
 /** A later write of the status is a new event, and not the answer to the last change. */
@@ -13,7 +12,7 @@ const MARGIN = 3;
 const PROMPT_MS = 20_000;
 
 /** What the objects of one type show about their controller: which conventions it follows, and how long it usually takes. */
-export class Habits {
+export class ResponseStats {
   /** Some object has an observed generation or a handled spec. */
   acknowledges = false;
   /** Some object has had a change acknowledged, and not only its creation. */
@@ -78,7 +77,7 @@ export class Habits {
   get graceMs(): number {
     const { usualMs } = this;
     const learnedMs = Math.min(GRACE_MS.max, MARGIN * (usualMs ?? 0));
-    if (this.#type.origin === "found")
+    if (!this.#type.policy.answersAtOnce)
       return usualMs === undefined ? GRACE_MS.unknown : Math.max(GRACE_MS.min, learnedMs);
     return this.#answersLast && (usualMs ?? 0) > PROMPT_MS ? learnedMs : 0;
   }

@@ -1,0 +1,52 @@
+import { oneLine } from "../../../runtime/base/index.ts";
+import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
+import { silenceOf } from "../../checks/index.ts";
+import { bySeverity, type NextStep, rfc3339, shell } from "../../findings/index.ts";
+import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { pluralOf } from "../../sources/index.ts";
+import type { ControllerFinding } from "../answer.ts";
+
+/** A finding, before it is known whose it is. */
+export type Problem = Omit<ControllerFinding, "object" | "owner">;
+
+export function findingOf(controller: string, program: string, problem: Problem): ControllerFinding {
+  const object = { kind: "Controller", namespace: "", name: controller };
+  return { ...problem, object, owner: { kind: "Program", name: program } };
+}
+
+/** Of equally severe ones, the first. */
+export function worstOf(problems: readonly (Problem | undefined)[]): Problem | undefined {
+  const isSilenced = ({ silencedUntil: until }: Problem): number => Number(until !== undefined);
+  return problems
+    .filter((problem) => problem !== undefined)
+    .toSorted((a, b) => isSilenced(a) - isSilenced(b) || bySeverity(a.severity, b.severity))[0];
+}
+
+export function silencedUntil(
+  objects: readonly DeepReadonly<KubeObject>[],
+  check: string,
+  now: number,
+): number | undefined {
+  return objects.map((object) => silenceOf(object, check, now).untilMs).find((ms) => ms !== undefined);
+}
+
+export function stepFor(
+  type: ProfiledType,
+  { metadata: { namespace, name } }: Digest,
+  text: string,
+  verb: "describe" | "get",
+): NextStep {
+  const where = namespace === undefined ? "" : shell` -n ${namespace}`;
+  const watch = verb === "get" ? " --watch -o yaml --show-managed-fields" : "";
+  return { text, command: `kubectl${where} ${shell`${verb} ${pluralOf(type)} ${name}`}${watch}` };
+}
+
+export function nameOf(kind: string, { metadata: { namespace, name } }: Digest): string {
+  return oneLine(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`);
+}
+
+/** With the date only if it is another day. */
+export function timeText(ms: number, now: number): string {
+  const time = rfc3339(ms);
+  return time.startsWith(rfc3339(now).slice(0, 10)) ? `${time.slice(11, 19)} UTC` : time;
+}

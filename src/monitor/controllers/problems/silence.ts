@@ -1,0 +1,62 @@
+import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
+import { noAnswer } from "../../checks/index.ts";
+import { causeOfController, rfc3339 } from "../../findings/index.ts";
+import type { ProfiledType, Wait } from "../../profiles/index.ts";
+import type { Assessment } from "./assess.ts";
+import { objectsOf } from "../process/diagnosis.ts";
+import { nameOf, type Problem, silencedUntil, stepFor, timeText } from "./problem.ts";
+import { type Case, judge } from "./severity.ts";
+import type { QueryContext } from "../row.ts";
+
+export function silenceProblem(given: Case, context: QueryContext): Problem | undefined {
+  const { objects, row, assessment, dependency } = given;
+  const { type } = objects.waits;
+  const [oldest] = assessment.due;
+  const { now } = context;
+  if (!oldest) return undefined;
+  const { severity, cause, remark, next, isOwnFault } = judge(given, context);
+  if (severity === undefined) return undefined;
+  const { leaseFinding, stoppedAt } = row.process;
+  const ofDependency = stoppedAt === undefined ? dependency : undefined;
+  const silencedUntilMs = assessment.silencedUntilMs ?? silencedUntil(objectsOf(row.process), noAnswer.id, now);
+  return {
+    check: noAnswer.id,
+    reason: oldest.reason,
+    severity,
+    since: rfc3339(oldest.sinceMs),
+    message: oneLine(`${describeWaits(type, assessment, oldest, now)}${remark}`),
+    cause,
+    next: [
+      ...(isOwnFault || ofDependency ? next : []),
+      stepFor(type, oldest.object, "Read the state of the oldest object.", "describe"),
+    ],
+    ...causeOfController({ stoppedDependency: ofDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
+    ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
+  };
+}
+
+function describeWaits(
+  { kind, policy }: ProfiledType,
+  { pattern, due }: Assessment,
+  oldest: Wait,
+  now: number,
+): string {
+  const { rule, reason, detail, object } = oldest;
+  const since = timeText(oldest.sinceMs, now);
+  const which = `${nameOf(kind, object)}${due.length > 1 ? " and others" : ""}`;
+  const sentence = rule.describe(oldest, which, since);
+  const others = pattern === "forgotten" ? ", although it has answered others" : "";
+  if (reason === "WorkOverdue") return `${sentence}${others}`;
+  if (reason === "DeletionWaiting" && detail) return sentence;
+  if (pattern === "ignored") return `It has never touched ${which}, but has answered newer objects`;
+  if (pattern === "slow") return `It answers, but ${which} still wait${due.length > 1 ? "" : "s"} since ${since}`;
+  // The row of a requested type already says which objects it has.
+  const isWholeSilence = pattern === "silent" && due.length > 1 && policy.isRequested;
+  return isWholeSilence ? describeSilence(due, oldest, now) : `${sentence}${others}`;
+}
+
+function describeSilence(due: readonly Wait[], { reason, object, sinceMs }: Wait, now: number): string {
+  if (reason !== "RunOverdue") return `No answer since ${timeText(sinceMs, now)}`;
+  const lastMs = due.reduce((last, wait) => Math.max(last, wait.object.run?.lastAt ?? 0), 0);
+  return `No ${object.run?.name} since ${timeText(lastMs || sinceMs, now)}`;
+}

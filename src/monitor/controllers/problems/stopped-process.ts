@@ -1,0 +1,28 @@
+import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
+import { noAnswer } from "../../checks/index.ts";
+import { causeOfController, rfc3339 } from "../../findings/index.ts";
+import { describeStop, diagnose, objectsOf } from "../process/diagnosis.ts";
+import type { Process } from "../process/processes.ts";
+import { type Problem, silencedUntil } from "./problem.ts";
+import { severityOfStop } from "./severity.ts";
+import type { QueryContext } from "../row.ts";
+
+/** A process that has stopped answers nothing, even if nothing waits for it yet. */
+export function stopProblem(process: Process, context: QueryContext): Problem | undefined {
+  const severity = severityOfStop(process, context);
+  const { stoppedAt, leaseFinding, state } = process;
+  if (severity === undefined || stoppedAt === undefined) return undefined;
+  const { cause, next } = diagnose(process, undefined);
+  const untilMs = silencedUntil(objectsOf(process), noAnswer.id, context.now);
+  return {
+    check: noAnswer.id,
+    reason: state === "not-running" ? "NotRunning" : "NoLeader",
+    severity,
+    since: rfc3339(stoppedAt),
+    message: oneLine(describeStop(process)),
+    cause,
+    next,
+    ...causeOfController({ lease: leaseFinding }),
+    ...omitUndefined({ silencedUntil: untilMs === undefined ? leaseFinding?.silencedUntil : rfc3339(untilMs) }),
+  };
+}

@@ -1,0 +1,59 @@
+import type { Digest } from "../digest.ts";
+import { needOf } from "../starts.ts";
+import { answerable, EXCUSE_MS, overdue, type Rule, startAt, type Wait } from "./rule.ts";
+import { isWrittenAfter } from "./unanswered-change.ts";
+
+export const unansweredDeletion: Rule = {
+  name: "unanswered-deletion",
+  evidence: "it is deleted, and has the controller's finalizer",
+  healthyCase: "the finalizer protects an object that is in use",
+  deadline: "after `deletionTakes`, or after 30 minutes without a profile",
+  mayApply: ({ changes }) => changes.length > 0,
+  waitOf(history, context) {
+    const { object, changes } = history;
+    const { policy, deletionMs } = context.type;
+    const [deletion] = changes;
+    if (!deletion || needOf(object) !== "DeletionWaiting") return undefined;
+    const wait = answerable(object, "DeletionWaiting", deletion, context);
+    const isWritten = isWrittenAfter(deletion, history, context);
+    return {
+      ...wait,
+      graceMs: isWritten ? Math.max(deletionMs, EXCUSE_MS) : deletionMs,
+      detail: finalizerOf(object),
+      isHeld: wait.isHeld || isWritten,
+      isRemark: !policy.answersAtOnce && protectsFromDeletion(object.finalizer ?? ""),
+    };
+  },
+  describe,
+};
+
+export const blockedDeletion: Rule = {
+  name: "blocked-deletion",
+  evidence:
+    "it is deleted, and remains although the controller has answered, or because of another controller's finalizer",
+  healthyCase: "the finalizer protects an object that is in use",
+  deadline: "after 1 hour",
+  mayApply: ({ object }) => object.finalizer !== undefined,
+  waitOf({ object }, context) {
+    const { deletedAt, finalizer } = object;
+    if (finalizer === undefined || needOf(object)) return undefined;
+    const start = startAt(deletedAt, 0, "metadata.deletionTimestamp");
+    const wait = overdue(object, "DeletionWaiting", start, Math.max(context.type.deletionMs, EXCUSE_MS), context);
+    return wait && { ...wait, detail: finalizerOf(object), isHeld: true, isRemark: protectsFromDeletion(finalizer) };
+  },
+  describe,
+};
+
+/** Such a finalizer stays for as long as something uses the object. */
+export function protectsFromDeletion(finalizer: string): boolean {
+  return /protection|in-use/.test(finalizer);
+}
+
+function finalizerOf({ finalizer, obstacle }: Digest): string | undefined {
+  return finalizer && `finalizer ${finalizer}${obstacle === undefined ? "" : `, with ${obstacle}`}`;
+}
+
+function describe({ detail }: Wait, objects: string, since: string): string {
+  if (!detail) return `No answer to the deletion of ${objects} since ${since}`;
+  return `The deletion of ${objects} has waited since ${since} for the ${detail}`;
+}

@@ -1,0 +1,27 @@
+import { isOfKubernetes } from "../conventions.ts";
+import { isSeen, needOf } from "../starts.ts";
+import { workUntil } from "./overdue-work.ts";
+import { answerable, type Rule } from "./rule.ts";
+
+export const newObject: Rule = {
+  name: "new-object",
+  evidence: "it has no status, although other objects of its type have one",
+  healthyCase: "the controller leaves it to another instance, and has answered newer objects",
+  deadline: "at once with a profile, and otherwise after the grace period",
+  mayApply: ({ changes }) => changes.length > 0,
+  waitOf(history, context) {
+    const { object, changes } = history;
+    const { type, hasReconciled, busyUntil } = context;
+    const [creation] = changes;
+    if (!creation || needOf(object) !== "NeverReconciled") return undefined;
+    // The type may have no status that a controller writes.
+    if (type.isAssumed && !hasReconciled) return undefined;
+    const wait = answerable(object, "NeverReconciled", creation, context);
+    const graceMs = Math.max(wait.graceMs, Math.max(workUntil(history, context), busyUntil) - creation.sinceMs);
+    // An operator may leave objects to another instance. The controllers of the control plane have none.
+    const mayIgnore = !type.policy.isBuiltIn || !isOfKubernetes(type.group);
+    const isRemark = (wait.isOvertaken && mayIgnore) || (isSeen(object) && !hasReconciled);
+    return { ...wait, graceMs, isRemark };
+  },
+  describe: (_, objects, since) => `No answer to the creation of ${objects} since ${since}`,
+};

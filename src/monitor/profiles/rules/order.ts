@@ -1,0 +1,20 @@
+import { changeWhileFailing } from "./change-while-failing.ts";
+import { blockedDeletion, unansweredDeletion } from "./deletion.ts";
+import { newObject } from "./new-object.ts";
+import { overdueRun } from "./overdue-run.ts";
+import { overdueWork } from "./overdue-work.ts";
+import type { Rule } from "./rule.ts";
+import { unansweredChange } from "./unanswered-change.ts";
+import { unhandledRequest } from "./unhandled-request.ts";
+
+/** The wait with the earliest deadline counts, and of equal ones the first. */
+export const rules: readonly Rule[] = [
+  unansweredChange,
+  newObject,
+  unansweredDeletion,
+  overdueRun,
+  unhandledRequest,
+  overdueWork,
+  changeWhileFailing,
+  blockedDeletion,
+];

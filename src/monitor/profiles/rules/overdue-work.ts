@@ -1,0 +1,42 @@
+import type { Digest } from "../digest.ts";
+import { EXCUSE_MS, type ObjectHistory, overdue, type Rule, type Siblings, startAt } from "./rule.ts";
+
+/** Without a profile, `spec.timeout` may mean something else. */
+const MIN_ASSUMED_WORK_MS = 10 * 60_000;
+/** Work may have several steps between two writes of the status, each with the whole timeout. */
+const STEPS = 2;
+
+export const overdueWork: Rule = {
+  name: "overdue-work",
+  evidence: "it is in progress, such as `Reconciling`, `Issuing` or `Ready=Unknown`",
+  healthyCase: "all objects of the type stay in such a phase for good",
+  deadline: "after twice its own timeout (at least 10 minutes without a profile), or after 1 hour",
+  mayApply: ({ object }) => object.work !== undefined && object.deletedAt === undefined,
+  waitOf(history, context) {
+    const { object, changedAt } = history;
+    const work = workOf(object, context);
+    if (!work) return undefined;
+    const start = startAt(work.at, changedAt, "status");
+    const wait = overdue(object, "WorkOverdue", start, workUntil(history, context) - start.sinceMs, context);
+    // Only a controller that is known to give up at its timeout would have said something by now.
+    return wait && { ...wait, detail: work.name, isHeld: wait.isHeld || !context.type.profile.timeout };
+  },
+  describe: ({ detail }, objects, since) => `No progress of ${objects} since ${since}, in ${detail}`,
+};
+
+/** Until when the controller may be busy with this object. One object has one worker, so its other changes wait that long. */
+export function workUntil({ object, changedAt }: ObjectHistory, siblings: Siblings): number {
+  const work = workOf(object, siblings);
+  if (!work) return Number.NEGATIVE_INFINITY;
+  const ownMs = work.timeoutMs === undefined ? EXCUSE_MS : STEPS * work.timeoutMs;
+  const allowedMs = siblings.type.policy.hasProfile ? ownMs : Math.max(ownMs, MIN_ASSUMED_WORK_MS);
+  return startAt(work.at, changedAt, "").sinceMs + allowedMs;
+}
+
+function workOf({ work, state }: Digest, { type, stats }: Siblings): Digest["work"] {
+  // Some controllers leave every object in a phase such as Reconciling for good. A user's profile can name its phases in `working`.
+  const trustsPhases = stats.finishesWork && (type.policy.trustsConventions || type.isAssumed);
+  if (work?.isPhase && !trustsPhases) return undefined;
+  // A failing object keeps its old conditions during the next try, so its work counts only if it has a timeout.
+  return state === "active" || work?.timeoutMs !== undefined ? work : undefined;
+}

@@ -1,0 +1,131 @@
+import type { Digest } from "../digest.ts";
+import type { ProfiledType } from "../profiled-type.ts";
+import { FIRST_SEEN, isSeen, type Need, PRECISION_MS, type Start } from "../starts.ts";
+
+// What a rule knows and returns. Times are wall time in milliseconds.
+
+/** One way in which an object can wait for its controller. */
+export interface Rule {
+  readonly name: string;
+  /** What an object shows when the rule applies. The manual prints this and the next two. */
+  readonly evidence: string;
+  /** What looks alike, and is fine. */
+  readonly healthyCase: string;
+  /** When the threshold starts. */
+  readonly deadline: string;
+  /** A cheap test that is false for nearly all objects of a healthy cluster. */
+  mayApply(history: ObjectHistory): boolean;
+  waitOf(history: ObjectHistory, context: RuleContext): RuleWait | undefined;
+  /** A sentence without a full stop. `objects` names the objects, and `since` is the start of the wait. */
+  describe(wait: Wait, objects: string, since: string): string;
+}
+
+/** An object that waits for its controller. */
+export interface Wait extends Start {
+  readonly rule: Rule;
+  readonly object: Digest;
+  readonly reason: Need | "RunOverdue" | "RequestNotHandled" | "WorkOverdue";
+  /** What it waits in or for. */
+  readonly detail?: string | undefined;
+  /** This much of its age is normal. */
+  readonly graceMs: number;
+  /** The controller has handled something newer, so it has forgotten or ignores this one. */
+  readonly isOvertaken: boolean;
+  /** Something else may block it, or the controller has shown a sign of life. Then it is not evidence against the controller. */
+  readonly isHeld: boolean;
+  /** It is probably left alone on purpose. */
+  readonly isRemark: boolean;
+  /** Since when the controller has not answered anything like it. */
+  readonly silentSinceMs: number;
+}
+
+/** A wait as its rule returns it. */
+export type RuleWait = Omit<Wait, "rule">;
+
+/** What was seen of one object. */
+export interface ObjectHistory {
+  readonly object: Digest;
+  /** The changes without an answer, oldest first. */
+  readonly changes: readonly Start[];
+  /** How far the controller's clock is behind, as its last run has shown. */
+  readonly skewMs: number;
+  /** No run was due before the object last got an answer or became active. */
+  readonly activeSinceMs: number;
+  /** When its present work or request was first seen. */
+  readonly changedAt: number;
+}
+
+/** What the other objects of the type show. */
+export interface Siblings {
+  readonly type: ProfiledType;
+  readonly stats: {
+    /** How long an answer may take before the threshold starts. */
+    readonly graceMs: number;
+    /** Some object has had a change acknowledged, and not only its creation. */
+    readonly acknowledgesChanges: boolean;
+    /** Some object has been reconciled, and is not in progress. */
+    readonly finishesWork: boolean;
+  };
+  readonly hasReconciled: boolean;
+  readonly lastAnswerAt: number;
+  readonly lastRunAt: number;
+  /** The time of the newest change that has an answer. */
+  readonly answeredUpTo: number;
+  /** The time of the newest change with a sign of life. */
+  readonly sawUpTo: number;
+  /** The due time of the newest run. */
+  readonly ranUpTo: number;
+}
+
+export interface RuleContext extends Siblings {
+  readonly now: number;
+  readonly graceMs: number;
+  /** Until when the controller may work on another object. */
+  readonly busyUntil: number;
+}
+
+/** The deadline of work without a timeout, of a change of a failing object, and of a deletion that something else blocks. */
+export const EXCUSE_MS = 3_600_000;
+
+/** A wait that the controller ends when it receives the event. */
+export function answerable(object: Digest, reason: Wait["reason"], start: Start, context: RuleContext): RuleWait {
+  const sinceMs = start.source === "watch" ? start.sinceMs : start.sinceMs - 1;
+  return {
+    ...start,
+    object,
+    reason,
+    graceMs: context.graceMs,
+    isOvertaken: context.answeredUpTo > sinceMs,
+    isHeld: isSeen(object) || context.sawUpTo > sinceMs,
+    isRemark: false,
+    silentSinceMs: Math.max(start.sinceMs, context.lastAnswerAt),
+  };
+}
+
+/** A wait that the controller ends by its own clock. Undefined until its deadline. */
+export function overdue(
+  object: Digest,
+  reason: Wait["reason"],
+  start: Start,
+  graceMs: number,
+  context: RuleContext,
+): RuleWait | undefined {
+  const deadline = start.sinceMs + graceMs;
+  if (context.now <= deadline) return undefined;
+  return {
+    ...start,
+    object,
+    reason,
+    graceMs,
+    isOvertaken: Math.max(context.answeredUpTo, context.ranUpTo) > deadline,
+    isHeld: context.sawUpTo > deadline,
+    isRemark: false,
+    silentSinceMs: Math.max(start.sinceMs, context.lastAnswerAt, context.lastRunAt),
+  };
+}
+
+/** The start of a wait, from a timestamp of the object if it has one. */
+export function startAt(stampMs: number | undefined, seenAt: number, source: string): Start {
+  if (stampMs === undefined) return { sinceMs: seenAt, earliestMs: undefined, source: FIRST_SEEN };
+  return { sinceMs: stampMs + PRECISION_MS, earliestMs: undefined, source };
+}

@@ -1,0 +1,27 @@
+import { needOf, PRECISION_MS, type Start } from "../starts.ts";
+import { workUntil } from "./overdue-work.ts";
+import { answerable, type ObjectHistory, type Rule, type RuleContext } from "./rule.ts";
+
+export const unansweredChange: Rule = {
+  name: "unanswered-change",
+  evidence: "its `observedGeneration`, up to five levels below `status`, is behind",
+  healthyCase: "it is paused, or the controller has never acknowledged a change and has written the status since",
+  deadline: "at once with a profile, and otherwise after the grace period",
+  mayApply: ({ changes }) => changes.length > 0,
+  waitOf(history, context) {
+    const { object, changes } = history;
+    if (needOf(object) !== "ChangeNotAcknowledged") return undefined;
+    // Many controllers write the status, and acknowledge a generation only now and then.
+    const change = changes.find((one) => context.stats.acknowledgesChanges || !isWrittenAfter(one, history, context));
+    if (!change) return undefined;
+    const wait = answerable(object, "ChangeNotAcknowledged", change, context);
+    const graceMs = Math.max(wait.graceMs, workUntil(history, context) - change.sinceMs);
+    return { ...wait, graceMs, isHeld: wait.isHeld || isWrittenAfter(change, history, context) };
+  },
+  describe: (_, objects, since) => `No answer to the change of ${objects} since ${since}`,
+};
+
+/** Whether a controller that need not acknowledge at once has written the status after a change. */
+export function isWrittenAfter({ sinceMs }: Start, { object }: ObjectHistory, { type }: RuleContext): boolean {
+  return !type.policy.answersAtOnce && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
+}

@@ -1,0 +1,20 @@
+import { workUntil } from "./overdue-work.ts";
+import { answerable, type Rule, startAt } from "./rule.ts";
+
+export const unhandledRequest: Rule = {
+  name: "unhandled-request",
+  evidence: "an annotation requests a reconcile that the status does not repeat",
+  healthyCase: "earlier work on the object is still in progress",
+  deadline: "at once with a profile, and otherwise after the grace period",
+  mayApply: ({ object }) => object.request !== undefined && object.deletedAt === undefined,
+  waitOf(history, context) {
+    const { object, changedAt } = history;
+    const { profile, policy } = context.type;
+    const start = startAt(object.request?.at, changedAt, "metadata.managedFields");
+    const wait = answerable(object, "RequestNotHandled", start, context);
+    const graceMs = Math.max(wait.graceMs, workUntil(history, context) - start.sinceMs);
+    const isByConvention = !profile.requested;
+    return { ...wait, graceMs, isHeld: wait.isHeld || (isByConvention && !policy.trustsConventions) };
+  },
+  describe: (_, objects, since) => `No answer to the request for ${objects} since ${since}`,
+};

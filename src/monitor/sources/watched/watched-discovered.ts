@@ -1,0 +1,73 @@
+import { type Env, Supervisor } from "../../../runtime/base/index.ts";
+import type { ProfiledType, ServedType } from "../../profiles/index.ts";
+import { WatchSlots, type WatchSlotsOptions } from "../discovered/watch-slots.ts";
+import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
+import { NOT_LISTED_YET } from "../discovered/refusals.ts";
+import type { Coverage } from "../source.ts";
+import type { Unchecked } from "../unchecked.ts";
+import { pluralOf } from "../unread.ts";
+import { DigestCache } from "./digest-cache.ts";
+
+interface WatchedDiscoveredOptions extends WatchSlotsOptions {
+  readonly env: Env;
+}
+
+/** Watches the discovered types that are admitted. Nothing else waits for it. */
+export class WatchedDiscovered implements DiscoveredDigests {
+  readonly #options: WatchedDiscoveredOptions;
+  readonly #slots: WatchSlots;
+  readonly #caches: Map<ProfiledType, DigestCache> = new Map();
+  #delivery: Delivery | undefined;
+
+  constructor(options: WatchedDiscoveredOptions) {
+    this.#options = options;
+    this.#slots = new WatchSlots(options);
+  }
+
+  update(candidates: readonly ServedType[], delivery: Delivery): void {
+    this.#delivery = delivery;
+    this.#slots.setCandidates(candidates);
+  }
+
+  /** Resolves after the abort. The state of the cluster never makes it reject. */
+  async run({ signal }: { signal: AbortSignal }): Promise<void> {
+    const tasks = new Supervisor(signal);
+    const apply = (): void => {
+      const delivery = this.#delivery;
+      for (const slot of this.#slots.admitted()) {
+        if (!delivery || this.#caches.has(slot.type)) continue;
+        const cache = new DigestCache(slot.type, { ...this.#options, ...delivery, client: slot.client, slot });
+        this.#caches.set(slot.type, cache);
+        tasks.start(() => cache.runInSlot(slot).finally(() => this.#caches.delete(slot.type)));
+      }
+      tasks.start(() => this.confirm());
+    };
+    tasks.start((stop) => this.#slots.run(stop, apply));
+    await tasks.ended();
+  }
+
+  /** Each type is delivered, or has failed. */
+  get isSettled(): boolean {
+    return this.#slots.isSettled && this.#unlisted().length === 0;
+  }
+
+  /** No finding appears before this has confirmed it. */
+  async confirm(): Promise<void> {
+    await Promise.all(
+      this.#slots.admitted().flatMap(({ type, signal }) => this.#caches.get(type)?.confirm(signal) ?? []),
+    );
+  }
+
+  coverageOf(type: ProfiledType): Coverage {
+    return { knownUntil: this.#caches.get(type)?.confirmedAt ?? Number.NEGATIVE_INFINITY };
+  }
+
+  unchecked(): readonly Unchecked[] {
+    const unlisted = this.#unlisted().map((type) => ({ type: pluralOf(type), ...NOT_LISTED_YET }));
+    return [...this.#slots.unchecked(), ...unlisted];
+  }
+
+  #unlisted(): readonly ProfiledType[] {
+    return this.#slots.admitted().flatMap(({ type }) => (this.#caches.get(type)?.isDelivered ? [] : type));
+  }
+}
