@@ -11,7 +11,7 @@ import { looksLikeDump } from "./read-files.ts";
 type Lacking<T, K extends keyof T> = Omit<T, K> & Partial<Pick<T, K>>;
 
 /** A sidecar of an earlier release sends no evidence, and does not say which types it has checked. */
-export type ShownController = Lacking<ControllerView, "evidence">;
+export type ShownController = Lacking<ControllerView, "evidence" | "aliases" | "workload">;
 export type ShownAnswer = Omit<Lacking<ControllersAnswer, "checked" | "unchecked">, "controllers"> & {
   readonly controllers: readonly ShownController[];
 };
@@ -74,7 +74,8 @@ function lookUp(
   answer: ShownAnswer,
   name: string,
 ): { readonly controllers: readonly ShownController[]; readonly types: ReadonlySet<string> } {
-  const named = answer.controllers.filter((controller) => [controller.name, controller.program].includes(name));
+  const byName = answer.controllers.filter((controller) => [controller.name, controller.program].includes(name));
+  const named = byName.length > 0 ? byName : answer.controllers.filter(({ aliases }) => aliases?.includes(name));
   if (named.length > 0) return { controllers: named, types: new Set(named.flatMap((one) => one.resources)) };
   const types = new Set(typesOf(answer).filter((type) => isNameOf(type, name)));
   const controllers = answer.controllers.filter((one) => one.resources.some((type) => types.has(type)));

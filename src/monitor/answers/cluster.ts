@@ -61,6 +61,7 @@ export async function askCluster<A>(
       return evaluation;
     });
     await source.confirm();
+    await source.readDetails(() => features.profiledControllers({ namespaces: options.namespaces, limit: 0 }));
   }
   return ask(features);
 }

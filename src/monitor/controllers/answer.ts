@@ -40,6 +40,10 @@ export interface ControllerView {
   readonly name: string;
   /** The process that runs it. */
   readonly program: string;
+  /** Other names that `stalewatch controllers NAME` accepts: its workload, and the field managers or groups of its types. */
+  readonly aliases: readonly string[];
+  /** The Deployment, StatefulSet or DaemonSet that runs it. Null if that is not known. */
+  readonly workload: (ObjectName & { readonly isGuess: boolean }) | null;
   readonly status: ControllerStatus;
   /** One sentence without a full stop and without ages. Empty if it is `ok`. */
   readonly why: string;

@@ -1,5 +1,6 @@
+import { oneLine } from "../../runtime/base/index.ts";
 import { writeLoop } from "../checks/index.ts";
-import { type Digest, domainOf, type ProfiledType, type Wait } from "../profiles/index.ts";
+import { type Digest, domainOf, isOfKubernetes, type ProfiledType, type Wait } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { assess, severityOfLoop } from "./problems/assess.ts";
@@ -12,7 +13,8 @@ import { loopProblem } from "./problems/write-loop.ts";
 import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
 import { isTested, missingAcknowledgement } from "./problems/severity.ts";
 import type { QueryContext, Row, ControllerObjects } from "./row.ts";
-import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject } from "./views.ts";
+import { aliasesOf } from "./rows.ts";
+import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
 import type { Loop } from "./objects/write-loops.ts";
 
 interface ViewContext extends QueryContext {
@@ -67,6 +69,8 @@ function controllerView(row: Row, context: ViewContext): ControllerView {
   return {
     name,
     program,
+    aliases: aliasesOf(row),
+    workload: workloadView(process),
     ...(isShown ? { status: worst.severity, why: worst.message } : calm),
     tested: profiled.length > 0 && profiled.every(isTested),
     resources: byType.map(({ waits }) => pluralOf(waits.type)),
@@ -83,8 +87,13 @@ function controllerView(row: Row, context: ViewContext): ControllerView {
       return durations ? { interval, ...durations } : [];
     }),
     finding: isShown ? findingOf(name, program, worst) : null,
-    evidence: [...evidenceOf(process), ...byType.map(conventionOf)],
+    evidence: [...evidenceOf(process), ...missingRoles(row, context), ...byType.map(conventionOf)],
   };
+}
+
+function missingRoles({ byType, process }: Row, { links }: ViewContext): readonly string[] {
+  const needsRoles = process.link !== undefined && byType.some(({ waits }) => !isOfKubernetes(waits.type.group));
+  return needsRoles && links.problem !== undefined ? [oneLine(`Roles were not read: ${links.problem}`)] : [];
 }
 
 function examine(objects: ControllerObjects, row: Row, context: ViewContext): Examined {

@@ -107,8 +107,17 @@ export class Controllers {
     const hasLabels = parseLabelSelector(selector);
     const lag = source.serverLag();
     const ofServer = source.describe().outage?.until === null ? "the API server is unavailable" : lag.problem;
-    const [now, recentFrom] = [source.now(), source.startedAt - UNINSTALLED_AFTER_MS];
-    const evidence = { leases: source.leases().items, workloads: this.followed.workloads, causes: new RootCauses(all) };
+    const now = source.now();
+    const recentFrom = source.startedAt - UNINSTALLED_AFTER_MS;
+    const links = source.digests.links();
+    const types = this.followed.shown().map(({ waits }) => waits.type);
+    const evidence = {
+      links,
+      types,
+      leases: source.leases().items,
+      workloads: this.followed.workloads,
+      causes: new RootCauses(all),
+    };
     return {
       now,
       limit,
@@ -123,6 +132,8 @@ export class Controllers {
       findings: all.filter(({ object }) => isInNamespaces(namespaces, object.namespace)),
       targets: source.processes(),
       processes: new Processes({ ...evidence, now, recentFrom }),
+      links,
+      details: source.digests.details,
       thresholds: this.#thresholds,
       recentFrom,
     };

@@ -10,7 +10,7 @@ import { describeStop, diagnose, evidenceOf } from "./process/diagnosis.ts";
 import { causeInside } from "./process/inside.ts";
 import type { Process } from "./process/processes.ts";
 import type { QueryContext } from "./row.ts";
-import { calmStatus, durationsView, responseView, timeOrNull } from "./views.ts";
+import { calmStatus, durationsView, responseView, timeOrNull, workloadView } from "./views.ts";
 
 /** When the Job controller last started a Job, and when the CronJob controller last created one. */
 export class JobActivity {
@@ -56,6 +56,8 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
     const view: ControllerView = {
       name,
       program: CONTROLLER_MANAGER.program,
+      aliases: [],
+      workload: workloadView(process),
       ...calmStatus({
         problem: typeof objects === "string" ? objects : undefined,
         isPending: waiting.length > 0,

@@ -1,6 +1,6 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
-import type { Coverage, ScrapedProcess } from "../sources/index.ts";
+import type { Coverage, Details, Links, ScrapedProcess } from "../sources/index.ts";
 import type { Process, Processes } from "./process/processes.ts";
 import type { Waits } from "./objects/waits.ts";
 import type { WriteLoops } from "./objects/write-loops.ts";
@@ -38,6 +38,8 @@ export interface QueryContext {
   readonly findings: readonly Finding[];
   readonly targets: readonly ScrapedProcess[];
   readonly processes: Processes;
+  readonly links: Links;
+  readonly details: Details;
   readonly thresholds: ThresholdRules;
   /** Evidence from before this wall time may be that of a controller that was uninstalled. */
   readonly recentFrom: number;

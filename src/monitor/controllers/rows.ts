@@ -3,40 +3,86 @@ import { keyOf } from "../../runtime/kube/index.ts";
 import { shortened } from "../findings/index.ts";
 import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, isOfKubernetes, type Profile } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
-import { wordsOf } from "./process/names.ts";
-import type { Process, Processes } from "./process/processes.ts";
-import type { QueryContext, Row, ControllerObjects } from "./row.ts";
+import { mayAnswer } from "./process/link.ts";
+import { programOfManager, tellingWords } from "./process/names.ts";
+import type { Process } from "./process/processes.ts";
+import type { ControllerObjects, QueryContext, Row } from "./row.ts";
 
-/** Groups byType into rows, and finds the process of each. Adds a row for each stopped process that no objects has. */
-export function rowsOf(byType: readonly ControllerObjects[], { processes, isSelected }: QueryContext): readonly Row[] {
-  const [named, unnamed] = [byType.filter(hasName), byType.filter((objects) => !hasName(objects))];
+/** The process of one type. */
+interface Linked {
+  readonly objects: ControllerObjects;
+  readonly process: Process;
+}
+
+/** Groups the objects into rows, and finds the process of each. Adds a row for each stopped process without objects. */
+export function rowsOf(all: readonly ControllerObjects[], context: QueryContext): readonly Row[] {
   const rows = new Map<string, Row>();
-  for (const [name, own] of Map.groupBy(named.toSorted(byOrigin), ({ controller }) => controller)) {
-    const process = processOf(own as [ControllerObjects], processes);
-    rows.set(name, { name, program: programOf(own[0] as ControllerObjects), byType: own, process });
+  for (const [name, own] of Map.groupBy(all.filter(hasName).toSorted(requestedFirst), ({ controller }) => controller)) {
+    const byType = own as [ControllerObjects];
+    rows.set(name, { name, program: programOf(byType[0]), byType, process: processOf(byType, context) });
   }
-  for (const objects of unnamed.toSorted((a, b) => compareText(pluralOf(a.waits.type), pluralOf(b.waits.type)))) {
-    const process = processOf([objects], processes);
-    // The row of a part of a program, such as the Deployment controller, does not take other types.
-    const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
-    const name = (objects.row = same?.name ?? nameOfProgram(objects, process));
-    const row = rows.get(name) ?? { name, program: name, byType: [], process };
-    rows.set(name, { ...row, byType: [...row.byType, objects] });
+  const named = [...rows.values()].flatMap(({ byType, process }) => byType.map((objects) => ({ objects, process })));
+  const unnamed = all
+    .filter((objects) => !hasName(objects))
+    .toSorted((a, b) => compareText(pluralOf(a.waits.type), pluralOf(b.waits.type)))
+    .map((objects) => ({ objects, process: processOf([objects], context) }));
+  const byGroup = Map.groupBy([...named, ...unnamed], ({ objects }) => objects.waits.type.group);
+  for (const linked of unnamed) {
+    const siblings = byGroup.get(linked.objects.waits.type.group) ?? [];
+    addType(rows, linked.objects, processOfSibling(linked, siblings) ?? linked.process);
   }
-  for (const process of processes.others()) {
+  for (const process of context.processes.others()) {
     const { object } = process.workload;
     const name = rows.has(object.metadata.name) ? keyOf(object.metadata) : object.metadata.name;
-    if (isSelected(object)) rows.set(name, { name, program: name, byType: [], process });
+    if (context.isSelected(object)) rows.set(name, { name, program: name, byType: [], process });
   }
   return [...rows.values()];
+}
+
+function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Process): void {
+  // The row of a part of a program, such as the Deployment controller, does not take other types.
+  const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
+  const name = same?.name ?? freeName(nameOfProgram(objects, process), process, rows);
+  const row = rows.get(name) ?? { name, program: name, byType: [], process };
+  const isBetter = certaintyOf(process) > certaintyOf(row.process);
+  objects.row = name;
+  rows.set(name, { ...row, byType: [...row.byType, objects], process: isBetter ? process : row.process });
+}
+
+/** Workloads in several namespaces may be called `controller-manager`. */
+function freeName(name: string, { workload }: Process, rows: ReadonlyMap<string, Row>): string {
+  return workload && rows.get(name)?.process.workload ? keyOf(workload.object.metadata) : name;
+}
+
+/** Types of one group whose status has the same field manager have the same program. */
+function processOfSibling({ objects, process }: Linked, siblings: readonly Linked[]): Process | undefined {
+  const { type, stats } = objects.waits;
+  if (stats.manager === undefined || isOfKubernetes(type.group)) return undefined;
+  const writer = programOfManager(stats.manager);
+  const candidates = process.link?.candidates ?? [];
+  const better = siblings.filter(({ objects: { waits }, process: other }) => {
+    if (programOfManager(waits.stats.manager ?? "") !== writer || certaintyOf(other) <= certaintyOf(process))
+      return false;
+    const { workload } = other;
+    return !workload || (mayAnswer(workload, type) && (candidates.length === 0 || candidates.includes(workload)));
+  });
+  const first = better[0]?.process;
+  return first && better.every((other) => isSameProcess(other.process, first)) ? first : undefined;
+}
+
+const CERTAINTY = { unknown: 0, guess: 1, known: 2 };
+
+function certaintyOf({ workload, lease, link, isNamed }: Process): number {
+  if (!workload && !lease) return CERTAINTY.unknown;
+  return !isNamed && (link?.isGuess || !workload) ? CERTAINTY.guess : CERTAINTY.known;
 }
 
 function hasName({ controller, waits: { type } }: ControllerObjects): boolean {
   return type.policy.isRequested || type.profile.controller !== undefined || controller !== type.controller;
 }
 
-function byOrigin(a: ControllerObjects, b: ControllerObjects): number {
-  return Number(!a.waits.type.policy.isRequested) - Number(!b.waits.type.policy.isRequested);
+function requestedFirst(a: ControllerObjects, b: ControllerObjects): number {
+  return Number(b.waits.type.policy.isRequested) - Number(a.waits.type.policy.isRequested);
 }
 
 /** An object can name another controller than that of the profile, such as a second scheduler. */
@@ -49,30 +95,53 @@ function programOf(objects: ControllerObjects): string {
   return namesOf(objects).program ?? objects.controller;
 }
 
-function processOf(byType: readonly [ControllerObjects, ...ControllerObjects[]], processes: Processes): Process {
-  const { controller, waits } = byType.find(({ waits: { stats } }) => stats.manager !== undefined) ?? byType[0];
-  const { group, kind } = waits.type;
+function processOf(byType: readonly [ControllerObjects, ...ControllerObjects[]], context: QueryContext): Process {
+  const { controller, waits } = byType.find((objects) => objects.waits.stats.manager !== undefined) ?? byType[0];
+  const { type, stats } = waits;
   const { program, ...names } = namesOf(byType[0]);
   // The kubelet writes the status of a pod, and a controller of Kubernetes has no other Lease than that of its program.
-  const hasClues = controller === waits.type.controller && !(isOfKubernetes(group) && program !== undefined);
-  return processes.of({
+  const hasClues = controller === type.controller && !(isOfKubernetes(type.group) && program !== undefined);
+  // A list of Events is expensive, so only a type with a problem gets one.
+  const reporters = (): readonly string[] => {
+    const events = waits.at(context.now).length > 0 ? context.details.events(type).items : [];
+    return [...new Set(events.flatMap((event) => event.reportingComponent || event.source?.component || []))];
+  };
+  const seenAt = byType.map((objects) =>
+    Math.max(objects.waits.lastAnswerAt, objects.waits.lastRunAt, objects.waits.lastStatusAt),
+  );
+  return context.processes.of({
     ...omitUndefined({ lease: names.lease, workload: names.workload }),
-    ...(hasClues && { clues: { group, kind, manager: waits.stats.manager } }),
-    lastSeenAt: Math.max(
-      ...byType.map(({ waits: all }) => Math.max(all.lastAnswerAt, all.lastRunAt, all.lastStatusAt)),
-    ),
+    ...(hasClues && { clues: { type, manager: stats.manager, reporters } }),
+    lastSeenAt: Math.max(...seenAt),
   });
 }
 
 function isSameProcess(a: Process, b: Process): boolean {
-  const [ofA, ofB] = [a, b].map(({ workload, lease }) => (workload?.object ?? lease)?.metadata.uid);
-  return ofA !== undefined && ofA === ofB;
+  return uidOf(a) !== undefined && uidOf(a) === uidOf(b);
+}
+
+function uidOf({ workload, lease }: Process): string | undefined {
+  return (workload?.object ?? lease)?.metadata.uid;
+}
+
+function nameOfProgram(objects: ControllerObjects, { workload, lease }: Process): string {
+  return workload?.object.metadata.name ?? nameWithoutWorkload(objects, lease?.metadata.name);
 }
 
 /** Field managers are often just "manager", and Leases have a hash. */
-function nameOfProgram({ waits: { type, stats } }: ControllerObjects, { workload, lease }: Process): string {
+function nameWithoutWorkload({ waits: { type, stats } }: ControllerObjects, lease?: string): string {
   const { manager = "" } = stats;
-  if (workload) return workload.object.metadata.name;
-  if (wordsOf(manager).length > 0 || lease?.metadata.name === manager) return shortened(oneLine(manager), 63);
+  if (tellingWords(manager).length > 0 || lease === manager) return shortened(oneLine(manager), 63);
   return isOfKubernetes(type.group) ? type.controller : type.group;
+}
+
+/** The other names by which a row is known, and which it has when less is known about its process. */
+export function aliasesOf({ name, program, byType, process }: Row): readonly string[] {
+  const unnamed = byType.filter((objects) => !hasName(objects));
+  const names = unnamed.flatMap((objects) => [nameWithoutWorkload(objects), objects.waits.stats.manager ?? []].flat());
+  const all = new Set([...names, ...(process.workload ? [process.workload.object.metadata.name] : [])]);
+  return [...all]
+    .filter((alias) => alias !== name && alias !== program)
+    .map(oneLine)
+    .toSorted(compareText);
 }

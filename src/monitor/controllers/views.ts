@@ -4,6 +4,7 @@ import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
 import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
 import type { Loop } from "./objects/write-loops.ts";
+import type { Process } from "./process/processes.ts";
 
 /** An older answer says nothing about now. */
 const OK_FOR_MS = 3_600_000;
@@ -26,6 +27,10 @@ export function calmStatus({ problem, isPending, lastAnswerAt, now }: Calm): Pic
 
 export function timeOrNull(ms: number): string | null {
   return Number.isFinite(ms) ? rfc3339(ms) : null;
+}
+
+export function workloadView({ workload, link }: Process): ControllerView["workload"] {
+  return workload ? { ...objectName(workload.kind, workload.object), isGuess: link?.isGuess ?? false } : null;
 }
 
 function objectName(kind: string, { metadata: { namespace = "", name } }: Digest): ObjectName {

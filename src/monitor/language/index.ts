@@ -15,3 +15,4 @@ export {
   timesAt,
 } from "./schedules.ts";
 export { textOf } from "./steps.ts";
+export { wordSet, wordsIn } from "./words.ts";

@@ -46,7 +46,7 @@ const workloads: readonly Profile[] = [
     failing: ["status.conditions[type=Progressing].reason=ReplicaSetCreateError"],
   },
   { kind: "StatefulSet", resource: "statefulsets", replicas: "spec.replicas" },
-  { kind: "DaemonSet", resource: "daemonsets" },
+  { kind: "DaemonSet", resource: "daemonsets", replicas: "status.desiredNumberScheduled" },
 ].map((type) => ({
   ...CONTROLLER_MANAGER,
   ...type,
@@ -275,7 +275,8 @@ const hints: readonly Profile[] = [
 /** The profile of a type that has none. Its controller's finalizers usually have the domain of its group. */
 export function profileByConventions({ group, resource }: Pick<Profile, "group" | "resource">): Profile {
   const hint = hints.find((other) => other.group === group && other.resource === resource);
-  const finalizers = isOfKubernetes(group) ? [] : [`*${domainOf(group)}*`];
+  const domain = domainOf(group);
+  const finalizers = isOfKubernetes(group) ? [] : [domain, `${domain}/*`, `*.${domain}`, `*.${domain}/*`];
   const progress = [...ROLLOUT, "status[*rogress*]", "status[*ytes*]", "status[*ercent*]", "status.used"];
   return { group, resource, finalizers, deletionTakes: "30m", progress, ...hint };
 }

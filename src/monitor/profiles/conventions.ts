@@ -2,6 +2,7 @@ import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
 import { shortened } from "../findings/index.ts";
 import { textOf, timeIn } from "../language/index.ts";
 import type { Digest } from "./digest.ts";
+import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
 // The conventions that the objects of most operators follow. Each function takes the JSON of one object.
 
@@ -42,45 +43,52 @@ function isWritten(value: unknown, depth: number): boolean {
   return depth === 0 || Object.values(value).some((part) => isWritten(part, depth - 1));
 }
 
-const PAUSE_KEY = /pause|suspend|skip-reconcil|unmanaged/i;
-const RECONCILE_KEY = /reconcil|managed$/i;
-
-export function isPaused(json: Json): boolean {
-  const [spec, { annotations, labels }] = [mapIn(json, "spec"), mapIn(json, "metadata")];
-  const marks = [annotations, labels].flatMap((map) => (isRecord(map) ? Object.entries(map) : []));
+export function isPaused(json: Json, group: string): boolean {
+  const spec = mapIn(json, "spec");
   return (
     [spec, ...Object.values(spec).filter(isRecord)].some(hasPauseSwitch) ||
     /^(?:Unmanaged|Removed)$/.test(textOf(spec["managementState"]) ?? "") ||
-    marks.some(([key, value]) =>
-      /^(?:false|disabled)$/i.test(String(value))
-        ? RECONCILE_KEY.test(key) && !PAUSE_KEY.test(key)
-        : PAUSE_KEY.test(key),
-    ) ||
-    conditionsIn(json).some(({ type, status }) => status === "True" && /^(?!Un|Not).*(?:Paused|Suspended)$/.test(type))
+    hasPauseMark(json, domainOf(group)) ||
+    conditionsIn(json).some(isPauseCondition)
   );
 }
 
 function hasPauseSwitch(map: Json): boolean {
-  return Object.keys(map).some((key) => map[key] === true && PAUSE_KEY.test(key));
+  return Object.keys(map).some((key) => map[key] === true && isPauseKey(key));
+}
+
+/** An annotation or label of another domain stops another program. */
+function hasPauseMark(json: Json, domain: string): boolean {
+  const metadata = mapIn(json, "metadata");
+  const marks = Object.entries({ ...mapIn(metadata, "labels"), ...mapIn(metadata, "annotations") });
+  return marks.some(([key, value]) => {
+    const [prefix = "", name] = key.split("/");
+    if (name === undefined || domainOf(prefix) !== domain) return false;
+    return /^(?:false|disabled)$/i.test(String(value)) ? isReconcileKey(name) : isPauseKey(name);
+  });
+}
+
+/** Crossplane, for example, sets `Synced=False` with the reason `ReconcilePaused`. */
+function isPauseCondition(condition: Condition): boolean {
+  return isUnhealthy(condition)
+    ? saysPaused(condition.reason)
+    : condition.status === "True" && saysPaused(condition.type);
 }
 
 const HEALTH = /^(?:Ready|Synced|Available|Reconciled|Healthy|Accepted|Succeeded)$/;
-const ERROR = /fail|error|invalid|retry|denied|forbidden|notfound|missing|stalled|degraded/i;
 const AT_WORK =
   /^(?:in.?progress|pending|(?:apply|creat|delet|deploy|initiali[sz]|install|issu|process|progress|provision|reconcil|restor|start|sync|terminat|updat|upgrad)ing)$/i;
-/** Deployments and their imitations stay `Progressing` after a rollout. */
-const DONE = /available|complete|succe|ready|done|expected/i;
 
 /** The controller has said that it cannot bring the object into the wanted state. */
 export function isFailing(json: Json): boolean {
   const conditions = conditionsIn(json);
-  if (ERROR.test(phaseIn(json)) || conditions.some(isError)) return true;
+  if (mentionsError(phaseIn(json)) || conditions.some(isError)) return true;
   return conditions.some(isUnhealthy) && workIn(json) === undefined;
 }
 
 function isError(condition: Condition): boolean {
-  if (isUnhealthy(condition)) return ERROR.test(condition.reason);
-  return condition.status === "True" && ERROR.test(condition.type) && !/^(?:No|Not)[A-Z]/.test(condition.type);
+  if (isUnhealthy(condition)) return mentionsError(condition.reason);
+  return condition.status === "True" && isErrorType(condition.type);
 }
 
 function isUnhealthy({ type, status }: Condition): boolean {
@@ -94,7 +102,7 @@ export function workIn(json: Json): Omit<NonNullable<Digest["work"]>, "timeoutMs
   const readyAt = conditions.findLast(({ type, status }) => status === "True" && /^ready$/i.test(type))?.at ?? 0;
   const condition = conditions.find(({ type, status, reason, at }) => {
     if (status !== "True") return type === "Ready" && at !== 0 && (status === "Unknown" || AT_WORK.test(reason));
-    return AT_WORK.test(type) && !DONE.test(reason) && !ERROR.test(reason) && !(at !== undefined && at < readyAt);
+    return AT_WORK.test(type) && !saysDone(reason) && !mentionsError(reason) && !(at !== undefined && at < readyAt);
   });
   if (condition) return { name: `${condition.type}=${condition.status}`, at: condition.at };
   const phase = phaseIn(json);
@@ -141,8 +149,8 @@ export function referredKindIn(json: Json): string | undefined {
 
 /** Since when a workload has had no ready pod. Undefined if it has one, or if no controller has counted them. */
 export function downSinceIn(json: Json, statusWrittenAt: number | undefined): number | undefined {
-  const { readyReplicas, observedGeneration } = mapIn(json, "status");
-  if (readyReplicas || observedGeneration === undefined) return undefined;
+  const { readyReplicas, numberReady, observedGeneration } = mapIn(json, "status");
+  if (readyReplicas || numberReady || observedGeneration === undefined) return undefined;
   const unavailable = conditionsIn(json).find(({ type, status }) => type === "Available" && status === "False");
   return unavailable?.at ?? statusWrittenAt;
 }
@@ -158,7 +166,7 @@ export function isOfKubernetes(group: string): boolean {
 /** `s3.aws.upbound.io` has the domain `upbound.io`. Projects of Kubernetes share theirs, so it has one label more. */
 export function domainOf(group: string): string {
   const labels = group.split(".");
-  return labels.slice(labels.at(-2)?.endsWith("k8s") ? -3 : -2).join(".");
+  return labels.slice(["k8s", "x-k8s"].includes(labels.at(-2) ?? "") ? -3 : -2).join(".");
 }
 
 /** Texts of an object end up in messages, and take memory. */
@@ -185,7 +193,7 @@ function phaseIn(json: Json): string {
   return (textOf(phase) ?? textOf(state) ?? textOf(status) ?? "").slice(0, MAX_NAME_LENGTH);
 }
 
-function mapIn(json: Json, key: string): Json {
+export function mapIn(json: Json, key: string): Json {
   const value = json[key];
   return isRecord(value) ? value : {};
 }

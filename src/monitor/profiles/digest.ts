@@ -1,7 +1,8 @@
 import type { KubeObject } from "../../runtime/kube/index.ts";
+import type { WorkloadFacts } from "./workload-facts.ts";
 import type { LatestWrites } from "./writes.ts";
 
-/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, a timeout and a kind. Times are wall time in milliseconds. */
+/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, a timeout, a kind, and the ServiceAccount and selector of a workload. Times are wall time in milliseconds. */
 export interface Digest extends KubeObject, LatestWrites {
   /** The controller that the object names, if its profile has `controllerFrom`, or the garbage collector. */
   readonly controller: string | undefined;
@@ -33,6 +34,8 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly refersTo?: string | undefined;
   /** Since when a workload has had no ready pod. */
   readonly downSince?: number | undefined;
+  /** Only for the types that run controllers. */
+  readonly workload?: WorkloadFacts | undefined;
 }
 
 /** The next run of a schedule, or the next retry. */

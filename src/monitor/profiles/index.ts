@@ -1,7 +1,7 @@
 // profiles/: how the objects of a type show that their controller has answered.
 // Start with profile.ts, then digest.ts and rules/rule.ts.
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
-export { domainOf, isOfKubernetes } from "./conventions.ts";
+export { domainOf, isOfKubernetes, mapIn } from "./conventions.ts";
 export { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 export type { TypeOrigin } from "./policy.ts";
 export type { Profile } from "./profile.ts";
@@ -30,4 +30,5 @@ export {
   type Start,
   startOf,
 } from "./starts.ts";
+export { releasesIn, selectorText } from "./workload-facts.ts";
 export { type LatestWrites, latestWrites, type Write } from "./writes.ts";

@@ -56,11 +56,11 @@ export interface Profile {
 
   /** The controller's Lease, as NAME or NAMESPACE/NAME. May be a pattern. Needed only if Stalewatch does not find it. */
   readonly lease?: string;
-  /** The Deployment or StatefulSet of the controller, as NAME or NAMESPACE/NAME. May be a pattern. */
+  /** The Deployment, StatefulSet or DaemonSet of the controller, as NAME or NAMESPACE/NAME. May be a pattern. */
   readonly workload?: string;
   /** The name of its work queue in the metrics of a target. Defaults to the lower-case kind. */
   readonly queue?: string;
-  /** True if the profile was tested against the real program. Only then can the finding of your own profile be critical. */
+  /** True if the profile was tested against the real program. Only then can silence alone be critical under your own profile. */
   readonly tested?: boolean;
 }
 

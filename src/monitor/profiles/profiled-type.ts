@@ -85,7 +85,7 @@ export function profiledType(
     controller,
     isAssumed: isAssumed(profile),
     deletionMs,
-    digestOf: digestReader(profile),
+    digestOf: digestReader(profile, group),
   };
 }
 

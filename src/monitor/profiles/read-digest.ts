@@ -34,6 +34,7 @@ import {
 } from "./conventions.ts";
 import { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
+import { workloadFactsIn } from "./workload-facts.ts";
 import { latestRequestAt, type LatestWrites, latestWrites } from "./writes.ts";
 
 /** The keys of the labels that a digest keeps. Labels take memory, and only thresholds and selectors read them. */
@@ -42,13 +43,13 @@ export type KeptLabels = readonly string[] | "all";
 /** The JSON must have `metadata`. Throws `DecodeError` if a field of the profile is nested too deeply. */
 export type DigestReader = (json: Json, labels: KeptLabels) => Digest;
 
-/** The conventions decide what a profile leaves open. Throws `BAD_PROFILE` or `BAD_DURATION`. */
-export function digestReader(profile: Profile): DigestReader {
-  const [controller, replicas, retryAt] = [profile.controllerFrom, profile.replicas, profile.retryAt].map(
-    pathOrNothing,
-  ) as [Path, Path, Path];
+/** The conventions decide what a profile leaves open. `group` is that of the type, and no pattern. Throws `BAD_PROFILE` or `BAD_DURATION`. */
+export function digestReader(profile: Profile, group: string): DigestReader {
+  const controller = pathOrNothing(profile.controllerFrom);
+  const replicas = pathOrNothing(profile.replicas);
+  const retryAt = pathOrNothing(profile.retryAt);
   const progress = (profile.progress ?? []).map((text) => parsePath(text));
-  const stateOf = stateReader(profile);
+  const stateOf = stateReader(profile, group);
   const acknowledgement = acknowledgementReader(profile);
   const deletion = deletionReader(profile);
   const activity = activityReader(profile);
@@ -91,6 +92,7 @@ export function digestReader(profile: Profile): DigestReader {
       obstacle: finalizer === undefined ? undefined : obstacleIn(json),
       refersTo,
       downSince: wantedPods ? downSinceIn(json, writes.statusWrite?.at) : undefined,
+      workload: profile.replicas === undefined ? undefined : workloadFactsIn(json),
     };
   };
 }
@@ -100,10 +102,11 @@ export function isAssumed({ acknowledges, handledSpec, reconciled }: Profile): b
   return (acknowledges ?? handledSpec ?? reconciled) === undefined;
 }
 
-function stateReader(profile: Profile): (json: Json, hasRetry: boolean) => Digest["state"] {
+function stateReader(profile: Profile, group: string): (json: Json, hasRetry: boolean) => Digest["state"] {
   const testOf = (tests: readonly string[] | undefined, convention: (json: Json) => boolean): typeof convention =>
     tests === undefined && isAssumed(profile) ? convention : anyOf(tests);
-  const [foreign, paused] = [anyOf(profile.foreign), testOf(profile.paused, isPaused)];
+  const foreign = anyOf(profile.foreign);
+  const paused = testOf(profile.paused, (json) => isPaused(json, group));
   const failing = testOf(profile.failing, isFailing);
   return (json, hasRetry) => {
     if (foreign(json)) return "foreign";

@@ -3,6 +3,7 @@
 export { type AnswerBase, answerFrom, type Query } from "./answer.ts";
 export { affectsOthers, changesOnlyReadyCount } from "./changes.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
+export type { Details } from "./details/details.ts";
 export type { Bytes } from "./dump/bytes.ts";
 export { DumpSource } from "./dump/dump-source.ts";
 export { type Bound, DumpTimes, MAX_PAUSE_MS } from "./dump/dump-times.ts";
@@ -10,6 +11,7 @@ export { describeNote, Dump } from "./dump/dump.ts";
 export { DumpedDigests } from "./dump/dumped-digests.ts";
 export { CREATE_DUMP, type Recording } from "./dump/format.ts";
 export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/read-dump.ts";
+export { linkKey, type Links } from "./links/links.ts";
 export { type ListedOptions, ListedSource, timeoutError } from "./listed/listed-source.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { findProfiledTypes, mayHideProfiledTypes } from "./profiled-types.ts";

@@ -2,6 +2,8 @@ import type { InformerHandler } from "../../runtime/cache/index.ts";
 import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../../runtime/kube/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
 import type { Digest, Observation, ProfiledType } from "../profiles/index.ts";
+import type { Details } from "./details/details.ts";
+import type { Links } from "./links/links.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
 import type { Unchecked } from "./unchecked.ts";
 
@@ -95,6 +97,8 @@ export interface DigestSource {
   /** The types without a profile that it does not deliver. */
   unchecked(): readonly Unchecked[];
   notes(): readonly string[];
+  links(): Links;
+  readonly details: Details;
   /** The head of an object's type and scope, if one is watched anyway. Its bounds hold even if Stalewatch's own watch is late. */
   headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined;
 }

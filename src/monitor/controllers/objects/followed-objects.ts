@@ -21,7 +21,7 @@ const OTHER_NAMES = "others";
 /** Follows the objects of all checked types, each with the controller that should answer it. */
 export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
-  readonly workloads: Workloads = new Workloads(() => this.#workloads());
+  readonly workloads: Workloads = new Workloads();
   readonly #options: FollowedOptions;
   /** By type, then by the name of the controller. */
   readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
@@ -40,6 +40,8 @@ export class FollowedObjects implements DigestObserver {
   }
 
   removeType(type: ProfiledType): void {
+    const all = type.profile.replicas === undefined ? [] : (this.#byType.get(type)?.values() ?? []);
+    for (const { waits } of all) for (const object of waits.objects()) this.workloads.forget(object);
     this.#byType.delete(type);
   }
 
@@ -52,7 +54,7 @@ export class FollowedObjects implements DigestObserver {
       for (const other of this.#byType.get(type)?.values() ?? []) other.waits.remove(uid, undefined, observation);
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
-    if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object, !old);
+    if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
     // The command does not watch the types without a profile.
     if (!type.policy.isRequested) return;
     const writtenAt = observation.isLive
@@ -68,7 +70,7 @@ export class FollowedObjects implements DigestObserver {
       waits.remove(uid, observation.isLive ? object : undefined, observation);
       loops.remove(uid);
     }
-    if (type.profile.replicas !== undefined) this.workloads.remove(type.kind, object);
+    if (type.profile.replicas !== undefined) this.workloads.remove(object);
   }
 
   /** For each controller whose finding would appear, grow or stay open, the object that began to wait last. */
@@ -114,11 +116,6 @@ export class FollowedObjects implements DigestObserver {
 
   all(): readonly ControllerObjects[] {
     return [...this.#byType.values()].flatMap((byName) => [...byName.values()]);
-  }
-
-  #workloads(): readonly (readonly [string, Iterable<Digest>])[] {
-    const byType = this.all().filter(({ waits }) => waits.type.profile.replicas !== undefined);
-    return byType.map(({ waits }) => [waits.type.kind, waits.objects()]);
   }
 
   #objectsOf(type: ProfiledType, name: string): ControllerObjects {

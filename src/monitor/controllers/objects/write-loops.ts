@@ -1,6 +1,6 @@
 import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
 import type { Digest, Write } from "../../profiles/index.ts";
-import { wordsOf } from "../process/names.ts";
+import { programOfManager } from "../process/names.ts";
 
 /** An object that is rewritten every second, or more often. */
 export interface Loop {
@@ -82,8 +82,7 @@ function loopOf({ object, startedAt, writes, spec, other, loop }: Window): Loop 
   const ofSpec = activeIn(spec);
   const managers = ofSpec.length > 0 ? ofSpec : activeIn(other);
   const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
-  // A program may name its managers after its parts, as in cert-manager-certificates-trigger.
-  const isFight = new Set(managers.map((manager) => wordsOf(manager)[0] ?? manager)).size > 1;
+  const isFight = new Set(managers.map(programOfManager)).size > 1;
   return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight };
 }
 

@@ -42,18 +42,14 @@ export function judge(given: Case, context: QueryContext): Judgement {
 type Limited = Partial<Judgement> & { readonly limit: Severity };
 
 /** Undefined unless a process decides: its own, or one that it depends on. */
-function byProcess(
-  { objects, row: { process }, assessment, dependency }: Case,
-  context: QueryContext,
-): Limited | undefined {
+function byProcess({ row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
   if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
   if (dependency && process.stoppedAt === undefined) {
     const remark = `: it depends on ${dependency.name}, which has stopped`;
     return { ...ABOUT_OBJECTS, limit: "warning", remark, next: diagnose(dependency.process, undefined).next };
   }
   const hasWork = assessment.due.some(({ isHeld, isRemark }) => !isHeld && !isRemark);
-  const pages =
-    hasWork && objects.waits.type.policy.trustsConventions && severityOfStop(process, context) !== undefined;
+  const pages = hasWork && severityOfStop(process, context) !== undefined;
   return pages ? { limit: "critical", severity: "critical" } : undefined;
 }
 

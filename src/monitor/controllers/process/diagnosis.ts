@@ -1,9 +1,9 @@
-import { oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { compareText, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
 import { type NextStep, rfc3339, shell } from "../../findings/index.ts";
 import type { ControllerCause } from "../answer.ts";
 import type { Process } from "./processes.ts";
-import type { Workload } from "./workloads.ts";
+import { nameOfWorkload, type Workload } from "./workloads.ts";
 
 /** Why a process does not answer, as far as that is known. */
 export interface Diagnosis {
@@ -19,7 +19,11 @@ export function diagnose(process: Process, inside: Diagnosis | undefined): Diagn
   const steps = workload && workload.object.replicas !== 0 ? workloadSteps(workload) : [];
   if (state === "uninstalled") return { cause: "not-installed", remark: ": it was uninstalled", next: [] };
   if (state === "scaled-to-zero" && workload)
-    return { cause: state, remark: `: ${nameOfWorkload(workload)} is scaled to zero`, next: [] };
+    return {
+      cause: state,
+      remark: `: ${nameOfWorkload(workload)} is scaled to zero${guessRemark(process.link)}`,
+      next: [],
+    };
   if (state === "no-leader" || state === "not-running") {
     const namespace = (workload?.object ?? lease)?.metadata.namespace ?? "";
     const check = { text: "Check that its pods run.", command: shell`kubectl -n ${namespace} get pods` };
@@ -30,13 +34,18 @@ export function diagnose(process: Process, inside: Diagnosis | undefined): Diagn
 }
 
 /** A sentence without a full stop. */
-export function describeStop({ lease, workload }: Process): string {
+export function describeStop({ lease, workload, link }: Process): string {
   const noPod = workload?.object.downSince === undefined ? [] : `${nameOfWorkload(workload)} has no ready pod`;
-  return [lease ? `Lease ${keyOf(lease.metadata)} has no leader` : [], noPod].flat().join(", and ");
+  const facts = [lease ? `Lease ${keyOf(lease.metadata)} has no leader` : [], noPod].flat().join(", and ");
+  return `${facts}${guessRemark(link)}`;
+}
+
+function guessRemark(link: Process["link"]): string {
+  return link?.isGuess ? " (the program is guessed from its name)" : "";
 }
 
 /** One line per fact. */
-export function evidenceOf({ state, lease, workload }: Process): readonly string[] {
+export function evidenceOf({ state, lease, workload, link }: Process): readonly string[] {
   const lines = [];
   if (lease) {
     const { holderIdentity: holder, renewTime = "never" } = lease.spec;
@@ -49,16 +58,25 @@ export function evidenceOf({ state, lease, workload }: Process): readonly string
     const down = downSince === undefined ? "" : `, and has had none ready since ${rfc3339(downSince)}`;
     lines.push(`${nameOfWorkload(workload)} wants ${pluralize(replicas, "pod")}${down}`);
   }
-  return lines.length > 0 ? lines.map(oneLine) : ["No Lease, Deployment or StatefulSet was found for it"];
+  if (link && link.reasons.length > 0) {
+    const reasons = `it ${link.reasons.join(", and ")}`;
+    lines.push(link.isGuess ? `The program is a guess: ${reasons}` : `This is its program: ${reasons}`);
+  } else if (link && link.candidates.length > 0) lines.push(`Program not known: it may be ${listOf(link.candidates)}`);
+  if (lines.length > 0) return lines.map(oneLine);
+  return [link ? "Program not known: no Lease or workload fits" : "No Lease or workload was found for it"];
+}
+
+const SHOWN_CANDIDATES = 5;
+
+function listOf(workloads: readonly Workload[]): string {
+  const names = workloads.map(nameOfWorkload).toSorted(compareText);
+  const more = names.length - SHOWN_CANDIDATES;
+  return [...names.slice(0, SHOWN_CANDIDATES), ...(more > 0 ? [`${more} more`] : [])].join(" or ");
 }
 
 /** Annotations on these objects can silence the controller. */
 export function objectsOf({ lease, workload }: Process): readonly DeepReadonly<KubeObject>[] {
   return [lease ?? [], workload?.object ?? []].flat();
-}
-
-function nameOfWorkload({ kind, object }: Workload): string {
-  return `${kind} ${keyOf(object.metadata)}`;
 }
 
 function workloadSteps({ kind, object: { metadata, downSince } }: Workload): readonly NextStep[] {

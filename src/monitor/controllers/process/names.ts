@@ -1,8 +1,7 @@
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
-import { matcherOf } from "../../language/index.ts";
-import { domainOf, isOfKubernetes } from "../../profiles/index.ts";
+import { matcherOf, wordSet, wordsIn } from "../../language/index.ts";
 
-// How the names of Leases, workloads, field managers and API groups show that they belong to one program.
+// Compares the names of workloads, Leases, field managers and types, in whole words.
 
 /** Matches NAME or NAMESPACE/NAME. */
 export function isNamed(pattern: string | undefined): (object: DeepReadonly<KubeObject>) => boolean {
@@ -11,68 +10,116 @@ export function isNamed(pattern: string | undefined): (object: DeepReadonly<Kube
   return ({ metadata: { namespace, name } }) => matches(pattern.includes("/") ? `${namespace}/${name}` : name);
 }
 
-const ROLES = /operator|controller|manager|provider/;
 /** Words that many programs have in their names, and the default names of clients and frameworks. */
-const COMMON = new Set(
-  `operator controller controllers manager provider server leader election lock lease system kube kubernetes k8s x io com org net dev sh
-  go http client main app gotk kopf fabric8 okhttp openapi generator python node fetch unknown helm kubectl patch edit apply before first`.split(
-    /\s+/,
-  ),
-);
+const COMMON =
+  wordSet(`operator controller controllers manager provider server leader election lock lease system kube kubernetes
+  k8s x io com org net dev sh go http client main app gotk kopf fabric8 okhttp open api openapi generator python node fetch unknown helm
+  kubectl patch edit apply before first stalewatch`);
 /** A hash or a version. */
 const GENERATED = /^(?:v?\d.*|(?=.*\d)[\da-f]{5,})$/;
 
 /** The words of a name that tell one program from another. */
-export function wordsOf(name: string): readonly string[] {
-  const words = name.toLowerCase().split(/[^a-z\d]+/);
-  return words.filter((word) => word !== "" && !COMMON.has(word) && !GENERATED.test(word));
+export function tellingWords(name: string): readonly string[] {
+  return wordsIn(name).filter((word) => !COMMON.has(word) && !GENERATED.test(word));
 }
 
-/** What the objects of a type show of their controller. */
-export interface Clues {
-  readonly group: string;
-  readonly kind: string;
-  /** Of their status. */
-  readonly manager: string | undefined;
+/** A program may name its field managers after its parts, as in cert-manager-certificates-trigger. */
+export function programOfManager(manager: string): string {
+  return tellingWords(manager)[0] ?? manager;
 }
 
-/** Below this share of common words, two names are those of different programs. */
-const MIN_LIKENESS = 0.34;
+/** The longest first. */
+const ROLE_ENDINGS = [
+  ["operator", "controller", "manager"],
+  ["controller", "manager"],
+  ["operator"],
+  ["controller"],
+  ["manager"],
+];
+const ELECTION_WORDS = wordSet("leader election lock lease");
 
-/**
- * Returns a function that rates how well the name of a workload or Lease fits a type: 0 for not at all. `leads` says that it takes part in
- * an election. A group or kind also names what a controller manages, such as a database, so it fits only a name that sounds like a controller.
- */
-export function likenessTo({ group, kind, manager = "" }: Clues): (name: string, leads: boolean) => number {
-  const ofManager = wordsOf(manager);
-  const ofType = isOfKubernetes(group) ? [] : [wordsOf(group), wordsOf(domainOf(group)), [kind.toLowerCase()]];
-  const all = [ofManager, ...ofType].flat();
-  return (name, leads) => {
-    if (name === manager && manager !== "manager") return 3;
-    if (!all.some((word) => name.includes(word))) return 0;
-    const words = new Set(wordsOf(name));
-    const share = (others: readonly string[]): number => {
-      const common = new Set(others.filter((word) => words.has(word))).size;
-      const likeness = common / new Set([...words, ...others]).size;
-      return likeness >= MIN_LIKENESS ? likeness : 0;
-    };
-    const byType = leads || ROLES.test(name) ? Math.max(0, ...ofType.map(share)) : 0;
-    return share(ofManager) > 0 ? 1 + share(ofManager) + byType / 2 : byType;
+export interface Name {
+  readonly words: readonly string[];
+  /** The words before an ending such as `-controller-manager`. */
+  readonly stem: readonly string[];
+  /** It has such an ending, or is that of a Lease. */
+  readonly isOfController: boolean;
+}
+
+export function parseName(text: string): Name {
+  return withStem(wordsIn(text));
+}
+
+export function parseLeaseName(text: string): Name {
+  return { ...withStem(wordsIn(text).filter((word) => !ELECTION_WORDS.has(word))), isOfController: true };
+}
+
+function withStem(words: readonly string[]): Name {
+  const ending = ROLE_ENDINGS.find((role) => role.every((word, index) => words.at(index - role.length) === word));
+  return { words, stem: words.slice(0, words.length - (ending?.length ?? 0)), isOfController: ending !== undefined };
+}
+
+/** Whether the last words spell `letters`. The words before them may be the name of a release. */
+export function endsWithWords(words: readonly string[], letters: string): boolean {
+  return words.some((_, index) => words.slice(index).join("") === letters);
+}
+
+/** Tests names. Each name that fits has words or a stem that end in one of `endings`, which lets an index find it. */
+export interface NameTest {
+  readonly endings: readonly string[];
+  fits(name: Name): boolean;
+}
+
+/** The name is that of a field manager or of the source of an Event, apart from a release before it and a role after it. */
+export function namedAfter(writer: string): NameTest {
+  const words = wordsIn(writer);
+  if (tellingWords(writer).length === 0) return { endings: [], fits: () => false };
+  const letters = words.join("");
+  return {
+    endings: [letters],
+    fits: (name) => endsWithWords(name.words, letters) || endsWithWords(name.stem, letters),
   };
 }
 
-/** How many labels the name of a Lease such as `86f835c3.example.com` shares with a group. 0 unless they have the same domain. */
-export function commonDomain(lease: string, group: string): number {
-  if (isOfKubernetes(group) || !`.${lease}`.endsWith(`.${domainOf(group)}`)) return 0;
-  const [a, b] = [lease.split(".").reverse(), group.split(".").reverse()];
-  const differs = a.findIndex((label, index) => label !== b[index]);
-  return differs < 0 ? a.length : differs;
+/** A field manager is a part of the program with this name, as `capi-machineset` is of `capi-controller-manager`. */
+export function hasPart(manager: string): NameTest {
+  const words = wordsIn(manager);
+  const starts = words
+    .map((_, index) => words.slice(0, index + 1))
+    .filter((start) => tellingWords(start.join("-")).length > 0);
+  const endings = starts.map((start) => start.join(""));
+  return {
+    endings,
+    fits: (name) =>
+      name.isOfController && (endings.includes(name.words.join("")) || endings.includes(name.stem.join(""))),
+  };
 }
 
-/** The suffixes that Kubernetes generates have no vowels. */
-const POD_NAME = /^(.+?)-(?:[^\W_aeiou]{1,10}-[^\W_aeiou]{5}|\d+)(?:$|[_-])/;
+/** A kind also names what a controller manages, such as a database. So the name must end in a role, or be the plural. */
+export function spellsKind(kind: string, plural: string): NameTest {
+  const { words, stem } = parseName(kind);
+  const endings = [words.join(""), stem.join(""), plural].filter(Boolean);
+  return {
+    endings,
+    fits(name) {
+      if (name.isOfController) return endings.some((letters) => endsWithWords(name.stem, letters));
+      return words.length > 1 && plural !== kind.toLowerCase() && endsWithWords(name.words, plural);
+    },
+  };
+}
 
-/** The Deployment or StatefulSet whose pod the holder of a Lease names. */
-export function workloadNameIn(holder: string): string | undefined {
-  return POD_NAME.exec(holder)?.[1];
+/** `domain` is that of the group. The first label of a group is often a common word, so no release may precede it. */
+export function spellsGroup(group: string, domain: string): NameTest {
+  const project = parseName(domain.split(".")[0] ?? "");
+  const area = parseName(group.split(".")[0] ?? "");
+  const projectLetters = project.stem.join("");
+  return {
+    endings: [projectLetters, area.stem.join("")].filter(Boolean),
+    fits(name) {
+      if (!name.isOfController) return name.words.join("") === project.words.join("");
+      return (
+        endsWithWords(name.stem, projectLetters) || (area.stem.length > 0 && name.stem.join("") === area.stem.join(""))
+      );
+    },
+  };
 }

@@ -1,8 +1,11 @@
 import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import type { Finding, RootCauses } from "../../findings/index.ts";
 import { leaseClassOf } from "../../objects/index.ts";
-import type { Profile } from "../../profiles/index.ts";
-import { type Clues, commonDomain, isNamed, likenessTo, workloadNameIn } from "./names.ts";
+import type { Profile, ServedType } from "../../profiles/index.ts";
+import type { Links } from "../../sources/index.ts";
+import { type Election, electionsAmong } from "./elections.ts";
+import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
+import { isNamed } from "./names.ts";
 import type { Workload, Workloads } from "./workloads.ts";
 
 /** What Leases and workloads say about the process of a controller. Times are wall time in milliseconds. */
@@ -20,27 +23,26 @@ export interface Process {
   readonly leaseFinding?: Finding | undefined;
   /** The profile names its Lease or workload. */
   readonly isNamed: boolean;
+  /** How the evidence has led to it, or why it has not. Undefined if no evidence was needed. */
+  readonly link?: Link | undefined;
 }
 
-type State = Omit<Process, "isNamed">;
+type State = Omit<Process, "isNamed" | "link">;
 
 /** Where to look for a process. */
 export interface Wanted extends Pick<Profile, "lease" | "workload"> {
-  /** Used if the names match nothing. */
+  /** Used if the names match no workload. */
   readonly clues?: Clues;
   /** When its objects last showed that it works. */
   readonly lastSeenAt: number;
 }
 
-interface Election {
-  readonly lease: DeepReadonly<Lease>;
-  /** That of its holder. */
-  readonly workload: Workload | undefined;
-}
-
 interface Evidence {
   readonly leases: readonly DeepReadonly<Lease>[];
   readonly workloads: Workloads;
+  readonly links: Links;
+  /** All that are checked. */
+  readonly types: readonly ServedType[];
   readonly causes: RootCauses<Finding>;
   readonly now: number;
   /** Evidence from before this time may be that of a controller that was uninstalled. */
@@ -52,45 +54,42 @@ const LEASE_SLACK_MS = 15_000;
 /** An uninstalled controller leaves its Lease behind. */
 export const UNINSTALLED_AFTER_MS: number = 24 * 3_600_000;
 
-/** Matches Leases, workloads and field managers, as of one moment. */
+/** The processes of the controllers, as of one moment. */
 export class Processes {
   readonly #evidence: Evidence;
   readonly #elections: readonly Election[];
+  readonly #sources: LinkSources;
   /** The Leases that belong to a controller with objects. */
   readonly #claimed: Set<DeepReadonly<Lease>> = new Set();
 
   constructor(evidence: Evidence) {
     this.#evidence = evidence;
-    const leases = evidence.leases.filter((lease) => leaseClassOf(lease) === "election");
-    this.#elections = leases.map((lease) => ({ lease, workload: this.#workloadOf(lease) }));
-  }
-
-  /** A pod that uses the network of its node has the node's name as its identity. */
-  #workloadOf({ metadata, spec }: DeepReadonly<Lease>): Workload | undefined {
-    const ofHolder = workloadNameIn(spec.holderIdentity ?? "");
-    const name = ofHolder ?? /^(.+?)-leader/.exec(metadata.name)?.[1];
-    const all = this.#evidence.workloads.named(name).filter(({ isDeleted }) => !isDeleted);
-    const near = all.find(({ object }) => object.metadata.namespace === metadata.namespace);
-    return near ?? (ofHolder !== undefined && all.length === 1 ? all[0] : undefined);
+    const { leases, workloads, links, types } = evidence;
+    this.#elections = electionsAmong(leases, workloads);
+    this.#sources = { workloads, links, elections: this.#elections, isSharedDomain: sharedDomainsOf(types, workloads) };
   }
 
   of(wanted: Wanted): Process {
-    const leases = this.#evidence.leases.filter(isNamed(wanted.lease));
+    const { clues } = wanted;
+    const named = this.#evidence.leases.filter(isNamed(wanted.lease));
     const workloads = this.#evidence.workloads.named(wanted.workload);
-    const isByName = leases.length + workloads.length > 0;
-    const found = isByName || !wanted.clues ? { leases, workloads } : this.#search(wanted.clues);
-    const own = this.#elections.filter(({ lease, workload }) => {
-      return found.leases.includes(lease) || found.workloads.some((other) => isSame(other, workload));
-    });
+    const hasWorkload =
+      workloads.length > 0 || this.#elections.some(({ lease, workload }) => workload && named.includes(lease));
+    const link = clues && !hasWorkload ? linkOf(clues, this.#sources) : undefined;
+    const all = link?.workloads ?? workloads;
+    const leases = clues && named.length === 0 ? this.#leasesWithoutWorkload(clues, all) : named;
+    const own = this.#elections.filter(
+      ({ lease, workload }) => leases.includes(lease) || (workload && all.includes(workload)),
+    );
     const holders = own.flatMap(({ workload }) => workload ?? []);
-    const allLeases = [...new Set([...found.leases, ...own.map(({ lease }) => lease)])];
+    const allLeases = [...new Set([...leases, ...own.map(({ lease }) => lease)])];
     // A program can have several elections, and then only the named one is that of this controller.
-    const relevant = isByName && leases.length > 0 ? leases : allLeases;
-    const state = this.#stateOf(relevant, [...holders, ...found.workloads], wanted);
+    const state = this.#stateOf(named.length > 0 ? named : allLeases, [...holders, ...all], wanted);
+    for (const workload of [...holders, ...all]) this.#evidence.workloads.follow(workload);
     // A shard with a workload of its own can stop alone.
-    const shards = own.filter(({ workload }) => workload && state.workload && !isSame(workload, state.workload));
+    const shards = own.filter(({ workload }) => workload && state.workload && workload !== state.workload);
     for (const lease of allLeases) if (!shards.some((shard) => shard.lease === lease)) this.#claimed.add(lease);
-    return { ...state, isNamed: isByName };
+    return { ...state, isNamed: named.length + workloads.length > 0, link };
   }
 
   /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */
@@ -105,32 +104,12 @@ export class Processes {
     });
   }
 
-  /** Returns the best fit. A Lease with the domain of the group is better than a similar name, and worse than the name of the manager. */
-  #search(clues: Clues): { readonly leases: readonly DeepReadonly<Lease>[]; readonly workloads: readonly Workload[] } {
-    const likeness = likenessTo(clues);
-    const key = ` ${clues.group} ${clues.kind} ${clues.manager}`;
-    const workloads = this.#evidence.workloads.search(key, ({ metadata }) => likeness(metadata.name, false) > 0);
-    const rated = [
-      ...workloads.map((workload) => ({
-        workload,
-        lease: undefined,
-        score: likeness(workload.object.metadata.name, false),
-      })),
-      ...this.#elections.map(({ lease, workload }) => {
-        const labels = commonDomain(lease.metadata.name, clues.group);
-        const byName = Math.max(
-          ...[lease, workload?.object ?? lease].map(({ metadata }) => likeness(metadata.name, true)),
-        );
-        // The workload that leads runs the controllers of a program.
-        return { workload, lease, score: Math.max(labels && 1 + labels / 100, byName && byName + 0.01) };
-      }),
-    ];
-    const best = rated.reduce((max, { score }) => Math.max(max, score), Number.MIN_VALUE);
-    const fits = rated.filter(({ score }) => score === best);
-    return {
-      leases: fits.flatMap(({ lease }) => lease ?? []),
-      workloads: fits.flatMap(({ workload }) => workload ?? []),
-    };
+  /** If the workloads are known, only a Lease in their namespace can be theirs. */
+  #leasesWithoutWorkload(clues: Clues, workloads: readonly Workload[]): readonly DeepReadonly<Lease>[] {
+    const isNear = (lease: DeepReadonly<Lease>): boolean =>
+      workloads.length === 0 || workloads.some(({ object }) => object.metadata.namespace === lease.metadata.namespace);
+    const free = this.#elections.flatMap(({ lease, workload }) => (!workload && isNear(lease) ? lease : []));
+    return leasesOf(clues, this.#sources, free);
   }
 
   /** With several instances or shards, the process works if one of them does. */
@@ -140,7 +119,7 @@ export class Processes {
     const wanting = existing.filter(({ object }) => object.replicas !== 0);
     const holder = this.#elections.find((election) => election.lease === lease)?.workload;
     const workload =
-      wanting.find((other) => isSame(other, holder)) ??
+      wanting.find((other) => other === holder) ??
       wanting.find(({ object }) => object.downSince === undefined) ??
       wanting[0];
     if (lease && isHeld(lease, this.#evidence.now)) return { state: "leading", lease, workload };
@@ -169,9 +148,7 @@ export class Processes {
 
 /** False if no process that has been looked for can have stopped. */
 export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads, now: number): boolean {
-  return (
-    workloads.hasFoundDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now)
-  );
+  return workloads.hasDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now);
 }
 
 function stateOfWorkload(workload: Workload | undefined, { lastSeenAt }: Wanted): State {
@@ -183,10 +160,6 @@ function stateOfWorkload(workload: Workload | undefined, { lastSeenAt }: Wanted)
 
 function isHeld(lease: DeepReadonly<Lease>, now: number): boolean {
   return Boolean(lease.spec.holderIdentity) && now <= expiryOf(lease) + LEASE_SLACK_MS;
-}
-
-function isSame(a: Workload, b: Workload | undefined): boolean {
-  return a.object.metadata.uid === b?.object.metadata.uid;
 }
 
 function renewedAt({ spec }: DeepReadonly<Lease>): number {

@@ -1,71 +1,149 @@
-import { getOrCreate } from "../../../runtime/base/index.ts";
+import { isDeepStrictEqual } from "node:util";
+import { keyOf } from "../../../runtime/kube/index.ts";
 import type { Digest } from "../../profiles/index.ts";
-import { isNamed } from "./names.ts";
+import { isNamed, type NameTest, parseName } from "./names.ts";
 
-/** A Deployment or StatefulSet. */
+/** A Deployment, StatefulSet or DaemonSet. It stays the same object while its digest changes. */
 export interface Workload {
   readonly kind: string;
   readonly object: Digest;
   readonly isDeleted: boolean;
 }
 
-interface Search {
-  readonly matches: (object: Digest) => boolean;
-  /** By UID. */
-  readonly found: Map<string, Workload>;
-  /** The last one. */
-  deleted?: Workload;
+interface Entry extends Workload {
+  object: Digest;
+  isDeleted: boolean;
 }
 
-/** Holders of Leases come and go. */
-const MAX_SEARCHES = 2_000;
+/** Kubernetes cuts the start of a generated name to this length. */
+export const MAX_NAME_START = 58;
+/** The index of names has only their last letters, so that a workload is in few of its lists. */
+const INDEXED_LETTERS = 2;
+const MAX_DELETED = 200;
 
-/** The workloads that may run controllers. It keeps the result of each search current, because a cluster can have very many. */
+/** The workloads that may run controllers, with an index, because a cluster can have very many. */
 export class Workloads {
-  readonly #all: () => Iterable<readonly [kind: string, objects: Iterable<Digest>]>;
-  readonly #searches: Map<string, Search> = new Map();
+  /** By UID. */
+  readonly #entries: Map<string, Entry> = new Map();
+  readonly #index: Map<string, Entry[]> = new Map();
+  readonly #patterns: Map<string, (object: Digest) => boolean> = new Map();
+  /** Those that run a controller. They stay in the index after their deletion, which shows that it was uninstalled. */
+  readonly #followed: Set<Workload> = new Set();
+  readonly #deleted: Entry[] = [];
 
-  constructor(all: () => Iterable<readonly [kind: string, objects: Iterable<Digest>]>) {
-    this.#all = all;
+  set(kind: string, object: Digest): void {
+    const known = this.#entries.get(object.metadata.uid);
+    const entry = known ?? { kind, object, isDeleted: false };
+    const hasSameKeys = known !== undefined && isDeepStrictEqual(known.object.workload, object.workload);
+    if (known && !hasSameKeys) this.#unlist(known);
+    entry.object = object;
+    entry.isDeleted = object.deletedAt !== undefined;
+    if (hasSameKeys) return;
+    this.#entries.set(object.metadata.uid, entry);
+    for (const key of this.#keysOf(object)) this.#list(key, entry);
   }
 
-  set(kind: string, object: Digest, isNew: boolean): void {
-    const { uid } = object.metadata;
-    for (const { matches, found } of this.#searches.values())
-      if (isNew ? matches(object) : found.has(uid)) found.set(uid, workloadOf(kind, object));
+  remove({ metadata }: Digest): void {
+    const entry = this.#entries.get(metadata.uid);
+    if (!entry) return;
+    this.#entries.delete(metadata.uid);
+    entry.isDeleted = true;
+    if (!this.#followed.delete(entry)) return this.#unlist(entry);
+    const oldest = this.#deleted.push(entry) > MAX_DELETED ? this.#deleted.shift() : undefined;
+    if (oldest) this.#unlist(oldest);
   }
 
-  remove(kind: string, object: Digest): void {
-    for (const search of this.#searches.values())
-      if (search.found.delete(object.metadata.uid)) search.deleted = { kind, object, isDeleted: true };
+  /** For a workload that is no longer read, and may still exist. */
+  forget(object: Digest): void {
+    const entry = this.#entries.get(object.metadata.uid);
+    if (entry) this.#followed.delete(entry);
+    this.remove(object);
   }
 
-  /** `matches` may read only the name and the namespace, and must be the same for the same key. */
-  search(key: string, matches: Search["matches"]): readonly Workload[] {
-    if (this.#searches.size > MAX_SEARCHES) this.#searches.clear();
-    const { found, deleted } = getOrCreate(this.#searches, key, () => {
-      const search: Search = { matches, found: new Map() };
-      for (const [kind, objects] of this.#all())
-        for (const object of objects)
-          if (matches(object)) search.found.set(object.metadata.uid, workloadOf(kind, object));
-      return search;
-    });
-    return [...found.values(), ...(deleted ? [deleted] : [])];
+  /** From now on, its deletion is noticed. */
+  follow(workload: Workload): void {
+    if (!workload.isDeleted) this.#followed.add(workload);
   }
 
-  /** Whether some search has found a workload without a ready pod. */
-  hasFoundDown(): boolean {
-    return this.#searches
-      .values()
-      .some(({ found }) => found.values().some(({ object }) => object.downSince !== undefined));
+  /** Whether a workload that runs a controller has no ready pod. */
+  hasDown(): boolean {
+    return this.#followed.values().some(({ object }) => object.downSince !== undefined);
   }
 
-  /** `pattern` is NAME or NAMESPACE/NAME. */
+  /** `pattern` is NAME or NAMESPACE/NAME. Follows those that match, also later ones. */
   named(pattern: string | undefined): readonly Workload[] {
-    return pattern === undefined ? [] : this.search(pattern, isNamed(pattern));
+    if (pattern === undefined) return [];
+    if (!this.#patterns.has(pattern)) {
+      const matches = isNamed(pattern);
+      this.#patterns.set(pattern, matches);
+      for (const entry of this.#entries.values()) if (matches(entry.object)) this.#list(`pattern ${pattern}`, entry);
+    }
+    return this.#at(`pattern ${pattern}`);
+  }
+
+  /** Those whose name is this one, as far as the names of their pods show. */
+  called(name: string): readonly Workload[] {
+    return this.#at(`name ${name.slice(0, MAX_NAME_START)}`);
+  }
+
+  /** `account` is NAMESPACE/NAME. */
+  withAccount(account: string): readonly Workload[] {
+    return this.#at(`account ${account}`);
+  }
+
+  inRelease(release: string): readonly Workload[] {
+    return this.#at(`release ${release}`);
+  }
+
+  /** Those whose name, or whose namespace, fits. */
+  fitting(test: NameTest, field: "name" | "namespace" = "name"): readonly Workload[] {
+    const listed = new Set(test.endings.flatMap((letters) => this.#at(endingKey(field, letters))));
+    return [...listed].filter(({ object }) => test.fits(parseName(object.metadata[field] ?? "")));
+  }
+
+  #at(key: string): readonly Entry[] {
+    return this.#index.get(key) ?? [];
+  }
+
+  #list(key: string, entry: Entry): void {
+    const entries = this.#index.get(key);
+    if (entries) entries.push(entry);
+    else this.#index.set(key, [entry]);
+    if (key.startsWith("pattern ")) this.follow(entry);
+  }
+
+  #unlist(entry: Entry): void {
+    for (const key of this.#keysOf(entry.object)) {
+      const rest = this.#at(key).filter((other) => other !== entry);
+      if (rest.length > 0) this.#index.set(key, rest);
+      else this.#index.delete(key);
+    }
+  }
+
+  #keysOf(object: Digest): ReadonlySet<string> {
+    const { name, namespace = "" } = object.metadata;
+    const { account, releases = [] } = object.workload ?? {};
+    const patterns = [...this.#patterns].filter(([, matches]) => matches(object));
+    return new Set([
+      `name ${name.slice(0, MAX_NAME_START)}`,
+      ...endingKeys("name", name),
+      ...endingKeys("namespace", namespace),
+      ...(account === undefined ? [] : [`account ${namespace}/${account}`]),
+      ...releases.map((release) => `release ${release}`),
+      ...patterns.map(([pattern]) => `pattern ${pattern}`),
+    ]);
   }
 }
 
-function workloadOf(kind: string, object: Digest): Workload {
-  return { kind, object, isDeleted: object.deletedAt !== undefined };
+function endingKeys(field: string, text: string): readonly string[] {
+  const { words, stem } = parseName(text);
+  return [words, stem].map((some) => endingKey(field, some.join("")));
+}
+
+function endingKey(field: string, letters: string): string {
+  return `end of ${field} ${letters.slice(-INDEXED_LETTERS)}`;
+}
+
+export function nameOfWorkload({ kind, object }: Workload): string {
+  return `${kind} ${keyOf(object.metadata)}`;
 }

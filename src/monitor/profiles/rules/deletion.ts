@@ -1,4 +1,5 @@
 import type { Digest } from "../digest.ts";
+import { protectsFromDeletion } from "../meanings.ts";
 import { needOf } from "../starts.ts";
 import { answerable, EXCUSE_MS, overdue, type Rule, startAt, type Wait } from "./rule.ts";
 import { isWrittenAfter } from "./unanswered-change.ts";
@@ -43,11 +44,6 @@ export const blockedDeletion: Rule = {
   },
   describe,
 };
-
-/** Such a finalizer stays for as long as something uses the object. */
-export function protectsFromDeletion(finalizer: string): boolean {
-  return /protection|in-use/.test(finalizer);
-}
 
 function finalizerOf({ finalizer, obstacle }: Digest): string | undefined {
   return finalizer && `finalizer ${finalizer}${obstacle === undefined ? "" : `, with ${obstacle}`}`;

@@ -89,6 +89,11 @@ export class WatchSlots {
       this.#candidates.set(resourceName(type), { type, askAt: -Infinity, retryMs: FIRST_RETRY_MS, ...unknown });
       this.#isSettled = false;
     }
+    this.wake();
+  }
+
+  /** Makes `run` call `apply` now. */
+  wake(): void {
     this.#wake.abort();
   }
 

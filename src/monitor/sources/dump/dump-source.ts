@@ -1,6 +1,7 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject, Resource } from "../../../runtime/kube/index.ts";
 import type { OwnerRules } from "../../objects/index.ts";
+import { detailsIn } from "../details/details.ts";
 import { SavedSource } from "../saved-source.ts";
 import type { DigestObserver, DigestSource, Leases, SourceInfo } from "../source.ts";
 import { pluralOf } from "../unread.ts";
@@ -24,7 +25,7 @@ export class DumpSource extends SavedSource {
 
   constructor(dump: Dump, digests: DumpedDigests, bound: Bound) {
     super(dump.snapshot, dump.unread);
-    const { types, unread, unchecked } = digests.list();
+    const { types, unread, unchecked, links } = digests.list();
     const timeOf = (file: string): number => dump.times.ofFile(file, bound);
     const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
     const ofOthers = dump.kept > 0 || types.length === 0 ? dump.times.range(bound) : [];
@@ -45,6 +46,8 @@ export class DumpSource extends SavedSource {
       unread: () => unread,
       unchecked: () => unchecked,
       notes: () => [],
+      links: () => links,
+      details: detailsIn(dump.snapshot),
     };
   }
 

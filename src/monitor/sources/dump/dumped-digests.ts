@@ -12,6 +12,8 @@ import {
   profileFor,
   usualPluralOf,
 } from "../../profiles/index.ts";
+import { linkKey, type Links } from "../links/links.ts";
+import { Roles } from "../links/roles.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import type { Origin } from "./dump.ts";
@@ -41,6 +43,7 @@ interface DumpedTypes {
   readonly types: readonly DumpedType[];
   readonly unread: readonly Unread[];
   readonly unchecked: readonly Unchecked[];
+  readonly links: Links;
 }
 
 /** Keeps a digest of each object of a dump whose type has a profile, or with `findsOthers` may have a status. */
@@ -53,6 +56,9 @@ export class DumpedDigests {
   /** By group and kind. */
   readonly #types: Map<string, DumpedType> = new Map();
   readonly #unread: Map<DumpedType, Unread> = new Map();
+  readonly #roles: Roles = new Roles();
+  /** The plurals that the definitions in the dump name, by group and kind. */
+  readonly #plurals: Map<string, string> = new Map();
 
   constructor(profiles: readonly Profile[], findsOthers: boolean = false) {
     this.#findsOthers = findsOthers;
@@ -60,6 +66,8 @@ export class DumpedDigests {
   }
 
   add({ file, isEvent, isDeleted }: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
+    if (!isDeleted) this.#roles.add(kind, json);
+    if (kind.kind === "CustomResourceDefinition") this.#addDefinition(json);
     const dumped = this.#typeOf(kind, json);
     if (!dumped) return undefined;
     const { type, objects, known } = dumped;
@@ -105,17 +113,28 @@ export class DumpedDigests {
       unread.push({ what, namespace: null, required: false, message });
       return false;
     });
-    return { types, unread, unchecked };
+    const served = types.map(({ type }) => ({ ...type, resource: this.#plurals.get(linkKey(type)) ?? type.resource }));
+    const links = this.#roles.linksOf(served, this.#roles.hasBindings ? undefined : "the dump has none");
+    return { types, unread, unchecked, links };
+  }
+
+  #addDefinition(json: Json): void {
+    const group = valueAt(json, ["spec", "group"]);
+    const kind = valueAt(json, ["spec", "names", "kind"]);
+    const plural = valueAt(json, ["spec", "names", "plural"]);
+    if (typeof group === "string" && typeof kind === "string" && typeof plural === "string")
+      this.#plurals.set(linkKey({ group, kind }), plural);
   }
 
   #typeOf({ group, version, kind }: OwnerType, json: Json): DumpedType | undefined {
-    const key = `${group}/${kind}`;
+    const key = linkKey({ group, kind });
     if (this.#skipped.has(key)) return undefined;
     const known = this.#types.get(key);
     if (known) return known;
     const profile = profileFor(this.#profiles, { group, kind });
     const { metadata } = json;
-    const resource = profile && profile.resource !== "*" ? profile.resource : usualPluralOf(kind);
+    const resource =
+      profile && profile.resource !== "*" ? profile.resource : (this.#plurals.get(key) ?? usualPluralOf(kind));
     if (!profile) {
       // Kubernetes' own types with a status always have one.
       const why = whyNotByConventions({ group, resource, hasStatus: !isOfKubernetes(group) || "status" in json });

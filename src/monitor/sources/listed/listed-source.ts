@@ -193,9 +193,21 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     });
   }
 
-  /** Lists the types without a profile that `watchDigests` has discovered. Rejects only after an abort. */
+  /** Lists the types without a profile that `watchDigests` has discovered, and the roles. Rejects only after an abort. */
   async readDiscoveredTypes(): Promise<void> {
-    await this.#discovered.read();
+    await Promise.all([this.#discovered.read(), this.#inTime((signal) => this.digests.readLinks(signal))]);
+  }
+
+  /** Lists the details that `ask` needs, and then those that these lead to. Rejects only after an abort. */
+  async readDetails(ask: () => void): Promise<void> {
+    const { details } = this.digests;
+    await this.#inTime(async (signal) => {
+      ask();
+      while (details.hasNewQuestions && !signal.aborted) {
+        await details.refresh(signal);
+        ask();
+      }
+    });
   }
 
   /** Reads the leases and the objects that wait. Call it last, because an old copy of a lease looks expired. */

@@ -7,6 +7,7 @@ import {
   type ProfiledType,
   type TypeOrigin,
 } from "../../profiles/index.ts";
+import { type Links, noLinks } from "../links/links.ts";
 import { type Unchecked, UNCHECKED_REASONS } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
@@ -25,6 +26,7 @@ export type DigestLine =
       readonly namespaces: readonly string[];
       readonly unread: readonly Unread[];
       readonly unchecked: readonly Unchecked[];
+      readonly links: Links;
     }
   | (DigestScope &
       (
@@ -73,9 +75,39 @@ function parseProfiles(json: Json): DigestLine {
     check(part, "an unread part", { what: "string", required: "boolean", message: "string" });
     return { namespace: null, ...part } as unknown as Unread;
   });
-  const namespaces = listIn(json, "namespaces").map(String);
+  const namespaces = textsIn(json, "namespaces");
   const unchecked = json["unchecked"] === undefined ? [] : listIn(json, "unchecked").map(uncheckedIn);
-  return { type: "PROFILES", types: listIn(json, "types").map(typeIn), namespaces, unread, unchecked };
+  return {
+    type: "PROFILES",
+    types: listIn(json, "types").map(typeIn),
+    namespaces,
+    unread,
+    unchecked,
+    links: linksIn(json),
+  };
+}
+
+function linksIn({ links }: Json): Links {
+  if (links === undefined) return noLinks("the recording has no links");
+  check(links, "the links", { problem: "string?" });
+  const { types, problem } = links;
+  check(types, "the types of the links", {});
+  const entries = Object.entries(types).map(([key, type]) => {
+    check(type, "a link", {});
+    return [
+      key,
+      { byName: textsIn(type, "byName"), byGroup: textsIn(type, "byGroup"), releases: textsIn(type, "releases") },
+    ] as const;
+  });
+  return {
+    types: Object.fromEntries(entries),
+    admins: textsIn(links, "admins"),
+    problem: problem as string | undefined,
+  };
+}
+
+function textsIn(json: Json, key: string): readonly string[] {
+  return listIn(json, key).map(String);
 }
 
 /** A later release may know more reasons. */
@@ -149,7 +181,14 @@ function digestIn(json: unknown): Digest {
   for (const write of [specWrite, otherWrite, statusWrite]) {
     if (write !== undefined) check(write, "a write", { managers: "string", at: "time?" });
   }
+  if (json["workload"] !== undefined) checkWorkload(json["workload"]);
   return json as unknown as Digest;
+}
+
+function checkWorkload(json: unknown): void {
+  check(json, "a workload", { account: "string", selector: "string?" });
+  if (json["owner"] !== undefined) check(json["owner"], "an owner", { type: "string", uid: "string" });
+  if (json["releases"] !== undefined) listIn(json, "releases");
 }
 
 /** Each type is that of `typeof`, or `time` for milliseconds. It ends with `?` if the field is optional. */

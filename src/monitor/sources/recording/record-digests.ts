@@ -10,6 +10,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
 import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
+import { LinkReader } from "../links/link-reader.ts";
 import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
 import { scopesOf } from "../scopes.ts";
 import { sortedByType } from "../unchecked.ts";
@@ -39,6 +40,7 @@ interface Shared {
 export async function recordDigests(options: DigestOptions, shared: Shared, signal: AbortSignal): Promise<void> {
   const { discovery, namespaces, profiles = [], onNote = () => {} } = options;
   const slots = new WatchSlots(options);
+  const linkReader = new LinkReader(options);
   const recorders = new Map<string, AbortController>();
   const started = new WeakSet<WatchSlot>();
   let latest: TypesToCheck | undefined;
@@ -47,11 +49,17 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
   shared.parts.start(async (stop) => {
     for await (const served of discovery.follow(stop)) {
       latest = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
+      linkReader.setTypes([...latest.types.map(({ type }) => type), ...latest.candidates]);
       slots.setCandidates(latest.candidates);
     }
   });
   await slots.run(signal, async () => {
     if (!latest) return;
+    const { links } = linkReader;
+    shared.parts.start(async (stop) => {
+      await linkReader.refresh(stop);
+      if (linkReader.links !== links) slots.wake();
+    });
     const { unread } = latest;
     const types = new Map(latest.types.map((one) => [resourceName(one.type), one]));
     for (const [name, recorder] of recorders) {
@@ -69,6 +77,7 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       namespaces,
       unread,
       unchecked: sortedByType(latest.unchecked, slots.unchecked()),
+      links,
     };
     const text = JSON.stringify(fields);
     if (text === written && admitted.every((slot) => started.has(slot))) return;
@@ -80,11 +89,14 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       if (recorders.has(name)) continue;
       const recorder = new AbortController();
       recorders.set(name, recorder);
-      start({ ...options, type: profiledType(type, profile), onProblem: onNote, signal: recorder.signal }, shared);
+      start(
+        { ...options, type: profiledType(type, profile), onProblem: onNote, signal: recorder.signal, linkReader },
+        shared,
+      );
     }
     for (const slot of admitted.filter((other) => !started.has(other))) {
       started.add(slot);
-      start({ ...options, ...slot, onProblem: () => {} }, shared);
+      start({ ...options, ...slot, onProblem: () => {}, linkReader }, shared);
     }
   });
 }
@@ -97,24 +109,31 @@ function typeFields({ group, version, kind, resource, namespaced, origin }: Prof
 interface Recorder extends Pick<DigestOptions, "namespaces">, Pick<TypeOptions, "client" | "onProblem" | "env"> {
   readonly type: ProfiledType;
   readonly signal: AbortSignal;
+  readonly linkReader: LinkReader;
 }
 
-function start({ type, client, namespaces, onProblem, signal, env }: Recorder, { file, parts }: Shared): void {
+function start(
+  { type, client, namespaces, onProblem, signal, linkReader, env }: Recorder,
+  { file, parts }: Shared,
+): void {
   // The thresholds of a replay may select by labels.
   const resource = digestResource(type, "all");
   for (const scope of scopesOf(type, namespaces)) {
-    const own = { client, resource, scope, lines: digestLines(file, type, scope), onProblem, env };
+    const own = { client, resource, scope, lines: digestLines(file, type, scope, linkReader), onProblem, env };
     parts.start((stop) => recordType(own, AbortSignal.any([stop, signal])));
   }
 }
 
-function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Scope): TypeLines {
+function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Scope, linkReader: LinkReader): TypeLines {
   const scope = { resource: resourceName(type), ...omitUndefined({ namespace }) };
   return {
     // An undecodable object is not a digest, and has all its annotations.
     recorded: (object) => (isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : object),
     list: ({ undecodable }, pages) => file.writeList("DIGESTS", { ...scope, undecodable, object: {} }, pages),
-    event: (change, fields) => file.write("DIGEST", { ...scope, change, ...fields }),
+    event(change, fields) {
+      if (change === "ADDED" && type.profile.replicas !== undefined) linkReader.noteWorkload();
+      return file.write("DIGEST", { ...scope, change, ...fields });
+    },
     bookmark: () => file.write("DIGEST_WATCH", scope),
     async end(_reason, problem) {
       if (problem !== undefined) await file.write("DIGEST_WATCH", { ...scope, problem });

@@ -1,7 +1,9 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { type Details, noDetails } from "../details/details.ts";
 import { NOT_LISTED_YET, type Refusal, unreadable } from "../discovered/refusals.ts";
+import { type Links, noLinks } from "../links/links.ts";
 import { noLongerServed } from "../profiled-types.ts";
 import { eachNamespace } from "../scopes.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
@@ -32,6 +34,8 @@ interface RecordedType {
 export class RecordedDigests implements DigestSource {
   /** Those that the recorder has watched. Empty means all. */
   namespaces: readonly string[] = [];
+  readonly details: Details = noDetails("a recording has none");
+  #links: Links = noLinks("the recording has no links");
   readonly #knownUntil: () => number;
   #observer: DigestObserver | undefined;
   /** By `resourceName`. */
@@ -100,12 +104,19 @@ export class RecordedDigests implements DigestSource {
     return sortedByType(this.#unchecked, refused);
   }
 
+  links(): Links {
+    return this.#links;
+  }
+
   notes(): readonly string[] {
     return [...this.#removed].flatMap(([name, isGone]) => (isGone ? noLongerServed(name) : []));
   }
 
-  #setTypes({ types, namespaces, unread, unchecked }: DigestLine & { type: "PROFILES" }, at: number): void {
-    [this.namespaces, this.#unserved, this.#unchecked] = [namespaces, unread, unchecked];
+  #setTypes({ types, namespaces, unread, unchecked, links }: DigestLine & { type: "PROFILES" }, at: number): void {
+    this.namespaces = namespaces;
+    this.#unserved = unread;
+    this.#unchecked = unchecked;
+    this.#links = links;
     const origins = new Map(types.map((type) => [resourceName(type), type.origin]));
     for (const [name, { type, isDelivered }] of this.#types) {
       if (origins.get(name) === type.origin) continue;

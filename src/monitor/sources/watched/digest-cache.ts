@@ -42,6 +42,8 @@ export interface DigestCacheOptions {
    * where a requested type would be unread.
    */
   readonly slot?: WatchSlot;
+  /** Called when a watch delivers a workload that is new, or has another ServiceAccount. */
+  readonly onNewAccount?: () => void;
   readonly env: Env;
 }
 
@@ -237,6 +239,8 @@ export class DigestCache {
     const isReadable = !isUndecodable(object);
     const old = event.type === "update" ? (event.old as Digest) : undefined;
     if (old && (old.metadata.uid !== object.metadata.uid || !isReadable)) this.#remove(old, false);
+    if (isLive && event.type !== "delete" && object.workload?.account !== old?.workload?.account)
+      this.#options.onNewAccount?.();
     if (event.type === "delete") this.#remove(object, isLive);
     else if (isReadable) this.#set(object, isLive);
   }

@@ -1,9 +1,18 @@
 import { pause } from "../../../runtime/base/index.ts";
-import { type Discovery, parseLabelSelector, resourceName, type ServedTypes } from "../../../runtime/kube/index.ts";
+import {
+  type Discovery,
+  KubeClient,
+  parseLabelSelector,
+  resourceName,
+  type ServedTypes,
+} from "../../../runtime/kube/index.ts";
 import type { ThresholdRules } from "../../findings/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { ListedDetails } from "../details/listed-details.ts";
 import type { DiscoveredDigests } from "../discovered/discovered-digests.ts";
+import { LinkReader } from "../links/link-reader.ts";
+import type { Links } from "../links/links.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
 import { sortedByType, type Unchecked } from "../unchecked.ts";
@@ -18,10 +27,8 @@ export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "is
 }
 
 interface WatchedDigestsOptions
-  extends
-    DigestChoice,
-    Pick<DigestCacheOptions, "client" | "namespaces" | "jobPods" | "env">,
-    Pick<DigestSource, "headOf"> {
+  extends DigestChoice, Pick<DigestCacheOptions, "namespaces" | "jobPods" | "env">, Pick<DigestSource, "headOf"> {
+  readonly client: KubeClient;
   readonly discovery: Discovery;
   /** Reads the types without a profile. The caller runs it. */
   readonly discovered: DiscoveredDigests | undefined;
@@ -34,7 +41,9 @@ const SYNC_POLL_MS = 10;
 
 /** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */
 export class WatchedDigests implements DigestSource {
+  readonly details: ListedDetails;
   readonly #options: WatchedDigestsOptions;
+  readonly #linkReader: LinkReader;
   /** By `resourceName`. */
   readonly #caches: Map<string, DigestCache> = new Map();
   #unserved: readonly Unread[] = [
@@ -48,6 +57,8 @@ export class WatchedDigests implements DigestSource {
 
   constructor(options: WatchedDigestsOptions) {
     this.#options = options;
+    this.#linkReader = new LinkReader(options);
+    this.details = new ListedDetails(options);
   }
 
   follow(observer: DigestObserver): void {
@@ -59,12 +70,14 @@ export class WatchedDigests implements DigestSource {
     const { discovery, env } = this.#options;
     let applied: ServedTypes | undefined;
     let wanted = "";
+    const reading = this.#keepReading(signal);
     try {
       do {
         const served = await discovery.next(signal);
         const others = (this.#options.others?.() ?? []).map(resourceName).join();
         if (served && (served !== applied || others !== wanted)) {
-          [applied, wanted] = [served, others];
+          applied = served;
+          wanted = others;
           await this.update(served, signal);
           this.#hasStarted = true;
         }
@@ -73,6 +86,22 @@ export class WatchedDigests implements DigestSource {
     } finally {
       await this.close();
     }
+    await reading;
+  }
+
+  /** Slow lists of roles and details must not delay a confirmation. */
+  async #keepReading(signal: AbortSignal): Promise<void> {
+    while (await pause(this.#options.env.clock, CONFIRM_INTERVAL_MS, signal))
+      await Promise.all([this.readLinks(signal), this.details.refresh(signal)]);
+  }
+
+  /** Lists the roles if that is due. Never rejects. */
+  async readLinks(signal: AbortSignal): Promise<void> {
+    if (!this.#options.isOnlyControlPlane) await this.#linkReader.refresh(signal);
+  }
+
+  links(): Links {
+    return this.#linkReader.links;
   }
 
   /**
@@ -99,10 +128,12 @@ export class WatchedDigests implements DigestSource {
     for (const { type, profile } of types) {
       this.#removed.delete(pluralOf(type));
       if (this.#caches.has(resourceName(type))) continue;
-      const options = { ...this.#options, observer, keptLabels };
+      const options = { ...this.#options, observer, keptLabels, onNewAccount: () => this.#linkReader.noteWorkload() };
       this.#caches.set(resourceName(type), new DigestCache(profiledType(type, profile), options));
     }
-    [this.#unserved, this.#unchecked] = [unread, unchecked];
+    this.#unserved = unread;
+    this.#unchecked = unchecked;
+    this.#linkReader.setTypes([...types.map(({ type }) => type), ...candidates]);
     for (const type of candidates) this.#removed.delete(pluralOf(type));
     this.#options.discovered?.update(candidates, { observer, keptLabels });
     for (const cache of this.#caches.values()) await cache.open(signal);

@@ -131,7 +131,8 @@ export class WatchedSource implements Source {
     const hasLeases = !this.#allLeases || this.#allLeases.hasSynced() || listProblem(this.#allLeases) !== undefined;
     const hasDigests = this.digests.hasStarted && this.digests.isSettled && (this.#discovered?.isSettled ?? true);
     const isSettled = hasLeases && this.caches.haveDelivered && hasDigests;
-    if (isSettled) await Promise.all([this.digests.confirm(signal), this.#discovered?.confirm()]);
+    if (isSettled)
+      await Promise.all([this.digests.confirm(signal), this.#discovered?.confirm(), this.digests.readLinks(signal)]);
     return isSettled;
   }
 

@@ -8,6 +8,7 @@ export interface Event {
   involvedObject?: ObjectReference;
   reason?: string;
   message?: string;
+  source?: { component?: string };
   firstTimestamp?: Time;
   lastTimestamp?: Time;
   count?: number;
@@ -29,6 +30,7 @@ export const eventShape: Shape<Event> = shape<Event>({
   involvedObject: struct(2, objectReferenceShape),
   reason: string(3),
   message: string(4),
+  source: struct(5, shape<{ component?: string }>({ component: string(1) })),
   firstTimestamp: time(6),
   lastTimestamp: time(7),
   count: int(8),

@@ -1,0 +1,58 @@
+import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
+import { leaseClassOf } from "../../objects/index.ts";
+import { endsWithWords, type Name, parseLeaseName } from "./names.ts";
+import { MAX_NAME_START, type Workload, type Workloads } from "./workloads.ts";
+
+/** A Lease for leader election. */
+export interface Election {
+  readonly lease: DeepReadonly<Lease>;
+  /** The one whose pod holds it, or held it. */
+  readonly workload: Workload | undefined;
+}
+
+export function electionsAmong(leases: readonly DeepReadonly<Lease>[], workloads: Workloads): readonly Election[] {
+  return leases
+    .filter((lease) => leaseClassOf(lease) === "election")
+    .map((lease) => ({ lease, workload: byHolder(lease, workloads) ?? byName(lease, workloads) }));
+}
+
+/** The holder begins with the name of a pod, and that with the name of its workload. The longest name comes first. */
+function byHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
+  const holder = spec.holderIdentity ?? "";
+  const dashes = Array.from(holder.slice(0, MAX_NAME_START).matchAll(/-/g), ({ index }) => index);
+  for (const length of [MAX_NAME_START, ...dashes.toReversed()]) {
+    const fits = workloads.called(holder.slice(0, length)).filter((one) => !one.isDeleted && isPodOf(one, holder));
+    const near = fits.find(({ object }) => object.metadata.namespace === metadata.namespace);
+    if (fits.length > 0) return near ?? (fits.length === 1 ? fits[0] : undefined);
+  }
+  return undefined;
+}
+
+/** What follows the name of the workload in that of its pod. A program may append its own text. */
+const POD_ENDINGS: Readonly<Record<string, RegExp>> = {
+  Deployment: /^[\da-f]{1,10}-[a-z\d]{5}(?![a-z\d])/,
+  DaemonSet: /^[a-z\d]{5}(?![a-z\d])/,
+  StatefulSet: /^\d+(?![a-z\d])/,
+};
+/** The same after a cut, which may have removed the end of the hash and the last dash. */
+const CUT_ENDING = /^[a-z\d]{5}(?![a-z\d])/;
+
+function isPodOf({ kind, object }: Workload, holder: string): boolean {
+  const start = `${object.metadata.name}-`;
+  if (!holder.startsWith(start.slice(0, MAX_NAME_START))) return false;
+  if (POD_ENDINGS[kind]?.test(holder.slice(start.length))) return true;
+  const hash = holder.slice(start.length, MAX_NAME_START);
+  return kind !== "StatefulSet" && /^[\da-f]{0,10}$/.test(hash) && CUT_ENDING.test(holder.slice(MAX_NAME_START));
+}
+
+/** A released Lease has no holder, and a pod that uses the network of its node has the node's name as its identity. */
+function byName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
+  // The workload of this pod is gone.
+  if (/-[\da-f]{8,10}-[a-z\d]{5}(?![a-z\d])/.test(spec.holderIdentity?.split("_")[0] ?? "")) return undefined;
+  const letters = parseLeaseName(metadata.name).words.join("");
+  const test = { endings: [letters], fits: ({ words }: Name) => endsWithWords(words, letters) };
+  const near = workloads
+    .fitting(test)
+    .filter(({ isDeleted, object }) => !isDeleted && object.metadata.namespace === metadata.namespace);
+  return near.length === 1 ? near[0] : undefined;
+}

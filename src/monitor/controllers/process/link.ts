@@ -1,0 +1,218 @@
+import { getOrCreate } from "../../../runtime/base/index.ts";
+import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
+import { domainOf, isOfKubernetes, type ServedType } from "../../profiles/index.ts";
+import { linkKey, type Links, pluralOf } from "../../sources/index.ts";
+import type { Election } from "./elections.ts";
+import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, tellingWords } from "./names.ts";
+import type { Workload, Workloads } from "./workloads.ts";
+
+// Finds the workload that answers a type. Each kind of evidence narrows the candidates that the stronger ones have left.
+
+/** What the objects of a type show of their controller. */
+export interface Clues {
+  readonly type: ServedType;
+  /** The field manager of their status. */
+  readonly manager: string | undefined;
+  /** The sources of their Events. Called only if stronger evidence does not decide. */
+  readonly reporters: () => readonly string[];
+}
+
+export interface Link {
+  /** Several are instances of one program. Empty if nothing decides. */
+  readonly workloads: readonly Workload[];
+  /** Each continues "it". */
+  readonly reasons: readonly string[];
+  readonly isGuess: boolean;
+  /** Among which nothing decides. */
+  readonly candidates: readonly Workload[];
+}
+
+export interface LinkSources {
+  readonly workloads: Workloads;
+  readonly elections: readonly Election[];
+  readonly links: Links;
+  /** Several operators share this domain, so a name that spells it says nothing about a type. */
+  readonly isSharedDomain: (domain: string) => boolean;
+}
+
+interface Evidence {
+  readonly reason: string;
+  readonly isGuess?: boolean;
+  /** `candidates` is empty before the first evidence. */
+  readonly workloads?: (candidates: readonly Workload[]) => readonly Workload[];
+  /** The holders of these Leases fit too. */
+  readonly isLease?: (name: string) => boolean;
+}
+
+export function linkOf(clues: Clues, sources: LinkSources): Link {
+  let candidates: readonly Workload[] = [];
+  const used: Evidence[] = [];
+  for (const evidence of evidenceFor(clues, sources)) {
+    const fits = fitting(evidence, candidates, clues.type, sources);
+    if (fits.length === 0 || fits.length === candidates.length) continue;
+    candidates = fits;
+    used.push(evidence);
+    if (new Set(fits.map(({ object }) => object.metadata.name)).size > 1) continue;
+    const isGuess = used.some((one) => one.isGuess);
+    return { workloads: fits, reasons: used.map(({ reason }) => reason), isGuess, candidates: [] };
+  }
+  return { workloads: [], reasons: [], isGuess: false, candidates };
+}
+
+/** For a program whose workload is not known, or whose Lease has no holder. */
+export function leasesOf(
+  clues: Clues,
+  sources: LinkSources,
+  among: readonly DeepReadonly<Lease>[],
+): readonly DeepReadonly<Lease>[] {
+  for (const { isLease } of among.length > 0 ? evidenceFor(clues, sources) : []) {
+    const fits = isLease ? among.filter(({ metadata }) => isLease(metadata.name)) : [];
+    if (fits.length > 0) return fits;
+  }
+  return [];
+}
+
+function fitting(
+  evidence: Evidence,
+  candidates: readonly Workload[],
+  type: ServedType,
+  { elections }: LinkSources,
+): readonly Workload[] {
+  const { workloads, isLease } = evidence;
+  const holders = elections.flatMap(({ lease, workload }) =>
+    workload && isLease?.(lease.metadata.name) ? workload : [],
+  );
+  const fits = [...new Set([...(workloads?.(candidates) ?? []), ...holders])].filter(
+    (workload) => mayAnswer(workload, type) && (candidates.length === 0 || candidates.includes(workload)),
+  );
+  const existing = fits.filter(({ isDeleted }) => !isDeleted);
+  return existing.length > 0 ? existing : fits;
+}
+
+/** A workload that an object of the type owns is the work of its controller. */
+export function mayAnswer({ object }: Workload, type: ServedType): boolean {
+  return !object.workload?.isStalewatch && object.workload?.owner?.type !== linkKey(type);
+}
+
+/** The strongest first. */
+function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
+  const { type, manager = "", reporters } = clues;
+  const { workloads, elections, links } = sources;
+  const { byName = [], byGroup = [], releases = [] } = links.types[linkKey(type)] ?? {};
+  const withAccounts = (accounts: readonly string[]): readonly Workload[] =>
+    accounts.flatMap((account) => workloads.withAccount(account));
+  const ofManager = `is named after their field manager ${manager}`;
+  const isExact = tellingWords(manager).length > 0 || manager.startsWith("kube-");
+  const byManager = [
+    {
+      reason: ofManager,
+      workloads: () => (isExact ? workloads.called(manager) : []),
+      isLease: (name: string) => isExact && name === manager,
+    },
+    byNames(ofManager, namedAfter(manager), workloads),
+    byNames(ofManager, hasPart(manager), workloads),
+  ];
+  if (isOfKubernetes(type.group)) return byManager;
+  return [
+    {
+      // Another program may have a more exact role that it never uses.
+      reason: `may write their status, and ${ofManager}`,
+      workloads() {
+        const writers = withAccounts([...byName, ...byGroup, ...links.admins]);
+        return workloads.fitting(namedAfter(manager)).filter((workload) => writers.includes(workload));
+      },
+    },
+    { reason: `may write the status of ${pluralOf(type)}`, workloads: () => withAccounts(byName) },
+    {
+      reason: `may write each status in ${type.group}`,
+      workloads: (left) => (left.length > 0 ? [] : withAccounts(byGroup)),
+    },
+    {
+      reason: `holds a Lease of ${type.group}`,
+      isLease: (name) => name === type.group || domainOfLease(name) === type.group,
+    },
+    ...byManager,
+    {
+      reason: "reports their Events",
+      workloads: () => reporters().flatMap((name) => workloads.fitting(namedAfter(name))),
+    },
+    ...releases.map((release) => ({
+      reason: `is in the ${release}, like their definition`,
+      workloads: () => workloads.inRelease(release),
+    })),
+    {
+      reason: "holds the only Lease among the workloads of its ServiceAccount",
+      workloads: (left) =>
+        shareAccount(left) ? left.filter((one) => elections.some(({ workload }) => workload === one)) : [],
+    },
+    ...guessesFor(type, sources).map((guess) => ({ ...guess, isGuess: true })),
+  ];
+}
+
+function guessesFor(
+  { group, kind, resource }: ServedType,
+  { workloads, isSharedDomain }: LinkSources,
+): readonly Evidence[] {
+  const domain = domainOf(group);
+  const ofKind = spellsKind(kind, resource);
+  const ofGroup = spellsGroup(group, domain);
+  const inNamespace = (test: NameTest): readonly Workload[] => workloads.fitting(test, "namespace");
+  const byKind = byNames(`is named after the kind ${kind}`, ofKind, workloads);
+  const byKindOfNamespace = {
+    reason: `is in a namespace that is named after the kind ${kind}`,
+    workloads: () => inNamespace(ofKind),
+  };
+  if (isSharedDomain(domain)) return [byKind, byKindOfNamespace];
+  // A namespace that is only named after a project may have just what the operator manages.
+  const ofOperator: NameTest = { ...ofGroup, fits: (name) => name.isOfController && ofGroup.fits(name) };
+  return [
+    byKind,
+    {
+      reason: `holds a Lease of ${domain}`,
+      isLease: (name) => isBelow(group, domainOfLease(name)) && isBelow(domainOfLease(name), domain),
+    },
+    byNames(`is named after the group ${group}`, ofGroup, workloads),
+    byKindOfNamespace,
+    { reason: `is in a namespace that is named after the group ${group}`, workloads: () => inNamespace(ofOperator) },
+  ];
+}
+
+function byNames(reason: string, test: NameTest, workloads: Workloads): Evidence {
+  return {
+    reason,
+    workloads: () => workloads.fitting(test),
+    isLease: (name) => mayFit(test, name) && test.fits(parseLeaseName(name)),
+  };
+}
+
+/** Saves parsing the name of each Lease for each type. */
+function mayFit({ endings }: NameTest, name: string): boolean {
+  const letters = name.replaceAll(/[.-]/g, "");
+  return endings.some((ending) => letters.includes(ending));
+}
+
+/** Kubebuilder names a Lease like `86f835c3.example.com`. */
+function domainOfLease(name: string): string {
+  return name.slice(name.indexOf(".") + 1);
+}
+
+function isBelow(name: string, domain: string): boolean {
+  return `.${name}`.endsWith(`.${domain}`);
+}
+
+function shareAccount(workloads: readonly Workload[]): boolean {
+  return new Set(workloads.map(({ object }) => `${object.metadata.namespace}/${object.workload?.account}`)).size === 1;
+}
+
+/** Returns a test for the domains whose kinds are spelled by several workloads. */
+export function sharedDomainsOf(types: readonly ServedType[], workloads: Workloads): (domain: string) => boolean {
+  const byDomain = Map.groupBy(types, ({ group }) => domainOf(group));
+  const known = new Map<string, boolean>();
+  return (domain) =>
+    getOrCreate(known, domain, () => {
+      const named = (byDomain.get(domain) ?? []).flatMap(({ kind, resource }) =>
+        workloads.fitting(spellsKind(kind, resource)),
+      );
+      return new Set(named.map(({ object }) => object.metadata.name)).size > 1;
+    });
+}

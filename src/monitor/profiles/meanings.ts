@@ -1,0 +1,65 @@
+import { wordSet, wordsIn } from "../language/index.ts";
+
+// What the names of keys, conditions and phases mean. Only whole words count.
+
+const PAUSE = wordSet("pause paused suspend suspended unmanaged");
+const RECONCILE = wordSet("reconcile reconciles reconciling reconciliation reconciler");
+const OFF = wordSet("skip disable disabled");
+const FILLERS = wordSet("is loop operator controller");
+
+/** A key that stops the controller if it is true, such as `suspend` or `skip-reconcile`. */
+export function isPauseKey(key: string): boolean {
+  const words = wordsIn(key).filter((word) => !FILLERS.has(word));
+  const rest = words.filter((word) => !RECONCILE.has(word));
+  const [verb = "", other] = rest;
+  return other === undefined && (PAUSE.has(verb) || (OFF.has(verb) && rest.length < words.length));
+}
+
+/** A key that stops the controller if it is false, such as `managed` or `reconciliationLoop`. */
+export function isReconcileKey(key: string): boolean {
+  const [word = "", other] = wordsIn(key).filter((one) => !FILLERS.has(one));
+  return other === undefined && (RECONCILE.has(word) || word === "managed");
+}
+
+const NEGATIONS = wordSet("no not un");
+
+/** The type or reason of a condition, such as `Paused` or `ReconcilePaused`. */
+export function saysPaused(name: string): boolean {
+  const words = wordsIn(name);
+  const last = words.at(-1);
+  return (last === "paused" || last === "suspended") && !words.some((word) => NEGATIONS.has(word));
+}
+
+const ERRORS =
+  wordSet(`fail failed failing fails failure failures error errored errors invalid retry retrying retryable denied
+  forbidden notfound missing stalled degraded`);
+const LEADING_ERRORS = wordSet("failed invalid missing");
+
+function errorWordsIn(name: string): readonly string[] {
+  return wordsIn(name.replaceAll(/not[ _-]?found/gi, " notfound "));
+}
+
+/** The reason of a condition, or a phase. */
+export function mentionsError(text: string): boolean {
+  return errorWordsIn(text).some((word) => ERRORS.has(word));
+}
+
+/** The type of a condition that is bad if it is true, such as `ReconcileError` or `FailedCreate`. */
+export function isErrorType(type: string): boolean {
+  const words = errorWordsIn(type);
+  if (words.some((word) => NEGATIONS.has(word))) return false;
+  return ERRORS.has(words.at(-1) ?? "") || LEADING_ERRORS.has(words[0] ?? "");
+}
+
+const DONE = wordSet("available complete completed success successful successfully succeeded ready done expected");
+
+/** The reason of a condition such as `Progressing`, which stays true after a rollout. */
+export function saysDone(reason: string): boolean {
+  const words = wordsIn(reason);
+  return words.some((word, index) => DONE.has(word) && words[index - 1] !== "not");
+}
+
+/** Such a finalizer stays for as long as something uses the object. */
+export function protectsFromDeletion(finalizer: string): boolean {
+  return / (?:protection|in use) /.test(` ${wordsIn(finalizer).join(" ")} `);
+}

@@ -1,0 +1,65 @@
+import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
+import { groupVersionOf } from "../../runtime/kube/index.ts";
+import { textOf } from "../language/index.ts";
+import { mapIn } from "./conventions.ts";
+
+/** What links a Deployment, StatefulSet or DaemonSet to the types that it answers. */
+export interface WorkloadFacts {
+  /** The name of the ServiceAccount of its pods. */
+  readonly account: string;
+  /** The label selector of its pods. */
+  readonly selector?: string;
+  /** `type` is GROUP/KIND. */
+  readonly owner?: { readonly type: string; readonly uid: string };
+  readonly releases?: readonly string[];
+  readonly isStalewatch?: boolean;
+}
+
+export function workloadFactsIn(json: Json): WorkloadFacts {
+  const metadata = mapIn(json, "metadata");
+  const spec = mapIn(json, "spec");
+  const pod = mapIn(mapIn(spec, "template"), "spec");
+  const releases = releasesIn(metadata);
+  const isStalewatch = [metadata["name"], mapIn(metadata, "labels")["app.kubernetes.io/name"]].includes("stalewatch");
+  return {
+    account: textOf(pod["serviceAccountName"]) || textOf(pod["serviceAccount"]) || "default",
+    ...omitUndefined({ selector: selectorText(mapIn(spec, "selector")) || undefined, owner: ownerIn(metadata) }),
+    ...(releases.length > 0 && { releases }),
+    ...(isStalewatch && { isStalewatch }),
+  };
+}
+
+function ownerIn(metadata: Json): WorkloadFacts["owner"] {
+  const owners = recordsIn(metadata["ownerReferences"]);
+  const owner = owners.find(({ controller }) => controller === true) ?? owners[0];
+  if (!owner) return undefined;
+  const { group } = groupVersionOf(textOf(owner["apiVersion"]) ?? "");
+  return { type: `${group}/${textOf(owner["kind"])}`, uid: textOf(owner["uid"]) ?? "" };
+}
+
+const OLM_LABEL = "operators.coreos.com/";
+
+/** The installations that an object is part of, such as `Helm release ops/backup`. */
+export function releasesIn(metadata: Json): readonly string[] {
+  const annotations = mapIn(metadata, "annotations");
+  const name = textOf(annotations["meta.helm.sh/release-name"]);
+  const namespace = textOf(annotations["meta.helm.sh/release-namespace"]);
+  const ofOlm = Object.keys(mapIn(metadata, "labels")).filter((key) => key.startsWith(OLM_LABEL));
+  return [
+    ...(name && namespace ? [`Helm release ${namespace}/${name}`] : []),
+    ...ofOlm.map((key) => `OLM operator ${key.slice(OLM_LABEL.length)}`),
+  ];
+}
+
+/** Writes a `LabelSelector` as in `kubectl -l`. */
+export function selectorText(selector: Json): string {
+  const labels = Object.entries(mapIn(selector, "matchLabels")).map(([key, value]) => `${key}=${textOf(value)}`);
+  return [...labels, ...recordsIn(selector["matchExpressions"]).map(expressionText)].join(",");
+}
+
+function expressionText({ key, operator, values }: Json): string {
+  const name = textOf(key) ?? "";
+  if (operator === "Exists") return name;
+  if (operator === "DoesNotExist") return `!${name}`;
+  return `${name} ${operator === "In" ? "in" : "notin"} (${Array.isArray(values) ? values.map(textOf).join(",") : ""})`;
+}

@@ -1,0 +1,125 @@
+import { Deadline, type Env, type Json } from "../../../runtime/base/index.ts";
+import {
+  isForbidden,
+  type KubeClient,
+  type KubeObject,
+  type ListerWatcher,
+  metadataOf,
+  type Resource,
+  resourceName,
+  whyFailed,
+} from "../../../runtime/kube/index.ts";
+import { isOfKubernetes, type ServedType } from "../../profiles/index.ts";
+import { noResponse } from "../discovered/refusals.ts";
+import { eachNamespace } from "../scopes.ts";
+import { type Links, noLinks } from "./links.ts";
+import { RBAC_GROUP, Roles } from "./roles.ts";
+
+const MIN_INTERVAL_MS = 10 * 60_000;
+const TIMEOUT_MS = 60_000;
+
+const ROLE_TYPES: readonly ServedType[] = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"].map((kind) => ({
+  group: RBAC_GROUP,
+  version: "v1",
+  kind,
+  resource: `${kind.toLowerCase()}s`,
+  namespaced: !kind.startsWith("Cluster"),
+}));
+
+const DEFINITIONS: Resource = metadataOf({
+  group: "apiextensions.k8s.io",
+  version: "v1",
+  kind: "CustomResourceDefinition",
+  resource: "customresourcedefinitions",
+  namespaced: false,
+});
+
+interface LinkReaderOptions {
+  readonly client: Pick<KubeClient, "quiet">;
+  /** Empty means all. */
+  readonly namespaces: readonly string[];
+  readonly env: Pick<Env, "clock">;
+}
+
+/** Lists the roles of a cluster when its custom types or its workloads have changed, at most every ten minutes. Keeps only the links. */
+export class LinkReader {
+  readonly #options: LinkReaderOptions;
+  #client: ListerWatcher | undefined;
+  #types: readonly ServedType[] = [];
+  #links: Links = noLinks("they have not been listed yet");
+  #isOutdated = false;
+  #reading: Promise<void> | undefined;
+  /** On the monotonic clock. */
+  #readAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(options: LinkReaderOptions) {
+    this.#options = options;
+  }
+
+  get links(): Links {
+    return this.#links;
+  }
+
+  setTypes(types: readonly ServedType[]): void {
+    const known = new Set(this.#types.map(resourceName));
+    this.#types = types.filter(({ group }) => !isOfKubernetes(group));
+    this.#isOutdated ||= this.#types.some((type) => !known.has(resourceName(type)));
+  }
+
+  /** Call it for a workload that is new, or has another ServiceAccount. */
+  noteWorkload(): void {
+    this.#isOutdated = true;
+  }
+
+  /** Lists the roles if that is due, or joins the list that is in progress. Never rejects. */
+  async refresh(signal: AbortSignal): Promise<void> {
+    const now = this.#options.env.clock.monotonic();
+    if (this.#isOutdated && this.#types.length > 0 && now - this.#readAt >= MIN_INTERVAL_MS) {
+      this.#readAt = now;
+      this.#isOutdated = false;
+      this.#reading = this.#read(signal);
+    }
+    await this.#reading;
+  }
+
+  async #read(stop: AbortSignal): Promise<void> {
+    using deadline = new Deadline(this.#options.env.clock, stop).set(TIMEOUT_MS, () => noResponse(TIMEOUT_MS));
+    const roles = new Roles();
+    const errors: unknown[] = [];
+    const problems: string[] = [];
+    for (const type of ROLE_TYPES) {
+      await this.#list(collecting(type, roles), deadline.signal, () => {}).catch((error: unknown) => {
+        errors.push(error);
+        problems.push(
+          isForbidden(error)
+            ? `${type.resource} may not be listed`
+            : `the list of ${type.resource} fails: ${whyFailed(error)}`,
+        );
+      });
+    }
+    // Definitions only add the weakest evidence.
+    await this.#list(DEFINITIONS, deadline.signal, (object) => roles.add(DEFINITIONS, { ...object })).catch(() => {});
+    this.#isOutdated ||= errors.length > 0;
+    // An outage must not change which program a type has.
+    const keepsOld = this.#links.problem === undefined && errors.some((error) => !isForbidden(error));
+    if (!keepsOld) this.#links = roles.linksOf(this.#types, problems[0]);
+  }
+
+  async #list(resource: Resource, signal: AbortSignal, add: (object: KubeObject) => void): Promise<void> {
+    this.#client ??= this.#options.client.quiet();
+    for (const namespace of eachNamespace(this.#options.namespaces, resource)) {
+      for await (const { items } of this.#client.list(resource, { ...(namespace && { namespace }), signal }))
+        for (const item of items) add(item as KubeObject);
+    }
+  }
+}
+
+/** Each object goes to `roles` as it is decoded, so that no page is kept. */
+function collecting(type: ServedType, roles: Roles): Resource {
+  const read = (json: Json): KubeObject => {
+    roles.add(type, json);
+    const { name, uid, resourceVersion } = json["metadata"] as KubeObject["metadata"];
+    return { metadata: { name, uid, resourceVersion } };
+  };
+  return { ...type, protobuf: false, read };
+}
