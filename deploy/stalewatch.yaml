@@ -108,6 +108,13 @@ rules:
   - apiGroups: [""]
     resources: [events, nodes]
     verbs: [list]
+  # Show which workload answers a type. Listed at most every ten minutes.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [roles, rolebindings, clusterroles, clusterrolebindings]
+    verbs: [list]
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    verbs: [list]
   # Names the aggregated API that keeps a cache from syncing.
   - apiGroups: [apiregistration.k8s.io]
     resources: [apiservices]

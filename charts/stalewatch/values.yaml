@@ -62,6 +62,8 @@ rbac:
   # More rules for the role, as `controllers` and the flags `target`, `owners` and `watch-resource` need them.
   # Each type with a status that the role covers is checked. `stalewatch doctor` prints the rules for the rest of your cluster.
   extraRules: []
+  # Lets Stalewatch list roles, bindings and CustomResourceDefinitions, which show the workload that answers each type.
+  readRoles: true
   # Also binds Kubernetes' role `view`, to which many operators add their types. It grants more than Stalewatch reads, such as ConfigMaps
   # and the logs of pods, but no Secrets. In mode sidecar, your controller gets these permissions too.
   view: false

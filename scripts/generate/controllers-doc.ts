@@ -1,12 +1,18 @@
 import { readFileSync } from "node:fs";
-import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
+import { builtInProfiles, rules } from "../../src/monitor/profiles/index.ts";
 import { withBlock } from "./blocks.ts";
 
 const PROFILE_SOURCE = "src/monitor/profiles/profile.ts";
 
-/** Returns docs/controllers.md with its tables of the built-in profiles and of the keys of a profile. */
+/** Returns docs/controllers.md with its tables of the rules, of the built-in profiles and of the keys of a profile. */
 export function controllersDoc(text: string): string {
-  return withBlock(withBlock(text, "profiles", profilesTable()), "keys", keysTable());
+  const withRules = withBlock(text, "rules", rulesTable());
+  return withBlock(withBlock(withRules, "profiles", profilesTable()), "keys", keysTable());
+}
+
+function rulesTable(): string {
+  const rows = rules.map(({ evidence, healthyCase, deadline }) => `| ${evidence} | ${healthyCase} | ${deadline} |`);
+  return `| an object waits if | unless | the threshold starts |\n|---|---|---|\n${rows.join("\n")}`;
 }
 
 function profilesTable(): string {

@@ -36,6 +36,17 @@ rules:
   - apiGroups: [""]
     resources: [events{{ if $clusterWide }}, nodes{{ end }}]
     verbs: [list]
+  {{- if ne (toString .Values.rbac.readRoles) "false" }}
+  # Show which workload answers a type. Listed at most every ten minutes.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [roles, rolebindings{{ if $clusterWide }}, clusterroles, clusterrolebindings{{ end }}]
+    verbs: [list]
+  {{- if $clusterWide }}
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    verbs: [list]
+  {{- end }}
+  {{- end }}
   {{- if get (include "stalewatch.config" . | fromYaml) "keep-logs" | toString | eq "true" }}
   # Read only when a container of a Job fails or is stopped.
   - apiGroups: [""]

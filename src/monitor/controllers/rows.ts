@@ -111,7 +111,7 @@ function processOf(byType: readonly [ControllerObjects, ...ControllerObjects[]],
   );
   return context.processes.of({
     ...omitUndefined({ lease: names.lease, workload: names.workload }),
-    ...(hasClues && { clues: { type, manager: stats.manager, reporters } }),
+    ...(hasClues && { clues: { type, controller: type.profile.controller, manager: stats.manager, reporters } }),
     lastSeenAt: Math.max(...seenAt),
   });
 }

@@ -2,7 +2,7 @@ import { compareText, pluralize } from "../../runtime/base/index.ts";
 import type { Unchecked } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 
-/** Which types an answer covers, in the words that the command and the page objects. */
+/** Which types an answer covers, in the words that the command and the page share. */
 export interface TypeCoverage {
   /** Such as `41 types checked, 3 forbidden, 12 without a convention`. */
   readonly summary: string;
@@ -55,7 +55,7 @@ export function typeCoverage({ checked, unchecked }: Pick<ControllersAnswer, "ch
   };
 }
 
-/** Types that objects a message get a list of their own. */
+/** Types that share a message get a list of their own. */
 function listsOf(types: readonly Unchecked[], { words, meaning }: Wording): readonly TypeList[] {
   const titleOf = ({ length }: readonly Unchecked[]): string => `${pluralize(length, "type")} ${words}`;
   const lists: TypeList[] = [];

@@ -146,7 +146,7 @@ export {
   stemOf,
   stemOfEvent,
 } from "./job/run-events.ts";
-export { historyAround, historyOf, runsOf } from "./job/run-history.ts";
+export { comparableDurations, historyAround, historyOf, runsOf } from "./job/run-history.ts";
 export { hasOnlyRandomName, isOwnerless, namePrefixOf, seriesOf } from "./job/series.ts";
 export { Snapshot } from "./cluster/snapshot.ts";
 export { describeStep } from "./pod/waiting-text.ts";

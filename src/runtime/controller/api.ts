@@ -168,7 +168,7 @@ export interface CreateOptions extends WriteOptions {
 }
 
 export interface ApplyOptions extends CreateOptions {
-  /** Defaults to the controller's name. */
+  /** Defaults to the `fieldManager` of the Manager, or else to the controller's name. */
   fieldManager?: string;
   /** Takes fields from other field managers. Otherwise, a change to such a field rejects with `API_FIELD_MANAGER_CONFLICT`. */
   force?: boolean;

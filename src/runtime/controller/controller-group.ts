@@ -1,3 +1,4 @@
+import { requireFieldManager } from "./field-manager.ts";
 import {
   type BackoffOptions,
   type Env,
@@ -34,6 +35,8 @@ export interface BaseManagerOptions {
   syncPeriod?: string | number;
   /** In the format of Kubernetes, such as "StaleControllerConsistencyJob=false". */
   featureGates?: string;
+  /** The field manager of all writes. By default, each controller writes under its own name. */
+  fieldManager?: string;
   /** Defaults to 2 minutes. */
   cacheSyncTimeoutMs?: number;
   /** How long reconciles in progress may continue after the stop signal, before their own signals abort. Defaults to 30 s. */
@@ -137,6 +140,7 @@ export class ControllerGroup {
     if (!(this.#syncPeriodMs >= 0)) {
       throw badManager(`invalid sync period ${syncPeriod}`, 'use "10m", or 0 to disable it');
     }
+    requireFieldManager(options.fieldManager);
     const gates = new Set(controllers.map(({ resource }) => consistencyGate(resource.kind)));
     this.#gates = parseFeatureGates(featureGates, [...gates]);
   }
@@ -223,6 +227,7 @@ export class ControllerGroup {
       clientUsage: () => (client instanceof KubeClient ? client.usage() : undefined),
       env,
       syncPeriodMs: this.#syncPeriodMs,
+      fieldManager: this.#options.fieldManager,
       writeSpans: new WriteSpans(),
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);

@@ -40,6 +40,8 @@ export interface ControllerHost {
   waitsForOwnWrites(kind: string): boolean;
   /** Time between resyncs, and between sweeps, in milliseconds; 0 disables them. */
   readonly syncPeriodMs: number;
+  /** Replaces the names of the controllers in their writes. */
+  readonly fieldManager?: string | undefined;
   readonly writeSpans: WriteSpans;
   readonly env: Env;
 }
@@ -151,6 +153,7 @@ export class RunningController {
     this.#invalidReferences = new InvalidReferences(name, env.log);
     const shared: PartitionOptions = {
       controller: name,
+      fieldManager: host.fieldManager,
       resource,
       options,
       intervals,

@@ -1,4 +1,4 @@
-import { type Env, type Log, noopLog, requireKnownOptions, StalewatchError } from "../base/index.ts";
+import { type Env, type Log, noopLog, omitUndefined, requireKnownOptions, StalewatchError } from "../base/index.ts";
 import type { Informer } from "../cache/index.ts";
 import {
   ControllerGroup,
@@ -114,8 +114,9 @@ export class Manager implements AsyncDisposable {
     signal: AbortSignal,
   ): Promise<void> {
     env.log?.info("Starting controllers", { server, controllers: this.#options.controllers.map(({ name }) => name) });
-    const client = new KubeClient({ transport, env });
-    const electionClient = new KubeClient({ transport, env, pool: "election" });
+    const options = { transport, env, ...omitUndefined({ fieldManager: this.#options.fieldManager }) };
+    const client = new KubeClient(options);
+    const electionClient = new KubeClient({ ...options, pool: "election" });
     await this.#group.run({ signal, client, electionClient, namespace, env });
     env.log?.info("Stopped controllers");
   }
@@ -144,6 +145,7 @@ const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOpti
   leaderElection: true,
   syncPeriod: true,
   featureGates: true,
+  fieldManager: true,
   cacheSyncTimeoutMs: true,
   shutdownTimeoutMs: true,
   metricsBindAddress: true,

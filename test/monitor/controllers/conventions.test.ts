@@ -220,7 +220,8 @@ describe("a change of a paused object", () => {
     [annotated("example.com/skip-reconcile", "true"), annotated("example.com/skip-reconcile", "false")],
     [annotated("example.com/reconcile", "disabled"), annotated("example.com/reconcile", "enabled")],
     [annotated("example.com/managed", "false"), annotated("example.com/managed", "true")],
-    [{ metadata: { labels: { paused: "true" } } }, { metadata: { labels: { paused: "false" } } }],
+    [{ metadata: { labels: { "example.com/paused": "true" } } }, { metadata: { labels: { paused: "true" } } }],
+    [annotated("example.com/paused", "true"), annotated("autoscaling.keda.sh/paused", "true")],
     [withCondition("ReconciliationPaused", "True"), withCondition("ReconciliationPaused", "False")],
     [withCondition("Suspended", "True"), withCondition("NotSuspended", "True")],
   ])("does not wait with %j, but with %j", async (paused, active) => {

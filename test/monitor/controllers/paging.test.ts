@@ -107,8 +107,8 @@ describe("a user's own profile", () => {
     [false, 2, "2s", "warning"],
     [true, 1, "2s", "warning"],
     [true, 2, "1h", "critical"],
-    [false, 2, "1h", "warning"],
-    [true, 1, "1h", "warning"],
+    [false, 2, "1h", "critical"],
+    [true, 1, "1h", "critical"],
   ])(
     "with tested: %s, %i changes and a Lease that was renewed %s ago is %s",
     async (tested, count, renewed, status) => {

@@ -86,14 +86,22 @@ interface DeploymentShape {
   readonly replicas?: number;
   /** Since when it has had no ready pod. */
   readonly down?: string | undefined;
+  /** The ServiceAccount of its pods. Defaults to its name. */
+  readonly account?: string;
+  readonly metadata?: object;
 }
 
-export function deployment(name: string, { namespace = "ops", replicas = 1, down }: DeploymentShape = {}): object {
+export function deployment(name: string, shape: DeploymentShape = {}): object {
+  const { namespace = "ops", replicas = 1, down, account = name, metadata } = shape;
   const conditions = [condition("Available", down === undefined ? "True" : "False", down)];
   return maker("apps/v1", "Deployment")(name, {
     manager: "kube-controller-manager",
-    metadata: { namespace },
-    spec: { replicas },
+    metadata: { namespace, uid: `${namespace}-${name}`, ...metadata },
+    spec: {
+      replicas,
+      selector: { matchLabels: { app: name } },
+      template: { spec: { serviceAccountName: account } },
+    },
     status: { observedGeneration: 1, readyReplicas: down === undefined ? replicas : 0, conditions },
   });
 }

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { CHART, helm, kubectl } from "../chart/tools.ts";
 import { eventually, type Json, packedProduct, samplesOf } from "../harness/index.ts";
@@ -14,86 +14,6 @@ const PERIOD_SECONDS = 5;
 
 const node = useNode();
 beforeAll(() => pushStalewatch(`${node().registry}/stalewatch:test`), 600_000);
-
-describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
-  let installed: NodeNamespace;
-  let token: string;
-
-  beforeAll(async () => {
-    installed = await NodeNamespace.create(node(), "stalewatch", RESTRICTED);
-    await kubectl(node(), "create", "serviceaccount", "prometheus");
-    token = (await kubectl(node(), "create", "token", "prometheus")).trim();
-    const values = {
-      image: { repository: `${REGISTRIES.working}/stalewatch`, tag: "test" },
-      prometheus: { namespace: "default", serviceAccount: "prometheus" },
-      config: { thresholds: "/etc/stalewatch/thresholds.yaml" },
-      files: { "thresholds.yaml": "- { check: container-config, warning: 1s }" },
-    };
-    const file = join(node().directory, "values.json");
-    writeFileSync(file, JSON.stringify(values));
-    await helm(
-      "install",
-      "stalewatch",
-      CHART,
-      "-n",
-      "stalewatch",
-      "-f",
-      file,
-      "--wait",
-      `--kubeconfig=${node().kubeconfig()}`,
-    );
-  }, 360_000);
-
-  /** Reaches the sidecar through its Service, and so through kube-proxy. */
-  async function scrape(bearer?: string): Promise<{ status: string; page: string }> {
-    const { clusterIP, ports } = (await node().raw.get(`${installed.core}/services/stalewatch`))["spec"];
-    const flags = ["--silent", "--insecure", "--retry", "30", "--retry-delay", "1", "--retry-connrefused"];
-    const header = bearer === undefined ? [] : ["--header", `Authorization: Bearer ${bearer}`];
-    const url = `https://${clusterIP}:${ports[0].port}/metrics`;
-    const output = await node().runInNetwork("curl", ...flags, ...header, "--write-out", "%{http_code}", url);
-    return { status: output.slice(-3), page: output.slice(0, -3) };
-  }
-
-  function jobsOfSidecar(namespace: string): Promise<string> {
-    const command = ["/usr/local/bin/node", "/app/bin/stalewatch.js", "jobs", "--sidecar=http://localhost:8083"];
-    return installed.kubectl("exec", "deploy/stalewatch", "--", ...command, "-n", namespace);
-  }
-
-  test("is scraped only with the token of Prometheus", async () => {
-    expect((await scrape()).status).toBe("401");
-    expect((await scrape((await kubectl(node(), "create", "token", "default")).trim())).status).toBe("403");
-    const { status, page } = await scrape(token);
-    expect(status).toBe("200");
-    expect(samplesOf(page, "store_resource_version", { resource: "jobs" })).toHaveLength(1);
-  });
-
-  test("reports a Job whose Secret is missing, until the Secret is created", async () => {
-    const shop = await NodeNamespace.create(node(), "shop");
-    const labels = { namespace: "shop", check: "container-config" };
-    const findings = async (): Promise<number[]> => {
-      const { status, page } = await scrape(token);
-      expect(status).toBe("200");
-      return samplesOf(page, "stalewatch_stuck_since_timestamp_seconds", labels);
-    };
-    const poll = { timeout: PATIENCE.timeoutMs, interval: 500 };
-    await shop.createJob("migrate", { main: { envFrom: [{ secretRef: { name: "db" } }] } });
-    await expect.poll(findings, poll).toHaveLength(1);
-    expect(await jobsOfSidecar("shop")).toMatch(
-      /Job\/migrate +warning .*secret "db" not found[^]*Next: Create Secret db/,
-    );
-
-    await shop.kubectl("create", "secret", "generic", "db", "--from-literal=PASSWORD=x");
-    await expect.poll(findings, poll).toEqual([]);
-    await expect.poll(async () => (await shop.jobs()).map(endOf), poll).toEqual(["Complete"]);
-    await expect.poll(() => jobsOfSidecar("shop"), poll).toContain("1 of 1 Job healthy");
-  });
-
-  test("has run without a restart and with all permissions that it needs", async () => {
-    const [pod] = await installed.pods();
-    expect(pod?.["status"].containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
-    expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"/i);
-  });
-});
 
 describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () => {
   let deployed: NodeNamespace;
@@ -150,6 +70,114 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
       const pauseMs = Date.parse(run.metadata.creationTimestamp) - Date.parse(previous["status"].completionTime);
       expect(pauseMs).toBeGreaterThanOrEqual(PERIOD_SECONDS * 1_000);
     }
+  });
+
+  // The tests of the chart run while the threshold of this fault passes.
+  afterAll(async () => {
+    await deployed.kubectl("scale", "deploy/backup-controller", "--replicas=0");
+    await deployed.kubectl("wait", "--for=delete", "pod", "--selector=app=backup-controller", "--timeout=2m");
+    const broken = [
+      { op: "add", path: "/spec/template/spec/containers/0/args", value: ["missing.ts"] },
+      { op: "replace", path: "/spec/replicas", value: 2 },
+    ];
+    await deployed.kubectl("patch", "deploy/backup-controller", "--type=json", `--patch=${JSON.stringify(broken)}`);
+  });
+});
+
+describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
+  let installed: NodeNamespace;
+  let token: string;
+
+  beforeAll(async () => {
+    installed = await NodeNamespace.create(node(), "stalewatch", RESTRICTED);
+    await kubectl(node(), "create", "serviceaccount", "prometheus");
+    token = (await kubectl(node(), "create", "token", "prometheus")).trim();
+    const values = {
+      image: { repository: `${REGISTRIES.working}/stalewatch`, tag: "test" },
+      prometheus: { namespace: "default", serviceAccount: "prometheus" },
+      rbac: { extraRules: [{ apiGroups: ["example.com"], resources: ["backups"], verbs: ["list", "watch"] }] },
+      config: { thresholds: "/etc/stalewatch/thresholds.yaml" },
+      files: { "thresholds.yaml": "- { check: container-config, warning: 1s }" },
+    };
+    const file = join(node().directory, "values.json");
+    writeFileSync(file, JSON.stringify(values));
+    await helm(
+      "install",
+      "stalewatch",
+      CHART,
+      "-n",
+      "stalewatch",
+      "-f",
+      file,
+      "--wait",
+      `--kubeconfig=${node().kubeconfig()}`,
+    );
+  }, 360_000);
+
+  /** Reaches the sidecar through its Service, and so through kube-proxy. */
+  async function scrape(bearer?: string): Promise<{ status: string; page: string }> {
+    const { clusterIP, ports } = (await node().raw.get(`${installed.core}/services/stalewatch`))["spec"];
+    const flags = ["--silent", "--insecure", "--retry", "30", "--retry-delay", "1", "--retry-connrefused"];
+    const header = bearer === undefined ? [] : ["--header", `Authorization: Bearer ${bearer}`];
+    const url = `https://${clusterIP}:${ports[0].port}/metrics`;
+    const output = await node().runInNetwork("curl", ...flags, ...header, "--write-out", "%{http_code}", url);
+    return { status: output.slice(-3), page: output.slice(0, -3) };
+  }
+
+  function askSidecar(...args: string[]): Promise<string> {
+    const command = ["/usr/local/bin/node", "/app/bin/stalewatch.js", ...args, "--sidecar=http://localhost:8083"];
+    return installed.kubectl("exec", "deploy/stalewatch", "--", ...command);
+  }
+
+  const jobsOfSidecar = (namespace: string): Promise<string> => askSidecar("jobs", "-n", namespace);
+
+  test("is scraped only with the token of Prometheus", async () => {
+    expect((await scrape()).status).toBe("401");
+    expect((await scrape((await kubectl(node(), "create", "token", "default")).trim())).status).toBe("403");
+    const { status, page } = await scrape(token);
+    expect(status).toBe("200");
+    expect(samplesOf(page, "store_resource_version", { resource: "jobs" })).toHaveLength(1);
+  });
+
+  test("reports a Job whose Secret is missing, until the Secret is created", async () => {
+    const shop = await NodeNamespace.create(node(), "shop");
+    const labels = { namespace: "shop", check: "container-config" };
+    const findings = async (): Promise<number[]> => {
+      const { status, page } = await scrape(token);
+      expect(status).toBe("200");
+      return samplesOf(page, "stalewatch_stuck_since_timestamp_seconds", labels);
+    };
+    const poll = { timeout: PATIENCE.timeoutMs, interval: 500 };
+    await shop.createJob("migrate", { main: { envFrom: [{ secretRef: { name: "db" } }] } });
+    await expect.poll(findings, poll).toHaveLength(1);
+    expect(await jobsOfSidecar("shop")).toMatch(
+      /Job\/migrate +warning .*secret "db" not found[^]*Next: Create Secret db/,
+    );
+
+    await shop.kubectl("create", "secret", "generic", "db", "--from-literal=PASSWORD=x");
+    await expect.poll(findings, poll).toEqual([]);
+    await expect.poll(async () => (await shop.jobs()).map(endOf), poll).toEqual(["Complete"]);
+    await expect.poll(() => jobsOfSidecar("shop"), poll).toContain("1 of 1 Job healthy");
+  });
+
+  test("names the Deployment of a controller in CrashLoopBackOff, and never itself", async () => {
+    const row = async (): Promise<Json | undefined> => {
+      const rows: Json[] = JSON.parse(await askSidecar("controllers", "-o", "json")).controllers;
+      expect(rows.flatMap(({ name, workload }) => [name, workload?.name])).not.toContain("stalewatch");
+      return rows.find(({ resources }) => resources.includes("backups.example.com"));
+    };
+    await expect.poll(row, { timeout: PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
+      name: "backup-controller",
+      workload: { kind: "Deployment", namespace: "backup-controller", name: "backup-controller", isGuess: false },
+      evidence: expect.arrayContaining([expect.stringContaining("This is its program: it may write")]),
+      finding: { message: expect.stringContaining("Deployment backup-controller/backup-controller has no ready pod") },
+    });
+  });
+
+  test("has run without a restart and with all permissions that it needs", async () => {
+    const [pod] = await installed.pods();
+    expect(pod?.["status"].containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
+    expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"/i);
   });
 });
 

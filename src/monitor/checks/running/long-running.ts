@@ -9,7 +9,7 @@ import {
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
-import { type ClusterView, historyAround, lastCrashIn, namePrefixOf, runningLogIn } from "../../objects/index.ts";
+import { type ClusterView, comparableDurations, lastCrashIn, namePrefixOf, runningLogIn } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
 /** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
@@ -30,7 +30,7 @@ export const longRunning: Check<Job> = {
   title: "Job runs longer than usual",
   description: "The Job runs much longer than the earlier runs of its series.",
   detects:
-    "The Job has a ready pod, no `activeDeadlineSeconds`, and has run for at least 15 minutes and three times as long as earlier successful runs (95th percentile). With only one or two of them, or without an owner, it takes an hour and ten times as long.",
+    "The Job has a ready pod, no `activeDeadlineSeconds`, and has run for at least 15 minutes and three times as long as earlier successful runs (95th percentile). With only one or two of them, or without an owner, it takes an hour and ten times as long. Jobs that share only a name with a random end must have the same images.",
   healthyCase: "No successful run exists, or this run has more work than usual.",
   explanation:
     "The pods run without a visible problem, but earlier runs finished much sooner. The process hangs, or has much more work than before.",
@@ -98,7 +98,7 @@ interface History {
 
 /** Returns undefined if no run of the Job's series has succeeded. */
 function historyOf(job: DeepReadonly<Job>, cluster: ClusterView): History | undefined {
-  const { durations } = historyAround(job, cluster);
+  const durations = comparableDurations(job, cluster);
   if (!durations) return undefined;
   const { runs, p95Ms } = durations;
   const isRepresentative = runs >= MIN_RUNS && controllerOf(job) !== undefined;

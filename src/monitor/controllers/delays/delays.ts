@@ -84,7 +84,7 @@ export class Delays {
     return span;
   }
 
-  /** The caches of all namespaces objects one account. */
+  /** The caches of all namespaces share one account. */
   #accountOf(resource: Type): DelayAccount {
     const name = resourceName(resource);
     const known = this.#generations.get(name)?.account;

@@ -11,6 +11,8 @@ import type { Workload, Workloads } from "./workloads.ts";
 /** What the objects of a type show of their controller. */
 export interface Clues {
   readonly type: ServedType;
+  /** The name of the controller, if a profile has one. */
+  readonly controller: string | undefined;
   /** The field manager of their status. */
   readonly manager: string | undefined;
   /** The sources of their Events. Called only if stronger evidence does not decide. */
@@ -96,7 +98,7 @@ export function mayAnswer({ object }: Workload, type: ServedType): boolean {
 
 /** The strongest first. */
 function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
-  const { type, manager = "", reporters } = clues;
+  const { type, controller = "", manager = "", reporters } = clues;
   const { workloads, elections, links } = sources;
   const { byName = [], byGroup = [], releases = [] } = links.types[linkKey(type)] ?? {};
   const withAccounts = (accounts: readonly string[]): readonly Workload[] =>
@@ -113,6 +115,7 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
     byNames(ofManager, hasPart(manager), workloads),
   ];
   if (isOfKubernetes(type.group)) return byManager;
+  const byProfile = byNames("is named after the controller of their profile", namedAfter(controller), workloads);
   return [
     {
       // Another program may have a more exact role that it never uses.
@@ -145,7 +148,7 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
       workloads: (left) =>
         shareAccount(left) ? left.filter((one) => elections.some(({ workload }) => workload === one)) : [],
     },
-    ...guessesFor(type, sources).map((guess) => ({ ...guess, isGuess: true })),
+    ...[byProfile, ...guessesFor(type, sources)].map((guess) => ({ ...guess, isGuess: true })),
   ];
 }
 

@@ -46,8 +46,11 @@ export interface Name {
   readonly isOfController: boolean;
 }
 
+/** A package manager such as Crossplane ends the name of a workload with the hash of its revision. */
+const REVISION = /-(?=[a-f]*\d)[\da-f]{10,}$/;
+
 export function parseName(text: string): Name {
-  return withStem(wordsIn(text));
+  return withStem(wordsIn(text.replace(REVISION, "")));
 }
 
 export function parseLeaseName(text: string): Name {

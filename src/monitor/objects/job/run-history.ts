@@ -2,7 +2,7 @@ import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { type CronJobRun, latestMs, runOf } from "../cronjob/cronjob-run.ts";
-import { seriesOf } from "./series.ts";
+import { hasOnlyRandomName, seriesOf } from "./series.ts";
 
 /** How long the successful runs took, in milliseconds. */
 interface Durations {
@@ -45,6 +45,22 @@ export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "j
 export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
   const jobs = siblingsOf(job, cluster);
   return getOrCreate(histories, jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
+}
+
+/** How long the runs took that did the same work. A name that only looks random may say what the Job works on, so the images must match. */
+export function comparableDurations(
+  job: DeepReadonly<Job>,
+  cluster: Pick<ClusterView, "jobsOf" | "podsOf">,
+): Durations | undefined {
+  if (!hasOnlyRandomName(job)) return historyAround(job, cluster).durations;
+  const imagesOf = ({ metadata }: DeepReadonly<Job>): string | undefined =>
+    cluster
+      .podsOf(metadata.uid)[0]
+      ?.spec.containers?.map(({ image }) => image)
+      .join(" ");
+  const images = imagesOf(job);
+  const finished = images === undefined ? [] : siblingsOf(job, cluster).filter(isFinishedJob);
+  return summarize(finished.filter((other) => imagesOf(other) === images).map(runOf)).durations;
 }
 
 /** Takes the runs in any order. The status of their CronJob may know of a success whose Job was deleted. */

@@ -14,9 +14,18 @@ const MAX_STAMP_ERROR_MS = 38 * 60 * 60_000;
 /** Charts end the name of a Job with the revision of the release, or with a hash. */
 const HELM_SUFFIX = /-(?:\d+|(?=[a-z]*\d)[a-z\d]{5,})$/;
 
-/** A UUID, a hash, the characters that Kubernetes generates, or letters and digits in turns. Each has a letter, so it is not a date. */
-const RANDOM_SUFFIX =
-  /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-z])(?:(?=[a-f]*\d)[\da-f]{7,}|(?![a-z]*(?:sql|http))[b-df-hj-np-tv-xz24-9]{5}|(?=[a-z\d]*[a-z]\d)(?=[a-z\d]*\d[a-z])[a-z\d]{8,}))$/;
+const UUID_SUFFIX = /-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
+/** The characters that Kubernetes generates, and words that have only those. */
+const GENERATED = /^[b-df-hj-np-tv-xz24-9]{5}$/;
+const WITHOUT_VOWELS = /sql|http/;
+
+/** A hash, a name that Kubernetes generates, or letters and digits in turns. A number may be a date. */
+function looksRandom(word: string): boolean {
+  if (/^\d*$/.test(word)) return false;
+  const isHash = /^[\da-f]{7,}$/.test(word) && /\d/.test(word);
+  const takesTurns = /^[a-z\d]{8,}$/.test(word) && /[a-z]\d/.test(word) && /\d[a-z]/.test(word);
+  return isHash || takesTurns || (GENERATED.test(word) && !WITHOUT_VOWELS.test(word));
+}
 
 /**
  * Returns how the name of a Job without an owner begins, if a tool has made up the rest. Undefined for names such as `shard-2` or
@@ -32,8 +41,10 @@ export function hasOnlyRandomName(job: DeepReadonly<Job>): boolean {
 }
 
 function randomPrefixOf({ metadata: { name } }: DeepReadonly<Job>): string | undefined {
-  const suffix = RANDOM_SUFFIX.exec(name);
-  return suffix ? name.slice(0, suffix.index + 1) : undefined;
+  const uuid = UUID_SUFFIX.exec(name);
+  if (uuid) return name.slice(0, uuid.index + 1);
+  const length = name.lastIndexOf("-") + 1;
+  return length > 0 && looksRandom(name.slice(length)) ? name.slice(0, length) : undefined;
 }
 
 function repeatedPrefixOf(job: DeepReadonly<Job>): string | undefined {

@@ -1,6 +1,7 @@
 import { Deadline, type Env, type Json } from "../../../runtime/base/index.ts";
 import {
   isForbidden,
+  isNotFound,
   type KubeClient,
   type KubeObject,
   type ListerWatcher,
@@ -90,11 +91,7 @@ export class LinkReader {
     for (const type of ROLE_TYPES) {
       await this.#list(collecting(type, roles), deadline.signal, () => {}).catch((error: unknown) => {
         errors.push(error);
-        problems.push(
-          isForbidden(error)
-            ? `${type.resource} may not be listed`
-            : `the list of ${type.resource} fails: ${whyFailed(error)}`,
-        );
+        problems.push(whyUnlisted(type, error));
       });
     }
     // Definitions only add the weakest evidence.
@@ -112,6 +109,11 @@ export class LinkReader {
         for (const item of items) add(item as KubeObject);
     }
   }
+}
+
+function whyUnlisted({ resource }: ServedType, error: unknown): string {
+  if (isNotFound(error)) return `the API server does not serve ${resource}`;
+  return isForbidden(error) ? `${resource} may not be listed` : `the list of ${resource} fails: ${whyFailed(error)}`;
 }
 
 /** Each object goes to `roles` as it is decoded, so that no page is kept. */

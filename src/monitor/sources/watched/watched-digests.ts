@@ -80,6 +80,7 @@ export class WatchedDigests implements DigestSource {
           wanted = others;
           await this.update(served, signal);
           this.#hasStarted = true;
+          void this.readLinks(signal);
         }
         await this.confirm(signal);
       } while (await pause(env.clock, CONFIRM_INTERVAL_MS, signal));

@@ -35,6 +35,7 @@ import { RecordingWriter } from "./writer.ts";
 
 export interface ReconcileRunnerOptions {
   readonly controller: string;
+  readonly fieldManager?: string | undefined;
   readonly resource: Resource;
   readonly options: Pick<ControllerOptions<KubeObject, string>, "reconcile" | "onDeleted" | "onWatchEvent">;
   readonly intervals: readonly Interval[];
@@ -177,13 +178,23 @@ export class ReconcileRunner {
     { entry, object, fallback, trace }: FoundReconcile,
     signal: AbortSignal,
   ): { calls: ReconcileCalls; write: RecordingWriter<KubeObject>; context: ReconcileContext } {
-    const { controller, resource, client, caches, gate, recorder, env } = this.#options;
+    const { controller, fieldManager, resource, client, caches, gate, recorder, env } = this.#options;
     const { key, triggers } = entry;
     const { span } = trace;
     const owner = `controller ${controller} for ${key}`;
     const calls = new ReconcileCalls({ owner, tracer: env.tracer, span, signal });
     const writeSpans = env.tracer.enabled ? this.#options.writeSpans : undefined;
-    const write = new RecordingWriter({ controller, client, calls, resource, object, caches, gate, writeSpans });
+    const write = new RecordingWriter({
+      controller,
+      fieldManager,
+      client,
+      calls,
+      resource,
+      object,
+      caches,
+      gate,
+      writeSpans,
+    });
     const context: ReconcileContext = {
       object,
       key,

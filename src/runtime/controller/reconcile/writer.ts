@@ -24,6 +24,7 @@ import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "
 import type { ControllerCaches } from "../caches.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
+import { defaultFieldManager } from "../field-manager.ts";
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
 import { Revisions, type Sent, writtenKey } from "./revisions.ts";
@@ -31,6 +32,7 @@ import type { WriteSpans } from "./tracing.ts";
 
 export interface RecordingWriterOptions<T extends KubeObject> {
   readonly controller: string;
+  readonly fieldManager?: string | undefined;
   readonly client: Writer;
   readonly calls: ReconcileCalls;
   /** The reconciled object and its type. */
@@ -156,7 +158,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const { namespace, name } = placed.metadata;
     const ref = { ...(namespace && { namespace }), ...(name && { name }) };
     return this.#write("create", resource, ref, rest, (options) =>
-      this.#options.client.create(resource, placed, options),
+      this.#options.client.create(resource, placed, this.#named(options)),
     );
   }
 
@@ -167,7 +169,8 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   ): Promise<Live<O>> {
     requireArguments("apply", resource, model);
     const draft = toDraft(resource, model);
-    const { owner, force = false, fieldManager = this.#options.controller, ...rest } = options;
+    const { owner, force = false, ...rest } = options;
+    const fieldManager = options.fieldManager ?? this.#options.fieldManager ?? this.#options.controller;
     const body = draftToApply(this.#options, resource, draft, resource.subresource ? false : owner);
     return this.patch(resource, body.metadata as ObjectRef, { type: "apply", body, force }, { ...rest, fieldManager });
   }
@@ -195,7 +198,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     // The client rejects a copy of a live object.
     if (resourceVersion !== metadata.resourceVersion) Object.assign(metadata, { resourceVersion });
     const answer = await this.#write("update", resource, metadata, options, (options) =>
-      this.#options.client.update(resource, object, options),
+      this.#options.client.update(resource, object, this.#named(options)),
     );
     if (!options.dryRun) this.#revised(resource, answer, { body: object, precondition: resourceVersion, subresource });
     return answer;
@@ -210,7 +213,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     requireArguments("patch", resource, ref, patch);
     const advanced = this.#advanced(resource, ref, options);
     const answer = await this.#write("patch", resource, ref, advanced, (options) =>
-      this.#options.client.patch(resource, ref, patch, options),
+      this.#options.client.patch(resource, ref, patch, this.#named(options, patch)),
     );
     const { resourceVersion: precondition, subresource } = advanced;
     if (!options.dryRun) this.#revised(resource, answer, { body: patch.body, precondition, subresource });
@@ -289,6 +292,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const { gate, object } = this.#options;
     const uid = knownUid ?? this.#uidOf(resource, ref);
     return (stage) => gate.deleted(object, resource, ref, uid, stage);
+  }
+
+  #named<W extends WriteOptions>(options: W, patch?: Patch): W {
+    const fieldManager = options.fieldManager ?? defaultFieldManager(this.#options, patch);
+    return fieldManager === undefined ? options : { ...options, fieldManager };
   }
 
   #advance(resource: Resource, ref: ObjectRef, version: string, subresource?: "status"): string {

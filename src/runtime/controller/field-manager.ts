@@ -1,0 +1,34 @@
+import { StalewatchError } from "../base/index.ts";
+import type { Patch } from "../kube/index.ts";
+
+/** The limit of the API server. */
+const MAX_BYTES = 128;
+
+export function isFieldManager(name: unknown): name is string {
+  return typeof name === "string" && /^(?:[^\p{C}\p{Z}]| )+$/u.test(name) && Buffer.byteLength(name) <= MAX_BYTES;
+}
+
+/** Throws `BAD_MANAGER`. */
+export function requireFieldManager(name: unknown): void {
+  if (name === undefined || isFieldManager(name)) return;
+  throw new StalewatchError(
+    "BAD_MANAGER",
+    `the option fieldManager of Manager is invalid: ${JSON.stringify(name)}`,
+    `pass 1 to ${MAX_BYTES} printable characters, such as the name of your Deployment`,
+  );
+}
+
+interface Names {
+  readonly controller: string;
+  /** The option of the Manager. */
+  readonly fieldManager?: string | undefined;
+}
+
+/**
+ * The field manager of a write that names none. Undefined leaves it to the client. A raw apply patch must keep the client's: under another
+ * name, it would conflict with the fields that release 0.2.0 has applied, and could not remove them.
+ */
+export function defaultFieldManager({ controller, fieldManager }: Names, patch?: Patch): string | undefined {
+  if (fieldManager !== undefined) return fieldManager;
+  return patch?.type !== "apply" && isFieldManager(controller) ? controller : undefined;
+}

@@ -1,0 +1,57 @@
+import { expect, it } from "vitest";
+import { LinkReader } from "../../../src/monitor/sources/links/link-reader.ts";
+import { ApiError, type KubeClient, type Resource } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { grant } from "../controllers/roles.ts";
+
+const WIDGET = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", namespaced: true };
+const KINDS = ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "customresourcedefinitions"];
+
+/** Serves the roles that let `alpha` write the status of Widgets. */
+function readerOf(cluster: EmbeddedCluster) {
+  const server: { lists: string[]; error?: Error } = { lists: [] };
+  async function* list(resource: Resource) {
+    server.lists.push(resource.resource);
+    if (server.error) throw server.error;
+    const objects = grant("alpha", "widgets/status") as { kind: string }[];
+    yield { items: objects.filter(({ kind }) => kind === resource.kind).map((json) => resource.read?.(json)) };
+  }
+  const client = { quiet: () => ({ list }) } as unknown as KubeClient;
+  const reader = new LinkReader({ client, namespaces: [], env: { clock: cluster.clock } });
+  const refreshAfter = async (minutes: number): Promise<string[]> => {
+    await cluster.settle({ advance: minutes * 60_000 });
+    await reader.refresh(new AbortController().signal);
+    return server.lists.splice(0);
+  };
+  return { reader, server, refreshAfter };
+}
+
+it("lists each kind once when types or workloads change, at most every ten minutes", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const { reader, refreshAfter } = readerOf(cluster);
+  reader.noteWorkload();
+  expect(await refreshAfter(0)).toEqual([]);
+  reader.setTypes([WIDGET]);
+  expect(await refreshAfter(0)).toEqual(KINDS);
+  expect(reader.links.types).toEqual({ "example.com/Widget": { byName: ["ops/alpha"], byGroup: [], releases: [] } });
+  reader.noteWorkload();
+  expect(await refreshAfter(9)).toEqual([]);
+  expect(await refreshAfter(1)).toEqual(KINDS);
+  reader.setTypes([WIDGET]);
+  expect(await refreshAfter(60)).toEqual([]);
+});
+
+it.each([
+  [503, "ServiceUnavailable", undefined, ["example.com/Widget"]],
+  [403, "Forbidden", "clusterrolebindings may not be listed", []],
+])("after a list that fails with %i %s, the problem is: %s", async (code, reason, problem, types) => {
+  await using cluster = await EmbeddedCluster.start();
+  const { reader, server, refreshAfter } = readerOf(cluster);
+  reader.setTypes([WIDGET]);
+  await refreshAfter(0);
+  server.error = new ApiError({ status: code, reason, message: reason, remedy: "wait" });
+  reader.noteWorkload();
+  await refreshAfter(10);
+  expect(reader.links.problem).toBe(problem);
+  expect(Object.keys(reader.links.types)).toEqual(types);
+});
