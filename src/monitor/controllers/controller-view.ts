@@ -87,8 +87,18 @@ function controllerView(row: Row, context: ViewContext): ControllerView {
       return durations ? { interval, ...durations } : [];
     }),
     finding: isShown ? findingOf(name, program, worst) : null,
-    evidence: [...evidenceOf(process), ...missingRoles(row, context), ...byType.map(conventionOf)],
+    evidence: [
+      ...evidenceOf(process),
+      ...guessedTypes(row),
+      ...missingRoles(row, context),
+      ...byType.map(conventionOf),
+    ],
   };
+}
+
+function guessedTypes({ guessed = [], process }: Row): readonly string[] {
+  const isShown = guessed.length > 0 && !process.link?.isGuess;
+  return isShown ? [`Only its name suggests that it also answers ${guessed.join(", ")}`] : [];
 }
 
 function missingRoles({ byType, process }: Row, { links }: ViewContext): readonly string[] {

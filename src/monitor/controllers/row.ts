@@ -22,6 +22,8 @@ export interface Row {
   /** The types with a profile first. Empty for a process whose types are not known. */
   readonly byType: readonly ControllerObjects[];
   readonly process: Process;
+  /** The types that only a guess has put into this row. */
+  readonly guessed?: readonly string[];
 }
 
 /** What a query and its source decide. */

@@ -43,10 +43,11 @@ function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Pr
   // The row of a part of a program, such as the Deployment controller, does not take other types.
   const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
   const name = same?.name ?? freeName(nameOfProgram(objects, process), process, rows);
-  const row = rows.get(name) ?? { name, program: name, byType: [], process };
+  const row: Row = rows.get(name) ?? { name, program: name, byType: [], process };
   const isBetter = certaintyOf(process) > certaintyOf(row.process);
   objects.row = name;
-  rows.set(name, { ...row, byType: [...row.byType, objects], process: isBetter ? process : row.process });
+  const guessed = [...(row.guessed ?? []), ...(process.link?.isGuess ? [pluralOf(objects.waits.type)] : [])];
+  rows.set(name, { ...row, guessed, byType: [...row.byType, objects], process: isBetter ? process : row.process });
 }
 
 /** Workloads in several namespaces may be called `controller-manager`. */

@@ -53,11 +53,16 @@ const withRandomName = (run: Job, name: string): Job => ({
   metadata: { ...run.metadata, name, ownerReferences: [] },
 });
 
-const longRunOfTool = (tool: string): Scene => ({
-  job: withRandomName(longRun(0).job as Job, "export-jr95p"),
-  pods: [podOf()],
-  jobs: [1, 2, 3].map((index) => withRandomName(earlierRun(index), `${tool}-btf${index + 3}q`)),
-});
+function longRunOfTool(tool: string, earlierImage = "export:1"): Scene {
+  const jobs = [1, 2, 3].map((index) => withRandomName(earlierRun(index), `${tool}-btf${index + 3}q`));
+  const earlierPods = jobs.map(({ metadata: { name, uid } }) => {
+    const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
+    const spec = { containers: [{ name: "main", image: earlierImage }] };
+    return podOf({ metadata: meta(`${name}-0`, { ownerReferences }), spec, status: { phase: "Succeeded" } });
+  });
+  const running = podOf({ spec: { containers: [{ name: "main", image: "export:1" }] } });
+  return { job: withRandomName(longRun(0).job as Job, "export-jr95p"), pods: [running, ...earlierPods], jobs };
+}
 
 const manyPods = (parallelism: number): Scene => ({
   job: job({ spec: { parallelism } }),
@@ -202,6 +207,15 @@ export const casesRunning: readonly CheckCase[] = [
     since: 0,
     thresholds: { warningMs: 100 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
     healthy: { because: "the earlier Jobs are of another tool", scene: longRunOfTool("import") },
+  },
+  {
+    id: "long-running",
+    case: "no owner, and the same image",
+    scene: longRunOfTool("export"),
+    reason: "LongerThanUsual",
+    since: 0,
+    thresholds: { warningMs: 100 * 60_000, criticalMs: Number.POSITIVE_INFINITY },
+    healthy: { because: "the earlier Jobs have another image", scene: longRunOfTool("export", "archive:1") },
   },
   {
     id: "deadline-ignored",

@@ -132,6 +132,11 @@ describe("without roles", () => {
     expect(await programOf([deployment(name)])).toBe(expected);
   });
 
+  it("names that spell the kind and the group in different workloads decide nothing", async () => {
+    expect(await programOf([deployment("example-manager")])).toBe("example-manager?");
+    expect(await programOf([deployment("example-manager"), deployment("widget-controller")])).toBe(UNKNOWN);
+  });
+
   it("a DaemonSet is a workload too", async () => {
     const daemonSet = maker("apps/v1", "DaemonSet")("widget-manager", { status: { numberReady: 1 } });
     expect((await rowOf([daemonSet])).workload).toMatchObject({ kind: "DaemonSet", name: "widget-manager" });
@@ -163,4 +168,11 @@ it("one operator has one row, which keeps the names of its field managers", asyn
   const row = await rowOf([alpha, gadget("a"), ...roles]);
   expect(row).toMatchObject({ name: "alpha", program: "alpha", resources: ["gadgets.tools.example.org", WIDGETS] });
   expect(row.aliases).toEqual(expect.arrayContaining(["gadgetd", "example.com"]));
+});
+
+it("a guess stays a guess in the row of a program that is known", async () => {
+  const gadget = maker("example.org/v1", "Gadget", { status: { observedGeneration: 1 } });
+  const roles = grant("widget-operator", "gadgets/status", "example.org");
+  const { evidence } = await rowOf([deployment("widget-operator"), gadget("a"), ...roles]);
+  expect(evidence).toContain(`Only its name suggests that it also answers ${WIDGETS}`);
 });

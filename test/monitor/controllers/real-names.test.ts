@@ -100,3 +100,7 @@ it.each([
   const { controllers } = await answerOf([deployment("billing"), lease("ops/86f835c3.vendor.io", holder, "20m")]);
   expect(controllers.some(({ name }) => name === "billing")).toBe(isPod);
 });
+
+it("no name spells the kind Operator", () => {
+  expect(spellsKind("Operator", "operators").fits(parseName("spark-operator-controller"))).toBe(false);
+});

@@ -166,6 +166,12 @@ function guessesFor(
     workloads: () => inNamespace(ofKind),
   };
   if (isSharedDomain(domain)) return [byKind, byKindOfNamespace];
+  const namedAfterKind = workloads.fitting(ofKind);
+  const namedAfterGroup = workloads.fitting(ofGroup);
+  const agree = namedAfterKind.some((workload) => namedAfterGroup.includes(workload));
+  // Two projects can have a kind with the same name, such as Snapshot.
+  if (namedAfterKind.length > 0 && namedAfterGroup.length > 0 && !agree)
+    return [{ reason: "is named after their kind or group", workloads: () => [...namedAfterKind, ...namedAfterGroup] }];
   // A namespace that is only named after a project may have just what the operator manages.
   const ofOperator: NameTest = { ...ofGroup, fits: (name) => name.isOfController && ofGroup.fits(name) };
   return [

@@ -101,7 +101,8 @@ export function hasPart(manager: string): NameTest {
 /** A kind also names what a controller manages, such as a database. So the name must end in a role, or be the plural. */
 export function spellsKind(kind: string, plural: string): NameTest {
   const { words, stem } = parseName(kind);
-  const endings = [words.join(""), stem.join(""), plural].filter(Boolean);
+  // A kind such as Operator is only a role.
+  const endings = stem.length > 0 ? [words.join(""), stem.join(""), plural] : [];
   return {
     endings,
     fits(name) {

@@ -18,6 +18,8 @@ import { RBAC_GROUP, Roles } from "./roles.ts";
 
 const MIN_INTERVAL_MS = 10 * 60_000;
 const TIMEOUT_MS = 60_000;
+/** Roles can be large, and a page is in memory as a whole. */
+const PAGE_SIZE = 200;
 
 const ROLE_TYPES: readonly ServedType[] = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"].map((kind) => ({
   group: RBAC_GROUP,
@@ -85,7 +87,7 @@ export class LinkReader {
 
   async #read(stop: AbortSignal): Promise<void> {
     using deadline = new Deadline(this.#options.env.clock, stop).set(TIMEOUT_MS, () => noResponse(TIMEOUT_MS));
-    const roles = new Roles();
+    const roles = new Roles(new Set(this.#types.map(({ group }) => group)));
     const errors: unknown[] = [];
     const problems: string[] = [];
     for (const type of ROLE_TYPES) {
@@ -105,7 +107,11 @@ export class LinkReader {
   async #list(resource: Resource, signal: AbortSignal, add: (object: KubeObject) => void): Promise<void> {
     this.#client ??= this.#options.client.quiet();
     for (const namespace of eachNamespace(this.#options.namespaces, resource)) {
-      for await (const { items } of this.#client.list(resource, { ...(namespace && { namespace }), signal }))
+      for await (const { items } of this.#client.list(resource, {
+        ...(namespace && { namespace }),
+        limit: PAGE_SIZE,
+        signal,
+      }))
         for (const item of items) add(item as KubeObject);
     }
   }

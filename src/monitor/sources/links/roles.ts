@@ -34,7 +34,13 @@ export class Roles {
   readonly #bindings: Binding[] = [];
   /** By the name of the definition. */
   readonly #releases: Map<string, readonly string[]> = new Map();
+  readonly #groups: ReadonlySet<string> | undefined;
   #hasBindings = false;
+
+  /** With `groups`, it keeps nothing about the types of other groups. */
+  constructor(groups?: ReadonlySet<string>) {
+    this.#groups = groups;
+  }
 
   get hasBindings(): boolean {
     return this.#hasBindings;
@@ -75,7 +81,7 @@ export class Roles {
 
   #addRole(json: Json, isNamespaced: boolean): void {
     const { name, namespace, labels } = mapIn(json, "metadata");
-    const statuses = recordsIn(json["rules"]).flatMap(statusesIn);
+    const statuses = recordsIn(json["rules"]).flatMap((rule) => statusesIn(rule, this.#groups));
     const aggregates = recordsIn(mapIn(json, "aggregationRule")["clusterRoleSelectors"]).map(selectorText);
     if (statuses.length + aggregates.length === 0) return;
     const own = !isNamespaced && isRecord(labels) ? (labels as Role["labels"]) : undefined;
@@ -122,13 +128,14 @@ function matcherOrNone(selector: string): (labels: Readonly<Record<string, strin
 }
 
 /** A rule for single objects is that of an operand, which reports on itself. */
-function statusesIn(rule: Json): readonly string[] {
+function statusesIn(rule: Json, wanted: ReadonlySet<string> | undefined): readonly string[] {
   if (!textsIn(rule["verbs"]).some((verb) => WRITES.has(verb)) || textsIn(rule["resourceNames"]).length > 0) return [];
   const resources = textsIn(rule["resources"]).flatMap((name) => {
     const [resource = "", subresource] = name.split("/");
     return name === "*" || subresource === "status" ? resource : [];
   });
-  return textsIn(rule["apiGroups"]).flatMap((group) => resources.map((resource) => `${group}/${resource}`));
+  const groups = textsIn(rule["apiGroups"]).filter((group) => group === "*" || (wanted?.has(group) ?? true));
+  return groups.flatMap((group) => resources.map((resource) => `${group}/${resource}`));
 }
 
 /** A group has many accounts, so it points to no workload. */
