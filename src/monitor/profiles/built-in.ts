@@ -261,6 +261,7 @@ const hints: readonly Profile[] = [
     resource: "horizontalpodautoscalers",
     reconciled: ["status.conditions", "metadata.annotations[autoscaling.alpha.kubernetes.io/conditions]"],
   },
+  { ...ofManager, controller: "resourcequota", group: "", resource: "resourcequotas" },
   { ...ofManager, controller: "namespace", group: "", resource: "namespaces" },
   {
     controller: "persistentvolumeclaim",

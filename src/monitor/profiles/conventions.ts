@@ -53,6 +53,10 @@ export function isPaused(json: Json, group: string): boolean {
   );
 }
 
+export function hasInactivePauseSwitch(json: Json): boolean {
+  return Object.entries(mapIn(json, "spec")).some(([key, value]) => value === false && isPauseKey(key));
+}
+
 function hasPauseSwitch(map: Json): boolean {
   return Object.keys(map).some((key) => map[key] === true && isPauseKey(key));
 }

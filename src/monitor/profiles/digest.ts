@@ -1,8 +1,9 @@
 import type { KubeObject } from "../../runtime/kube/index.ts";
+import type { DatedRefusal } from "./refusal.ts";
 import type { WorkloadFacts } from "./workload-facts.ts";
 import type { LatestWrites } from "./writes.ts";
 
-/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, a timeout, a kind, and the ServiceAccount and selector of a workload. Times are wall time in milliseconds. */
+/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, durations, a kind, the names of fields, and the ServiceAccount and selector of a workload. Times are wall time in milliseconds. */
 export interface Digest extends KubeObject, LatestWrites {
   /** The controller that the object names, if its profile has `controllerFrom`, or the garbage collector. */
   readonly controller: string | undefined;
@@ -36,6 +37,29 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly downSince?: number | undefined;
   /** Only for the types that run controllers. */
   readonly workload?: WorkloadFacts | undefined;
+  /** The API server has refused a request of its controller, as a condition says. */
+  readonly refusal?: DatedRefusal;
+  readonly lastRun?: LastRun;
+  readonly copies?: Copies;
+  /** Its conditions have its generation, but `status.observedGeneration` is behind. */
+  readonly isUnfinished?: boolean;
+  /** It has never been reconciled, and may have been paused until its last change. */
+  readonly mayBeResumed?: boolean;
+}
+
+/** A time in the status that the controller should renew. */
+export interface LastRun {
+  readonly field: string;
+  readonly at: number;
+  readonly intervalMs: number;
+  /** The interval is the lifetime of what was renewed. */
+  readonly isLifetime: boolean;
+}
+
+/** The fields that have the same name in the spec and in the status. */
+export interface Copies {
+  readonly equal?: readonly string[];
+  readonly differing?: readonly string[];
 }
 
 /** The next run of a schedule, or the next retry. */

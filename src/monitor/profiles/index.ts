@@ -1,5 +1,13 @@
 // profiles/: how the objects of a type show that their controller has answered.
 // Start with profile.ts, then digest.ts and rules/rule.ts.
+export {
+  type DatedRefusal,
+  type FailedWebhook,
+  type Forbidden,
+  type NotServed,
+  type Refusal,
+  refusalIn,
+} from "./refusal.ts";
 export { rules } from "./rules/order.ts";
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
 export { domainOf, isOfKubernetes, mapIn } from "./conventions.ts";

@@ -34,6 +34,7 @@ import {
 } from "./conventions.ts";
 import { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
+import { rareFieldsIn } from "./rare-fields.ts";
 import { workloadFactsIn } from "./workload-facts.ts";
 import { latestRequestAt, type LatestWrites, latestWrites } from "./writes.ts";
 
@@ -59,7 +60,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
     const writes = latestWrites(metadata["managedFields"]);
     const { wanted, handled, isReconciled } = acknowledgement(json, writes);
     const retries = timesAt(retryAt, json);
-    const state = stateOf(json, retries.length > 0);
+    const state = stateOf(json, retries.length > 0, isReconciled);
     const scheduled = state === "active" ? runOf(json, writes) : undefined;
     const retry =
       retries.length > 0 && state === "failing"
@@ -69,7 +70,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
     const { work, request, refersTo } = activity(json, writes);
     const counters = progress.map((path) => path(json));
     const wantedPods = replicas(json).find((count) => typeof count === "number");
-    return {
+    const digest: Digest = {
       metadata: keptMetadata(metadata, labels),
       controller: isGarbage ? GARBAGE_COLLECTOR : controller(json).find((name) => typeof name === "string"),
       state,
@@ -94,6 +95,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
       downSince: wantedPods ? downSinceIn(json, writes.statusWrite?.at) : undefined,
       workload: profile.replicas === undefined ? undefined : workloadFactsIn(json),
     };
+    return Object.assign(digest, rareFieldsIn(json, digest, profile, isAssumed(profile)));
   };
 }
 
@@ -102,15 +104,19 @@ export function isAssumed({ acknowledges, handledSpec, reconciled }: Profile): b
   return (acknowledges ?? handledSpec ?? reconciled) === undefined;
 }
 
-function stateReader(profile: Profile, group: string): (json: Json, hasRetry: boolean) => Digest["state"] {
+type StateReader = (json: Json, hasRetry: boolean, isReconciled: boolean) => Digest["state"];
+
+function stateReader(profile: Profile, group: string): StateReader {
   const testOf = (tests: readonly string[] | undefined, convention: (json: Json) => boolean): typeof convention =>
     tests === undefined && isAssumed(profile) ? convention : anyOf(tests);
   const foreign = anyOf(profile.foreign);
   const paused = testOf(profile.paused, (json) => isPaused(json, group));
   const failing = testOf(profile.failing, isFailing);
-  return (json, hasRetry) => {
+  return (json, hasRetry, isReconciled) => {
     if (foreign(json)) return "foreign";
     if (paused(json)) return "paused";
+    // Few controllers touch an object that was created suspended, whatever its profile says about later changes.
+    if (!isReconciled && !isOfKubernetes(group) && isPaused(json, group)) return "paused";
     return hasRetry || failing(json) ? "failing" : "active";
   };
 }

@@ -64,7 +64,7 @@ function stampOf(
 ): readonly [number | undefined, string] {
   const { createdAt, deletedAt, specWrite, otherWrite, wanted } = object;
   if (need === "DeletionWaiting") return [deletedAt, "metadata.deletionTimestamp"];
-  if (need === "NeverReconciled" && !isKnown) return [createdAt, "metadata.creationTimestamp"];
+  if (need === "NeverReconciled" && !isKnown && !object.mayBeResumed) return [createdAt, "metadata.creationTimestamp"];
   // Removing a field leaves no time. Then the spec looks older than the status that acknowledged its previous generation.
   const isOutdated =
     !isLive && !mayWriteFirst && typeof wanted === "number" && (specWrite?.at ?? 0) < (otherWrite?.at ?? 0);

@@ -18,11 +18,28 @@ export interface LatestWrites {
 }
 
 export function latestWrites(managedFields: unknown): LatestWrites {
-  const entries = recordsIn(managedFields);
+  const entries = withoutAdmission(recordsIn(managedFields));
   const otherWrite = latestWrite(entries.filter((entry) => !ownsSpec(entry)));
   const ofStatus = latestWrite(entries.filter(ownsStatus));
   const isSame = ofStatus?.at === otherWrite?.at && ofStatus?.managers === otherWrite?.managers;
-  return { specWrite: latestWrite(entries.filter(ownsSpec)), otherWrite, statusWrite: isSame ? otherWrite : ofStatus };
+  const specWrite = latestSpecWrite(entries.filter(ownsSpec), otherWrite);
+  return { specWrite, otherWrite, statusWrite: isSame ? otherWrite : ofStatus };
+}
+
+/** The API server counts usage in the status of a ResourceQuota, also while its controller has stopped. */
+function withoutAdmission(entries: readonly Json[]): readonly Json[] {
+  const isOfServer = (entry: Json): boolean => entry["manager"] === "kube-apiserver" && ownsStatus(entry);
+  if (!entries.some(isOfServer)) return entries;
+  const others = entries.filter((entry) => !isOfServer(entry));
+  return others.some(ownsStatus) ? others : entries;
+}
+
+/** An entry without a time may be the change that waits, unless a dated one is newer than the controller's last write. */
+function latestSpecWrite(entries: readonly Json[], otherWrite: Write | undefined): Write | undefined {
+  const latest = latestWrite(entries);
+  if (latest?.at !== undefined) return latest;
+  const dated = latestWrite(entries.filter(({ time }) => timeIn(time) !== undefined));
+  return (dated?.at ?? 0) > (otherWrite?.at ?? 0) ? dated : latest;
 }
 
 /** The latest write of anyone who writes no status. A request, such as an annotation, was made by then. */

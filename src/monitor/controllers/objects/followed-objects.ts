@@ -126,6 +126,7 @@ export class FollowedObjects implements DigestObserver {
       const waits = new Waits(
         type,
         this.times.listenerFor(type, () => objects.row, counts),
+        ({ metadata }) => this.workloads.ownedBy(metadata.uid).length > 0,
       );
       const objects: ControllerObjects = { controller, row: controller, waits, loops: new WriteLoops() };
       return objects;

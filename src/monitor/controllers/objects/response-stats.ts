@@ -2,6 +2,7 @@ import { noAnswer } from "../../checks/index.ts";
 import { type Digest, needOf, type ProfiledType } from "../../profiles/index.ts";
 
 const MAX_SAMPLES = 15;
+const MAX_FIELDS = 20;
 /** A later write of the status is a new event, and not the answer to the last change. */
 const MAX_ANSWER_MS = 3_600_000;
 /** For a type that only the conventions describe: while its usual time is unknown, at least, and at most. */
@@ -21,6 +22,8 @@ export class ResponseStats {
   finishesWork = false;
   /** Some object names the time of its next run. */
   hasRuns = false;
+  /** The fields whose status equals their spec in some object. */
+  readonly copiedFields: Set<string> = new Set();
   /** The field manager of the latest write of a status. */
   manager: string | undefined;
   readonly #type: ProfiledType;
@@ -38,6 +41,8 @@ export class ResponseStats {
     this.acknowledgesChanges ||= wanted === handled && wanted !== undefined && wanted !== 1;
     this.finishesWork ||= object.isReconciled && object.work === undefined;
     this.hasRuns ||= run !== undefined;
+    for (const field of object.copies?.equal ?? [])
+      if (this.copiedFields.size < MAX_FIELDS) this.copiedFields.add(field);
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
     if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(timeOfAnswer(object));
@@ -50,7 +55,9 @@ export class ResponseStats {
 
   /** An answer that ends a finding is not a habit: one outage would delay the report of the next. */
   addAnswer(tookMs: number): void {
-    if (this.usualMs === undefined || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
+    // Only the first answer shows how long a controller works before it writes anything.
+    const isFirstWork = this.#answersLast && this.usualMs === undefined;
+    if (isFirstWork || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
   }
 
   #addSample(tookMs: number): void {
@@ -60,6 +67,10 @@ export class ResponseStats {
 
   /** The lower median. For a controller that writes only after its work, the shortest, so that one slow handler excuses no others. Undefined before the first answer. */
   get usualMs(): number | undefined {
+    const [first = 0, second] = this.#samples;
+    // One listed object may show the end of an outage.
+    if (second === undefined && !this.#answersLast && first > GRACE_MS.unknown + noAnswer.thresholds.warningMs)
+      return undefined;
     return this.#samples.toSorted((a, b) => a - b)[this.#answersLast ? 0 : (this.#samples.length - 1) >> 1];
   }
 

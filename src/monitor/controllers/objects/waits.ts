@@ -64,6 +64,7 @@ export class Waits {
   lastStatusAt: number = NEVER;
   readonly stats: ResponseStats;
   readonly #listener: WaitsListener;
+  readonly #ownsWorkload: (object: Digest) => boolean;
   readonly #entries: Map<string, Entry> = new Map();
   /** The time of the newest change that has an answer, and the due time of the newest run. */
   #answeredUpTo: number = NEVER;
@@ -72,7 +73,8 @@ export class Waits {
   #sawUpTo: number = NEVER;
   #usesFinalizer = false;
 
-  constructor(type: ProfiledType, listener: WaitsListener) {
+  constructor(type: ProfiledType, listener: WaitsListener, ownsWorkload: (object: Digest) => boolean) {
+    this.#ownsWorkload = ownsWorkload;
     this.type = type;
     this.stats = new ResponseStats(type);
     this.#listener = listener;
@@ -133,7 +135,7 @@ export class Waits {
     const progress = { answeredUpTo: this.#answeredUpTo, ranUpTo: this.#ranUpTo, sawUpTo: this.#sawUpTo };
     const controller = { type, stats, lastAnswerAt, lastRunAt, hasReconciled: this.hasReconciled, ...progress };
     const entries = this.#entries.values().filter((entry) => mayWait(entry) && !this.isPaused(entry.object));
-    return waitsAmong([...entries], this.size, controller, now);
+    return waitsAmong([...entries], this.size, { ...controller, ownsWorkload: this.#ownsWorkload }, now);
   }
 
   #compare(entry: Entry, old: Digest, need: Need | undefined, observation: Observation): void {

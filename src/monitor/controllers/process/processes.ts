@@ -94,7 +94,7 @@ export class Processes {
 
   /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */
   others(): readonly (Process & { readonly workload: Workload })[] {
-    const held = this.#elections.filter(({ lease, workload }) => workload && lease.spec.holderIdentity);
+    const held = this.#elections.filter((election) => election.lease.spec.holderIdentity || isAbandoned(election));
     return [...Map.groupBy(held, ({ workload }) => workload?.object.metadata.uid).values()].flatMap((elections) => {
       const leases = elections.map(({ lease }) => lease);
       const workload = elections[0]?.workload;
@@ -149,6 +149,15 @@ export class Processes {
 /** False if no process that has been looked for can have stopped. */
 export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads, now: number): boolean {
   return workloads.hasDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now);
+}
+
+/** A rollout may have turned the election off. */
+const ROLLOUT_MS = 15 * 60_000;
+
+/** client-go has released the Lease, which leaves a duration of one second, and the workload has not changed since. */
+function isAbandoned({ lease, workload }: Election): boolean {
+  const changedAt = workload?.object.specWrite?.at ?? Number.POSITIVE_INFINITY;
+  return lease.spec.leaseDurationSeconds === 1 && changedAt < renewedAt(lease) - ROLLOUT_MS;
 }
 
 function stateOfWorkload(workload: Workload | undefined, { lastSeenAt }: Wanted): State {

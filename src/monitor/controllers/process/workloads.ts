@@ -91,6 +91,11 @@ export class Workloads {
     return this.#at(`account ${account}`);
   }
 
+  /** Takes the UID of the owner. */
+  ownedBy(uid: string): readonly Workload[] {
+    return this.#at(`owner ${uid}`);
+  }
+
   inRelease(release: string): readonly Workload[] {
     return this.#at(`release ${release}`);
   }
@@ -122,13 +127,14 @@ export class Workloads {
 
   #keysOf(object: Digest): ReadonlySet<string> {
     const { name, namespace = "" } = object.metadata;
-    const { account, releases = [] } = object.workload ?? {};
+    const { account, owner, releases = [] } = object.workload ?? {};
     const patterns = [...this.#patterns].filter(([, matches]) => matches(object));
     return new Set([
       `name ${name.slice(0, MAX_NAME_START)}`,
       ...endingKeys("name", name),
       ...endingKeys("namespace", namespace),
       ...(account === undefined ? [] : [`account ${namespace}/${account}`]),
+      ...(owner ? [`owner ${owner.uid}`] : []),
       ...releases.map((release) => `release ${release}`),
       ...patterns.map(([pattern]) => `pattern ${pattern}`),
     ]);

@@ -21,19 +21,24 @@ export function waitsAmong(
   // A controller with one worker starts a new object only after the one that it works on.
   const busyUntil = answersAtOnce ? 0 : histories.reduce((until, one) => Math.max(until, workUntil(one, siblings)), 0);
   const context = { ...siblings, graceMs: siblings.stats.graceMs, now, busyUntil };
-  const waits = histories.flatMap((history) => oldestWait(history, context) ?? []);
+  const waits = oldestWaits(histories, context);
   const ignored = waits.filter(({ reason, isOvertaken }) => reason === "NeverReconciled" && isOvertaken);
   // Then a new object without a status may be one of the others.
   const handlesOnlySome = !answersAtOnce && ignored.length > MAX_IGNORED_PART * total;
   return handlesOnlySome ? waits.filter(({ reason }) => reason !== "NeverReconciled") : waits;
 }
 
-/** A new change never makes a wait younger. */
-function oldestWait(history: ObjectHistory, context: RuleContext): Wait | undefined {
-  let oldest: Wait | undefined;
+/** Returns the wait with the earliest deadline of each object, so a new change never makes a wait younger. */
+function oldestWaits(histories: readonly ObjectHistory[], context: RuleContext): readonly Wait[] {
+  const oldest = new Map<ObjectHistory, Wait>();
   for (const rule of rules) {
-    const wait = rule.mayApply(history) ? rule.waitOf(history, context) : undefined;
-    if (wait && (!oldest || wait.sinceMs + wait.graceMs < oldest.sinceMs + oldest.graceMs)) oldest = { ...wait, rule };
+    const candidates = histories.filter((history) => rule.mayApply(history));
+    for (const history of rule.suspectsAmong?.(candidates, context) ?? candidates) {
+      const wait = rule.waitOf(history, context);
+      const known = oldest.get(history);
+      if (wait && (!known || wait.sinceMs + wait.graceMs < known.sinceMs + known.graceMs))
+        oldest.set(history, { ...wait, rule });
+    }
   }
-  return oldest;
+  return histories.flatMap((history) => oldest.get(history) ?? []);
 }

@@ -3,6 +3,10 @@ import { blockedDeletion, unansweredDeletion } from "./deletion.ts";
 import { newObject } from "./new-object.ts";
 import { overdueRun } from "./overdue-run.ts";
 import { overdueWork } from "./overdue-work.ts";
+import { noChildren } from "./no-children.ts";
+import { outdatedCopy } from "./outdated-copy.ts";
+import { staleTime } from "./stale-time.ts";
+import { unfinishedReconcile } from "./unfinished-reconcile.ts";
 import type { Rule } from "./rule.ts";
 import { unansweredChange } from "./unanswered-change.ts";
 import { unhandledRequest } from "./unhandled-request.ts";
@@ -17,4 +21,8 @@ export const rules: readonly Rule[] = [
   overdueWork,
   changeWhileFailing,
   blockedDeletion,
+  unfinishedReconcile,
+  outdatedCopy,
+  staleTime,
+  noChildren,
 ];

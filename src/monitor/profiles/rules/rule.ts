@@ -15,6 +15,8 @@ export interface Rule {
   readonly deadline: string;
   /** A cheap test that is false for nearly all objects of a healthy cluster. */
   mayApply(history: ObjectHistory): boolean;
+  /** For a rule that compares objects: takes those to which it may apply, and keeps those that `waitOf` should look at. */
+  suspectsAmong?(histories: readonly ObjectHistory[], context: RuleContext): readonly ObjectHistory[];
   waitOf(history: ObjectHistory, context: RuleContext): RuleWait | undefined;
   /** A sentence without a full stop. `objects` names the objects, and `since` is the start of the wait. */
   describe(wait: Wait, objects: string, since: string): string;
@@ -65,7 +67,10 @@ export interface Siblings {
     readonly acknowledgesChanges: boolean;
     /** Some object has been reconciled, and is not in progress. */
     readonly finishesWork: boolean;
+    /** The fields whose status equals their spec in some object. */
+    readonly copiedFields: ReadonlySet<string>;
   };
+  readonly ownsWorkload: (object: Digest) => boolean;
   readonly hasReconciled: boolean;
   readonly lastAnswerAt: number;
   readonly lastRunAt: number;

@@ -98,12 +98,13 @@ export class DumpedDigests {
     const all = [...this.#types.values()].filter((dumped) => dumped.namespaces.size > 0 || this.#unread.has(dumped));
     const unread: Unread[] = [];
     const unchecked = [...this.#skipped.values()].filter((one) => one !== undefined);
+    const owners = ownersOfWorkloads(all);
     const types = all.filter((dumped) => {
       const { type, hasStatus, namespaces } = dumped;
       const [what, problem] = [pluralOf(type), this.#unread.get(dumped)];
       if (!type.policy.isRequested) {
         const why = problem ? ({ type: what, reason: "unreadable", message: problem.message } as const) : undefined;
-        const reason = why ?? whyNotByConventions({ ...type, hasStatus });
+        const reason = why ?? whyNotByConventions({ ...type, hasStatus: hasStatus || owners.has(linkKey(type)) });
         if (reason) unchecked.push(reason);
         return reason === undefined;
       }
@@ -158,6 +159,14 @@ export class DumpedDigests {
       return { type, resource: digestResource(type, "all"), ...empty };
     });
   }
+}
+
+/** The objects of these types show an answer even without a status. */
+function ownersOfWorkloads(types: readonly DumpedType[]): ReadonlySet<string | undefined> {
+  const workloads = types.filter(({ type }) => type.profile.replicas !== undefined);
+  return new Set(
+    workloads.flatMap(({ objects }) => [...objects.values()].map(({ object }) => object.workload?.owner?.type)),
+  );
 }
 
 function described(kind: string, object: Parameters<typeof nameOf>[1] | undefined): string {

@@ -5,6 +5,7 @@ import {
   type Profile,
   profiledType,
   type ProfiledType,
+  type Refusal,
   type TypeOrigin,
 } from "../../profiles/index.ts";
 import { type Links, noLinks } from "../links/links.ts";
@@ -182,7 +183,27 @@ function digestIn(json: unknown): Digest {
     if (write !== undefined) check(write, "a write", { managers: "string", at: "time?" });
   }
   if (json["workload"] !== undefined) checkWorkload(json["workload"]);
+  checkRareFields(json);
   return json as unknown as Digest;
+}
+
+const REFUSALS: Readonly<Record<Refusal["cause"], Readonly<Record<string, string>>>> = {
+  forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
+  "webhook-failed": { webhook: "string", service: "string?", problem: "string?" },
+  "type-not-served": { name: "string", group: "string" },
+};
+
+function checkRareFields({ refusal, lastRun, copies }: Json): void {
+  if (lastRun !== undefined) check(lastRun, "the last run", { field: "string", at: "time", intervalMs: "time" });
+  if (copies !== undefined) {
+    check(copies, "the copies", {});
+    for (const key of Object.keys(copies)) listIn(copies, key);
+  }
+  if (refusal === undefined) return;
+  check(refusal, "a refusal", { cause: "string", at: "time?" });
+  const fields = Object.entries(REFUSALS).find(([cause]) => cause === refusal["cause"])?.[1];
+  if (!fields) throw new Error("the cause of a refusal is unknown");
+  check(refusal, "a refusal", fields);
 }
 
 function checkWorkload(json: unknown): void {

@@ -1,0 +1,98 @@
+import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
+import { textOf, timeIn } from "../language/index.ts";
+import { mapIn } from "./conventions.ts";
+import { isErrorType } from "./meanings.ts";
+
+// Reads the API server's own words in a condition, an Event or a line of a log. Keeps only names that are valid, and none of the text.
+
+/** Why the API server has refused a request. */
+export type Refusal = Forbidden | FailedWebhook | NotServed;
+
+export interface Forbidden {
+  readonly cause: "forbidden";
+  /** A ServiceAccount, as NAMESPACE/NAME. */
+  readonly account: string;
+  readonly verb: string;
+  /** May end with a subresource, as in `widgets/status`. */
+  readonly resource: string;
+  readonly group: string;
+  /** Missing for a request for the whole cluster. */
+  readonly namespace?: string;
+}
+
+export interface FailedWebhook {
+  readonly cause: "webhook-failed";
+  readonly webhook: string;
+  /** As NAMESPACE/NAME. */
+  readonly service?: string;
+  readonly problem?: "certificate" | "unreachable";
+}
+
+export interface NotServed {
+  readonly cause: "type-not-served";
+  /** The plural or the kind. */
+  readonly name: string;
+  readonly group: string;
+}
+
+/** `at` is wall time in milliseconds. */
+export type DatedRefusal = Refusal & { readonly at?: number | undefined };
+
+const MAX_SEARCHED = 4_000;
+const NAME = "[a-z0-9][a-z0-9.-]{0,252}";
+
+const FORBIDDEN = new RegExp(
+  `User "system:serviceaccount:(${NAME}):(${NAME})" cannot (get|list|watch|create|update|patch|delete|deletecollection) ` +
+    `resource "(${NAME}(?:/[a-z]{1,30})?)" in API group "(${NAME})?"(?: in the namespace "(${NAME})")?`,
+);
+const WEBHOOK = new RegExp(`failed calling webhook "(${NAME})"|conversion webhook for (${NAME})/`);
+const SERVICE = /https:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63})\.svc\b/;
+const UNREACHABLE =
+  /connection refused|no endpoints available|not found|deadline exceeded|timeout exceeded|no route to host/i;
+const NO_RESOURCE = new RegExp(`could not find the requested resource \\([a-z]+ ([a-z0-9]{1,63})\\.(${NAME})[ )]`);
+const NO_KIND = new RegExp(`no matches for kind "(\\w{1,63})" in (?:version|group) "(${NAME})[/"]`);
+
+export function refusalIn(message: string): Refusal | undefined {
+  // Loggers escape quotes, some of them twice.
+  const text = message.slice(0, MAX_SEARCHED).replaceAll(/\\+(?:"|u0022)/g, '"');
+  return forbiddenIn(text) ?? failedWebhookIn(text) ?? notServedIn(text);
+}
+
+function forbiddenIn(text: string): Forbidden | undefined {
+  const [, accountNamespace, account, verb = "", resource, group = "", namespace] = FORBIDDEN.exec(text) ?? [];
+  // A controller goes on without its Events.
+  if (resource === undefined || (resource === "events" && verb !== "list" && verb !== "watch")) return undefined;
+  const request = { verb, resource, group, ...omitUndefined({ namespace }) };
+  return { cause: "forbidden", account: `${accountNamespace}/${account}`, ...request };
+}
+
+function failedWebhookIn(text: string): FailedWebhook | undefined {
+  const match = WEBHOOK.exec(text);
+  if (!match) return undefined;
+  const rest = text.slice(match.index);
+  const [, name, namespace] = SERVICE.exec(rest) ?? [];
+  const service = name === undefined ? undefined : `${namespace}/${name}`;
+  const webhook = match[1] ?? `conversion.${match[2]}`;
+  return { cause: "webhook-failed", webhook, ...omitUndefined({ service, problem: problemOfWebhook(rest) }) };
+}
+
+function problemOfWebhook(text: string): FailedWebhook["problem"] {
+  if (text.includes("x509: ")) return "certificate";
+  return UNREACHABLE.test(text) ? "unreachable" : undefined;
+}
+
+function notServedIn(text: string): NotServed | undefined {
+  const [, name, group] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? [];
+  return name === undefined || group === undefined ? undefined : { cause: "type-not-served", name, group };
+}
+
+/** The refusal that a condition of an object quotes, if that condition is bad. */
+export function refusalOfConditions(json: Json): DatedRefusal | undefined {
+  for (const { type, status, message, lastTransitionTime } of recordsIn(mapIn(json, "status")["conditions"])) {
+    if (typeof message !== "string" || (status === "True" && !isErrorType(textOf(type) ?? ""))) continue;
+    const refusal = refusalIn(message);
+    // The copy does not keep the message in memory.
+    if (refusal) return structuredClone({ ...refusal, at: timeIn(lastTransitionTime) });
+  }
+  return undefined;
+}

@@ -1,0 +1,26 @@
+import { needOf } from "../starts.ts";
+import { answerable, type Rule } from "./rule.ts";
+
+const GRACE_MS = 15 * 60_000;
+const MIN_OWNERS = 2;
+
+export const noChildren: Rule = {
+  name: "no-children",
+  evidence: "no object of its type has a status, most own a Deployment, StatefulSet or DaemonSet, and it owns none",
+  healthyCase: "a newer object owns one, so this one may need none",
+  deadline: "after 15 minutes",
+  mayApply: ({ object, changes }) => changes.length > 0 && needOf(object) === "NeverReconciled",
+  suspectsAmong(histories, { hasReconciled, type, ownsWorkload }) {
+    if (hasReconciled || !type.isAssumed) return [];
+    const owners = histories.filter(({ object }) => ownsWorkload(object));
+    const newestAt = owners.reduce((at, { object }) => Math.max(at, object.createdAt ?? 0), 0);
+    const newer = histories.filter(({ object }) => (object.createdAt ?? 0) > newestAt);
+    const older = histories.length - newer.length;
+    return owners.length >= MIN_OWNERS && owners.length > older / 2 ? newer : [];
+  },
+  waitOf({ object, changes: [creation] }, context) {
+    if (!creation) return undefined;
+    return { ...answerable(object, "NeverReconciled", creation, context), graceMs: GRACE_MS, detail: "no workload" };
+  },
+  describe: (_, objects, since) => `No workload was created for ${objects} since ${since}, although older ones own one`,
+};

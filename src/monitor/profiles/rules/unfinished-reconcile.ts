@@ -1,0 +1,32 @@
+import { type Json } from "../../../runtime/base/index.ts";
+import { mapIn } from "../conventions.ts";
+import { workUntil } from "./overdue-work.ts";
+import { answerable, type Rule, startAt } from "./rule.ts";
+
+const GRACE_MS = 8 * 60_000;
+
+export const unfinishedReconcile: Rule = {
+  name: "unfinished-reconcile",
+  evidence: "its conditions have the new generation, but `status.observedGeneration` stays behind",
+  healthyCase: "a condition says that it fails or is in progress",
+  deadline: "after 8 minutes",
+  mayApply: ({ object }) => object.isUnfinished === true && object.deletedAt === undefined,
+  waitOf(history, context) {
+    const { object } = history;
+    if (object.specWrite?.at === undefined) return undefined;
+    const start = startAt(object.specWrite.at, 0, "metadata.managedFields");
+    const wait = answerable(object, "ChangeNotAcknowledged", start, context);
+    const graceMs = Math.max(GRACE_MS, workUntil(history, context) - start.sinceMs);
+    // The conditions show that the controller runs.
+    return { ...wait, graceMs, detail: "status.observedGeneration", isHeld: true };
+  },
+  describe: (_, objects, since) => `The reconcile of the change of ${objects} has not succeeded since ${since}`,
+};
+
+/** Many controllers set `status.observedGeneration` only at the end of a reconcile without an error. `handled` is that of the conditions. */
+export function isUnfinishedIn(json: Json, handled: unknown): boolean {
+  const { generation } = mapIn(json, "metadata");
+  const { observedGeneration } = mapIn(json, "status");
+  if (typeof observedGeneration !== "number" || typeof generation !== "number") return false;
+  return handled === generation && observedGeneration > 0 && observedGeneration < generation;
+}
