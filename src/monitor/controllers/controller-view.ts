@@ -15,7 +15,7 @@ import { isTested, missingAcknowledgement } from "./problems/severity.ts";
 import type { QueryContext, Row, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
 import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
-import type { Loop } from "./objects/write-loops.ts";
+import type { Loop } from "./followed/write-loops.ts";
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;

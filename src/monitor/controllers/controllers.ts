@@ -20,7 +20,7 @@ import { jobControllerViews } from "./job-controllers.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
 import { rowsOf } from "./rows.ts";
 import type { QueryContext } from "./row.ts";
-import { FollowedObjects } from "./objects/followed-objects.ts";
+import { FollowedObjects } from "./followed/followed-objects.ts";
 
 export interface ControllersOptions {
   readonly thresholds?: ThresholdRules | undefined;

@@ -2,8 +2,8 @@ import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, Details, Links, ScrapedProcess } from "../sources/index.ts";
 import type { Process, Processes } from "./process/processes.ts";
-import type { Waits } from "./objects/waits.ts";
-import type { WriteLoops } from "./objects/write-loops.ts";
+import type { Waits } from "./followed/waits.ts";
+import type { WriteLoops } from "./followed/write-loops.ts";
 
 /** The objects of one type that one controller is responsible for. */
 export interface ControllerObjects {

@@ -3,7 +3,7 @@ import { ageSeconds, rfc3339 } from "../findings/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
 import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
-import type { Loop } from "./objects/write-loops.ts";
+import type { Loop } from "./followed/write-loops.ts";
 import type { Process } from "./process/processes.ts";
 
 /** An older answer says nothing about now. */

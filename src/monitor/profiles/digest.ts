@@ -1,6 +1,5 @@
 import type { KubeObject } from "../../runtime/kube/index.ts";
 import type { DatedRefusal } from "./refusal.ts";
-import type { WorkloadFacts } from "./workload-facts.ts";
 import type { LatestWrites } from "./writes.ts";
 
 /** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, durations, a kind, the names of fields, and the ServiceAccount and selector of a workload. Times are wall time in milliseconds. */
@@ -45,6 +44,18 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly isUnfinished?: boolean;
   /** It has never been reconciled, and may have been paused until its last change. */
   readonly mayBeResumed?: boolean;
+}
+
+/** The facts that link a Deployment, StatefulSet or DaemonSet to the types that it answers. */
+export interface WorkloadFacts {
+  /** The name of the ServiceAccount of its pods. */
+  readonly account: string;
+  /** The label selector of its pods. */
+  readonly selector?: string;
+  /** `type` is GROUP/KIND. */
+  readonly owner?: { readonly type: string; readonly uid: string };
+  readonly releases?: readonly string[];
+  readonly isStalewatch?: boolean;
 }
 
 /** A time in the status that the controller should renew. */

@@ -1,6 +1,6 @@
 import { wordSet, wordsIn } from "../language/index.ts";
 
-// What the names of keys, conditions and phases mean. Only whole words count.
+// The meaning of the names of keys, conditions and phases. Only whole words count.
 
 const PAUSE = wordSet("pause paused suspend suspended unmanaged");
 const RECONCILE = wordSet("reconcile reconciles reconciling reconciliation reconciler");

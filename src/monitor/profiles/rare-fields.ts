@@ -1,11 +1,12 @@
-import { type Json, omitUndefined } from "../../runtime/base/index.ts";
-import { hasInactivePauseSwitch, isOfKubernetes } from "./conventions.ts";
+import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
+import { textOf, timeIn } from "../language/index.ts";
+import { hasInactivePauseSwitch, isOfKubernetes, mapIn } from "./conventions.ts";
+import { copiesIn } from "./copies.ts";
 import type { Digest } from "./digest.ts";
+import { lastRunIn } from "./last-run.ts";
+import { isErrorType } from "./meanings.ts";
 import type { Profile } from "./profile.ts";
-import { refusalOfConditions } from "./refusal.ts";
-import { copiesIn } from "./rules/outdated-copy.ts";
-import { lastRunIn } from "./rules/stale-time.ts";
-import { isUnfinishedIn } from "./rules/unfinished-reconcile.ts";
+import { type DatedRefusal, refusalIn } from "./refusal.ts";
 
 type RareFields = Pick<Digest, "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed">;
 
@@ -22,4 +23,23 @@ export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isA
     isUnfinished: (isActive && isUnfinishedIn(json, handled)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
   });
+}
+
+/** The refusal that a condition of an object quotes, if that condition is bad. */
+function refusalOfConditions(json: Json): DatedRefusal | undefined {
+  for (const { type, status, message, lastTransitionTime } of recordsIn(mapIn(json, "status")["conditions"])) {
+    if (typeof message !== "string" || (status === "True" && !isErrorType(textOf(type) ?? ""))) continue;
+    const refusal = refusalIn(message);
+    // The copy does not keep the message in memory.
+    if (refusal) return structuredClone({ ...refusal, at: timeIn(lastTransitionTime) });
+  }
+  return undefined;
+}
+
+/** Many controllers set `status.observedGeneration` only at the end of a reconcile without an error. `handled` is that of the conditions. */
+function isUnfinishedIn(json: Json, handled: unknown): boolean {
+  const { generation } = mapIn(json, "metadata");
+  const { observedGeneration } = mapIn(json, "status");
+  if (typeof observedGeneration !== "number" || typeof generation !== "number") return false;
+  return handled === generation && observedGeneration > 0 && observedGeneration < generation;
 }

@@ -1,7 +1,4 @@
-import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
-import { textOf, timeIn } from "../language/index.ts";
-import { mapIn } from "./conventions.ts";
-import { isErrorType } from "./meanings.ts";
+import { omitUndefined } from "../../runtime/base/index.ts";
 
 // Reads the API server's own words in a condition, an Event or a line of a log. Keeps only names that are valid, and none of the text.
 
@@ -60,7 +57,7 @@ export function refusalIn(message: string): Refusal | undefined {
 
 function forbiddenIn(text: string): Forbidden | undefined {
   const [, accountNamespace, account, verb = "", resource, group = "", namespace] = FORBIDDEN.exec(text) ?? [];
-  // A controller goes on without its Events.
+  // A controller works without its Events.
   if (resource === undefined || (resource === "events" && verb !== "list" && verb !== "watch")) return undefined;
   const request = { verb, resource, group, ...omitUndefined({ namespace }) };
   return { cause: "forbidden", account: `${accountNamespace}/${account}`, ...request };
@@ -84,15 +81,4 @@ function problemOfWebhook(text: string): FailedWebhook["problem"] {
 function notServedIn(text: string): NotServed | undefined {
   const [, name, group] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? [];
   return name === undefined || group === undefined ? undefined : { cause: "type-not-served", name, group };
-}
-
-/** The refusal that a condition of an object quotes, if that condition is bad. */
-export function refusalOfConditions(json: Json): DatedRefusal | undefined {
-  for (const { type, status, message, lastTransitionTime } of recordsIn(mapIn(json, "status")["conditions"])) {
-    if (typeof message !== "string" || (status === "True" && !isErrorType(textOf(type) ?? ""))) continue;
-    const refusal = refusalIn(message);
-    // The copy does not keep the message in memory.
-    if (refusal) return structuredClone({ ...refusal, at: timeIn(lastTransitionTime) });
-  }
-  return undefined;
 }

@@ -2,18 +2,7 @@ import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts
 import { groupVersionOf } from "../../runtime/kube/index.ts";
 import { textOf } from "../language/index.ts";
 import { mapIn } from "./conventions.ts";
-
-/** What links a Deployment, StatefulSet or DaemonSet to the types that it answers. */
-export interface WorkloadFacts {
-  /** The name of the ServiceAccount of its pods. */
-  readonly account: string;
-  /** The label selector of its pods. */
-  readonly selector?: string;
-  /** `type` is GROUP/KIND. */
-  readonly owner?: { readonly type: string; readonly uid: string };
-  readonly releases?: readonly string[];
-  readonly isStalewatch?: boolean;
-}
+import type { WorkloadFacts } from "./digest.ts";
 
 export function workloadFactsIn(json: Json): WorkloadFacts {
   const metadata = mapIn(json, "metadata");

@@ -4,7 +4,7 @@ import type { Patch } from "../kube/index.ts";
 /** The limit of the API server. */
 const MAX_BYTES = 128;
 
-export function isFieldManager(name: unknown): name is string {
+function isFieldManager(name: unknown): name is string {
   return typeof name === "string" && /^(?:[^\p{C}\p{Z}]| )+$/u.test(name) && Buffer.byteLength(name) <= MAX_BYTES;
 }
 

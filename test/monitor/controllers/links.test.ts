@@ -92,11 +92,11 @@ describe("two workloads with one account", () => {
   });
 });
 
-describe("without roles", () => {
-  const release = (name: string): object => ({
-    annotations: { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": "ops" },
-  });
+const release = (name: string): object => ({
+  annotations: { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": "ops" },
+});
 
+describe("without roles", () => {
   it.each([
     ["first", "alpha"],
     ["second", UNKNOWN],
@@ -143,11 +143,11 @@ describe("without roles", () => {
   });
 });
 
-describe("a workload that may write the status", () => {
-  const ownedBy = (kind: string): object => ({
-    ownerReferences: [{ apiVersion: "example.com/v1", kind, name: "a", uid: "Widget-a", controller: true }],
-  });
+const ownedBy = (kind: string): object => ({
+  ownerReferences: [{ apiVersion: "example.com/v1", kind, name: "a", uid: "Widget-a", controller: true }],
+});
 
+describe("a workload that may write the status", () => {
   it.each<[string, object, string]>([
     ["a Widget owns it", ownedBy("Widget"), UNKNOWN],
     ["another type owns it", ownedBy("Installation"), "alpha"],

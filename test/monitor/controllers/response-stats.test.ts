@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ResponseStats } from "../../../src/monitor/controllers/objects/response-stats.ts";
+import { ResponseStats } from "../../../src/monitor/controllers/followed/response-stats.ts";
 import { POLICIES } from "../../../src/monitor/profiles/policy.ts";
 import type { ProfiledType } from "../../../src/monitor/profiles/index.ts";
 

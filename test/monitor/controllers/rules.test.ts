@@ -8,6 +8,7 @@ import {
   changed,
   condition,
   deleted,
+  deployment,
   READY,
   type Shape,
   widget,
@@ -19,6 +20,8 @@ interface Case {
   readonly waits: Shape;
   readonly healthy: Shape;
   readonly message: RegExp;
+  /** The other objects of the type. Defaults to two that are ready. */
+  readonly siblings?: readonly object[];
 }
 
 const requested = { metadata: { annotations: { "reconcile.example.com/requestedAt": "now" } }, changed: "20m" };
@@ -27,6 +30,28 @@ const working = (since: string): Shape => ({
   written: since,
   status: { ...READY, conditions: [condition("Reconciling", "True", since, "Progressing")] },
 });
+
+const unfinished = (status: string): Shape => ({
+  ...changed("40m"),
+  written: "40m",
+  status: { observedGeneration: 1, conditions: [{ ...condition("Ready", status), observedGeneration: 2 }] },
+});
+const versions = (wanted: string, has: string): Shape => ({ spec: { version: wanted }, status: { version: has } });
+const polled = (since: string): Shape => ({
+  spec: { interval: "5m" },
+  written: since,
+  status: { lastPollTime: ago(since) },
+});
+const owned = (name: string): object =>
+  deployment(`web-${name}`, {
+    namespace: "shop",
+    metadata: {
+      ownerReferences: [
+        { apiVersion: "example.com/v1", kind: "Widget", name, uid: `Widget-${name}`, controller: true },
+      ],
+    },
+  });
+const others = (shape: Shape): object[] => [widget("b", shape), widget("c", shape)];
 
 const CASES: Readonly<Record<string, Case>> = {
   "unanswered-change": {
@@ -65,21 +90,45 @@ const CASES: Readonly<Record<string, Case>> = {
     healthy: { ...changed("2h"), written: "2h", status: failing },
     message: /^No answer to the change of the failing Widget shop\/a/,
   },
+  "unfinished-reconcile": {
+    waits: unfinished("True"),
+    healthy: unfinished("False"),
+    message: /^The reconcile of the change of Widget shop\/a has not succeeded/,
+  },
+  "outdated-copy": {
+    waits: { ...changed("1h"), ...versions("2.0", "1.0") },
+    healthy: { ...changed("1h"), ...versions("2.0", "2.0.3") },
+    siblings: others(versions("1.0", "1.0")),
+    message: /^The status.version of Widget shop\/a has differed from the spec/,
+  },
+  "stale-time": {
+    waits: polled("2h"),
+    healthy: polled("12m"),
+    siblings: others(polled("2m")),
+    message: /^A new status.lastPollTime of Widget shop\/a has been due/,
+  },
+  "no-children": {
+    waits: { created: "1h", status: undefined },
+    healthy: { created: "100h", status: undefined },
+    siblings: [...others({ status: undefined }), owned("b"), owned("c")],
+    message: /^No workload was created for Widget shop\/a/,
+  },
 };
 
-async function warningAbout(shape: Shape): Promise<string | undefined> {
-  const { controllers } = await answerOf([widget("a", shape), widget("b"), widget("c"), ...widgetOperator()]);
+async function warningAbout(shape: Shape, siblings: readonly object[] = others({})): Promise<string | undefined> {
+  const { controllers } = await answerOf([widget("a", shape), ...siblings, ...widgetOperator()]);
   const row = controllers.find(({ resources }) => resources.includes(WIDGETS));
   return row?.status === "warning" ? row.why : undefined;
 }
 
 describe.each(rules.map(({ name }) => name))("the rule %s", (name) => {
   it("reports an object that waits", async () => {
-    const { waits, message } = CASES[name] as Case;
-    expect(await warningAbout(waits)).toMatch(message);
+    const { waits, message, siblings } = CASES[name] as Case;
+    expect(await warningAbout(waits, siblings)).toMatch(message);
   });
 
   it("is quiet about its healthy case", async () => {
-    expect(await warningAbout((CASES[name] as Case).healthy)).toBeUndefined();
+    const { healthy, siblings } = CASES[name] as Case;
+    expect(await warningAbout(healthy, siblings)).toBeUndefined();
   });
 });

@@ -161,12 +161,7 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
   });
 
   test("names the Deployment of a controller in CrashLoopBackOff, and never itself", async () => {
-    const row = async (): Promise<Json | undefined> => {
-      const rows: Json[] = JSON.parse(await askSidecar("controllers", "-o", "json")).controllers;
-      expect(rows.flatMap(({ name, workload }) => [name, workload?.name])).not.toContain("stalewatch");
-      return rows.find(({ resources }) => resources.includes("backups.example.com"));
-    };
-    await expect.poll(row, { timeout: PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
+    await expect.poll(rowOfBackups, { timeout: PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
       name: "backup-controller",
       workload: { kind: "Deployment", namespace: "backup-controller", name: "backup-controller", isGuess: false },
       evidence: expect.arrayContaining([expect.stringContaining("This is its program: it may write")]),
@@ -180,6 +175,12 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"/i);
   });
 });
+
+async function rowOfBackups(): Promise<Json | undefined> {
+  const rows: Json[] = JSON.parse(await askSidecar("controllers", "-o", "json")).controllers;
+  expect(rows.flatMap(({ name, workload }) => [name, workload?.name])).not.toContain("stalewatch");
+  return rows.find(({ resources }) => resources.includes("backups.example.com"));
+}
 
 /** The files that the Dockerfile of the example puts into its image. */
 function copyController(root: string): void {

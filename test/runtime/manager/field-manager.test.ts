@@ -11,6 +11,11 @@ const applying = (data: object) =>
 type Write = (write: ReconcileContext["write"]) => Promise<unknown>;
 
 /** Release 0.2.0 has applied two keys with a raw patch. Returns the object after one write of the controller `maps`. */
+interface Stored {
+  readonly data: object;
+  readonly metadata: { readonly managedFields: readonly { readonly manager: string }[] };
+}
+
 async function afterWrite(write: Write, options: Partial<ManagerOptions> = {}) {
   await using cluster = await EmbeddedCluster.start();
   const client = new KubeClient({ transport: cluster.transport() });
@@ -27,8 +32,8 @@ async function afterWrite(write: Write, options: Partial<ManagerOptions> = {}) {
   void manager.run(new AbortController());
   await cluster.settle();
   await writing;
-  const { data, metadata } = cluster.objects.get(configMaps, REF) as any;
-  return { data, managers: metadata.managedFields.map(({ manager: name }: { manager: string }) => name).toSorted() };
+  const { data, metadata } = cluster.objects.get(configMaps, REF) as unknown as Stored;
+  return { data, managers: metadata.managedFields.map(({ manager: name }) => name).toSorted() };
 }
 
 const patch: Write = (write) => write.patch(configMaps, REF, { type: "merge", body: { data: { kept: "new" } } });

@@ -106,7 +106,7 @@ describe("the guard reads", () => {
     await finished.machine.start();
     expect(finished.rig.takeRequests()).toEqual([
       GET_LEASE,
-      "PATCH /apis/infrastructure.cluster.x-k8s.io/v1alpha1/namespaces/shop/terraformmachines/m/status?fieldManager=stalewatch",
+      "PATCH /apis/infrastructure.cluster.x-k8s.io/v1alpha1/namespaces/shop/terraformmachines/m/status?fieldManager=machines",
     ]);
   });
 

@@ -2,7 +2,7 @@ import { type Env, getOrCreate, type SpanContext } from "../../../runtime/base/i
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, PRECISION_MS, type ProfiledType } from "../../profiles/index.ts";
 import { responseSeconds, runLatenessSeconds } from "../metrics.ts";
-import type { Change, WaitsListener } from "../objects/waits.ts";
+import type { Change, WaitsListener } from "../followed/waits.ts";
 import { type CommitBounds, commitBoundsOf } from "./commit-bounds.ts";
 import { DelayAccount, type DelayBounds } from "./delay-account.ts";
 

@@ -2,7 +2,7 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { writeLoop } from "../../checks/index.ts";
 import { rfc3339, type Severity } from "../../findings/index.ts";
 import type { ProfiledType } from "../../profiles/index.ts";
-import type { Loop } from "../objects/write-loops.ts";
+import type { Loop } from "../followed/write-loops.ts";
 import { nameOf, type Problem, stepFor } from "./problem.ts";
 
 export function loopProblem(

@@ -1,14 +1,14 @@
 import { changeWhileFailing } from "./change-while-failing.ts";
 import { blockedDeletion, unansweredDeletion } from "./deletion.ts";
 import { newObject } from "./new-object.ts";
-import { overdueRun } from "./overdue-run.ts";
-import { overdueWork } from "./overdue-work.ts";
 import { noChildren } from "./no-children.ts";
 import { outdatedCopy } from "./outdated-copy.ts";
-import { staleTime } from "./stale-time.ts";
-import { unfinishedReconcile } from "./unfinished-reconcile.ts";
+import { overdueRun } from "./overdue-run.ts";
+import { overdueWork } from "./overdue-work.ts";
 import type { Rule } from "./rule.ts";
+import { staleTime } from "./stale-time.ts";
 import { unansweredChange } from "./unanswered-change.ts";
+import { unfinishedReconcile } from "./unfinished-reconcile.ts";
 import { unhandledRequest } from "./unhandled-request.ts";
 
 /** The wait with the earliest deadline counts, and of equal ones the first. */

@@ -2,7 +2,7 @@ import type { Digest } from "../digest.ts";
 import type { ProfiledType } from "../profiled-type.ts";
 import { FIRST_SEEN, isSeen, type Need, PRECISION_MS, type Start } from "../starts.ts";
 
-// What a rule knows and returns. Times are wall time in milliseconds.
+// The input and the result of a rule. Times are wall time in milliseconds.
 
 /** One way in which an object can wait for its controller. */
 export interface Rule {

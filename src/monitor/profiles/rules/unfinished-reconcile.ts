@@ -1,5 +1,3 @@
-import { type Json } from "../../../runtime/base/index.ts";
-import { mapIn } from "../conventions.ts";
 import { workUntil } from "./overdue-work.ts";
 import { answerable, type Rule, startAt } from "./rule.ts";
 
@@ -22,11 +20,3 @@ export const unfinishedReconcile: Rule = {
   },
   describe: (_, objects, since) => `The reconcile of the change of ${objects} has not succeeded since ${since}`,
 };
-
-/** Many controllers set `status.observedGeneration` only at the end of a reconcile without an error. `handled` is that of the conditions. */
-export function isUnfinishedIn(json: Json, handled: unknown): boolean {
-  const { generation } = mapIn(json, "metadata");
-  const { observedGeneration } = mapIn(json, "status");
-  if (typeof observedGeneration !== "number" || typeof generation !== "number") return false;
-  return handled === generation && observedGeneration > 0 && observedGeneration < generation;
-}

@@ -65,11 +65,14 @@ export class DumpedDigests {
     this.#profiles = profiles;
   }
 
-  add({ file, isEvent, isDeleted }: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
-    if (!isDeleted) this.#roles.add(kind, json);
+  add(origin: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
+    if (!origin.isDeleted) this.#roles.add(kind, json);
     if (kind.kind === "CustomResourceDefinition") this.#addDefinition(json);
     const dumped = this.#typeOf(kind, json);
-    if (!dumped) return undefined;
+    return dumped && this.#addTo(dumped, origin, json);
+  }
+
+  #addTo(dumped: DumpedType, { file, isEvent, isDeleted }: Origin, json: Json): ObjectProblem | undefined {
     const { type, objects, known } = dumped;
     const result = this.#decoder.read(dumped.resource, json);
     if ("why" in result) {

@@ -1,7 +1,7 @@
 import { pause } from "../../../runtime/base/index.ts";
 import {
   type Discovery,
-  KubeClient,
+  type KubeClient,
   parseLabelSelector,
   resourceName,
   type ServedTypes,

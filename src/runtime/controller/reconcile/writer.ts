@@ -27,6 +27,7 @@ import type { DeletionStage } from "../consistency/own-writes.ts";
 import { defaultFieldManager } from "../field-manager.ts";
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
+import type { ForeignWrite } from "./foreign-write.ts";
 import { Revisions, type Sent, writtenKey } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
@@ -42,16 +43,6 @@ export interface RecordingWriterOptions<T extends KubeObject> {
   readonly gate: Pick<ConsistencyGate, "wrote" | "deleted" | "lostResponse">;
   /** Undefined if tracing is off. */
   readonly writeSpans: WriteSpans | undefined;
-}
-
-/** A write that another client than the library's sends. */
-export interface ForeignWrite {
-  readonly verb: "create" | "update" | "patch" | "delete" | "deletecollection";
-  readonly resource: Resource;
-  readonly ref: Partial<ObjectRef>;
-  /** The JSON of the request, if it is known. */
-  readonly body?: unknown;
-  readonly subresource?: "status";
 }
 
 /** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
