@@ -143,3 +143,26 @@ for name in kustomize-controller source-controller; do
     with_crds "$name" flux "github.com/fluxcd/$name" config/crd/bases "${shared[@]}"
 done
 provide kueue "$(cat "$tools"/kueue/go.{mod,sum} | sha256sum | cut -c1-64)" with_crds kueue kueue sigs.k8s.io/kueue/cmd/kueue config/components/crd/bases
+
+# operator NAME PACKAGE FOLDER: builds a program with the dependencies of tools/operators, and keeps this folder of its own module.
+operator() {
+  cd "$tools/operators"
+  go build -gcflags='all=-N -l -dwarf=false' -gcflags=std=-dwarf=false "${shared[@]}" -ldflags="-s -w" -o "$work/$1" "$2"
+  rm -rf "$bin/$1.manifests"
+  cp -r --no-preserve=mode "$(go list -f '{{.Module.Dir}}' "$2")/$3" "$bin/$1.manifests"
+  mv "$work/$1" "$bin/$1"
+  cd "$OLDPWD"
+}
+operators="$(cat "$tools"/operators/go.{mod,sum} | sha256sum | cut -c1-64)"
+provide sealed-secrets "$operators" operator sealed-secrets github.com/bitnami/sealed-secrets/cmd/controller helm/sealed-secrets
+provide cluster-api "$operators" operator cluster-api sigs.k8s.io/cluster-api/core core/config
+provide traefik traefik=3.7.1 from_conda_forge traefik traefik=3.7.1
+
+# gateway_crds MODULE@VERSION: keeps the standard CRDs of the Gateway API.
+gateway_crds() {
+  (cd "$work" && go mod download "$1")
+  rm -rf "$bin/gateway-crds"
+  cp -r --no-preserve=mode "$(go env GOMODCACHE)/$1/config/crd/standard" "$bin/gateway-crds"
+}
+gateway=sigs.k8s.io/gateway-api@v1.5.1
+provide gateway-crds "$gateway" gateway_crds "$gateway"
