@@ -1,0 +1,106 @@
+import { kubectl } from "../../real/chart/tools.ts";
+import type { Json, Rule } from "../../real/harness/index.ts";
+import { apply, base64, whenEstablished } from "./manifests.ts";
+import type { Installation, Operator, Permission } from "./operator.ts";
+import type { Workload } from "./workload.ts";
+
+const ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
+
+export interface Fault {
+  /** The symptom can follow some seconds later. */
+  cause(): Promise<void>;
+  /** Resolves when the pod is ready. It also works after another cure. */
+  repair(): Promise<void>;
+}
+
+export type FaultOf = (operator: Operator, installation: Installation) => Fault;
+
+export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
+  const { role, verb } = neededPermission;
+  const rules: Rule[] = named(workload.manifestsOf("ClusterRole"), role)["rules"];
+  const path = `${ROLES}/${role}`;
+  return {
+    async cause() {
+      await workload.node.raw.patch(path, { rules: rules.flatMap((rule) => without(rule, neededPermission)) });
+      if (verb === "list") await workload.restart(); // an open watch keeps working
+    },
+    async repair() {
+      await workload.node.raw.patch(path, { rules });
+      await workload.whenReady();
+    },
+  };
+};
+
+export const lostCrd: FaultOf = ({ watchedCrd, types }, installation) => {
+  const { workload } = installation;
+  return {
+    async cause() {
+      await kubectl(workload.node, "delete", "crd", watchedCrd);
+      await workload.restart(); // a cache that has synced once stays usable
+    },
+    async repair() {
+      await apply(workload.node, [named(workload.manifestsOf("CustomResourceDefinition"), watchedCrd)]);
+      await whenEstablished(workload.node, watchedCrd);
+      if (types.includes(watchedCrd)) await installation.createObjects();
+      await replacePod(workload); // the kubelet waits up to five minutes after a crash
+    },
+  };
+};
+
+export const outOfMemory: FaultOf = ({ tooLittleMemory }, { workload }) => ({
+  cause: () => workload.set("resources", `--limits=memory=${tooLittleMemory}`),
+  async repair() {
+    await workload.set("resources", "--limits=memory=1Gi");
+    await workload.whenRolledOut();
+  },
+});
+
+export const badImage: FaultOf = (_, { workload }) => ({
+  cause: () => workload.set("image", `*=${workload.image}-missing`),
+  async repair() {
+    await workload.set("image", `*=${workload.image}`);
+    await workload.whenRolledOut();
+  },
+});
+
+export const frozenWatches: FaultOf = (_, { workload }) => ({
+  cause: () => workload.freezeWatches(),
+  repair: () => replacePod(workload),
+});
+
+/** Only for an operator with admission webhooks. */
+export const wrongWebhookCa: FaultOf = (_, { workload }) => {
+  const { node } = workload;
+  const kinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
+  const configurations = kinds.flatMap((kind) => workload.manifestsOf(kind));
+  return {
+    async cause() {
+      const wrong = structuredClone(configurations);
+      for (const { clientConfig } of wrong.flatMap(({ webhooks }) => webhooks)) {
+        clientConfig.caBundle = base64(node.authority.ca.cert);
+      }
+      await apply(node, wrong);
+    },
+    repair: () => apply(node, configurations),
+  };
+};
+
+async function replacePod(workload: Workload): Promise<void> {
+  await workload.restart();
+  await workload.whenReady();
+}
+
+function named(manifests: readonly Json[], name: string): Json {
+  const found = manifests.find(({ metadata }) => metadata.name === name);
+  if (!found) throw new Error(`no manifest is named ${name}`);
+  return found;
+}
+
+/** Returns rules that grant all that this one does, except the permission. */
+function without(rule: Rule, { group, resource, verb }: Permission): Rule[] {
+  const { apiGroups = [], resources = [], verbs } = rule;
+  if (!apiGroups.includes(group) || !resources.includes(resource)) return [rule];
+  const reduced = { ...rule, resources: [resource], verbs: verbs.filter((other) => other !== verb) };
+  const others = resources.filter((other) => other !== resource);
+  return others.length > 0 ? [{ ...rule, resources: others }, reduced] : [reduced];
+}

@@ -1,0 +1,52 @@
+import type { Json } from "../../real/harness/index.ts";
+import type { RealNode } from "../../real/harness/node/index.ts";
+import type { Workload } from "./workload.ts";
+
+/** One verb of a ClusterRole. */
+export interface Permission {
+  readonly role: string;
+  readonly group: string;
+  readonly resource: string;
+  readonly verb: string;
+}
+
+/** A real operator that can run as a pod. */
+export interface Operator {
+  readonly name: string;
+  /** The namespace and the name of its Deployment. */
+  readonly namespace: string;
+  readonly deployment: string;
+  /** The namespace of its objects. No other operator uses it. */
+  readonly objectNamespace: string;
+  /** The types of its objects, as kubectl names them. */
+  readonly types: readonly string[];
+  /** The objects with a mistake of their user, as TYPE/NAME. */
+  readonly badObjects: readonly string[];
+  readonly neededPermission: Permission;
+  /** A CRD that it watches. It has none of the objects, unless it is the only one. */
+  readonly watchedCrd: string;
+  /** A memory limit that is enough to start its container, but not its program. */
+  readonly tooLittleMemory: string;
+  /** Resolves when its pod is ready and its objects exist. */
+  install(node: RealNode): Promise<Installation>;
+}
+
+export interface Installation {
+  readonly workload: Workload;
+  /** Creates the healthy and the bad objects, as they were at the start. */
+  createObjects(): Promise<void>;
+  /** Changes the spec of two healthy objects. */
+  change(): Promise<void>;
+  /** True if the operator has handled the current spec of both, and succeeded. */
+  answered(): Promise<boolean>;
+}
+
+export interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly observedGeneration?: number;
+}
+
+export function generationOf(object: Json): number {
+  return (object.metadata as Json["metadata"] & { generation: number }).generation;
+}
