@@ -74,12 +74,14 @@ describe.concurrent.for([
   { operator: traefik, scenarios: COMMON },
   { operator: clusterApi, scenarios: [WRONG_CA, ...COMMON] },
 ])("$operator.name", ({ operator, scenarios }) => {
+  const stack = new AsyncDisposableStack();
   let installation: Installation;
 
   beforeAll(async () => {
     installation = await operator.install(node());
+    stack.use(installation.workload);
   });
-  afterAll(() => installation.workload[Symbol.asyncDispose]());
+  afterAll(() => stack.disposeAsync());
 
   async function expectAnswers(): Promise<void> {
     await installation.change();

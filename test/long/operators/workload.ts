@@ -1,4 +1,4 @@
-import { cpSync } from "node:fs";
+import { cpSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { kubectl, run } from "../../real/chart/tools.ts";
 import { Daemon, eventually, freePort, type Json, requireTool, type Tool } from "../../real/harness/index.ts";
@@ -113,8 +113,8 @@ export class Workload implements AsyncDisposable {
 async function pushProgram(reference: string, tool: Tool, path: string): Promise<void> {
   const libraries = (await run("ldd", "/bin/sh")).match(/\/\S+/g) ?? [];
   const fill = (folder: string): void => {
-    cpSync(requireTool(tool), join(folder, path), { dereference: true });
-    for (const library of libraries) cpSync(library, join(folder, library), { dereference: true });
+    cpSync(realpathSync(requireTool(tool)), join(folder, path));
+    for (const library of libraries) cpSync(realpathSync(library), join(folder, library));
   };
   await pushImage(reference, fill, [`--set-platform=linux/${ARCHITECTURE}`, "--env=PATH=/bin"]);
 }
