@@ -40,8 +40,8 @@ const COMMON: readonly Scenario[] = [
   {
     name: "lost-permission",
     faultOf: lostPermission,
-    hasSymptom: async ({ neededPermission: { verb, resource } }, workload) =>
-      new RegExp(`cannot ${verb} resource \\W+${resource}`).test(await workload.log()),
+    hasSymptom: async ({ neededPermission: { verbs, resource } }, workload) =>
+      new RegExp(`cannot ${verbs[0]} resource \\W+${resource}`).test(await workload.log()),
   },
   {
     name: "lost-crd",

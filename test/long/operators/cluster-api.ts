@@ -21,7 +21,7 @@ export const clusterApi: Operator = {
   objectNamespace: OBJECT_NAMESPACE,
   types: ["clusters", "machinedeployments", "machinesets", "machines"].map((plural) => `${plural}.${GROUP}`),
   badObjects: [`clusters.${GROUP}/broken`],
-  neededPermission: { role: "capi-manager-role", group: GROUP, resource: "machinepools", verb: "list" },
+  neededPermission: { role: "capi-manager-role", group: GROUP, resource: "machinepools", verbs: ["list", "watch"] },
   watchedCrd: `machinepools.${GROUP}`,
   tooLittleMemory: "12Mi",
 

@@ -16,13 +16,13 @@ export interface Fault {
 export type FaultOf = (operator: Operator, installation: Installation) => Fault;
 
 export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
-  const { role, verb } = neededPermission;
+  const { role, verbs } = neededPermission;
   const rules: Rule[] = named(workload.manifestsOf("ClusterRole"), role)["rules"];
   const path = `${ROLES}/${role}`;
   return {
     async cause() {
       await workload.node.raw.patch(path, { rules: rules.flatMap((rule) => without(rule, neededPermission)) });
-      if (verb === "list") await workload.restart(); // an open watch keeps working
+      if (verbs.includes("watch")) await workload.restart(); // an open watch keeps working
     },
     async repair() {
       await workload.node.raw.patch(path, { rules });
@@ -97,10 +97,10 @@ function named(manifests: readonly Json[], name: string): Json {
 }
 
 /** Returns rules that grant all that this one does, except the permission. */
-function without(rule: Rule, { group, resource, verb }: Permission): Rule[] {
+function without(rule: Rule, { group, resource, verbs: lost }: Permission): Rule[] {
   const { apiGroups = [], resources = [], verbs } = rule;
   if (!apiGroups.includes(group) || !resources.includes(resource)) return [rule];
-  const reduced = { ...rule, resources: [resource], verbs: verbs.filter((other) => other !== verb) };
+  const reduced = { ...rule, resources: [resource], verbs: verbs.filter((verb) => !lost.includes(verb)) };
   const others = resources.filter((other) => other !== resource);
   return others.length > 0 ? [{ ...rule, resources: others }, reduced] : [reduced];
 }

@@ -2,12 +2,13 @@ import type { Json } from "../../real/harness/index.ts";
 import type { RealNode } from "../../real/harness/node/index.ts";
 import type { Workload } from "./workload.ts";
 
-/** One verb of a ClusterRole. */
+/** Some verbs that a ClusterRole grants for one type. */
 export interface Permission {
   readonly role: string;
   readonly group: string;
   readonly resource: string;
-  readonly verb: string;
+  /** The log names the first. A cache needs both `list` and `watch` taken away, because either one can fill it. */
+  readonly verbs: readonly string[];
 }
 
 /** A real operator that can run as a pod. */

@@ -1,6 +1,7 @@
 import { createCipheriv, publicEncrypt, randomBytes } from "node:crypto";
 import { helm, objectsOf } from "../../real/chart/tools.ts";
 import type { Json } from "../../real/harness/index.ts";
+import type { RealNode } from "../../real/harness/node/index.ts";
 import { apply, selfSigned, shipped } from "./manifests.ts";
 import { type Condition, generationOf, type Operator } from "./operator.ts";
 import { Workload } from "./workload.ts";
@@ -10,6 +11,7 @@ const OBJECT_NAMESPACE = "billing";
 const TYPE = "sealedsecrets.bitnami.com";
 const OBJECTS = `/apis/bitnami.com/v1alpha1/namespaces/${OBJECT_NAMESPACE}/sealedsecrets`;
 const CHANGED = ["database", "mail"];
+const LARGE_SECRETS = 12;
 
 export const sealedSecrets: Operator = {
   name: NAME,
@@ -18,9 +20,9 @@ export const sealedSecrets: Operator = {
   objectNamespace: OBJECT_NAMESPACE,
   types: [TYPE],
   badObjects: [`${TYPE}/renamed`],
-  neededPermission: { role: "secrets-unsealer", group: "", resource: "secrets", verb: "update" },
+  neededPermission: { role: "secrets-unsealer", group: "", resource: "secrets", verbs: ["update"] },
   watchedCrd: TYPE,
-  tooLittleMemory: "7Mi",
+  tooLittleMemory: "12Mi",
 
   async install(node) {
     const labels = { "sealedsecrets.bitnami.com/sealed-secrets-key": "active" };
@@ -39,6 +41,7 @@ export const sealedSecrets: Operator = {
     const createObjects = (): Promise<void> =>
       apply(node, [...[...CHANGED, "payments"].map((name) => sealedSecret(name)), sealedSecret("renamed", "original")]);
     await createObjects();
+    await createLargeSecrets(node);
     return {
       workload,
       createObjects,
@@ -51,6 +54,14 @@ export const sealedSecrets: Operator = {
     };
   },
 };
+
+/** It caches all Secrets before it works. Without these, it would answer shortly before each OOM kill. */
+async function createLargeSecrets(node: RealNode): Promise<void> {
+  for (let index = 0; index < LARGE_SECRETS; index += 1) {
+    const secret = { metadata: { name: `archive-${index}` }, stringData: { content: "x".repeat(1_000_000) } };
+    await node.raw.post(`/api/v1/namespaces/${OBJECT_NAMESPACE}/secrets`, secret);
+  }
+}
 
 function isSynced(object: Json): boolean {
   const conditions: Condition[] = object["status"]?.conditions ?? [];

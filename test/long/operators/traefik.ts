@@ -21,7 +21,7 @@ export const traefik: Operator = {
   objectNamespace: OBJECT_NAMESPACE,
   types: [`gatewayclasses.${GROUP}`, `gateways.${GROUP}`, `httproutes.${GROUP}`],
   badObjects: [`httproutes.${GROUP}/wrong-service`, `httproutes.${GROUP}/wrong-gateway`],
-  neededPermission: { role: NAME, group: "discovery.k8s.io", resource: "endpointslices", verb: "list" },
+  neededPermission: { role: NAME, group: "discovery.k8s.io", resource: "endpointslices", verbs: ["list", "watch"] },
   watchedCrd: `tlsroutes.${GROUP}`,
   tooLittleMemory: "12Mi",
 
