@@ -1,117 +1,83 @@
+// Three real operators run as pods on one node, and go through their faults side by side.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { kubectl } from "../real/chart/tools.ts";
 import { eventually, pause } from "../real/harness/index.ts";
 import { useNode } from "../real/harness/node/index.ts";
 import { PATIENCE } from "../real/node/node-namespace.ts";
 import { clusterApi } from "./operators/cluster-api.ts";
-import {
-  badImage,
-  type FaultOf,
-  frozenWatches,
-  lostCrd,
-  lostPermission,
-  outOfMemory,
-  wrongWebhookCa,
-} from "./operators/faults.ts";
+import { askControllers, THRESHOLD_SECONDS } from "./operators/diagnosis.ts";
 import type { Installation, Operator } from "./operators/operator.ts";
+import { COMMON_SCENARIOS, WRONG_WEBHOOK_CA } from "./operators/scenarios.ts";
 import { sealedSecrets } from "./operators/sealed-secrets.ts";
 import { traefik } from "./operators/traefik.ts";
-import type { Workload } from "./operators/workload.ts";
 
 /** The API server applies new roles and webhooks a moment after it has stored them. */
 const SETTLE_MS = 2000;
-/** A healthy operator answers much sooner. */
-const SILENCE_MS = 15_000;
+/** The times in objects have whole seconds. */
+const PAST_THRESHOLD_MS = (THRESHOLD_SECONDS + 2) * 1000;
 const POLLING = { ...PATIENCE, everyMs: 1000 };
 
-interface Scenario {
-  readonly name: string;
-  readonly faultOf: FaultOf;
-  /** Some operators show a fault only when they have work, so `change` comes first. */
-  readonly hasSymptom: (operator: Operator, workload: Workload) => Promise<boolean>;
-}
-
-const COMMON: readonly Scenario[] = [
-  {
-    name: "frozen-watches",
-    faultOf: frozenWatches,
-    hasSymptom: async (_, workload) => (await workload.container())["ready"] === true,
-  },
-  {
-    name: "lost-permission",
-    faultOf: lostPermission,
-    hasSymptom: async ({ neededPermission: { verbs, resource } }, workload) =>
-      new RegExp(`cannot ${verbs[0]} resource \\W+${resource}`).test(await workload.log()),
-  },
-  {
-    name: "lost-crd",
-    faultOf: lostCrd,
-    hasSymptom: async (_, workload) =>
-      /could not find the requested resource|no matches for kind/.test(await workload.log()),
-  },
-  {
-    name: "out-of-memory",
-    faultOf: outOfMemory,
-    hasSymptom: async (_, workload) => (await workload.container())["lastState"].terminated?.reason === "OOMKilled",
-  },
-  {
-    name: "bad-image",
-    faultOf: badImage,
-    hasSymptom: async (_, workload) => (await workload.container())["state"].waiting?.reason === "ImagePullBackOff",
-  },
+const PLANS = [
+  { operator: sealedSecrets, scenarios: COMMON_SCENARIOS },
+  { operator: traefik, scenarios: COMMON_SCENARIOS },
+  { operator: clusterApi, scenarios: [WRONG_WEBHOOK_CA, ...COMMON_SCENARIOS] },
 ];
-
-const WRONG_CA: Scenario = {
-  name: "wrong-webhook-ca",
-  faultOf: wrongWebhookCa,
-  hasSymptom: async (_, workload) => /failed calling webhook.*unknown authority/.test(await workload.log()),
-};
+const OPERATORS = PLANS.map(({ operator }) => operator);
 
 const node = useNode();
+const installations = new Map<Operator, Installation>();
 
-describe.concurrent.for([
-  { operator: sealedSecrets, scenarios: COMMON },
-  { operator: traefik, scenarios: COMMON },
-  { operator: clusterApi, scenarios: [WRONG_CA, ...COMMON] },
-])("$operator.name", ({ operator, scenarios }) => {
-  const stack = new AsyncDisposableStack();
-  let installation: Installation;
+function installationOf(operator: Operator): Installation {
+  const installation = installations.get(operator);
+  if (!installation) throw new Error(`${operator.name} is not installed`);
+  return installation;
+}
 
-  beforeAll(async () => {
-    installation = await operator.install(node());
-    stack.use(installation.workload);
-  });
-  afterAll(() => stack.disposeAsync());
+async function expectAnswers(operator: Operator): Promise<void> {
+  const installation = installationOf(operator);
+  await installation.change();
+  await eventually(`${operator.name} answers`, () => installation.answered(), POLLING);
+}
 
-  async function expectAnswers(): Promise<void> {
-    await installation.change();
-    await eventually(`${operator.name} answers`, () => installation.answered(), POLLING);
+beforeAll(async () => {
+  await Promise.all(OPERATORS.map(async (operator) => installations.set(operator, await operator.install(node()))));
+});
+
+afterAll(async () => {
+  for (const { workload } of installations.values()) await workload[Symbol.asyncDispose]();
+});
+
+test("healthy operators answer beside their bad objects", async ({ expect }) => {
+  await Promise.all(OPERATORS.map(expectAnswers));
+  for (const { objectNamespace, badObjects } of OPERATORS) {
+    await kubectl(node(), "get", "-n", objectNamespace, ...badObjects);
   }
+  await pause(PAST_THRESHOLD_MS);
 
-  test("answers beside its bad objects", { concurrent: false }, async () => {
-    await kubectl(node(), "get", "-n", operator.objectNamespace, ...operator.badObjects);
-    await expectAnswers();
-  });
+  const { checked } = await askControllers(node());
+  expect(checked).not.toEqual([]);
+});
 
+describe.concurrent.for(PLANS)("$operator.name", ({ operator, scenarios }) => {
   test.for(scenarios)("answers again after $name", { concurrent: false }, async (scenario, { expect }) => {
-    const { workload } = installation;
+    const installation = installationOf(operator);
     const fault = scenario.faultOf(operator, installation);
-    const keepsObjects = scenario.faultOf !== lostCrd || !operator.types.includes(operator.watchedCrd);
-    await expectAnswers();
-    await fault.cause();
+    await expectAnswers(operator);
     try {
+      await fault.cause();
       await pause(SETTLE_MS);
-      if (keepsObjects) await installation.change();
-      await pause(SILENCE_MS);
-      await eventually(
-        `${operator.name} shows ${scenario.name}`,
-        () => scenario.hasSymptom(operator, workload),
-        POLLING,
-      );
-      expect(keepsObjects && (await installation.answered())).toBe(false);
+      if (!fault.deletesObjects) await installation.change();
+      await pause(PAST_THRESHOLD_MS);
+      const hasSymptom = (): Promise<boolean> => scenario.hasSymptom(operator, installation.workload);
+      await eventually(`${operator.name} shows ${scenario.name}`, hasSymptom, POLLING);
+      if (!fault.deletesObjects) expect(await installation.answered()).toBe(false);
+
+      // The diagnosis. It also has the rows of the other two operators, which are in faults of their own.
+      const { checked } = await askControllers(node());
+      expect(checked).not.toEqual([]);
     } finally {
       await fault.repair();
     }
-    await expectAnswers();
+    await expectAnswers(operator);
   });
 });

@@ -7,6 +7,8 @@ import type { Workload } from "./workload.ts";
 const ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
 
 export interface Fault {
+  /** The operator's objects are gone until the repair, so none can be changed or wait. */
+  readonly deletesObjects?: boolean;
   /** The symptom can follow some seconds later. */
   cause(): Promise<void>;
   /** Resolves when the pod is ready. It also works after another cure. */
@@ -33,7 +35,9 @@ export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
 
 export const lostCrd: FaultOf = ({ watchedCrd, types }, installation) => {
   const { workload } = installation;
+  const deletesObjects = types.includes(watchedCrd);
   return {
+    deletesObjects,
     async cause() {
       await kubectl(workload.node, "delete", "crd", watchedCrd);
       await workload.restart(); // a cache that has synced once stays usable
@@ -41,7 +45,7 @@ export const lostCrd: FaultOf = ({ watchedCrd, types }, installation) => {
     async repair() {
       await apply(workload.node, [named(workload.manifestsOf("CustomResourceDefinition"), watchedCrd)]);
       await whenEstablished(workload.node, watchedCrd);
-      if (types.includes(watchedCrd)) await installation.createObjects();
+      if (deletesObjects) await installation.createObjects();
       await replacePod(workload); // the kubelet waits up to five minutes after a crash
     },
   };

@@ -1,6 +1,6 @@
 import type { Json } from "../../real/harness/index.ts";
 import type { RealNode } from "../../real/harness/node/index.ts";
-import type { Workload } from "./workload.ts";
+import type { OperatorNames, Workload } from "./workload.ts";
 
 /** Some verbs that a ClusterRole grants for one type. */
 export interface Permission {
@@ -12,13 +12,7 @@ export interface Permission {
 }
 
 /** A real operator that can run as a pod. */
-export interface Operator {
-  readonly name: string;
-  /** The namespace and the name of its Deployment. */
-  readonly namespace: string;
-  readonly deployment: string;
-  /** The namespace of its objects. No other operator uses it. */
-  readonly objectNamespace: string;
+export interface Operator extends OperatorNames {
   /** The types of its objects, as kubectl names them. */
   readonly types: readonly string[];
   /** The objects with a mistake of their user, as TYPE/NAME. */

@@ -5,17 +5,25 @@ import { Daemon, eventually, freePort, type Json, requireTool, type Tool } from 
 import { ARCHITECTURE, NODE_ADDRESS, pushImage, type RealNode, REGISTRIES } from "../../real/harness/node/index.ts";
 import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
 import { apply, whenEstablished } from "./manifests.ts";
-import type { Operator } from "./operator.ts";
+
+export interface OperatorNames {
+  readonly name: string;
+  /** The namespace and the name of its Deployment. */
+  readonly namespace: string;
+  readonly deployment: string;
+  /** The namespace of its objects. No other operator uses it. */
+  readonly objectNamespace: string;
+}
 
 /** The Deployment of an operator, with one pod and one container. It reaches the API server through watch-proxy.ts. */
 export class Workload implements AsyncDisposable {
   readonly node: RealNode;
   readonly image: string;
-  readonly #operator: Operator;
+  readonly #operator: OperatorNames;
   readonly #manifests: readonly Json[];
   readonly #proxy: Daemon;
 
-  private constructor(node: RealNode, operator: Operator, manifests: readonly Json[], proxy: Daemon) {
+  private constructor(node: RealNode, operator: OperatorNames, manifests: readonly Json[], proxy: Daemon) {
     this.node = node;
     this.image = `${REGISTRIES.working}/${operator.name}:test`;
     this.#operator = operator;
@@ -26,7 +34,7 @@ export class Workload implements AsyncDisposable {
   /** Applies the manifests with an image that has the program at this path. Resolves when the pod is ready. */
   static async start(
     node: RealNode,
-    operator: Operator,
+    operator: OperatorNames,
     program: { tool: Tool; path: string },
     manifests: readonly Json[],
   ): Promise<Workload> {
