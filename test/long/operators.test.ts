@@ -47,7 +47,7 @@ afterAll(async () => {
   for (const { workload } of installations.values()) await workload[Symbol.asyncDispose]();
 });
 
-test("healthy operators answer beside their bad objects", async ({ expect }) => {
+test("healthy operators answer next to their bad objects", async ({ expect }) => {
   await Promise.all(OPERATORS.map(expectAnswers));
   for (const { objectNamespace, badObjects } of OPERATORS) {
     await kubectl(node(), "get", "-n", objectNamespace, ...badObjects);

@@ -6,7 +6,7 @@ import type { Workload } from "./workload.ts";
 
 const ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
 
-export interface Fault {
+interface Fault {
   /** The operator's objects are gone until the repair, so none can be changed or wait. */
   readonly deletesObjects?: boolean;
   /** The symptom can follow some seconds later. */
