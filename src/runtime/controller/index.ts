@@ -60,7 +60,8 @@ export {
   RetryMax,
   StateRequeue,
 } from "./requeue/intervals.ts";
-export type { ForeignWrite, RecordingWriter } from "./reconcile/writer.ts";
+export type { ForeignWrite } from "./reconcile/foreign-write.ts";
+export type { RecordingWriter } from "./reconcile/writer.ts";
 export type { IntervalAccount } from "./requeue/tracker.ts";
 export type { ControllerStatus } from "./running-controller.ts";
 export type { Runnable } from "./runnables.ts";
