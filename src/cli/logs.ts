@@ -10,7 +10,7 @@ import { note, type Terminal } from "./terminal.ts";
 /** So many findings show their last lines. The others show only the line that says why. */
 export const MAX_PRINTED_LOGS = 10;
 /** For all logs together. */
-const TIMEOUT_MS = 2_000;
+export const LOGS_TIMEOUT_MS = 2_000;
 
 export interface LogSettings {
   readonly logs?: boolean;
@@ -40,7 +40,7 @@ export interface LogRequest {
 }
 
 export function readLogs(findings: readonly Finding[], request: LogRequest): Promise<readonly Finding[]> {
-  return withLogs(findings, { ...request, clock: systemClock, timeoutMs: request.timeoutMs ?? TIMEOUT_MS });
+  return withLogs(findings, { ...request, clock: systemClock, timeoutMs: request.timeoutMs ?? LOGS_TIMEOUT_MS });
 }
 
 /** Keeps the last lines of the first `count` logs. */

@@ -43,6 +43,8 @@ export interface Question<A extends AnswerBase> {
   /** `namespaces` is empty if the source has no others than the selected ones. */
   ask(answers: Answers, namespaces: readonly string[]): A;
   askSidecar(): Promise<A>;
+  /** For a question about controllers. */
+  readonly inspect?: ClusterOptions["inspect"];
   /** Adds what only a cluster can tell. */
   complete?(answer: A, transport: Transport): Promise<A>;
   /** Throws if the answer makes the question pointless. */
@@ -123,6 +125,7 @@ async function fromCluster<A extends AnswerBase>(
       using progress = new ListProgress(terminal);
       const options: ClusterOptions = {
         ...question.options,
+        inspect: question.inspect,
         cluster,
         namespaces,
         selector: settings.selector,

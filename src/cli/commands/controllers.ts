@@ -13,9 +13,12 @@ import {
 } from "../flags/common.ts";
 import { controllersFlag } from "../flags/controllers.ts";
 import { toggle } from "../flags/definition.ts";
+import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { thresholdsFlag } from "../flags/thresholds.ts";
+import { inspectOptionsOf, showingLogs } from "../inspect.ts";
 import { listingFlags } from "../listing.ts";
+import { type LogSettings, logsFlags } from "../logs.ts";
 import { controllerNameOf, requireController, selectControllers, type ShownAnswer } from "../named-controller.ts";
 import { controllerListing } from "../tables/controller.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
@@ -26,6 +29,8 @@ import { fileFlags } from "../flags/files.ts";
 import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
 
 type ControllersSettings = QuestionSettings &
+  LogSettings &
+  PrometheusSettings &
   Omit<CheckSettings, "owners"> & { readonly profiles: readonly Profile[]; readonly exitCode: boolean };
 
 /** The length of each list of objects, as in the API. */
@@ -44,9 +49,11 @@ export const command: Command<ControllersSettings> = {
       "--exit-code",
       "exit with 10 if a controller is critical or has a warning, and with 1 if that cannot be determined",
     ),
+    ...logsFlags,
     profiles: controllersFlag,
     thresholds: thresholdsFlag,
     ...cronFlags,
+    ...prometheusFlags,
     ...clusterFlags,
     ...sidecarFlags(["filename", "at", "controllers", "thresholds", "cron-time-zone", "kubeconfig", "context"]),
   },
@@ -54,6 +61,7 @@ export const command: Command<ControllersSettings> = {
   examples: [
     "stalewatch controllers",
     "stalewatch controllers kustomize-controller",
+    "stalewatch controllers --logs --prometheus http://127.0.0.1:9090",
     "stalewatch controllers -o wide --watch",
     "stalewatch controllers -n shop --controllers profiles.yaml --exit-code",
     "stalewatch controllers --sidecar http://127.0.0.1:8083 -o json",
@@ -74,6 +82,8 @@ export const command: Command<ControllersSettings> = {
       isPartial: true,
       options: { profiles, thresholds, cronTimeZone, limit: LIMIT },
       ask: (answers, namespaces) => answers.controllers({ namespaces, selector, limit: LIMIT }),
+      inspect: inspectOptionsOf(settings, name, context),
+      complete: async (answer) => showingLogs(answer, settings.logs === true, terminal),
       askSidecar: () => fromSidecar(settings, context),
       listing: (answer, view) => controllersListing(answer, view, terminal),
       exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings, name) : EXIT.success),

@@ -5,7 +5,7 @@ import type { ShownAnswer, ShownController } from "../named-controller.ts";
 import { formatAge, renderRows, renderTable, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
-import { controllersListing, duration, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
+import { controllersListing, duration, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
 
 /** Of each list of objects. */
 const SHOWN = 20;
@@ -108,7 +108,7 @@ function describe(
       .join(""),
     section("Next", steps),
   ];
-  return blocks.filter(Boolean).join("\n");
+  return blocks.filter(Boolean).join("\n") + logOf(controller);
 }
 
 function section(title: string, lines: readonly string[]): string {

@@ -1,3 +1,5 @@
+import { logSentence } from "../../monitor/findings/index.ts";
+import { renderLog } from "./jobs.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { hasProblem, type TypeCoverage, typeCoverage } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
@@ -111,7 +113,9 @@ function renderDetails(controllers: readonly ShownController[]): readonly string
       ...(command === undefined ? [] : [`  ${oneLine(command)}`]),
     ]);
     const lines = [...objectLines(controller, SHOWN), ...remarksOf(controller), ...steps];
-    return lines.length > 0 ? { name, program, body: lines.map((line) => `  ${line}\n`).join("") } : [];
+    return lines.length > 0
+      ? { name, program, body: lines.map((line) => `  ${line}\n`).join("") + logOf(controller) }
+      : [];
   });
   return [...Map.groupBy(bodies, ({ program }) => program)].flatMap(([program, own]) =>
     Array.from(
@@ -124,9 +128,16 @@ function renderDetails(controllers: readonly ShownController[]): readonly string
   );
 }
 
-export function remarksOf({ finding }: ShownController): readonly string[] {
-  const { causedBy, silencedUntil } = finding ?? {};
+export function logOf({ workload, log }: ShownController): string {
+  return workload && log ? renderLog({ object: workload, log }) : "";
+}
+
+export function remarksOf({ finding, log }: ShownController): readonly string[] {
+  const { causedBy, silencedUntil, ruledOut = [], notChecked = [] } = finding ?? {};
   return [
+    ...(log?.line ? [oneLine(logSentence(log.line))] : []),
+    ...(ruledOut.length > 0 ? [oneLine(`Ruled out: ${ruledOut.join("; ")}.`)] : []),
+    ...(notChecked.length > 0 ? [oneLine(`Not checked: ${notChecked.join("; ")}.`)] : []),
     ...(causedBy ? [oneLine(`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`)] : []),
     ...(silencedUntil === undefined ? [] : [oneLine(`Silenced until ${silencedUntil}.`)]),
   ];

@@ -1,9 +1,16 @@
 import { type Clock, Deadline, messageOf, sleep, systemClock } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
-import { type FollowedObjects, LOOP_WINDOW_MS } from "../controllers/index.ts";
+import {
+  type ControllersAnswer,
+  type FollowedObjects,
+  Inspection,
+  LOOP_WINDOW_MS,
+  type ProgramMetrics,
+} from "../controllers/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
 import { evaluateList, type JobsEvaluation, OfflineEvaluation, type OnceOptions } from "../jobs/index.ts";
+import { readProgramLog } from "../logs/index.ts";
 import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
@@ -11,6 +18,17 @@ import { type Answers, type Feature, type FeatureOptions, Features } from "./ans
 export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer. */
   readonly onWait?: (why: string) => void;
+  readonly inspect?: InspectOptions | undefined;
+}
+
+/** The sources beyond the API that can say why a controller does not work. */
+export interface InspectOptions {
+  /** For all logs together. Undefined reads none. */
+  readonly logTimeoutMs: number | undefined;
+  /** Resolves with the reason if they cannot be read. */
+  readonly readMetrics: (() => Promise<ProgramMetrics | string>) | undefined;
+  /** Returns the names of the controllers whose log is read even without a finding. */
+  readonly named: ((answer: ControllersAnswer) => readonly string[]) | undefined;
 }
 
 /** Lookups end after this part of the timeout: findings without details are better than none. */
@@ -61,9 +79,25 @@ export async function askCluster<A>(
       return evaluation;
     });
     await source.confirm();
-    await source.readDetails(() => features.profiledControllers({ namespaces: options.namespaces, limit: 0 }));
+    await inspect(source, features, options);
   }
   return ask(features);
+}
+
+/** Reads the pods, Events, metrics and logs that can explain the findings of controllers. */
+async function inspect(source: ListedSource, features: Features, options: ClusterOptions): Promise<void> {
+  const { logTimeoutMs: timeoutMs, readMetrics, named } = options.inspect ?? {};
+  const query = { namespaces: options.namespaces, limit: 0 };
+  const inspection = new Inspection();
+  features.useControllers().inspection = inspection;
+  if (named && timeoutMs !== undefined) inspection.named = new Set(named(features.controllers(query)));
+  inspection.metrics = await readMetrics?.();
+  await source.readDetails(() => features.profiledControllers(query));
+  if (timeoutMs === undefined) return;
+  const { cluster, signal } = options;
+  const logOptions = { transport: cluster.transport, clock: source.env.clock, timeoutMs, signal };
+  await inspection.readLogs((namespace, log) => readProgramLog(namespace, log, logOptions));
+  signal?.throwIfAborted();
 }
 
 /** Monotonic time, for a step that starts now. */

@@ -31,6 +31,9 @@ export const noAnswer: CheckInfo = {
     WorkOverdue: "work has been in progress for too long",
     NoLeader: "the controller should run, but has no leader",
     NotRunning: "the controller should run, but has no ready pod",
+    RequestRefused: "the API server refuses a request of the controller",
+    WorkerHangs: "one reconcile has run for over an hour",
+    TypeNotServed: "the API server serves none of the controller's types",
   },
   sources: [
     "https://github.com/fluxcd/kustomize-controller/issues/1624",

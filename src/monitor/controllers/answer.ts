@@ -1,4 +1,4 @@
-import type { FindingCore } from "../findings/index.ts";
+import type { ContainerLog, FindingCore, NoLog } from "../findings/index.ts";
 import type { Wait } from "../profiles/index.ts";
 import type { AnswerBase, Unchecked } from "../sources/index.ts";
 
@@ -32,6 +32,14 @@ export const CONTROLLER_CAUSES = [
   "empty-queue",
   "scaled-to-zero",
   "not-installed",
+  "forbidden",
+  "webhook-failed",
+  "type-not-served",
+  "watch-failed",
+  "lease-failed",
+  "api-errors",
+  "reconcile-errors",
+  "frozen-watch",
 ] as const;
 
 export type ControllerCause = (typeof CONTROLLER_CAUSES)[number];
@@ -45,7 +53,7 @@ export interface ControllerView {
   /** The Deployment, StatefulSet or DaemonSet that runs it. Null if that is not known. */
   readonly workload: (ObjectName & { readonly isGuess: boolean }) | null;
   readonly status: ControllerStatus;
-  /** One sentence without a full stop and without ages. Empty if it is `ok`. */
+  /** One sentence without a full stop and without ages. Empty if it is `ok` and nothing has waited for ten seconds. */
   readonly why: string;
   /** Its profile was tested against the real program. */
   readonly tested: boolean;
@@ -65,6 +73,12 @@ export interface ControllerView {
   /** From when a run was due until it happened. */
   readonly lateness: readonly (DurationsView & { readonly interval: string })[];
   readonly finding: ControllerFinding | null;
+  /** Without a finding: when it gets one, unless it answers before. */
+  readonly findingAt?: string;
+  /** Only if the command has read the log of its program. It has a `line` only if that says why. */
+  readonly log?: ContainerLog;
+  /** Why that has failed. */
+  readonly noLog?: NoLog;
   /** What is known about its process, and how each of its types shows an answer. One line per fact, without ages. */
   readonly evidence: readonly string[];
 }
@@ -106,9 +120,19 @@ export interface DurationsView {
 
 /** Its check is `no-answer` or `write-loop`. */
 export interface ControllerFinding extends FindingCore {
-  readonly reason: WaitReason | LoopView["reason"] | "NoLeader" | "NotRunning";
+  readonly reason:
+    | WaitReason
+    | LoopView["reason"]
+    | "NoLeader"
+    | "NotRunning"
+    | "RequestRefused"
+    | "WorkerHangs"
+    | "TypeNotServed";
   /** Null if it is not known. */
   readonly cause: ControllerCause | null;
+  /** For `frozen-watch`: the other causes that do not fit, and the sources that were not read. */
+  readonly ruledOut?: readonly string[];
+  readonly notChecked?: readonly string[];
 }
 
 /** The controller has a finding that should raise an alert, by itself or through its cause. */

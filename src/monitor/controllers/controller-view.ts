@@ -1,21 +1,21 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import { writeLoop } from "../checks/index.ts";
+import { rfc3339 } from "../findings/index.ts";
 import { type Digest, domainOf, isOfKubernetes, type ProfiledType, type Wait } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { assess, severityOfLoop } from "./problems/assess.ts";
+import { type Examined, investigate, PENDING_AFTER_MS, withStartOfLoop } from "./investigate.ts";
+import { assess, findingAt, severityOfLoop } from "./problems/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
-import { findingOf, type Problem, silencedUntil, worstOf } from "./problems/problem.ts";
+import { findingOf, silencedUntil, timeText } from "./problems/problem.ts";
 import { silenceProblem } from "./problems/silence.ts";
-import { stopProblem } from "./problems/stopped-process.ts";
 import { loopProblem } from "./problems/write-loop.ts";
 import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
 import { isTested, missingAcknowledgement } from "./problems/severity.ts";
 import type { QueryContext, Row, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
 import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
-import type { Loop } from "./followed/write-loops.ts";
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
@@ -23,15 +23,7 @@ interface ViewContext extends QueryContext {
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => Row | undefined;
 }
 
-/** Younger waits are the normal time of an answer. */
-const PENDING_AFTER_MS = 10_000;
-
-interface Examined {
-  readonly objects: ControllerObjects;
-  readonly waits: readonly Wait[];
-  readonly loops: readonly Loop[];
-  readonly problems: readonly Problem[];
-}
+type Calm = Pick<ControllerView, "status" | "why">;
 
 /** Leaves out the rows that say nothing: those without a profile, a convention, a process and a finding. */
 export function controllerViews(
@@ -53,11 +45,12 @@ export function controllerViews(
 }
 
 /** Each type is assessed alone, because the watch of one can be dead while the controller answers the others. */
-function controllerView(row: Row, context: ViewContext): ControllerView {
+function controllerView(given: Row, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
+  const row = withStartOfLoop(given, context);
   const { name, program, byType, process } = row;
   const examined = byType.map((objects) => examine(objects, row, context));
-  const worst = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
+  const { problem: worst, facts, ...log } = investigate(row, examined, context);
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
@@ -71,7 +64,7 @@ function controllerView(row: Row, context: ViewContext): ControllerView {
     program,
     aliases: aliasesOf(row),
     workload: workloadView(process),
-    ...(isShown ? { status: worst.severity, why: worst.message } : calm),
+    ...(isShown ? { status: worst.severity, why: worst.message } : withDeadline(calm, row, examined, context)),
     tested: profiled.length > 0 && profiled.every(isTested),
     resources: byType.map(({ waits }) => pluralOf(waits.type)),
     objects: countObjects(byType, context),
@@ -87,8 +80,10 @@ function controllerView(row: Row, context: ViewContext): ControllerView {
       return durations ? { interval, ...durations } : [];
     }),
     finding: isShown ? findingOf(name, program, worst) : null,
+    ...log,
     evidence: [
       ...evidenceOf(process),
+      ...facts,
       ...guessedTypes(row),
       ...missingRoles(row, context),
       ...byType.map(conventionOf),
@@ -137,7 +132,7 @@ function statusWithoutFinding(
   examined: readonly Examined[],
   lastAnswerAt: number,
   context: ViewContext,
-): Pick<ControllerView, "status" | "why"> {
+): Calm {
   const { now, coverageOf } = context;
   const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
   const isUnknown = waits.some((wait) => isUndated(wait, context));
@@ -160,6 +155,28 @@ function statusWithoutFinding(
   const [only, other] = types.map(({ type }) => type);
   const isUnnamed = only?.policy.isRequested === false && only.profile.controller === undefined && !other;
   return isUnnamed ? { ...calm, why: `No answer was seen in the last hour, and no ${only.kind} waits` } : calm;
+}
+
+/** Says when the waits or the stop become a finding. */
+function withDeadline(
+  calm: Calm,
+  { process }: Row,
+  examined: readonly Examined[],
+  context: ViewContext,
+): Calm & Pick<ControllerView, "findingAt"> {
+  const { now, thresholds } = context;
+  const waits = examined
+    .flatMap((one) => one.waits)
+    .filter(({ isRemark, sinceMs }) => !isRemark && now - sinceMs >= PENDING_AFTER_MS);
+  const [stopped] = process.stoppedAt === undefined || process.leaseFinding ? [] : objectsOf(process).toReversed();
+  const ofStop = stopped ? findingAt(stopped, process.stoppedAt ?? now, thresholds) : Number.POSITIVE_INFINITY;
+  const at = waits.reduce(
+    (first, { object, sinceMs, graceMs }) => Math.min(first, findingAt(object, sinceMs + graceMs, thresholds)),
+    ofStop,
+  );
+  if (calm.status === "unknown" || !Number.isFinite(at) || at < now) return calm;
+  const why = `${calm.why || "Objects wait, which is normal so far"}. That becomes a finding at ${timeText(at, now)}`;
+  return { ...calm, why, findingAt: rfc3339(at) };
 }
 
 function countObjects(byType: readonly ControllerObjects[], { isSelected }: ViewContext): ControllerView["objects"] {

@@ -13,6 +13,7 @@ import {
   unreadOfCronJobs,
 } from "../sources/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
+import type { Inspection } from "./causes/inspection.ts";
 import { controllerViews } from "./controller-view.ts";
 import { coverageOf, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
@@ -39,6 +40,8 @@ export interface ControllersQuery extends Query {
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
+  /** A command on a cluster sets it. */
+  inspection: Inspection | undefined;
   readonly #source: Source;
   readonly #thresholds: ThresholdRules;
 
@@ -134,6 +137,7 @@ export class Controllers {
       processes: new Processes({ ...evidence, now, recentFrom }),
       links,
       details: source.digests.details,
+      inspection: this.inspection,
       thresholds: this.#thresholds,
       recentFrom,
     };

@@ -9,3 +9,5 @@ export { publishControllers } from "./publish.ts";
 export { FollowedObjects } from "./followed/followed-objects.ts";
 export { splitType, type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 export { LOOP_WINDOW_MS } from "./followed/write-loops.ts";
+export { Inspection } from "./causes/inspection.ts";
+export { type ProgramMetrics, readProgramMetrics } from "./causes/program-metrics.ts";

@@ -1,6 +1,7 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, Details, Links, ScrapedProcess } from "../sources/index.ts";
+import type { Inspection } from "./causes/inspection.ts";
 import type { Process, Processes } from "./process/processes.ts";
 import type { Waits } from "./followed/waits.ts";
 import type { WriteLoops } from "./followed/write-loops.ts";
@@ -24,6 +25,8 @@ export interface Row {
   readonly process: Process;
   /** The types that only a guess has put into this row. */
   readonly guessed?: readonly string[];
+  /** A type whose status it may write, if the API server serves none of them. */
+  readonly lostType?: string;
 }
 
 /** What a query and its source decide. */
@@ -42,6 +45,8 @@ export interface QueryContext {
   readonly processes: Processes;
   readonly links: Links;
   readonly details: Details;
+  /** Only for a command on a cluster. */
+  readonly inspection: Inspection | undefined;
   readonly thresholds: ThresholdRules;
   /** Evidence from before this wall time may be that of a controller that was uninstalled. */
   readonly recentFrom: number;

@@ -14,7 +14,7 @@ interface Linked {
   readonly process: Process;
 }
 
-/** Groups the objects into rows, and finds the process of each. Adds a row for each stopped process without objects. */
+/** Groups the objects into rows, and finds the process of each. Adds a row for each process without objects that has stopped or has lost its types. */
 export function rowsOf(all: readonly ControllerObjects[], context: QueryContext): readonly Row[] {
   const rows = new Map<string, Row>();
   for (const [name, own] of Map.groupBy(all.filter(hasName).toSorted(requestedFirst), ({ controller }) => controller)) {
@@ -31,10 +31,14 @@ export function rowsOf(all: readonly ControllerObjects[], context: QueryContext)
     const siblings = byGroup.get(linked.objects.waits.type.group) ?? [];
     addType(rows, linked.objects, processOfSibling(linked, siblings) ?? linked.process);
   }
-  for (const process of context.processes.others()) {
-    const { object } = process.workload;
+  const known = new Set(rows.values().map(({ process }) => process.workload));
+  const others = context.processes.others().map((process) => ({ process }));
+  for (const { process } of others) known.add(process.workload);
+  const withoutTypes = context.processes.withoutTypes().filter(({ process }) => !known.has(process.workload));
+  for (const other of [...others, ...withoutTypes]) {
+    const { object } = other.process.workload;
     const name = rows.has(object.metadata.name) ? keyOf(object.metadata) : object.metadata.name;
-    if (context.isSelected(object)) rows.set(name, { name, program: name, byType: [], process });
+    if (context.isSelected(object)) rows.set(name, { name, program: name, byType: [], ...other });
   }
   return [...rows.values()];
 }

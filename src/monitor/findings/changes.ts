@@ -1,7 +1,7 @@
 // Every step that changes something. None is ever the first step, each says what it risks, and a test runs each on a real node.
 import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
 import type { NextStep } from "./finding.ts";
-import { identifier, jsonWord, kubectl } from "./shell.ts";
+import { identifier, jsonWord, kubectl, shell } from "./shell.ts";
 import { WORKLOADS } from "./text.ts";
 
 type Target = DeepReadonly<KubeObject>;
@@ -118,6 +118,53 @@ export function deleteWorkload(workload: Target): NextStep {
   return {
     text: "Delete it to release its quota. If pods of the Job still run, their resources no longer count.",
     command: kubectl(workload)`delete ${WORKLOADS} ${workload.metadata.name}`,
+  };
+}
+
+/** `type` is that of the workload, such as `deployment`. */
+export function restartWorkload(workload: Target, type: string, when: string): NextStep {
+  return {
+    text: `${when}, restart it. That loses its log, and interrupts what it is doing.`,
+    command: kubectl(workload)`rollout restart ${type}/${workload.metadata.name}`,
+  };
+}
+
+export function undoRollout(workload: Target, type: string): NextStep {
+  return {
+    text: "If the revision before had a working image, return to it. That also undoes the other changes of the last revision.",
+    command: kubectl(workload)`rollout undo ${type}/${workload.metadata.name}`,
+  };
+}
+
+export function raiseMemoryLimit(workload: Target, type: string, container: string, limit: string): NextStep {
+  return {
+    text: "Raise its memory limit, and do the same where the workload comes from. That replaces its pods, which may then take more of their node.",
+    command: kubectl(
+      workload,
+    )`set resources ${type}/${workload.metadata.name} -c ${container} --limits=memory=${identifier(limit)}`,
+  };
+}
+
+/** A permission that a ServiceAccount lacks. */
+export interface Permission {
+  readonly verbs: readonly string[];
+  /** As kubectl names it, such as `widgets.example.com/status`. */
+  readonly resource: string;
+  /** Undefined for the whole cluster. */
+  readonly namespace: string | undefined;
+}
+
+export function grantPermission(account: Target, { verbs, resource, namespace }: Permission): NextStep {
+  const { name, namespace: home = "" } = account.metadata;
+  const role = `${home}-${name}-${verbs[0]}-${resource.replace("/", "-")}`;
+  const kind = namespace === undefined ? "clusterrole" : "role";
+  const create = namespace === undefined ? "kubectl create" : shell`kubectl -n ${namespace} create`;
+  const flags = verbs.map((verb) => shell`--verb=${verb}`).join(" ");
+  const createRole = `${create} ${shell`${kind} ${role} --resource=${identifier(resource)}`} ${flags}`;
+  const bind = `${create} ${shell`${kind}binding ${role} --${kind}=${role} --serviceaccount=${home}:${name}`}`;
+  return {
+    text: "Until then, this grants it. Do that only if the program should have it: everyone who controls its pods gets it too.",
+    command: `${createRole} && ${bind}`,
   };
 }
 

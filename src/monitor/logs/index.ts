@@ -3,3 +3,5 @@
 // Start with finding-logs.ts.
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
 export { KeptLogs } from "./kept-logs.ts";
+export type { ClientError } from "./client-errors.ts";
+export { type ProgramLog, readProgramLog } from "./read-log.ts";

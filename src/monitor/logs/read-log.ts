@@ -1,5 +1,6 @@
 import { type Clock, type Transport, withTimeout } from "../../runtime/base/index.ts";
 import { type ContainerLog, type NoLog, shortened } from "../findings/index.ts";
+import { type ClientError, clientErrorsIn, type TimedLine } from "./client-errors.ts";
 import { masked } from "./mask.ts";
 import { MAX_LINES, Tail } from "./tail.ts";
 import { tellingLine } from "./telling-line.ts";
@@ -20,11 +21,54 @@ export interface LogOptions {
 export async function readLog(
   namespace: string,
   log: ContainerLog,
-  { transport, clock, timeoutMs: ms, signal }: LogOptions,
+  options: LogOptions,
 ): Promise<ContainerLog | NoLog> {
+  const lines = await readLines(pathOf(namespace, log), options);
+  return typeof lines === "string" ? lines : withText(log, lines);
+}
+
+/** The log of a controller. */
+export interface ProgramLog {
+  readonly log: ContainerLog;
+  /** Oldest first. */
+  readonly errors: readonly ClientError[];
+  /** The wall time of its last line. */
+  readonly endsAt: number;
+}
+
+/** Like `readLog`, and finds the errors of its Kubernetes client. */
+export async function readProgramLog(
+  namespace: string,
+  log: ContainerLog,
+  options: LogOptions,
+): Promise<ProgramLog | NoLog> {
+  const stamped = await readLines(`${pathOf(namespace, log)}&timestamps=true`, options);
+  if (typeof stamped === "string") return stamped;
+  const lines = timedLines(stamped);
+  const errors = clientErrorsIn(lines).map((error) => ({
+    ...error,
+    text: shortened(masked(error.text), MAX_TELLING_LENGTH),
+  }));
+  const texts = lines.map(({ text }) => text);
+  return { log: withText(log, texts), errors, endsAt: lines.at(-1)?.at ?? 0 };
+}
+
+/** The kubelet puts the time before each line. A line that has lost it gets that of the line before. */
+function timedLines(stamped: readonly string[]): readonly TimedLine[] {
+  let at = 0;
+  return stamped.map((line) => {
+    const [stamp = ""] = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)(?: |$)/.exec(line) ?? [];
+    at = Date.parse(stamp.trim()) || at;
+    return { at, text: line.slice(stamp.length) };
+  });
+}
+
+async function readLines(
+  path: string,
+  { transport, clock, timeoutMs: ms, signal }: LogOptions,
+): Promise<readonly string[] | NoLog> {
   try {
     return await withTimeout({ clock, ms, signal, timeoutError }, async (limited) => {
-      const path = pathOf(namespace, log);
       const response = await transport.exchange({
         method: "GET",
         path,
@@ -35,7 +79,7 @@ export async function readLog(
       const tail = new Tail();
       for await (const bytes of response.body) tail.add(bytes);
       const lines = tail.end();
-      return whyMissing(response.status, lines) ?? withText(log, lines);
+      return whyMissing(response.status, lines) ?? lines;
     });
   } catch {
     // The part that has arrived is not the end of the log.

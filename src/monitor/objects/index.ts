@@ -2,7 +2,7 @@
 // Start with cluster/cluster-view.ts, which is all that a check can read.
 export { isNodeBusy, memoryClause } from "./causes/containers.ts";
 export { annotationNames } from "./cluster/annotations.ts";
-export { pullDetail, pullProblem } from "./causes/images.ts";
+export { PULL_REASONS, pullDetail, pullProblem } from "./causes/images.ts";
 export { autoscalerRefusal, NO_VICTIMS, withTaints } from "./causes/scheduling.ts";
 export { stepsForCause } from "./causes/steps.ts";
 export {
@@ -24,6 +24,7 @@ export {
   exitOf,
   explainExit,
   type FailedRun,
+  logOfRun,
   stepAfterKill,
   wordsAboutExit,
 } from "./pod/container-exit.ts";

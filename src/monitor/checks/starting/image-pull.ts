@@ -15,6 +15,7 @@ import {
   cronJobOf,
   gistOf,
   lookupFrom,
+  PULL_REASONS,
   pullDetail,
   pullProblem,
   stepsForCause,
@@ -24,20 +25,6 @@ import {
   waitingLine,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
-
-/**
- * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
- * next one), so both get the same reason (https://kubernetes.io/docs/concepts/containers/images/#imagepullbackoff).
- */
-const REASONS = {
-  ErrImagePull: "ImagePullBackOff",
-  ImagePullBackOff: "ImagePullBackOff",
-  RegistryUnavailable: "ImagePullBackOff",
-  SignatureValidationFailed: "ImagePullBackOff",
-  ImageInspectError: "ImageInspectError",
-  InvalidImageName: "InvalidImageName",
-  ErrImageNeverPull: "ErrImageNeverPull",
-};
 
 export const imagePull: Check<Job> = {
   id: "image-pull",
@@ -67,7 +54,7 @@ export const imagePull: Check<Job> = {
   },
   kubectlReasons: ["ErrImagePull", "BackOff", "RegistryUnavailable", "SignatureValidationFailed"],
   evaluate(job, cluster, now) {
-    const waiting = waitingContainers(cluster.podsOf(job.metadata.uid), REASONS);
+    const waiting = waitingContainers(cluster.podsOf(job.metadata.uid), PULL_REASONS);
     const [oldest] = waiting;
     if (!oldest) return undefined;
     const first = { ...oldest, image: failedImageOf(oldest) };

@@ -90,9 +90,11 @@ export class FollowedObjects implements DigestObserver {
     return this.#lastWriteAt;
   }
 
-  /** Whether nothing waits and nothing loops. */
+  /** Whether nothing waits, loops or is refused. */
   isQuiet(now: number): boolean {
-    return this.all().every((objects) => objects.waits.at(now).length + objects.loops.at(now).length === 0);
+    return this.all().every(
+      ({ waits, loops }) => waits.at(now).length + loops.at(now).length + waits.refused.size === 0,
+    );
   }
 
   /** Whether a loop would reach a threshold between these wall times. */

@@ -63,6 +63,8 @@ export class Waits {
   /** The latest write of any status. */
   lastStatusAt: number = NEVER;
   readonly stats: ResponseStats;
+  /** The objects whose conditions quote a refusal of the API server, by UID. */
+  readonly refused: Map<string, Digest> = new Map();
   readonly #listener: WaitsListener;
   readonly #ownsWorkload: (object: Digest) => boolean;
   readonly #entries: Map<string, Entry> = new Map();
@@ -106,6 +108,7 @@ export class Waits {
     const old = known?.object;
     entry.object = object;
     this.#entries.set(uid, entry);
+    this.#noteRefusal(object);
     this.#usesFinalizer ||= object.hasFinalizer;
     const need = this.isPaused(object) ? undefined : needOf(object);
     if (old) this.#compare(entry, old, need, observation);
@@ -122,6 +125,7 @@ export class Waits {
   remove(uid: string, last: Digest | undefined, observation: Observation): void {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
+    this.refused.delete(uid);
     if (!entry || !last) return;
     const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
     if (hasLeftSelection || needOf(entry.object) === "DeletionWaiting")
@@ -136,6 +140,11 @@ export class Waits {
     const controller = { type, stats, lastAnswerAt, lastRunAt, hasReconciled: this.hasReconciled, ...progress };
     const entries = this.#entries.values().filter((entry) => mayWait(entry) && !this.isPaused(entry.object));
     return waitsAmong([...entries], this.size, { ...controller, ownsWorkload: this.#ownsWorkload }, now);
+  }
+
+  #noteRefusal(object: Digest): void {
+    if (object.refusal) this.refused.set(object.metadata.uid, object);
+    else this.refused.delete(object.metadata.uid);
   }
 
   #compare(entry: Entry, old: Digest, need: Need | undefined, observation: Observation): void {

@@ -1,3 +1,4 @@
+import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { noAnswer, silenceOf, writeLoop } from "../../checks/index.ts";
 import {
   type AgeThresholds,
@@ -8,7 +9,7 @@ import {
   type ThresholdRules,
   thresholdsFor,
 } from "../../findings/index.ts";
-import type { Digest, Wait } from "../../profiles/index.ts";
+import type { Wait } from "../../profiles/index.ts";
 import type { Loop } from "../followed/write-loops.ts";
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
@@ -88,6 +89,16 @@ export function severityOfLoop({ object, sinceMs }: Loop, rules: ThresholdRules,
   return atMost("warning", severityAt(now - sinceMs, thresholdsOf(object, writeLoop, rules)));
 }
 
-function thresholdsOf(object: Digest, check: typeof noAnswer, rules: ThresholdRules): AgeThresholds {
+export function thresholdsOf(
+  object: DeepReadonly<KubeObject>,
+  check: typeof noAnswer,
+  rules: ThresholdRules,
+): AgeThresholds {
   return thresholdsFor(object, check, { ownerOf: () => undefined }, rules);
+}
+
+/** The wall time at which something that began at `sinceMs` raises an alert. */
+export function findingAt(object: DeepReadonly<KubeObject>, sinceMs: number, rules: ThresholdRules): number {
+  const { warningMs, criticalMs } = thresholdsOf(object, noAnswer, rules);
+  return sinceMs + Math.min(warningMs, criticalMs);
 }

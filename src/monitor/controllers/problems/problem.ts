@@ -5,13 +5,32 @@ import { bySeverity, type NextStep, rfc3339, shell } from "../../findings/index.
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
 import { pluralOf } from "../../sources/index.ts";
 import type { ControllerFinding } from "../answer.ts";
+import type { Assessment } from "./assess.ts";
+
+/** The objects of one type that have waited for too long. */
+export interface Waiting {
+  readonly type: ProfiledType;
+  readonly assessment: Assessment;
+  /** The fault may be that of these objects. */
+  readonly isAboutObjects: boolean;
+}
 
 /** A finding, before it is known whose it is. */
-export type Problem = Omit<ControllerFinding, "object" | "owner">;
+export interface Problem extends Omit<ControllerFinding, "object" | "owner"> {
+  readonly waiting?: Waiting;
+  /** Another controller has stopped, which explains it. */
+  readonly dependsOnOther?: boolean;
+}
 
 export function findingOf(controller: string, program: string, problem: Problem): ControllerFinding {
+  const { waiting, dependsOnOther: _, ...finding } = problem;
+  const oldest = waiting?.assessment.due[0];
+  const read = oldest ? [stepFor(waiting.type, oldest.object, "Read the state of the oldest object.", "describe")] : [];
   const object = { kind: "Controller", namespace: "", name: controller };
-  return { ...problem, object, owner: { kind: "Program", name: program } };
+  // A step for the program comes first only if the program is at fault.
+  const next =
+    finding.cause === null && waiting?.isAboutObjects ? [...read, ...finding.next] : [...finding.next, ...read];
+  return { ...finding, next, object, owner: { kind: "Program", name: program } };
 }
 
 /** Of equally severe ones, the first. */

@@ -4,7 +4,7 @@ import { causeOfController, rfc3339 } from "../../findings/index.ts";
 import type { ProfiledType, Wait } from "../../profiles/index.ts";
 import type { Assessment } from "./assess.ts";
 import { objectsOf } from "../process/diagnosis.ts";
-import { nameOf, type Problem, silencedUntil, stepFor, timeText } from "./problem.ts";
+import { nameOf, type Problem, silencedUntil, timeText } from "./problem.ts";
 import { type Case, judge } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
@@ -26,10 +26,9 @@ export function silenceProblem(given: Case, context: QueryContext): Problem | un
     since: rfc3339(oldest.sinceMs),
     message: oneLine(`${describeWaits(type, assessment, oldest, now)}${remark}`),
     cause,
-    next: [
-      ...(isOwnFault || ofDependency ? next : []),
-      stepFor(type, oldest.object, "Read the state of the oldest object.", "describe"),
-    ],
+    next: isOwnFault || ofDependency ? next : [],
+    waiting: { type, assessment, isAboutObjects: !isOwnFault && !ofDependency },
+    dependsOnOther: ofDependency !== undefined,
     ...causeOfController({ stoppedDependency: ofDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
     ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
   };

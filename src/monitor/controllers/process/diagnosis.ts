@@ -1,9 +1,9 @@
 import { compareText, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
-import { type NextStep, rfc3339, shell } from "../../findings/index.ts";
+import { changes, type NextStep, rfc3339, shell } from "../../findings/index.ts";
 import type { ControllerCause } from "../answer.ts";
 import type { Process } from "./processes.ts";
-import { nameOfWorkload, type Workload } from "./workloads.ts";
+import { nameOfWorkload, typeOf, type Workload } from "./workloads.ts";
 
 /** Why a process does not answer, as far as that is known. */
 export interface Diagnosis {
@@ -40,7 +40,7 @@ export function describeStop({ lease, workload, link }: Process): string {
   return `${facts}${guessRemark(link)}`;
 }
 
-function guessRemark(link: Process["link"]): string {
+export function guessRemark(link: Process["link"]): string {
   return link?.isGuess ? " (the program is guessed from its name)" : "";
 }
 
@@ -79,9 +79,10 @@ export function objectsOf({ lease, workload }: Process): readonly DeepReadonly<K
   return [lease ?? [], workload?.object ?? []].flat();
 }
 
-function workloadSteps({ kind, object: { metadata, downSince } }: Workload): readonly NextStep[] {
+function workloadSteps(workload: Workload): readonly NextStep[] {
+  const { metadata, downSince } = workload.object;
   const { namespace = "", name } = metadata;
-  const type = kind.toLowerCase();
+  const type = typeOf(workload);
   const log = shell`kubectl -n ${namespace} logs ${type}/${name} --tail=100`;
   if (downSince !== undefined) {
     const describe = shell`kubectl -n ${namespace} describe ${type}/${name}`;
@@ -92,9 +93,6 @@ function workloadSteps({ kind, object: { metadata, downSince } }: Workload): rea
   }
   return [
     { text: "Read its log.", command: log },
-    {
-      text: "If it runs but does nothing, restart it.",
-      command: shell`kubectl -n ${namespace} rollout restart ${type}/${name}`,
-    },
+    changes.restartWorkload(workload.object, type, "If it runs but does nothing"),
   ];
 }

@@ -37,7 +37,7 @@ const POD_ENDINGS: Readonly<Record<string, RegExp>> = {
 /** The same after a cut, which may have removed the end of the hash and the last dash. */
 const CUT_ENDING = /^[a-z\d]{5}(?![a-z\d])/;
 
-function isPodOf({ kind, object }: Workload, holder: string): boolean {
+export function isPodOf({ kind, object }: Workload, holder: string): boolean {
   const start = `${object.metadata.name}-`;
   if (!holder.startsWith(start.slice(0, MAX_NAME_START))) return false;
   if (POD_ENDINGS[kind]?.test(holder.slice(start.length))) return true;

@@ -10,8 +10,8 @@ interface QueueNames extends Pick<Profile, "group" | "resource"> {
   readonly queue: string;
 }
 
-const HUNG_SECONDS = 60;
-const DEEP_QUEUE = 10;
+export const HUNG_SECONDS = 60;
+export const DEEP_QUEUE = 10;
 
 export function causeInside(
   { program, queue: queueName, group, resource }: QueueNames,

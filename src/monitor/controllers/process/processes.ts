@@ -104,6 +104,24 @@ export class Processes {
     });
   }
 
+  /** The workloads that want pods, although the API server serves none of the types whose status they may write. */
+  withoutTypes(): readonly {
+    readonly process: Process & { readonly workload: Workload };
+    readonly lostType: string;
+  }[] {
+    const { links, workloads } = this.#evidence;
+    return Object.entries(links.lostTypes ?? {}).flatMap(([account, lostType]) => {
+      const [workload, other] = workloads
+        .withAccount(account)
+        .filter(({ isDeleted, object }) => !isDeleted && object.replicas !== 0);
+      if (!workload || other) return [];
+      return {
+        lostType,
+        process: { ...stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY }), workload, isNamed: false },
+      };
+    });
+  }
+
   /** If the workloads are known, only a Lease in their namespace can be theirs. */
   #leasesWithoutWorkload(clues: Clues, workloads: readonly Workload[]): readonly DeepReadonly<Lease>[] {
     const isNear = (lease: DeepReadonly<Lease>): boolean =>

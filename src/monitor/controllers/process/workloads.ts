@@ -153,3 +153,8 @@ function endingKey(field: string, letters: string): string {
 export function nameOfWorkload({ kind, object }: Workload): string {
   return `${kind} ${keyOf(object.metadata)}`;
 }
+
+/** As kubectl names it. */
+export function typeOf({ kind }: Workload): string {
+  return kind.toLowerCase();
+}

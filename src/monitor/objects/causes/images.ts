@@ -133,3 +133,17 @@ function withoutNames(error: string): string {
     .replaceAll(/\b(image|reference) "[^"\s]*"/g, '$1 ""')
     .replaceAll(/\?[^"\s]+"/g, '"');
 }
+
+/**
+ * Maps the kubelet's reason to ours. The kubelet alternates between ErrImagePull (a pull failed) and ImagePullBackOff (it waits for the
+ * next one), so both get the same reason (https://kubernetes.io/docs/concepts/containers/images/#imagepullbackoff).
+ */
+export const PULL_REASONS: Readonly<Record<string, string>> = {
+  ErrImagePull: "ImagePullBackOff",
+  ImagePullBackOff: "ImagePullBackOff",
+  RegistryUnavailable: "ImagePullBackOff",
+  SignatureValidationFailed: "ImagePullBackOff",
+  ImageInspectError: "ImageInspectError",
+  InvalidImageName: "InvalidImageName",
+  ErrImageNeverPull: "ErrImageNeverPull",
+};

@@ -79,7 +79,10 @@ export function needsWords(exit: ContainerExit): boolean {
 }
 
 /** Returns the `words` for a container of a pod that still exists. May need a lookup. */
-export function wordsAboutExit({ pod, container, exit }: FailedRun, cluster: ClusterView): string | undefined {
+export function wordsAboutExit(
+  { pod, container, exit }: FailedRun,
+  cluster: Pick<ClusterView, "eventsAbout">,
+): string | undefined {
   if (!needsWords(exit)) return undefined;
   const story = storyOf(pod, cluster.eventsAbout(pod));
   if (hasNeverRun(exit)) return whyNotStarted(story, container)?.message;

@@ -1,5 +1,6 @@
 import { Deadline, type Env, type Json } from "../../../runtime/base/index.ts";
 import {
+  discoveryErrorOf,
   isForbidden,
   isNotFound,
   type KubeClient,
@@ -8,6 +9,7 @@ import {
   metadataOf,
   type Resource,
   resourceName,
+  type ServedTypes,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { isOfKubernetes, type ServedType } from "../../profiles/index.ts";
@@ -50,6 +52,7 @@ export class LinkReader {
   #client: ListerWatcher | undefined;
   #types: readonly ServedType[] = [];
   #links: Links = noLinks("they have not been listed yet");
+  #isServed: (group: string) => boolean = () => true;
   #isOutdated = false;
   #reading: Promise<void> | undefined;
   /** On the monotonic clock. */
@@ -63,10 +66,17 @@ export class LinkReader {
     return this.#links;
   }
 
-  setTypes(types: readonly ServedType[]): void {
-    const known = new Set(this.#types.map(resourceName));
+  /** `types` are the checked ones among `served`. */
+  setTypes(types: readonly ServedType[], served: ServedTypes): void {
+    const known = this.#types.map(resourceName).join();
     this.#types = types.filter(({ group }) => !isOfKubernetes(group));
-    this.#isOutdated ||= this.#types.some((type) => !known.has(resourceName(type)));
+    this.#isOutdated ||= this.#types.map(resourceName).join() !== known;
+    const groups = new Set(served.types.map(({ group }) => group));
+    this.#isServed = (group) =>
+      isOfKubernetes(group) || groups.has(group) || discoveryErrorOf(served, group) !== undefined;
+    const lost = Object.entries(this.#links.lostTypes ?? {});
+    const stillLost = lost.filter(([, type]) => !this.#isServed(type.slice(type.indexOf(".") + 1)));
+    if (stillLost.length < lost.length) this.#links = { ...this.#links, lostTypes: Object.fromEntries(stillLost) };
   }
 
   /** Call it for a workload that is new, or has another ServiceAccount. */
@@ -77,7 +87,7 @@ export class LinkReader {
   /** Lists the roles if that is due, or joins the list that is in progress. Never rejects. */
   async refresh(signal: AbortSignal): Promise<void> {
     const now = this.#options.env.clock.monotonic();
-    if (this.#isOutdated && this.#types.length > 0 && now - this.#readAt >= MIN_INTERVAL_MS) {
+    if (this.#isOutdated && now - this.#readAt >= MIN_INTERVAL_MS) {
       this.#readAt = now;
       this.#isOutdated = false;
       this.#reading = this.#read(signal);
@@ -87,7 +97,7 @@ export class LinkReader {
 
   async #read(stop: AbortSignal): Promise<void> {
     using deadline = new Deadline(this.#options.env.clock, stop).set(TIMEOUT_MS, () => noResponse(TIMEOUT_MS));
-    const roles = new Roles(new Set(this.#types.map(({ group }) => group)));
+    const roles = new Roles();
     const errors: unknown[] = [];
     const problems: string[] = [];
     for (const type of ROLE_TYPES) {
@@ -101,7 +111,13 @@ export class LinkReader {
     this.#isOutdated ||= errors.length > 0;
     // An outage must not change which program a type has.
     const keepsOld = this.#links.problem === undefined && errors.some((error) => !isForbidden(error));
-    if (!keepsOld) this.#links = roles.linksOf(this.#types, problems[0]);
+    if (keepsOld) return;
+    // A role that was not read may name a type that is served.
+    const lostTypes = errors.length === 0 ? roles.lostTypes(this.#isServed) : {};
+    this.#links = {
+      ...roles.linksOf(this.#types, problems[0]),
+      ...(Object.keys(lostTypes).length > 0 && { lostTypes }),
+    };
   }
 
   async #list(resource: Resource, signal: AbortSignal, add: (object: KubeObject) => void): Promise<void> {

@@ -6,6 +6,8 @@ export interface Links {
   readonly types: Readonly<Record<string, TypeLinks>>;
   /** The accounts that may write the status of any type. */
   readonly admins: readonly string[];
+  /** By account: a type whose status it may write, if the API server serves none of those. A dump does not show that. */
+  readonly lostTypes?: Readonly<Record<string, string>>;
   /** Why some or all roles are missing. Continues "roles were not read: ". */
   readonly problem?: string | undefined;
 }

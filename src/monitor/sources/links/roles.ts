@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { compareText, getOrCreate, isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { parseLabelSelector } from "../../../runtime/kube/index.ts";
 import { textOf } from "../../language/index.ts";
 import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedType } from "../../profiles/index.ts";
@@ -34,13 +34,7 @@ export class Roles {
   readonly #bindings: Binding[] = [];
   /** By the name of the definition. */
   readonly #releases: Map<string, readonly string[]> = new Map();
-  readonly #groups: ReadonlySet<string> | undefined;
   #hasBindings = false;
-
-  /** With `groups`, it keeps nothing about the types of other groups. */
-  constructor(groups?: ReadonlySet<string>) {
-    this.#groups = groups;
-  }
 
   get hasBindings(): boolean {
     return this.#hasBindings;
@@ -79,9 +73,26 @@ export class Roles {
     });
   }
 
+  /** For `Links.lostTypes`. */
+  lostTypes(isServed: (group: string) => boolean): Readonly<Record<string, string>> {
+    const lost = new Map<string, string>();
+    const working = new Set<string>();
+    for (const [status, accounts] of [...this.#accountsByStatus(this.#bindings)].toSorted(([a], [b]) =>
+      compareText(a, b),
+    )) {
+      const [group = "", resource = ""] = status.split("/");
+      const isLost = group !== "*" && !isServed(group);
+      for (const account of accounts) {
+        if (!isLost) working.add(account);
+        else if (resource !== "*" && !lost.has(account)) lost.set(account, `${resource}.${group}`);
+      }
+    }
+    return structuredClone(Object.fromEntries([...lost].filter(([account]) => !working.has(account))));
+  }
+
   #addRole(json: Json, isNamespaced: boolean): void {
     const { name, namespace, labels } = mapIn(json, "metadata");
-    const statuses = recordsIn(json["rules"]).flatMap((rule) => statusesIn(rule, this.#groups));
+    const statuses = recordsIn(json["rules"]).flatMap((rule) => statusesIn(rule));
     const aggregates = recordsIn(mapIn(json, "aggregationRule")["clusterRoleSelectors"]).map(selectorText);
     if (statuses.length + aggregates.length === 0) return;
     const own = !isNamespaced && isRecord(labels) ? (labels as Role["labels"]) : undefined;
@@ -128,13 +139,13 @@ function matcherOrNone(selector: string): (labels: Readonly<Record<string, strin
 }
 
 /** A rule for single objects is that of an operand, which reports on itself. */
-function statusesIn(rule: Json, wanted: ReadonlySet<string> | undefined): readonly string[] {
+function statusesIn(rule: Json): readonly string[] {
   if (!textsIn(rule["verbs"]).some((verb) => WRITES.has(verb)) || textsIn(rule["resourceNames"]).length > 0) return [];
   const resources = textsIn(rule["resources"]).flatMap((name) => {
     const [resource = "", subresource] = name.split("/");
     return name === "*" || subresource === "status" ? resource : [];
   });
-  const groups = textsIn(rule["apiGroups"]).filter((group) => group === "*" || (wanted?.has(group) ?? true));
+  const groups = textsIn(rule["apiGroups"]);
   return groups.flatMap((group) => resources.map((resource) => `${group}/${resource}`));
 }
 

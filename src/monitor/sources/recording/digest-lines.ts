@@ -91,7 +91,7 @@ function parseProfiles(json: Json): DigestLine {
 function linksIn({ links }: Json): Links {
   if (links === undefined) return noLinks("the recording has no links");
   check(links, "the links", { problem: "string?" });
-  const { types, problem } = links;
+  const { types, problem, lostTypes } = links;
   check(types, "the types of the links", {});
   const entries = Object.entries(types).map(([key, type]) => {
     check(type, "a link", {});
@@ -103,8 +103,14 @@ function linksIn({ links }: Json): Links {
   return {
     types: Object.fromEntries(entries),
     admins: textsIn(links, "admins"),
+    ...(lostTypes !== undefined && { lostTypes: lostTypesIn(lostTypes) }),
     problem: problem as string | undefined,
   };
+}
+
+function lostTypesIn(value: unknown): Readonly<Record<string, string>> {
+  check(value, "the lost types", {});
+  return Object.fromEntries(Object.entries(value).map(([account, type]) => [account, String(type)]));
 }
 
 function textsIn(json: Json, key: string): readonly string[] {

@@ -49,7 +49,7 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
   shared.parts.start(async (stop) => {
     for await (const served of discovery.follow(stop)) {
       latest = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
-      linkReader.setTypes([...latest.types.map(({ type }) => type), ...latest.candidates]);
+      linkReader.setTypes([...latest.types.map(({ type }) => type), ...latest.candidates], served);
       slots.setCandidates(latest.candidates);
     }
   });

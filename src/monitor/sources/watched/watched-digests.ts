@@ -134,7 +134,7 @@ export class WatchedDigests implements DigestSource {
     }
     this.#unserved = unread;
     this.#unchecked = unchecked;
-    this.#linkReader.setTypes([...types.map(({ type }) => type), ...candidates]);
+    this.#linkReader.setTypes([...types.map(({ type }) => type), ...candidates], served);
     for (const type of candidates) this.#removed.delete(pluralOf(type));
     this.#options.discovered?.update(candidates, { observer, keptLabels });
     for (const cache of this.#caches.values()) await cache.open(signal);

@@ -1,0 +1,73 @@
+// Decides what `controllers` reads beyond the API, and says what it could not read.
+import { type ProgramMetrics, readProgramMetrics } from "../monitor/controllers/index.ts";
+import { WHY_NO_LOG } from "../monitor/findings/index.ts";
+import { messageOf, oneLine, pluralize, StalewatchError } from "../runtime/base/index.ts";
+import type { Context } from "./commands/definition.ts";
+import { UsageError } from "./errors.ts";
+import type { PrometheusSettings } from "./flags/prometheus.ts";
+import { LOGS_TIMEOUT_MS, type LogSettings, MAX_PRINTED_LOGS, wantsLogs } from "./logs.ts";
+import { selectControllers, type ShownAnswer } from "./named-controller.ts";
+import type { QuestionSettings } from "./question.ts";
+import { note, type Terminal } from "./terminal.ts";
+
+type InspectSettings = QuestionSettings & LogSettings & PrometheusSettings;
+
+/** The objects grow old while the command waits. */
+const METRICS_TIMEOUT_MS = 5_000;
+
+/** Throws a `UsageError`. */
+export function inspectOptionsOf(
+  settings: InspectSettings,
+  name: string | undefined,
+  context: Context,
+): InspectOptions {
+  const { logs, prometheus, requestTimeoutMs } = settings;
+  const other = otherSourceOf(settings);
+  if (other !== undefined && logs) throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
+  if (other !== undefined && prometheus !== undefined)
+    throw new UsageError(`--prometheus cannot be used with ${other}`, "remove one");
+  return {
+    logTimeoutMs: wantsLogs(settings, context.terminal) ? (requestTimeoutMs ?? LOGS_TIMEOUT_MS) : undefined,
+    readMetrics: prometheus === undefined ? undefined : () => readMetrics({ ...settings, prometheus }, context),
+    named:
+      name === undefined ? undefined : (answer) => selectControllers(answer, name).controllers.map((one) => one.name),
+  };
+}
+
+function otherSourceOf({ sidecar, files, watch }: InspectSettings): string | undefined {
+  if (sidecar !== undefined) return "--sidecar";
+  if (files.length > 0) return "--filename";
+  return watch ? "--watch" : undefined;
+}
+
+async function readMetrics(
+  settings: InspectSettings & { readonly prometheus: string },
+  { terminal, signal }: Context,
+): Promise<ProgramMetrics | string> {
+  const { connectPrometheus } = await import("./clients/prometheus.ts");
+  const requestTimeoutMs = settings.requestTimeoutMs ?? METRICS_TIMEOUT_MS;
+  await using connection = await connectPrometheus({ ...settings, requestTimeoutMs, signal });
+  try {
+    return await readProgramMetrics((promql) => connection.query(promql), settings.prometheusSelector);
+  } catch (error) {
+    if (!(error instanceof StalewatchError)) throw error;
+    note(terminal, `metrics were not read: ${messageOf(error)}`);
+    return messageOf(error);
+  }
+}
+
+/** Keeps the last lines of a log only on request, and prints one note for each reason why logs were not read. */
+export function showingLogs(answer: ShownAnswer, hasLines: boolean, terminal: Terminal): ShownAnswer {
+  for (const [noLog, [first, ...others]] of Map.groupBy(answer.controllers, (controller) => controller.noLog)) {
+    const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
+    if (noLog !== undefined && first)
+      note(terminal, oneLine(`no log for controller ${first.name}${more}: ${WHY_NO_LOG[noLog]}`));
+  }
+  const printed = new Set(answer.controllers.filter(({ log }) => log).slice(0, hasLines ? MAX_PRINTED_LOGS : 0));
+  const controllers = answer.controllers.map((controller) => {
+    if (!controller.log || printed.has(controller)) return controller;
+    const { lines: _, ...log } = controller.log;
+    return { ...controller, log };
+  });
+  return { ...answer, controllers };
+}

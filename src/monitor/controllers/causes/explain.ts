@@ -1,0 +1,132 @@
+// Adds to the problem of a controller its cause, from the best evidence: its pod, a refusal, its log, its metrics, and last what remains.
+import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
+import { noAnswer } from "../../checks/index.ts";
+import { WHY_NO_LOG } from "../../findings/index.ts";
+import type { ProgramLog } from "../../logs/index.ts";
+import type { Refusal } from "../../profiles/index.ts";
+import type { ControllerView } from "../answer.ts";
+import type { Problem } from "../problems/problem.ts";
+import { guessRemark } from "../process/diagnosis.ts";
+import type { Process } from "../process/processes.ts";
+import type { QueryContext } from "../row.ts";
+import type { Explanation } from "./explanation.ts";
+import { frozenWatch, looksUnseen } from "./frozen-watch.ts";
+import { causeInLog, type LoggedCause } from "./log.ts";
+import { causeInMetrics, failingReconciles } from "./metrics.ts";
+import { logStep, type ProgramPods } from "./pods.ts";
+import { missingMetrics, type ProgramMetrics } from "./program-metrics.ts";
+import { explainRefusal } from "./refusal-text.ts";
+import type { QuotedRefusal } from "./refusals.ts";
+
+/** All that is known about the program of one row. */
+export interface Program {
+  readonly process: Process;
+  readonly pods: ProgramPods;
+  readonly refusals: readonly QuotedRefusal[];
+  /** Undefined without `--prometheus`, or if that has failed. */
+  readonly metrics: ProgramMetrics | undefined;
+}
+
+interface Explained extends Pick<ControllerView, "log" | "noLog"> {
+  readonly problem: Problem | undefined;
+}
+
+/** `isNamed`: the user has asked for this controller, so its log is read even without a problem. */
+export function explain(
+  problem: Problem | undefined,
+  program: Program,
+  isNamed: boolean,
+  context: QueryContext,
+): Explained {
+  const { process, pods } = program;
+  const isOpen = problem !== undefined && needsCause(problem);
+  const namespace = process.workload?.object.metadata.namespace ?? "";
+  const result = (isOpen || isNamed) && pods.log ? context.inspection?.logOf(namespace, pods.log) : undefined;
+  const read = typeof result === "object" ? result : undefined;
+  const noLog = typeof result === "string" ? result : undefined;
+  const since = isOpen ? Date.parse(problem.since ?? "") || 0 : 0;
+  const logged = read && causeInLog(read, process, pods, { since, now: context.now });
+  const shown = omitUndefined({ log: read && shownLog(read, logged), noLog });
+  if (!isOpen) return { problem, ...shown };
+  const explanation = explanationOf(problem, program, logged);
+  if (!explanation) return { problem: withLogStep(problem, program), ...shown };
+  const whyUnread = read ? undefined : noLog ? WHY_NO_LOG[noLog] : "use --logs on a cluster";
+  const checks = explanation.cause === "frozen-watch" ? checksBehind(problem, program, whyUnread, context) : {};
+  return { problem: { ...withExplanation(problem, explanation, process), ...checks }, ...shown };
+}
+
+function needsCause({ check, severity, cause, dependsOnOther, reason }: Problem): boolean {
+  if (check !== noAnswer.id || dependsOnOther || cause === "scaled-to-zero" || cause === "not-installed") return false;
+  return severity !== "info" || reason === "TypeNotServed";
+}
+
+/** The last line of a program that runs says nothing. */
+function shownLog({ log: { line, ...log } }: ProgramLog, logged: LoggedCause | undefined): ProgramLog["log"] {
+  return { ...log, ...omitUndefined({ line: logged?.line ?? (log.isUnfinished ? undefined : line) }) };
+}
+
+function explanationOf(problem: Problem, program: Program, logged: LoggedCause | undefined): Explanation | undefined {
+  const { process, pods, refusals } = program;
+  const { failure } = pods;
+  if (failure) return logged ? { ...logged, text: `${failure.text}, and ${logged.text}` } : failure;
+  if (problem.reason === "RequestRefused" || problem.reason === "WorkerHangs") return undefined;
+  if (refusals.length > 0 && process.stoppedAt === undefined)
+    return explainRefusal(refusals.map(({ refusal }) => refusal) as [Refusal], process);
+  // A target's own metrics have named a cause, or it does not run.
+  return logged ?? (problem.cause === null ? explanationOfSilence(problem, program) : undefined);
+}
+
+function explanationOfSilence({ waiting }: Problem, { process, pods, metrics }: Program): Explanation | undefined {
+  const { workload, state } = process;
+  if (!waiting || !workload || (state !== "running" && state !== "leading")) return undefined;
+  const queue = waiting.type.profile.queue ?? waiting.type.kind.toLowerCase();
+  const measured = metrics && { metrics, workload, pods };
+  const known = measured && causeInMetrics(measured, queue);
+  if (known) return known;
+  if (looksUnseen(waiting))
+    return workload.object.downSince === undefined ? frozenWatch(waiting, workload, pods) : undefined;
+  return measured && failingReconciles(measured, queue);
+}
+
+function withExplanation(problem: Problem, { cause, text, next }: Explanation, process: Process): Problem {
+  // The log confirms what the roles have only suggested.
+  if (problem.reason === "TypeNotServed")
+    return cause === "type-not-served" || cause === "watch-failed" ? { ...problem, severity: "warning" } : problem;
+  const guess = guessRemark(process.link);
+  const message = oneLine(`${problem.message.replace(guess, "")}: ${text}${guess}`);
+  return { ...problem, message, cause: cause ?? problem.cause, next };
+}
+
+/** Without a cause, a step reads the log. */
+function withLogStep(problem: Problem, { process: { workload, stoppedAt }, pods }: Program): Problem {
+  if (!workload || !pods.log) return problem;
+  const read = logStep(workload, pods, "Read its log.");
+  if (stoppedAt !== undefined)
+    return { ...problem, next: [read, ...problem.next.filter(({ command }) => !command?.includes(" logs "))] };
+  return problem.next.length === 0 ? { ...problem, next: [read] } : problem;
+}
+
+function checksBehind(
+  { waiting }: Problem,
+  { pods, metrics }: Program,
+  whyLogUnread: string | undefined,
+  { details, inspection }: QueryContext,
+): Pick<Problem, "ruledOut" | "notChecked"> {
+  const missing = metrics && missingMetrics(metrics);
+  const whyNoMetrics =
+    typeof inspection?.metrics === "string" ? "Prometheus was not read" : "use --prometheus on a cluster";
+  const checks: readonly (readonly [ruledOut: string, source: string, whyNot: string | undefined])[] = [
+    ["a crash of its pod", "its pods", pods.problem],
+    ["a refusal in a condition or an Event", "Events", waiting && details.events(waiting.type).problem],
+    ["a failing watch or request in its log", "its log", whyLogUnread],
+    ["a hung worker, a deep queue and failing requests", "its metrics", missing ? missingText(missing) : whyNoMetrics],
+  ];
+  return {
+    ruledOut: checks.flatMap(([what, , whyNot]) => (whyNot === undefined ? what : [])),
+    notChecked: checks.flatMap(([, source, whyNot]) => (whyNot === undefined ? [] : oneLine(`${source} (${whyNot})`))),
+  };
+}
+
+function missingText(missing: readonly string[]): string | undefined {
+  return missing.length > 0 ? `Prometheus has no ${missing.join(", ")}` : undefined;
+}

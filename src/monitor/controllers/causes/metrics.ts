@@ -1,0 +1,113 @@
+// Says what the metrics of a program show about its trouble.
+import { oneLine } from "../../../runtime/base/index.ts";
+import { changes, identifier, shell } from "../../findings/index.ts";
+import { DEEP_QUEUE, HUNG_SECONDS } from "../process/inside.ts";
+import { typeOf, type Workload } from "../process/workloads.ts";
+import type { Explanation } from "./explanation.ts";
+import { saveLogStep } from "./frozen-watch.ts";
+import { logStep, type ProgramPods } from "./pods.ts";
+import { missingMetrics, type ProgramMetrics, type Sample, WINDOW_MINUTES } from "./program-metrics.ts";
+
+/** Fewer failures happen in a healthy program. */
+const MIN_FAILURES = 3;
+
+interface Measured {
+  readonly metrics: ProgramMetrics;
+  readonly workload: Workload;
+  readonly pods: ProgramPods;
+}
+
+/** `queue` is the name that the queue of the waiting objects probably has. If none has it, all queues count. */
+export function causeInMetrics(measured: Measured, queue: string): Explanation | undefined {
+  const { metrics, workload, pods } = measured;
+  const hung = highest(ofQueue(metrics.longestSeconds, queue));
+  if (hung && hung.value >= HUNG_SECONDS) return hungWorker(hung, measured);
+  const next = [logStep(workload, pods, "Read which requests fail.")];
+  const { forbidden, failed } = failedRequests(metrics);
+  if (forbidden >= MIN_FAILURES)
+    return {
+      cause: "forbidden",
+      text: "the API server answers its requests with 403, so it may lack a permission",
+      next,
+    };
+  if (failed >= MIN_FAILURES) return { cause: "api-errors", text: "its requests to the API server fail", next };
+  const deep = highest(ofQueue(metrics.depth, queue));
+  if (!deep || deep.value < DEEP_QUEUE) return undefined;
+  const command = shell`stalewatch tune ${identifier(deep.labels["name"] ?? "")} --prometheus URL`;
+  const text = `its work queue ${nameOf(deep)} ${isGrowing(deep, metrics) ? "grows" : "is deep"}`;
+  return { cause: "deep-queue", text, next: [{ text: "Find out what limits its workers.", command }] };
+}
+
+/** A bad object fails in each retry too, so this explains only objects that the controller has seen. */
+export function failingReconciles({ metrics, workload, pods }: Measured, queue: string): Explanation | undefined {
+  const own = metrics.reconciles.filter(({ labels }) => labels["controller"] === queue);
+  const errors = sumOf(own.filter(({ labels }) => labels["result"] === "error"));
+  if (errors < MIN_FAILURES || errors <= sumOf(own) / 2) return undefined;
+  return {
+    cause: "reconcile-errors",
+    text: "most of its reconciles fail",
+    next: [logStep(workload, pods, "Read their errors.")],
+  };
+}
+
+export function hungWorker(sample: Sample, { workload, pods }: Measured): Explanation {
+  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If no work of it takes that long");
+  return {
+    cause: "hung-worker",
+    text: `a worker of its queue ${nameOf(sample)} hangs`,
+    next: [saveLogStep(workload, pods), restart],
+  };
+}
+
+/** One line per fact. */
+export function evidenceInMetrics(metrics: ProgramMetrics): readonly string[] {
+  const longest = highest(metrics.longestSeconds);
+  const deepest = highest(metrics.depth);
+  const errors = sumOf(metrics.reconciles.filter(({ labels }) => labels["result"] === "error"));
+  const { forbidden, failed } = failedRequests(metrics);
+  const missing = missingMetrics(metrics);
+  const recently = `In the last ${WINDOW_MINUTES} minutes`;
+  return [
+    longest &&
+      (longest.value < 1
+        ? "No reconcile has run for a second"
+        : `A worker of queue ${nameOf(longest)} has been busy for ${Math.round(longest.value)}s`),
+    deepest &&
+      (deepest.value < 1
+        ? "Its work queues are empty"
+        : `Its deepest work queue is ${nameOf(deepest)}, with ${deepest.value}${isGrowing(deepest, metrics) ? ", and grows" : ""}`),
+    metrics.reconciles.length > 0 && `${recently}, ${errors} of ${sumOf(metrics.reconciles)} reconciles failed`,
+    metrics.requests.length > 0 &&
+      `${recently}, ${forbidden} of ${sumOf(metrics.requests)} requests were answered with 403, and ${failed} with 5xx or not at all`,
+    missing.length > 0 &&
+      `Not checked: Prometheus has no ${missing.join(", ")} with the labels namespace and pod of its pods`,
+  ].filter((line) => typeof line === "string");
+}
+
+export function highest(samples: readonly Sample[]): Sample | undefined {
+  return samples.toSorted((a, b) => b.value - a.value)[0];
+}
+
+function failedRequests({ requests }: ProgramMetrics): { readonly forbidden: number; readonly failed: number } {
+  const count = (code: RegExp): number => sumOf(requests.filter(({ labels }) => code.test(labels["code"] ?? "")));
+  return { forbidden: count(/^403$/), failed: count(/^(?:5\d\d|<error>)$/) };
+}
+
+function isGrowing({ labels: { pod, name }, value }: Sample, { earlierDepth }: ProgramMetrics): boolean {
+  return earlierDepth.some(
+    (earlier) => earlier.labels["pod"] === pod && earlier.labels["name"] === name && earlier.value < value,
+  );
+}
+
+function ofQueue(samples: readonly Sample[], queue: string): readonly Sample[] {
+  const own = samples.filter(({ labels }) => labels["name"] === queue);
+  return own.length > 0 ? own : samples;
+}
+
+function sumOf(samples: readonly Sample[]): number {
+  return Math.round(samples.reduce((sum, { value }) => sum + value, 0));
+}
+
+function nameOf({ labels }: Sample): string {
+  return oneLine(labels["name"] ?? "");
+}

@@ -1,0 +1,184 @@
+// Finds the pod that matters for a program, and why it is down.
+import { compareText } from "../../../runtime/base/index.ts";
+import {
+  type DeepReadonly,
+  type Event,
+  isFinishedPod,
+  type KubeObject,
+  type Pod,
+} from "../../../runtime/kube/index.ts";
+import { changes, type ContainerLog, kubectl, type NextStep, quoted, readEvents, shell } from "../../findings/index.ts";
+import {
+  describeExit,
+  describeStep,
+  holderPodNames,
+  isLeaving,
+  logOfRun,
+  mainContainerOf,
+  PULL_REASONS,
+  pullProblem,
+  type RestartingContainer,
+  restartingContainers,
+  storyOf,
+  unfinishedLog,
+  waitingContainers,
+  waitingPods,
+  wordsAboutExit,
+} from "../../objects/index.ts";
+import type { Details } from "../../sources/index.ts";
+import type { Process } from "../process/processes.ts";
+import { typeOf, type Workload } from "../process/workloads.ts";
+import type { Explanation } from "./explanation.ts";
+
+/** The pods of a program at one moment. Times are wall time in milliseconds. */
+export interface ProgramPods {
+  /** Why its pods are not known. */
+  readonly problem?: string;
+  /** The log that matters: that of the run that has failed, or else that of the leader. */
+  readonly log?: ContainerLog | undefined;
+  /** Its workload has no other pod. */
+  readonly isOnlyPod?: boolean;
+  /** Undefined if the pod runs. */
+  readonly failure?: Explanation;
+  /** The container has failed again and again since then, or longer. */
+  readonly loopsSince?: number | undefined;
+  /** When the running container has started. */
+  readonly startedAt?: number;
+}
+
+interface Place {
+  readonly workload: Workload;
+  readonly eventsAbout: (pod: DeepReadonly<KubeObject>) => readonly DeepReadonly<Event>[];
+  readonly isOnlyPod: boolean;
+}
+
+export function podsOf({ workload, lease, state }: Process, details: Details, now: number): ProgramPods {
+  const selector = workload?.object.workload?.selector;
+  if (!workload || !selector) return { problem: "its workload is not known" };
+  const { items, problem = "none was found" } = details.pods(workload.object.metadata.namespace ?? "", selector);
+  const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestFirst);
+  const holders = lease && state === "leading" ? holderPodNames(lease) : [];
+  const leader = all.find(({ metadata }) => holders.includes(metadata.name));
+  const eventsAbout: Place["eventsAbout"] = ({ metadata: { namespace, name } }) =>
+    details.events({ group: "", kind: "Pod", namespace, name }).items;
+  const place = { workload, eventsAbout, isOnlyPod: all.length === 1 };
+  // During a rollout, an old pod may still work while the new one fails.
+  const working = all.find((pod) => !currentRestart(pod, now) && startOf(pod) !== undefined);
+  const pod = leader ?? (workload.object.downSince === undefined ? working : undefined) ?? all[0];
+  if (!pod) return { problem };
+  return { isOnlyPod: place.isOnlyPod, ...(crashOf(pod, place, now) ?? waitOf(pod, place) ?? runOf(pod)) };
+}
+
+function newestFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
+  return compareText(b.creationTimestamp ?? "", a.creationTimestamp ?? "") || compareText(a.name, b.name);
+}
+
+/** A container that runs again after a single failure is no longer down. */
+function currentRestart(pod: DeepReadonly<Pod>, now: number): RestartingContainer | undefined {
+  return restartingContainers(pod).find(
+    ({ recoveredMs, restarts }) => recoveredMs === undefined || (restarts > 1 && now < recoveredMs),
+  );
+}
+
+function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
+  const run = currentRestart(pod, now);
+  if (!run) return undefined;
+  const words = wordsAboutExit(run, place);
+  const { log } = logOfRun(run, words);
+  const text = `container ${quoted(run.container)} ${describeExit(run.exit, words)}`;
+  const read = log
+    ? [logStep(place.workload, { log, isOnlyPod: place.isOnlyPod }, "Read the log of the run that has failed.")]
+    : [];
+  const events = readEvents("Pod", pod);
+  const next =
+    run.exit.reason === "OOMKilled"
+      ? stepsForMemory(run, place.workload)
+      : words
+        ? [events, ...read]
+        : [...read, events];
+  return { log, failure: { text, next }, loopsSince: loopStartOf(run) };
+}
+
+const MIN_MEBIBYTES = 256;
+const UNITS: Readonly<Record<string, number>> = {
+  "": 1,
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  Ki: 2 ** 10,
+  Mi: 2 ** 20,
+  Gi: 2 ** 30,
+};
+
+function stepsForMemory({ pod, container, exit }: RestartingContainer, workload: Workload): readonly NextStep[] {
+  const [, amount, unit = ""] = /^([\d.]+)([kMG]|[KMG]i)?$/.exec(exit.memoryLimit ?? "") ?? [];
+  const mebibytes = Math.ceil((2 * Number(amount) * (UNITS[unit] ?? 1)) / 2 ** 20);
+  const events = readEvents("Pod", pod);
+  if (!Number.isSafeInteger(mebibytes))
+    return [{ ...events, text: "Read its memory request, and raise it: its node has run out of memory." }];
+  const limit = `${Math.max(MIN_MEBIBYTES, mebibytes)}Mi`;
+  return [
+    { ...events, text: "Read its memory limit, and how often it has restarted." },
+    changes.raiseMemoryLimit(workload.object, typeOf(workload), container, limit),
+  ];
+}
+
+/** The kubelet waits ten seconds after the first failures, and doubles that each time. */
+const FIRST_BACKOFF_MS = 10_000;
+
+/** A program may be ready for a moment in each run, so the condition of its workload shows only the last failure. */
+function loopStartOf({ pod, container, ended }: RestartingContainer): number | undefined {
+  const message = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.waiting?.message ?? "";
+  const [, minutes = "0", seconds] = /^back-off (?:(\d)m)?(\d\d?)s /.exec(message) ?? [];
+  if (seconds === undefined || !ended) return undefined;
+  return ended.sinceMs - Math.max(0, (Number(minutes) * 60 + Number(seconds)) * 1_000 - FIRST_BACKOFF_MS);
+}
+
+function waitOf(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): ProgramPods | undefined {
+  const [pull] = waitingContainers([pod], PULL_REASONS);
+  if (pull) {
+    // The name of an image may contain any of the words.
+    const why = pullProblem(pull.message.replaceAll(pull.image || "\0", ""));
+    const text = `image ${quoted(pull.image)} cannot be pulled${why ? `: ${why}` : ""}`;
+    const read = { ...readEvents("Pod", pod), text: "Read the pull error." };
+    return { failure: { text, next: [read, changes.undoRollout(workload.object, typeOf(workload))] } };
+  }
+  const [step] = waitingPods([pod]);
+  if (!step) return undefined;
+  const { message } = describeStep(step, storyOf(pod, eventsAbout(pod)));
+  return { failure: { text: message.charAt(0).toLowerCase() + message.slice(1), next: [readEvents("Pod", pod)] } };
+}
+
+function runOf(pod: DeepReadonly<Pod>): ProgramPods {
+  const container = containerOfProgram(pod);
+  const startedAt = startOf(pod);
+  return container === undefined || startedAt === undefined
+    ? { problem: "none runs" }
+    : { log: unfinishedLog(pod, container), startedAt };
+}
+
+function containerOfProgram(pod: DeepReadonly<Pod>): string | undefined {
+  const names = pod.spec.containers?.map(({ name }) => name) ?? [];
+  const preferred = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"];
+  return names.find((name) => name === preferred) ?? mainContainerOf(pod) ?? names[0];
+}
+
+function startOf(pod: DeepReadonly<Pod>): number | undefined {
+  const container = containerOfProgram(pod);
+  const running = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.running;
+  return running && (Date.parse(running.startedAt ?? "") || 0);
+}
+
+/** Names the pod only if there are several, because the name of the workload stays right after a rollout. */
+export function logCommand(workload: Workload, { log, isOnlyPod }: ProgramPods): string {
+  const { object } = workload;
+  const source =
+    log && !isOnlyPod
+      ? kubectl(object)`logs ${log.pod}`
+      : kubectl(object)`logs ${typeOf(workload)}/${object.metadata.name}`;
+  return log ? `${source} ${shell`-c ${log.container}`}${log.previous ? " --previous" : ""}` : source;
+}
+
+export function logStep(workload: Workload, pods: ProgramPods, text: string): NextStep {
+  return { text, command: `${logCommand(workload, pods)} --tail=100` };
+}

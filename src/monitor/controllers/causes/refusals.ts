@@ -1,0 +1,116 @@
+// Finds the refusals of the API server that conditions and Events quote, if they are a fault of the program.
+import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
+import { lastMs } from "../../objects/index.ts";
+import {
+  type Digest,
+  isOfKubernetes,
+  type ProfiledType,
+  type Refusal,
+  refusalIn,
+  type Wait,
+} from "../../profiles/index.ts";
+import type { Process } from "../process/processes.ts";
+import type { ControllerObjects, QueryContext } from "../row.ts";
+
+/** Times are wall time in milliseconds. */
+export interface QuotedRefusal {
+  readonly refusal: Refusal;
+  readonly type: ProfiledType;
+  readonly object: Digest;
+  readonly since: number;
+}
+
+/** A younger wait is the normal time of an answer, and a list of Events is expensive. */
+const MIN_WAIT_MS = 10_000;
+/** An object that has failed for longer gets no list of Events. */
+const RECENT_CHANGE_MS = 3_600_000;
+/** controller-runtime tries again after at most 1,000 seconds. */
+export const LONGEST_RETRY_MS: number = 20 * 60_000;
+/** A controller writes the Event and the status of one failure within this time. */
+const SAME_RECONCILE_MS = 5_000;
+
+/** Oldest first. `startedAt` is when the process has started: earlier Events are those of another one. */
+export function quotedRefusals(
+  objects: ControllerObjects,
+  waits: readonly Wait[],
+  { process, startedAt = 0 }: { readonly process: Process; readonly startedAt?: number | undefined },
+  context: QueryContext,
+): readonly QuotedRefusal[] {
+  const { type, refused, size } = objects.waits;
+  const inConditions = [...refused.values()].filter(context.isSelected).flatMap((object) => {
+    const { refusal, statusWrite, createdAt = 0 } = object;
+    return refusal ? { refusal, type, object, since: refusal.at ?? statusWrite?.at ?? createdAt } : [];
+  });
+  const all = [...inConditions, ...inEvents(objects, waits, startedAt, context)];
+  const lackingType = new Set(
+    all.filter(({ refusal }) => refusal.cause === "type-not-served").map(({ object }) => object),
+  );
+  // One object may name a type that does not exist.
+  const lacksType = lackingType.size > Math.max(1, size / 2);
+  return all
+    .filter(({ refusal, object }) =>
+      refusal.cause === "type-not-served" ? lacksType : isOwn(refusal, process, object),
+    )
+    .toSorted((a, b) => a.since - b.since);
+}
+
+function inEvents(
+  objects: ControllerObjects,
+  waits: readonly Wait[],
+  startedAt: number,
+  context: QueryContext,
+): readonly QuotedRefusal[] {
+  const { type } = objects.waits;
+  const troubled = troubledObjects(objects, waits, context);
+  if (troubled.size === 0) return [];
+  return context.details.events(type).items.flatMap((event) => {
+    const { object, from } = troubled.get(keyOfSubject(event)) ?? {};
+    if (!object || from === undefined || event.type !== "Warning") return [];
+    const isCurrent = lastMs(event) >= Math.max(from - SAME_RECONCILE_MS, startedAt, context.now - LONGEST_RETRY_MS);
+    const refusal = isCurrent ? refusalIn(event.message ?? "") : undefined;
+    const firstAt = Date.parse(event.firstTimestamp ?? event.eventTime ?? "") || lastMs(event);
+    return refusal ? { refusal, type, object, since: Math.max(firstAt, object.specWrite?.at ?? 0) } : [];
+  });
+}
+
+interface Troubled {
+  readonly object: Digest;
+  /** An earlier Event is about something that is over. */
+  readonly from: number;
+}
+
+/** By NAMESPACE/NAME. */
+function troubledObjects(
+  { waits: all }: ControllerObjects,
+  waits: readonly Wait[],
+  { now, isSelected }: QueryContext,
+): ReadonlyMap<string, Troubled> {
+  const troubled = new Map<string, Troubled>();
+  if (isOfKubernetes(all.type.group)) return troubled;
+  for (const object of all.objects()) {
+    const isRecent = object.state === "failing" && now - (object.specWrite?.at ?? 0) < RECENT_CHANGE_MS;
+    if (isRecent && isSelected(object))
+      troubled.set(keyOf(object.metadata), { object, from: object.statusWrite?.at ?? 0 });
+  }
+  for (const { object, sinceMs, isRemark } of waits)
+    if (!isRemark && now - sinceMs >= MIN_WAIT_MS) troubled.set(keyOf(object.metadata), { object, from: sinceMs });
+  return troubled;
+}
+
+function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
+  const { namespace, name = "" } = involvedObject ?? {};
+  return namespace ? `${namespace}/${name}` : name;
+}
+
+/** A program may act as the ServiceAccount of a tenant. If its own is not known, one in the object's namespace is taken for a tenant's. */
+export function isOwn(refusal: Refusal, process: Process, object?: Digest): boolean {
+  if (refusal.cause !== "forbidden" || refusal.account === accountOf(process)) return true;
+  const isKnown = accountOf(process) !== undefined && !process.link?.isGuess;
+  return !isKnown && !refusal.account.startsWith(`${object?.metadata.namespace}/`);
+}
+
+/** As NAMESPACE/NAME. */
+export function accountOf({ workload }: Process): string | undefined {
+  const account = workload?.object.workload?.account;
+  return account && `${workload?.object.metadata.namespace}/${account}`;
+}
