@@ -1,4 +1,5 @@
 // Decides what `controllers` reads beyond the API, and says what it could not read.
+import type { InspectOptions } from "../monitor/answers/index.ts";
 import { type ProgramMetrics, readProgramMetrics } from "../monitor/controllers/index.ts";
 import { WHY_NO_LOG } from "../monitor/findings/index.ts";
 import { messageOf, oneLine, pluralize, StalewatchError } from "../runtime/base/index.ts";

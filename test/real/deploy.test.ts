@@ -96,10 +96,13 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
           const less = rules.with(index, { ...rule, verbs: rule.verbs.filter((other) => other !== verb) });
           await access.raw.patch(path, { rules: less.filter(({ verbs }) => verbs.length > 0) });
           await eventually(`doctor misses ${verb} on ${String(rule.resources)}`, async () => {
-            // A type without a profile is only a remark.
+            // A type without a profile is only a remark, and so are roles.
             return (await diagnoses()).some(({ ok, message, values = "" }) =>
               ok
-                ? rule.resources?.some((resource) => values.includes(`"${resource}"`))
+                ? rule.resources?.some(
+                    (resource) =>
+                      values.includes(`"${resource}"`) || (values.includes("readRoles") && message.includes(resource)),
+                  )
                 : message.includes(` ${verb} `) && rule.resources?.some((resource) => message.includes(resource)),
             );
           });

@@ -37,6 +37,7 @@ import {
 import { examineCoverage } from "./coverage.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
+import { examineLinks } from "./links.ts";
 import { examineNamespaceLabel } from "./namespace-label.ts";
 import {
   logPermissions,
@@ -214,6 +215,8 @@ async function* examineProfiles(
   // At the same time, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
   yield { check: "coverage", ok: true, ...(await examineCoverage(client, found.candidates, { namespaces, signal })) };
+  const links = await examineLinks(client, namespaces, signal);
+  if (links) yield { check: "coverage", ok: true, ...links };
 }
 
 /** The Date header has whole seconds, so small differences mean nothing. */

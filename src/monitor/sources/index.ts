@@ -38,3 +38,4 @@ export { isExpected } from "./watched/checked-caches.ts";
 export { serverLagOf } from "./watched/server-lag.ts";
 export type { WatchedResource } from "./watched/watched-resources.ts";
 export { type Task, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";
+export { linkTypes } from "./links/link-reader.ts";

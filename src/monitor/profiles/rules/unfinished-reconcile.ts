@@ -11,8 +11,10 @@ export const unfinishedReconcile: Rule = {
   mayApply: ({ object }) => object.isUnfinished === true && object.deletedAt === undefined,
   waitOf(history, context) {
     const { object } = history;
-    if (object.specWrite?.at === undefined) return undefined;
-    const start = startAt(object.specWrite.at, 0, "metadata.managedFields");
+    // `kubectl scale` leaves no time, but the conditions were written after it.
+    const changedAt = object.specWrite?.at ?? object.statusWrite?.at;
+    if (changedAt === undefined) return undefined;
+    const start = startAt(changedAt, 0, "metadata.managedFields");
     const wait = answerable(object, "ChangeNotAcknowledged", start, context);
     const graceMs = Math.max(GRACE_MS, workUntil(history, context) - start.sinceMs);
     // The conditions show that the controller runs.

@@ -39,6 +39,9 @@ const DEFINITIONS: Resource = metadataOf({
   namespaced: false,
 });
 
+/** The types that it lists. */
+export const linkTypes: readonly Pick<Resource, "group" | "resource" | "namespaced">[] = [...ROLE_TYPES, DEFINITIONS];
+
 interface LinkReaderOptions {
   readonly client: Pick<KubeClient, "quiet">;
   /** Empty means all. */

@@ -1,0 +1,19 @@
+import { deniedVerbs, type KubeClient } from "../../runtime/kube/index.ts";
+import { linkTypes } from "../sources/index.ts";
+import { lookupPermissions } from "./permissions.ts";
+
+/** Returns a remark if roles may not be listed. That is a choice of the user, and the sidecar works without them. */
+export async function examineLinks(
+  client: KubeClient,
+  namespaces: readonly string[],
+  signal: AbortSignal,
+): Promise<{ readonly message: string; readonly values: string } | undefined> {
+  const denied = new Set<string>();
+  for (const { permission } of linkTypes.flatMap((type) => lookupPermissions(type, namespaces, ""))) {
+    const verbs = await deniedVerbs(client, permission, signal);
+    if (verbs.length > 0) denied.add(permission.resource);
+  }
+  if (denied.size === 0) return undefined;
+  const message = `cannot list ${[...denied].join(", ")}, so the workloads of some operators stay unknown. To find them, add to your Helm values:`;
+  return { message, values: "rbac:\n  readRoles: true\n" };
+}
