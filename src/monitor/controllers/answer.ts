@@ -130,7 +130,7 @@ export interface ControllerFinding extends FindingCore {
     | "TypeNotServed";
   /** Null if it is not known. */
   readonly cause: ControllerCause | null;
-  /** For `frozen-watch`: the other causes that do not fit, and the sources that were not read. */
+  /** If its watch has probably stopped: the other causes that do not fit, and the sources that were not read. */
   readonly ruledOut?: readonly string[];
   readonly notChecked?: readonly string[];
 }

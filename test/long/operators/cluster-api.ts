@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { kubectl, objectsOf } from "../../real/chart/tools.ts";
 import { type Json, persistently } from "../../real/harness/index.ts";
 import type { RealNode } from "../../real/harness/node/index.ts";
-import { apply, base64, selfSigned, shipped } from "./manifests.ts";
-import { generationOf, type Operator } from "./operator.ts";
-import { Workload } from "./workload.ts";
+import { apply, base64, selfSigned } from "../../real/node/operators/manifests.ts";
+import { generationOf, type Operator } from "../../real/node/operators/operator.ts";
+import { Workload } from "../../real/node/operators/workload.ts";
+import { pushProgram, shipped } from "./programs.ts";
 
 const NAMESPACE = "capi-system";
 const OBJECT_NAMESPACE = "fleet";
@@ -23,12 +24,15 @@ export const clusterApi: Operator = {
   badObjects: [`clusters.${GROUP}/broken`],
   neededPermission: { role: "capi-manager-role", group: GROUP, resource: "machinepools", verbs: ["list", "watch"] },
   watchedCrd: `machinepools.${GROUP}`,
+  // A profile that says nothing replaces the built-in one.
+  profiles: [{ group: "cluster.x-k8s.io", resource: "*" }],
   tooLittleMemory: "12Mi",
 
   async install(node) {
     const provider = ["DemoCluster", "DemoMachine", "DemoMachineTemplate"].map(providerCrd);
     const manifests = [...(await shippedManifests(node)), ...provider] as Json[];
-    const workload = await Workload.start(node, clusterApi, { tool: "cluster-api", path: "manager" }, manifests);
+    await pushProgram(node, "cluster-api", "manager");
+    const workload = await Workload.start(node, clusterApi, manifests);
     // The Service of the webhooks follows the pod a moment later.
     const createObjects = (): Promise<void> =>
       persistently(() => apply(node, [...CHANGED.flatMap(healthyCluster), cluster("broken")]));

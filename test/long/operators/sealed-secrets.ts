@@ -2,9 +2,10 @@ import { createCipheriv, publicEncrypt, randomBytes } from "node:crypto";
 import { helm, objectsOf } from "../../real/chart/tools.ts";
 import type { Json } from "../../real/harness/index.ts";
 import type { RealNode } from "../../real/harness/node/index.ts";
-import { apply, selfSigned, shipped } from "./manifests.ts";
-import { type Condition, generationOf, type Operator } from "./operator.ts";
-import { Workload } from "./workload.ts";
+import { apply, selfSigned } from "../../real/node/operators/manifests.ts";
+import { type Condition, generationOf, type Operator } from "../../real/node/operators/operator.ts";
+import { Workload } from "../../real/node/operators/workload.ts";
+import { pushProgram, shipped } from "./programs.ts";
 
 const NAME = "sealed-secrets";
 const OBJECT_NAMESPACE = "billing";
@@ -28,8 +29,8 @@ export const sealedSecrets: Operator = {
     const labels = { "sealedsecrets.bitnami.com/sealed-secrets-key": "active" };
     const { certificate, secret } = await selfSigned(node, NAME, { namespace: NAME, name: "first-key", labels });
     const chart = await helm("template", NAME, shipped("sealed-secrets.manifests"), "-n", NAME, "--include-crds");
-    const program = { tool: NAME, path: "bin/controller" } as const;
-    const workload = await Workload.start(node, sealedSecrets, program, [secret as Json, ...objectsOf(chart)]);
+    await pushProgram(node, NAME, "bin/controller");
+    const workload = await Workload.start(node, sealedSecrets, [secret as Json, ...objectsOf(chart)]);
 
     const specFor = (name: string): object => ({ encryptedData: { password: sealPassword(certificate, name) } });
     const sealedSecret = (name: string, sealedFor = name): object => ({

@@ -1,9 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import { objectsOf } from "../../real/chart/tools.ts";
 import type { Json } from "../../real/harness/index.ts";
-import { apply, shipped } from "./manifests.ts";
-import { type Condition, generationOf, type Operator } from "./operator.ts";
-import { Workload } from "./workload.ts";
+import { apply } from "../../real/node/operators/manifests.ts";
+import { type Condition, generationOf, type Operator } from "../../real/node/operators/operator.ts";
+import { Workload } from "../../real/node/operators/workload.ts";
+import { pushProgram, shipped } from "./programs.ts";
 
 const NAME = "traefik";
 const OBJECT_NAMESPACE = "web";
@@ -30,7 +31,8 @@ export const traefik: Operator = {
       .flatMap((file) => objectsOf(readFileSync(file, "utf8")))
       .filter(({ kind }) => kind === "CustomResourceDefinition");
     const manifests = [...crds, ...(permissions() as Json[]), deployment() as Json];
-    const workload = await Workload.start(node, traefik, { tool: NAME, path: "bin/traefik" }, manifests);
+    await pushProgram(node, NAME, "bin/traefik");
+    const workload = await Workload.start(node, traefik, manifests);
     const createObjects = (): Promise<void> => apply(node, objects());
     await createObjects();
     let changes = 0;

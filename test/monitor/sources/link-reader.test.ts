@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
 import { LinkReader } from "../../../src/monitor/sources/links/link-reader.ts";
-import { ApiError, type KubeClient, type Resource } from "../../../src/runtime/kube/index.ts";
+import { ApiError, type KubeClient, type Resource, type ServedTypes } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { grant } from "../controllers/roles.ts";
 
 const WIDGET = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", namespaced: true };
+const SERVED = { types: [WIDGET], unread: [] } as unknown as ServedTypes;
 const KINDS = ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "customresourcedefinitions"];
 
 /** Serves the roles that let `alpha` write the status of Widgets. */
@@ -31,13 +32,13 @@ it("lists each kind once when types or workloads change, at most every ten minut
   const { reader, refreshAfter } = readerOf(cluster);
   reader.noteWorkload();
   expect(await refreshAfter(0)).toEqual([]);
-  reader.setTypes([WIDGET]);
+  reader.setTypes([WIDGET], SERVED);
   expect(await refreshAfter(0)).toEqual(KINDS);
   expect(reader.links.types).toEqual({ "example.com/Widget": { byName: ["ops/alpha"], byGroup: [], releases: [] } });
   reader.noteWorkload();
   expect(await refreshAfter(9)).toEqual([]);
   expect(await refreshAfter(1)).toEqual(KINDS);
-  reader.setTypes([WIDGET]);
+  reader.setTypes([WIDGET], SERVED);
   expect(await refreshAfter(60)).toEqual([]);
 });
 
@@ -47,11 +48,33 @@ it.each([
 ])("after a list that fails with %i %s, the problem is: %s", async (code, reason, problem, types) => {
   await using cluster = await EmbeddedCluster.start();
   const { reader, server, refreshAfter } = readerOf(cluster);
-  reader.setTypes([WIDGET]);
+  reader.setTypes([WIDGET], SERVED);
   await refreshAfter(0);
   server.error = new ApiError({ status: code, reason, message: reason, remedy: "wait" });
   reader.noteWorkload();
   await refreshAfter(10);
   expect(reader.links.problem).toBe(problem);
   expect(Object.keys(reader.links.types)).toEqual(types);
+});
+
+it("names the type of an account while its group is not served", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const { reader, refreshAfter } = readerOf(cluster);
+  reader.noteWorkload();
+  reader.setTypes([], { types: [], unread: [] });
+  await refreshAfter(0);
+  expect(reader.links.lostTypes).toEqual({ "ops/alpha": "widgets.example.com" });
+  reader.setTypes([WIDGET], SERVED);
+  expect(reader.links.lostTypes).toEqual({});
+  expect(await refreshAfter(0)).toEqual(KINDS);
+  expect(reader.links.lostTypes).toBeUndefined();
+});
+
+it("takes no type for lost whose group cannot be discovered", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const { reader, refreshAfter } = readerOf(cluster);
+  reader.noteWorkload();
+  reader.setTypes([], { types: [], unread: [{ apiVersion: "example.com/v1", error: new Error("503") }] });
+  expect(await refreshAfter(0)).toEqual(KINDS);
+  expect(reader.links.lostTypes).toBeUndefined();
 });

@@ -14,6 +14,9 @@ type Scenario = (namespace: NodeNamespace) => Promise<void>;
 
 const KUEUE = "/apis/kueue.x-k8s.io/v1beta2";
 
+/** installation.test.ts runs these in the faults that they cure. */
+const CURES_OF_CONTROLLERS = ["grantPermission", "raiseMemoryLimit", "restartWorkload", "undoRollout"];
+
 const node = useNode();
 
 async function run<A extends unknown[]>(
@@ -220,7 +223,7 @@ const scenarios: Record<string, Scenario> = {
 
 describe("a step that changes something", { timeout: 300_000 }, () => {
   test("has a test", () => {
-    expect(Object.keys(scenarios).toSorted()).toEqual(Object.keys(changes).toSorted());
+    expect([...Object.keys(scenarios), ...CURES_OF_CONTROLLERS].toSorted()).toEqual(Object.keys(changes).toSorted());
   });
 
   test.concurrent.for(Object.entries(scenarios))("does what it promises: %s", async ([name, scenario]) => {

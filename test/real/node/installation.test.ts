@@ -1,15 +1,16 @@
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { codeBlocks, read } from "../../docs/markdown.ts";
 import { CHART, helm, kubectl } from "../chart/tools.ts";
-import { eventually, type Json, packedProduct, samplesOf } from "../harness/index.ts";
-import { BUSYBOX, crane, pushImage, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
+import { eventually, type Json, samplesOf } from "../harness/index.ts";
+import { BUSYBOX, crane, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
+import { expectCauseAndCure } from "./operators/diagnosis.ts";
+import { copyOfExample, EXAMPLE, pushExample, UNTRUSTED_WEBHOOK } from "./operators/example.ts";
+import { BAD_IMAGE, FROZEN_WATCHES, LOST_CRD, LOST_PERMISSION, OUT_OF_MEMORY } from "./operators/scenarios.ts";
 
 const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
-const EXAMPLE = "examples/backup";
 const PERIOD_SECONDS = 5;
 
 const node = useNode();
@@ -19,9 +20,7 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
   let deployed: NodeNamespace;
 
   beforeAll(async () => {
-    const reference = `${node().registry}/backup-controller:test`;
-    const settings = ["--workdir=/controller", "--entrypoint=/usr/local/bin/node", "--cmd=main.ts"];
-    await pushImage(reference, copyController, settings, `${node().registry}/stalewatch:test`);
+    await pushExample(node());
     // The Jobs of a Backup run the default command of their image.
     await crane("mutate", `${node().registry}/busybox`, "--cmd=sleep,2", `--tag=${node().registry}/busybox:backup`);
     deployed = await NodeNamespace.create(node(), "backup-controller", RESTRICTED);
@@ -72,7 +71,7 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
     }
   });
 
-  // The tests of the chart run while the threshold of this fault passes.
+  // The other tests run while the threshold of this fault passes.
   afterAll(async () => {
     await deployed.kubectl("scale", "deploy/backup-controller", "--replicas=0");
     await deployed.kubectl("wait", "--for=delete", "pod", "--selector=app=backup-controller", "--timeout=2m");
@@ -81,6 +80,20 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
       { op: "replace", path: "/spec/replicas", value: 2 },
     ];
     await deployed.kubectl("patch", "deploy/backup-controller", "--type=json", `--patch=${JSON.stringify(broken)}`);
+  });
+});
+
+describe("a copy of that controller", { timeout: 600_000 }, () => {
+  test.concurrent.for([
+    { name: "first", scenarios: [FROZEN_WATCHES, BAD_IMAGE] },
+    { name: "second", scenarios: [LOST_PERMISSION, OUT_OF_MEMORY] },
+    { name: "third", scenarios: [UNTRUSTED_WEBHOOK, LOST_CRD] },
+  ])("gets the cause and the cure of $scenarios.0.name and of $scenarios.1.name", async ({ name, scenarios }) => {
+    const operator = copyOfExample(name);
+    const installation = await operator.install(node());
+    await using _ = installation.workload;
+    for (const scenario of scenarios) await expectCauseAndCure(scenario, operator, installation);
+    await kubectl(node(), "-n", operator.namespace, "delete", "deployment", operator.deployment);
   });
 });
 
@@ -180,19 +193,6 @@ async function rowOfBackups(): Promise<Json | undefined> {
   const rows: Json[] = JSON.parse(await askSidecar("controllers", "-o", "json")).controllers;
   expect(rows.flatMap(({ name, workload }) => [name, workload?.name])).not.toContain("stalewatch");
   return rows.find(({ resources }) => resources.includes("backups.example.com"));
-}
-
-/** The files that the Dockerfile of the example puts into its image. */
-function copyController(root: string): void {
-  const folder = join(root, "controller");
-  cpSync(join(packedProduct().project, "node_modules"), join(folder, "node_modules"), {
-    recursive: true,
-    verbatimSymlinks: true,
-  });
-  for (const name of ["backup.ts", "controller.ts", "plan.ts"]) cpSync(join(EXAMPLE, name), join(folder, name));
-  const main = codeBlocks(read("docs/runtime.md")).find(({ text }) => text.includes("leaderElection"));
-  writeFileSync(join(folder, "main.ts"), main?.text ?? "");
-  writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
 }
 
 /** Applies a manifest of the example with one change. */

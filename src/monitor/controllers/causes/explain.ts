@@ -48,10 +48,10 @@ export function explain(
   const logged = read && causeInLog(read, process, pods, { since, now: context.now });
   const shown = omitUndefined({ log: read && shownLog(read, logged), noLog });
   if (!isOpen) return { problem, ...shown };
-  const explanation = explanationOf(problem, program, logged);
+  const explanation = explanationOf(problem, program, logged, read !== undefined);
   if (!explanation) return { problem: withLogStep(problem, program), ...shown };
   const whyUnread = read ? undefined : noLog ? WHY_NO_LOG[noLog] : "use --logs on a cluster";
-  const checks = explanation.cause === "frozen-watch" ? checksBehind(problem, program, whyUnread, context) : {};
+  const checks = explanation.isWhatRemains ? checksBehind(problem, program, whyUnread, context) : {};
   return { problem: { ...withExplanation(problem, explanation, process), ...checks }, ...shown };
 }
 
@@ -65,26 +65,39 @@ function shownLog({ log: { line, ...log } }: ProgramLog, logged: LoggedCause | u
   return { ...log, ...omitUndefined({ line: logged?.line ?? (log.isUnfinished ? undefined : line) }) };
 }
 
-function explanationOf(problem: Problem, program: Program, logged: LoggedCause | undefined): Explanation | undefined {
+function explanationOf(
+  problem: Problem,
+  program: Program,
+  logged: LoggedCause | undefined,
+  hasLog: boolean,
+): Explanation | undefined {
   const { process, pods, refusals } = program;
   const { failure } = pods;
-  if (failure) return logged ? { ...logged, text: `${failure.text}, and ${logged.text}` } : failure;
+  if (failure)
+    return logged
+      ? { ...logged, text: `${failure.text}, and ${logged.text}` }
+      : { ...failure, cause: problem.cause ?? "not-running" };
   if (problem.reason === "RequestRefused" || problem.reason === "WorkerHangs") return undefined;
   if (refusals.length > 0 && process.stoppedAt === undefined)
     return explainRefusal(refusals.map(({ refusal }) => refusal) as [Refusal], process);
   // A target's own metrics have named a cause, or it does not run.
-  return logged ?? (problem.cause === null ? explanationOfSilence(problem, program) : undefined);
+  return logged ?? (problem.cause === null ? explanationOfSilence(problem, program, hasLog) : undefined);
 }
 
-function explanationOfSilence({ waiting }: Problem, { process, pods, metrics }: Program): Explanation | undefined {
+function explanationOfSilence(
+  { waiting }: Problem,
+  { process, pods, metrics }: Program,
+  hasLog: boolean,
+): Explanation | undefined {
   const { workload, state } = process;
   if (!waiting || !workload || (state !== "running" && state !== "leading")) return undefined;
   const queue = waiting.type.profile.queue ?? waiting.type.kind.toLowerCase();
   const measured = metrics && { metrics, workload, pods };
   const known = measured && causeInMetrics(measured, queue);
   if (known) return known;
+  const read = { log: hasLog, metrics: (metrics?.longestSeconds.length ?? 0) > 0 };
   if (looksUnseen(waiting))
-    return workload.object.downSince === undefined ? frozenWatch(waiting, workload, pods) : undefined;
+    return workload.object.downSince === undefined ? frozenWatch(waiting, workload, pods, read) : undefined;
   return measured && failingReconciles(measured, queue);
 }
 

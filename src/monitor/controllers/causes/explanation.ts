@@ -9,4 +9,6 @@ export interface Explanation {
   readonly text: string;
   /** The first one changes nothing. */
   readonly next: readonly NextStep[];
+  /** Nothing shows it, but nothing else explains the problem. */
+  readonly isWhatRemains?: true;
 }

@@ -23,20 +23,31 @@ export function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean 
   return pattern === "silent" && isEnough && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
-export function frozenWatch({ type, assessment }: Waiting, workload: Workload, pods: ProgramPods): Explanation {
+/** The sources that have shown no other cause. */
+interface Read {
+  readonly log: boolean;
+  readonly metrics: boolean;
+}
+
+/** Without the log, a watch that fails looks the same, so the cause is not known. Without the metrics, so do workers that hang. */
+export function frozenWatch(
+  { type, assessment }: Waiting,
+  workload: Workload,
+  pods: ProgramPods,
+  read: Read,
+): Explanation {
   // A new process lists all objects.
   const hasListed = assessment.due.every(({ sinceMs }) => sinceMs < (pods.startedAt ?? 0));
   if (hasListed) {
     const next = [logStep(workload, pods, "Read its log.")];
     return { text: "it has restarted since then, so another restart will probably not help", next };
   }
+  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If the log shows no other cause");
   return {
-    cause: "frozen-watch",
-    text: `its watch of ${pluralOf(type)} has probably stopped`,
-    next: [
-      saveLogStep(workload, pods),
-      changes.restartWorkload(workload.object, typeOf(workload), "If the log shows no other cause"),
-    ],
+    ...(read.log && { cause: "frozen-watch" }),
+    text: `its watch of ${pluralOf(type)} has probably stopped${read.metrics ? "" : ", or its workers hang"}`,
+    next: [saveLogStep(workload, pods), restart],
+    isWhatRemains: true,
   };
 }
 

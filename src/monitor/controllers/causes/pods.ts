@@ -85,7 +85,8 @@ function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods
   if (!run) return undefined;
   const words = wordsAboutExit(run, place);
   const { log } = logOfRun(run, words);
-  const text = `container ${quoted(run.container)} ${describeExit(run.exit, words)}`;
+  const again = run.restarts > 1 ? " keeps restarting, and last" : "";
+  const text = `container ${quoted(run.container)}${again} ${describeExit(run.exit, words)}`;
   const read = log
     ? [logStep(place.workload, { log, isOnlyPod: place.isOnlyPod }, "Read the log of the run that has failed.")]
     : [];

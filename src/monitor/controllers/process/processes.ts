@@ -1,6 +1,6 @@
 import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import type { Finding, RootCauses } from "../../findings/index.ts";
-import { leaseClassOf } from "../../objects/index.ts";
+import { holderPodNames, leaseClassOf } from "../../objects/index.ts";
 import type { Profile, ServedType } from "../../profiles/index.ts";
 import type { Links } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
@@ -98,8 +98,11 @@ export class Processes {
     return [...Map.groupBy(held, ({ workload }) => workload?.object.metadata.uid).values()].flatMap((elections) => {
       const leases = elections.map(({ lease }) => lease);
       const workload = elections[0]?.workload;
-      if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
-      const process = this.#stateOf(leases, [workload], { lastSeenAt: Number.NEGATIVE_INFINITY });
+      const lost = workload?.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
+      if (!workload || (lost.length === 0 && leases.some((lease) => this.#claimed.has(lease)))) return [];
+      const process = this.#stateOf(lost.length > 0 ? lost : leases, [workload], {
+        lastSeenAt: Number.NEGATIVE_INFINITY,
+      });
       return process.stoppedAt === undefined ? [] : { ...process, workload, isNamed: false };
     });
   }
@@ -167,6 +170,18 @@ export class Processes {
 /** False if no process that has been looked for can have stopped. */
 export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads, now: number): boolean {
   return workloads.hasDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now);
+}
+
+/** A Lease that was held for a shorter time may be a lock for one task. */
+const MIN_TERM_MS = 3_600_000;
+
+/** The Leases that a pod no longer renews, although it renews another. The pod of a Deployment keeps its name only with its settings. */
+function lostByRunningPod(leases: readonly DeepReadonly<Lease>[], now: number): readonly DeepReadonly<Lease>[] {
+  const running = new Set(leases.filter((lease) => isHeld(lease, now)).flatMap((lease) => holderPodNames(lease)));
+  return leases.filter((lease) => {
+    const termMs = renewedAt(lease) - Date.parse(lease.spec.acquireTime ?? "");
+    return !isHeld(lease, now) && termMs >= MIN_TERM_MS && holderPodNames(lease).some((pod) => running.has(pod));
+  });
 }
 
 /** A rollout may have turned the election off. */

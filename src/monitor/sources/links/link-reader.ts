@@ -55,7 +55,8 @@ export class LinkReader {
   #client: ListerWatcher | undefined;
   #types: readonly ServedType[] = [];
   #links: Links = noLinks("they have not been listed yet");
-  #isServed: (group: string) => boolean = () => true;
+  /** Undefined until the types are known. */
+  #isServed: ((group: string) => boolean) | undefined;
   #isOutdated = false;
   #reading: Promise<void> | undefined;
   /** On the monotonic clock. */
@@ -74,11 +75,14 @@ export class LinkReader {
     const known = this.#types.map(resourceName).join();
     this.#types = types.filter(({ group }) => !isOfKubernetes(group));
     this.#isOutdated ||= this.#types.map(resourceName).join() !== known;
+    // A list without types has linked nothing.
+    if (known === "" && this.#types.length > 0) this.#readAt = Number.NEGATIVE_INFINITY;
     const groups = new Set(served.types.map(({ group }) => group));
-    this.#isServed = (group) =>
+    const isServed = (group: string): boolean =>
       isOfKubernetes(group) || groups.has(group) || discoveryErrorOf(served, group) !== undefined;
+    this.#isServed = isServed;
     const lost = Object.entries(this.#links.lostTypes ?? {});
-    const stillLost = lost.filter(([, type]) => !this.#isServed(type.slice(type.indexOf(".") + 1)));
+    const stillLost = lost.filter(([, type]) => !isServed(type.slice(type.indexOf(".") + 1)));
     if (stillLost.length < lost.length) this.#links = { ...this.#links, lostTypes: Object.fromEntries(stillLost) };
   }
 
@@ -90,15 +94,15 @@ export class LinkReader {
   /** Lists the roles if that is due, or joins the list that is in progress. Never rejects. */
   async refresh(signal: AbortSignal): Promise<void> {
     const now = this.#options.env.clock.monotonic();
-    if (this.#isOutdated && now - this.#readAt >= MIN_INTERVAL_MS) {
+    if (this.#isOutdated && this.#isServed && now - this.#readAt >= MIN_INTERVAL_MS) {
       this.#readAt = now;
       this.#isOutdated = false;
-      this.#reading = this.#read(signal);
+      this.#reading = this.#read(this.#isServed, signal);
     }
     await this.#reading;
   }
 
-  async #read(stop: AbortSignal): Promise<void> {
+  async #read(isServed: (group: string) => boolean, stop: AbortSignal): Promise<void> {
     using deadline = new Deadline(this.#options.env.clock, stop).set(TIMEOUT_MS, () => noResponse(TIMEOUT_MS));
     const roles = new Roles();
     const errors: unknown[] = [];
@@ -116,7 +120,7 @@ export class LinkReader {
     const keepsOld = this.#links.problem === undefined && errors.some((error) => !isForbidden(error));
     if (keepsOld) return;
     // A role that was not read may name a type that is served.
-    const lostTypes = errors.length === 0 ? roles.lostTypes(this.#isServed) : {};
+    const lostTypes = errors.length === 0 ? roles.lostTypes(isServed) : {};
     this.#links = {
       ...roles.linksOf(this.#types, problems[0]),
       ...(Object.keys(lostTypes).length > 0 && { lostTypes }),

@@ -12,7 +12,7 @@ export function runAsPrinted(
   const PATH = [dirname(requireTool("kubectl")), process.env["PATH"]].join(delimiter);
   const env = { PATH, HOME: node.directory, KUBECONFIG: kubeconfig };
   return new Promise((resolve) => {
-    execFile("sh", ["-c", command], { env }, (error, stdout, stderr) =>
+    execFile("sh", ["-c", command], { env, cwd: node.directory }, (error, stdout, stderr) =>
       resolve({ code: error ? 1 : 0, output: stdout + stderr }),
     );
   });

@@ -1,9 +1,8 @@
-import { cpSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { kubectl, run } from "../../real/chart/tools.ts";
-import { Daemon, eventually, freePort, type Json, requireTool, type Tool } from "../../real/harness/index.ts";
-import { ARCHITECTURE, NODE_ADDRESS, pushImage, type RealNode, REGISTRIES } from "../../real/harness/node/index.ts";
-import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
+import { kubectl } from "../../chart/tools.ts";
+import { Daemon, eventually, freePort, type Json, requireTool } from "../../harness/index.ts";
+import { NODE_ADDRESS, type RealNode, REGISTRIES } from "../../harness/node/index.ts";
+import { NodeNamespace, PATIENCE } from "../node-namespace.ts";
 import { apply, whenEstablished } from "./manifests.ts";
 
 export interface OperatorNames {
@@ -31,14 +30,8 @@ export class Workload implements AsyncDisposable {
     this.#proxy = proxy;
   }
 
-  /** Applies the manifests with an image that has the program at this path. Resolves when the pod is ready. */
-  static async start(
-    node: RealNode,
-    operator: OperatorNames,
-    program: { tool: Tool; path: string },
-    manifests: readonly Json[],
-  ): Promise<Workload> {
-    await pushProgram(`${node.registry}/${operator.name}:test`, program.tool, program.path);
+  /** Applies the manifests with the image that has the name of the operator. Resolves when the pod is ready. */
+  static async start(node: RealNode, operator: OperatorNames, manifests: readonly Json[]): Promise<Workload> {
     await NodeNamespace.create(node, operator.namespace);
     await NodeNamespace.create(node, operator.objectNamespace);
     const port = await freePort();
@@ -115,16 +108,6 @@ export class Workload implements AsyncDisposable {
   #kubectl(...args: readonly string[]): Promise<string> {
     return kubectl(this.node, "-n", this.#operator.namespace, ...args);
   }
-}
-
-/** The programs need the dynamic loader and the C library, as the shell does. */
-async function pushProgram(reference: string, tool: Tool, path: string): Promise<void> {
-  const libraries = (await run("ldd", "/bin/sh")).match(/\/\S+/g) ?? [];
-  const fill = (folder: string): void => {
-    cpSync(realpathSync(requireTool(tool)), join(folder, path));
-    for (const library of libraries) cpSync(realpathSync(library), join(folder, library));
-  };
-  await pushImage(reference, fill, [`--set-platform=linux/${ARCHITECTURE}`, "--env=PATH=/bin"]);
 }
 
 async function startProxy(node: RealNode, operator: string, port: number): Promise<Daemon> {

@@ -1,14 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { kubectl, run } from "../../real/chart/tools.ts";
-import { buildCache, requireTool } from "../../real/harness/index.ts";
-import type { RealNode } from "../../real/harness/node/index.ts";
-
-/** Returns the path of files that scripts/ci/build-tools.sh has kept from the module of an operator. */
-export function shipped(path: string): string {
-  return join(buildCache, "bin", path);
-}
+import { kubectl, run } from "../../chart/tools.ts";
+import { requireTool } from "../../harness/index.ts";
+import type { RealNode } from "../../harness/node/index.ts";
 
 export async function apply(node: RealNode, items: readonly object[]): Promise<void> {
   const file = join(node.directory, `${randomUUID()}.json`);

@@ -1,5 +1,5 @@
-import { kubectl } from "../../real/chart/tools.ts";
-import type { Json, Rule } from "../../real/harness/index.ts";
+import { kubectl } from "../../chart/tools.ts";
+import type { Json, Rule } from "../../harness/index.ts";
 import { apply, base64, whenEstablished } from "./manifests.ts";
 import type { Installation, Operator, Permission } from "./operator.ts";
 import type { Workload } from "./workload.ts";
@@ -11,6 +11,8 @@ interface Fault {
   readonly deletesObjects?: boolean;
   /** The symptom can follow some seconds later. */
   cause(): Promise<void>;
+  /** The part of the cure that Stalewatch cannot print as a command. */
+  cureByHand?(): Promise<void>;
   /** Resolves when the pod is ready. It also works after another cure. */
   repair(): Promise<void>;
 }
@@ -28,7 +30,7 @@ export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
     },
     async repair() {
       await workload.node.raw.patch(path, { rules });
-      await workload.whenReady();
+      await workload.whenRolledOut();
     },
   };
 };
@@ -36,16 +38,20 @@ export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
 export const lostCrd: FaultOf = ({ watchedCrd, types }, installation) => {
   const { workload } = installation;
   const deletesObjects = types.includes(watchedCrd);
+  const install = async (): Promise<void> => {
+    await apply(workload.node, [named(workload.manifestsOf("CustomResourceDefinition"), watchedCrd)]);
+    await whenEstablished(workload.node, watchedCrd);
+    if (deletesObjects) await installation.createObjects();
+  };
   return {
     deletesObjects,
     async cause() {
       await kubectl(workload.node, "delete", "crd", watchedCrd);
       await workload.restart(); // a cache that has synced once stays usable
     },
+    cureByHand: install,
     async repair() {
-      await apply(workload.node, [named(workload.manifestsOf("CustomResourceDefinition"), watchedCrd)]);
-      await whenEstablished(workload.node, watchedCrd);
-      if (deletesObjects) await installation.createObjects();
+      await install();
       await replacePod(workload); // the kubelet waits up to five minutes after a crash
     },
   };
@@ -85,6 +91,7 @@ export const wrongWebhookCa: FaultOf = (_, { workload }) => {
       }
       await apply(node, wrong);
     },
+    cureByHand: () => apply(node, configurations),
     repair: () => apply(node, configurations),
   };
 };

@@ -1,5 +1,5 @@
-import type { Json } from "../../real/harness/index.ts";
-import type { RealNode } from "../../real/harness/node/index.ts";
+import type { Json } from "../../harness/index.ts";
+import type { RealNode } from "../../harness/node/index.ts";
 import type { OperatorNames, Workload } from "./workload.ts";
 
 /** Some verbs that a ClusterRole grants for one type. */
@@ -22,6 +22,8 @@ export interface Operator extends OperatorNames {
   readonly watchedCrd: string;
   /** A memory limit that is enough to start its container, but not its program. */
   readonly tooLittleMemory: string;
+  /** For `--controllers`. */
+  readonly profiles?: readonly object[];
   /** Resolves when its pod is ready and its objects exist. */
   install(node: RealNode): Promise<Installation>;
 }

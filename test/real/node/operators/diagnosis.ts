@@ -1,0 +1,92 @@
+// Causes a fault, expects its cause from Stalewatch, and runs the steps that it prints.
+import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import type { ControllersAnswer, ControllerView } from "../../../../src/monitor/controllers/index.ts";
+import { eventually, pause, stalewatch } from "../../harness/index.ts";
+import { runAsPrinted } from "../faults/printed.ts";
+import { PATIENCE } from "../node-namespace.ts";
+import type { Installation, Operator } from "./operator.ts";
+import type { Scenario } from "./scenarios.ts";
+
+/** A healthy operator answers much sooner. */
+export const THRESHOLD_SECONDS = 15;
+
+const THRESHOLDS = [{ check: "no-answer", warning: `${THRESHOLD_SECONDS}s` }];
+/** The API server applies new roles and webhooks a moment after it has stored them. */
+const SETTLE_MS = 2_000;
+/** Without a profile, an answer may take up to eight minutes. */
+const UNTIL_FINDING = { timeout: 10 * 60_000, interval: 10_000 };
+
+/** Returns the rows of `stalewatch controllers --logs` that raise an alert for this operator. */
+export async function problemsOf(operator: Operator, { workload: { node } }: Installation): Promise<ControllerView[]> {
+  const flag = (name: string, content: object): string => {
+    const path = join(node.directory, `${randomUUID()}.yaml`);
+    writeFileSync(path, JSON.stringify(content));
+    return `--${name}=${path}`;
+  };
+  const { profiles, namespace, deployment, types } = operator;
+  const flags = [flag("thresholds", THRESHOLDS), ...(profiles ? [flag("controllers", profiles)] : [])];
+  const { stdout, stderr } = await stalewatch(
+    "controllers",
+    "--logs",
+    "--request-timeout=30s",
+    "-o=json",
+    `--kubeconfig=${node.kubeconfig()}`,
+    ...flags,
+  );
+  if (stdout === "") throw new Error(stderr);
+  return (JSON.parse(stdout) as ControllersAnswer).controllers
+    .filter(({ status }) => status === "warning" || status === "critical")
+    .filter(
+      ({ workload, resources }) =>
+        (workload?.namespace === namespace && workload.name === deployment) ||
+        resources.some((type) => types.includes(type)),
+    );
+}
+
+export async function expectAnswers({ name }: Operator, installation: Installation): Promise<void> {
+  await installation.change();
+  await eventually(`${name} answers`, () => installation.answered(), { ...PATIENCE, everyMs: 1_000 });
+}
+
+export async function expectCauseAndCure(
+  scenario: Scenario,
+  operator: Operator,
+  installation: Installation,
+): Promise<void> {
+  const fault = scenario.faultOf(operator, installation);
+  let problems: ControllerView[] = [];
+  const ask = async (): Promise<ControllerView[]> => (problems = await problemsOf(operator, installation));
+  await expectAnswers(operator, installation);
+  try {
+    await fault.cause();
+    await pause(SETTLE_MS);
+    if (!fault.deletesObjects) await installation.change();
+    await pause(THRESHOLD_SECONDS * 1_000);
+    await expect.poll(async () => (await ask()).length, UNTIL_FINDING).toBeGreaterThan(0);
+    // The first finding has the cause.
+    expect(problems).toMatchObject([
+      {
+        workload: { namespace: operator.namespace, name: operator.deployment, isGuess: false },
+        finding: {
+          cause: expect.stringMatching(scenario.cause),
+          message: expect.stringMatching(scenario.message(operator)),
+        },
+      },
+    ]);
+    const commands = problems[0]?.finding?.next.flatMap(({ command }) => command ?? []) ?? [];
+    await fault.cureByHand?.();
+    for (const command of commands) {
+      const { code, output } = await runAsPrinted(installation.workload.node, command);
+      if (command.includes(" can-i ")) expect(output).toMatch(/^no$/m);
+      else expect({ command, code, output }).toMatchObject({ code: 0 });
+    }
+    await installation.workload.whenRolledOut();
+    await eventually(`${operator.name} answers`, () => installation.answered(), { ...PATIENCE, everyMs: 1_000 });
+    await expect.poll(ask, { timeout: PATIENCE.timeoutMs, interval: 5_000 }).toEqual([]);
+  } finally {
+    await fault.repair();
+  }
+}
