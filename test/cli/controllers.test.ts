@@ -53,6 +53,23 @@ describe("stalewatch controllers of a cluster", () => {
     expect(out).toMatch(/^ {2}Deployment shop\/a +NeverReconciled +\d+m\S*-10m\S* +metadata\.creationTimestamp$/m);
   });
 
+  it("keeps its finding, and prints one note, if Prometheus is down", async () => {
+    deployments({});
+    const server = createServer((_, response) => response.writeHead(503).end());
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { code, out, err } = await live([`--prometheus=http://127.0.0.1:${(server.address() as AddressInfo).port}`]);
+    expect({ code, err }).toEqual({ code: 10, err: expect.stringMatching(/^.*metrics were not read: .*503.*\n$/) });
+    expect(out).toMatch(/^deployment +critical /m);
+  });
+
+  it.each([
+    ["--logs", "--watch"],
+    ["--prometheus=http://127.0.0.1:1", "--filename=dump.yaml"],
+  ])("refuses %s with %s", async (...argv) => {
+    expect(await controllers(argv)).toMatchObject({ code: 2, err: expect.stringContaining(" cannot be used with ") });
+  });
+
   it("reports nothing if the controller has answered", async () => {
     deployments({ observedGeneration: 1 });
     const { code, out, err } = await live();

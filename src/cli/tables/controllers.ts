@@ -1,7 +1,7 @@
 import { logSentence } from "../../monitor/findings/index.ts";
 import { renderLog } from "./jobs.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
-import { hasProblem, type TypeCoverage, typeCoverage } from "../../monitor/controllers/index.ts";
+import { checksOf, hasProblem, type TypeCoverage, typeCoverage } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
 import { colored, type Paint, renderRows, renderTable, widthsOf } from "../output.ts";
@@ -133,11 +133,10 @@ export function logOf({ workload, log }: ShownController): string {
 }
 
 export function remarksOf({ finding, log }: ShownController): readonly string[] {
-  const { causedBy, silencedUntil, ruledOut = [], notChecked = [] } = finding ?? {};
+  const { causedBy, silencedUntil } = finding ?? {};
   return [
     ...(log?.line ? [oneLine(logSentence(log.line))] : []),
-    ...(ruledOut.length > 0 ? [oneLine(`Ruled out: ${ruledOut.join("; ")}.`)] : []),
-    ...(notChecked.length > 0 ? [oneLine(`Not checked: ${notChecked.join("; ")}.`)] : []),
+    ...checksOf(finding).map(oneLine),
     ...(causedBy ? [oneLine(`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`)] : []),
     ...(silencedUntil === undefined ? [] : [oneLine(`Silenced until ${silencedUntil}.`)]),
   ];

@@ -14,6 +14,7 @@ export const noAnswer: CheckInfo = {
   explanation:
     "The controller does not run, has no leader, receives no events, or has more work than its workers can do. Its health checks usually stay green, and it may still renew its lease and write from timers.",
   remedy: [
+    "Run `stalewatch controllers NAME --logs`, which reads its pod and its log, and prints the cure.",
     "Check that the controller runs and has a leader.",
     "If its work queue is empty, its watch is dead: restart it.",
     "If its work queue is deep, run `stalewatch tune`. If a worker hangs, save its log and restart it.",

@@ -6,7 +6,7 @@ import type { Profile } from "../../../src/monitor/profiles/index.ts";
 import { parseDuration } from "../../../src/runtime/base/index.ts";
 import { controllersInFiles } from "../answers.ts";
 
-const NOW = Date.parse("2026-03-10T12:00:00Z");
+export const NOW = Date.parse("2026-03-10T12:00:00Z");
 
 const timeAt = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 export const ago = (duration: string): string => timeAt(NOW - parseDuration(duration));

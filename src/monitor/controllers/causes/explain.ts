@@ -50,7 +50,11 @@ export function explain(
   if (!isOpen) return { problem, ...shown };
   const explanation = explanationOf(problem, program, logged, read !== undefined);
   if (!explanation) return { problem: withLogStep(problem, program), ...shown };
-  const whyUnread = read ? undefined : noLog ? WHY_NO_LOG[noLog] : "use --logs on a cluster";
+  const whyUnread = read
+    ? undefined
+    : noLog
+      ? WHY_NO_LOG[noLog]
+      : "stalewatch controllers --logs reads it from a cluster";
   const checks = explanation.isWhatRemains ? checksBehind(problem, program, whyUnread, context) : {};
   return { problem: { ...withExplanation(problem, explanation, process), ...checks }, ...shown };
 }
@@ -126,8 +130,7 @@ function checksBehind(
   { details, inspection }: QueryContext,
 ): Pick<Problem, "ruledOut" | "notChecked"> {
   const missing = metrics && missingMetrics(metrics);
-  const whyNoMetrics =
-    typeof inspection?.metrics === "string" ? "Prometheus was not read" : "use --prometheus on a cluster";
+  const whyNoMetrics = typeof inspection?.metrics === "string" ? "Prometheus was not read" : "add --prometheus";
   const checks: readonly (readonly [ruledOut: string, source: string, whyNot: string | undefined])[] = [
     ["a crash of its pod", "its pods", pods.problem],
     ["a refusal in a condition or an Event", "Events", waiting && details.events(waiting.type).problem],

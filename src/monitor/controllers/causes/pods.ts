@@ -54,7 +54,7 @@ interface Place {
 
 export function podsOf({ workload, lease, state }: Process, details: Details, now: number): ProgramPods {
   const selector = workload?.object.workload?.selector;
-  if (!workload || !selector) return { problem: "its workload is not known" };
+  if (!workload || !selector) return { problem: "their selector is not known" };
   const { items, problem = "none was found" } = details.pods(workload.object.metadata.namespace ?? "", selector);
   const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestFirst);
   const holders = lease && state === "leading" ? holderPodNames(lease) : [];

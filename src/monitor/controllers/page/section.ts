@@ -18,7 +18,7 @@ import {
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
-import { joinStopped, stoppedText } from "./stopped.ts";
+import { checksOf, joinStopped, stoppedText } from "./stopped.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
 type WaitingObject = PageController["waitingObjects"][number];
@@ -159,6 +159,7 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   const unlisted = waiting - waitingObjects.length;
   const content = html`${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
     ${items.length > 0 && html`<ul class="after">${items}</ul>`}${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}
+    ${checksOf(finding).map((line) => html`<p class="soft">${line}</p>`)}
     ${evidence.length > 0 && html`<div class="next"><p>Evidence</p><ul class="after">${evidence.map((line) => html`<li>${line}</li>`)}</ul></div>`}`;
   if (view.show === ID && hasProblem) return content;
   const id = `controller-${encodeURIComponent(name.toWellFormed())}`;

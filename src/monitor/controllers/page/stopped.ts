@@ -26,3 +26,9 @@ export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
     return { ...same[0], name: same[0].program, resources, evidence };
   });
 }
+
+/** The sentences about the other causes, if the finding only suggests one. */
+export function checksOf(finding: Row["finding"]): readonly string[] {
+  const lists = { "Ruled out": finding?.ruledOut ?? [], "Not checked": finding?.notChecked ?? [] };
+  return Object.entries(lists).flatMap(([title, items]) => (items.length > 0 ? `${title}: ${items.join("; ")}.` : []));
+}

@@ -98,8 +98,8 @@ export class Processes {
     return [...Map.groupBy(held, ({ workload }) => workload?.object.metadata.uid).values()].flatMap((elections) => {
       const leases = elections.map(({ lease }) => lease);
       const workload = elections[0]?.workload;
-      const lost = workload?.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
-      if (!workload || (lost.length === 0 && leases.some((lease) => this.#claimed.has(lease)))) return [];
+      if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
+      const lost = workload.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
       const process = this.#stateOf(lost.length > 0 ? lost : leases, [workload], {
         lastSeenAt: Number.NEGATIVE_INFINITY,
       });

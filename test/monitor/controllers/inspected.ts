@@ -1,0 +1,88 @@
+// The row of widget-operator in a small dump, with the log and the metrics that a command would read.
+import { Readable } from "node:stream";
+import { Features } from "../../../src/monitor/answers/answers.ts";
+import { type ControllerView, Inspection, type ProgramMetrics } from "../../../src/monitor/controllers/index.ts";
+import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
+import { readProgramLog } from "../../../src/monitor/logs/index.ts";
+import { allProfiles } from "../../../src/monitor/profiles/index.ts";
+import { DumpedDigests, DumpSource, readDump } from "../../../src/monitor/sources/index.ts";
+import { systemClock } from "../../../src/runtime/base/index.ts";
+import { type Answer, withLogs } from "../logs/kubelet.ts";
+import { grant } from "./roles.ts";
+import { ago, deployment, NOW } from "./small-dumps.ts";
+
+export const POD = "widget-operator-6f8d9c7b5-x2x4z";
+
+export function operator(down?: string): readonly object[] {
+  return [deployment("widget-operator", { down }), ...grant("widget-operator", "widgets/status")];
+}
+
+export const running = (since: string): object => ({
+  state: { running: { startedAt: ago(since) } },
+  ready: true,
+  started: true,
+});
+
+/** `status` is that of the container `manager`, which follows a proxy. */
+export function pod(status: object = running("72h"), name: string = POD): object {
+  const containers = [
+    { name: "kube-rbac-proxy" },
+    { name: "manager", image: "registry.example/widgets:2", resources: { limits: { memory: "200Mi" } } },
+  ];
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, namespace: "ops", uid: name, labels: { app: "widget-operator" }, creationTimestamp: ago("72h") },
+    spec: { nodeName: "node-1", restartPolicy: "Always", containers },
+    status: {
+      phase: "Running",
+      startTime: ago("72h"),
+      conditions: [{ type: "PodScheduled", status: "True", lastTransitionTime: ago("72h") }],
+      containerStatuses: [
+        { name: "kube-rbac-proxy", ...running("72h") },
+        { name: "manager", ...status },
+      ],
+    },
+  };
+}
+
+/** Each line with its age. */
+export function logOf(...lines: readonly (readonly [string, string])[]): string {
+  return lines.map(([age, text]) => `${ago(age)} ${text}\n`).join("");
+}
+
+interface Sources {
+  readonly log?: Answer;
+  readonly metrics?: Partial<ProgramMetrics>;
+  readonly isNamed?: boolean;
+}
+
+export async function inspected(
+  items: readonly object[],
+  { log, metrics, isNamed }: Sources = {},
+): Promise<ControllerView & { paths: string[] }> {
+  const stdin = Readable.from([Buffer.from(JSON.stringify({ apiVersion: "v1", kind: "List", items }))]);
+  const digests = new DumpedDigests(allProfiles([]), true);
+  const source = new DumpSource(
+    await readDump({ paths: ["-"], stdin, now: NOW, at: NOW, digests }),
+    digests,
+    "earliest",
+  );
+  const features = new Features(source, () => evaluateDump(source, {}), {});
+  const inspection = new Inspection();
+  if (isNamed) inspection.named = new Set(["widget-operator"]);
+  if (metrics)
+    inspection.metrics = { longestSeconds: [], depth: [], earlierDepth: [], reconciles: [], requests: [], ...metrics };
+  features.useControllers().inspection = inspection;
+  const row = (): ControllerView =>
+    features.controllers({ limit: 10 }).controllers.find(({ name }) => name === "widget-operator") as ControllerView;
+  const transport = withLogs(() => log ?? "");
+  row();
+  const options = { transport, clock: systemClock, timeoutMs: 60_000, signal: undefined };
+  if (log !== undefined) await inspection.readLogs((namespace, where) => readProgramLog(namespace, where, options));
+  return { ...row(), paths: transport.paths };
+}
+
+export function commandsOf({ finding }: ControllerView): string[] {
+  return finding?.next.flatMap(({ command }) => command ?? []) ?? [];
+}
