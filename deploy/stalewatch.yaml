@@ -186,7 +186,7 @@ metadata:
     app.kubernetes.io/instance: "stalewatch"
 spec:
   replicas: 1
-  # Two pods would export every series twice.
+  # Two pods would export every series twice, and share the claim.
   strategy:
     type: Recreate
   selector:
@@ -199,7 +199,7 @@ spec:
         app.kubernetes.io/instance: stalewatch
         app.kubernetes.io/name: stalewatch
       annotations:
-        checksum/stalewatch: 3254bcb43980676ba396d0136f28d0c3b92c18c41634ddc4348b392672d224a3
+        checksum/stalewatch: 3b4cf8c61775c642c3e355627e610d1495d480ae4d3a0d64e50b8b9a144a0027
     spec:
       serviceAccountName: stalewatch
       containers:

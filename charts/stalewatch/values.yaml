@@ -21,6 +21,15 @@ logs:
   # Keeps the last log lines of failed containers in memory, and grants get on pods/log. Everyone who may open the status page can then
   # read those lines, of all namespaces. In mode sidecar, your controller gets the permission too.
   enabled: false
+persistence:
+  # Keeps the ages of problems and the failures of deleted Jobs on a claim. Without it, a new pod forgets them, and their alerts end.
+  # The chart's own claim outlives the release. Not in mode sidecar.
+  enabled: false
+  # Name of a claim to use instead of a new one. It implies `enabled`.
+  existingClaim: ""
+  # Defaults to that of the cluster.
+  storageClass: ""
+  size: 1Gi
 ports:
   metrics: 8444
   health: 8082
@@ -42,6 +51,13 @@ monitoring:
   config: {}
   # Of the monitor. If empty, Prometheus accepts any certificate, because the default one is self-signed.
   tlsConfig: {}
+  # A receiver of an AlertmanagerConfig, without its name. If set, the chart routes all warnings and critical alerts of Stalewatch to it.
+  # For example: {webhookConfigs: [{urlSecret: {name: stalewatch-webhook, key: url}}]}, with that Secret in the namespace of Alertmanager.
+  receiver: {}
+  # Where the AlertmanagerConfig goes. Defaults to the namespace of the oldest Alertmanager that the chart finds, or else to that of the release.
+  alertmanagerNamespace: ""
+  # A Unix time, such as that of `date +%s`. The alert StalewatchTest fires until 15 minutes after it.
+  testAlert: 0
 
 prometheus:
   # Looks up the Prometheus and PrometheusAgent objects, adds the labels that they require, and lets those that then select the monitor
@@ -62,6 +78,9 @@ rbac:
   # More rules for the role, as `controllers` and the flags `target`, `owners` and `watch-resource` need them.
   # Each type with a status that the role covers is checked. `stalewatch doctor` prints the rules for the rest of your cluster.
   extraRules: []
+  # Grants list and watch for each custom type with a status that is installed now, by name. Run `helm upgrade` after you install another.
+  # It needs Helm's lookup, so not `helm template`, Argo CD or mode namespace. In mode sidecar, your controller gets these permissions too.
+  installedTypes: false
   # Lets Stalewatch list roles, bindings and CustomResourceDefinitions, which show the workload that answers each type.
   readRoles: true
   # Also binds Kubernetes' role `view`, to which many operators add their types. It grants more than Stalewatch reads, such as ConfigMaps

@@ -1,7 +1,13 @@
 // Helm cannot run `stalewatch rules`. So this runs it for each combination of the settings that change the structure, with placeholders
 // for the texts, and merges the results into one template. test/real/chart.test.ts compares the chart with the commands.
 import { isDeepStrictEqual } from "node:util";
-import { dashboardFiles, ruleFile, type RuleSettings } from "../../src/monitor/mixin/index.ts";
+import {
+  dashboardFiles,
+  operatorAlertmanagerConfig,
+  ruleFile,
+  type RuleSettings,
+  testAlertGroup,
+} from "../../src/monitor/mixin/index.ts";
 
 /** Stands for this key of the template `stalewatch.mixinSettings`, and is also a valid name of a label. */
 const placeholder = (key: string): string => `HELM_${key}_VALUE`;
@@ -37,6 +43,19 @@ export function dashboardsTemplate(): string {
   return template("dashboards", SHARED, (settings) =>
     Object.fromEntries(Object.entries(dashboardFiles(settings)).map(([name, text]) => [name, JSON.parse(text)])),
   );
+}
+
+export function testAlertTemplate(): string {
+  return template("testAlert", {}, (settings) => testAlertGroup(placeholder("requestedAt"), settings));
+}
+
+export function alertmanagerTemplate(): string {
+  const owners = placeholder("ownerLabels");
+  const specOf = (settings: RuleSettings): unknown =>
+    (operatorAlertmanagerConfig({ ...settings, ownerLabels: [owners], teams: [] }) as { spec: object }).spec;
+  return template("alertmanager", {}, specOf)
+    .replaceAll('"{{ $.ownerLabels }}",', "{{ range $.ownerLabels }}{{ quote . }},{{ end }}")
+    .replaceAll(',"{{ $.ownerLabels }}"', "{{ range $.ownerLabels }},{{ quote . }}{{ end }}");
 }
 
 /** The template yields YAML that looks like JSON, but has a comma after each entry, so that any entry can be left out. */

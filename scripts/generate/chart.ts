@@ -7,7 +7,7 @@ import { version } from "../../src/runtime/base/index.ts";
 import { type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
 import { alerts } from "../../src/monitor/mixin/index.ts";
-import { dashboardsTemplate, rulesTemplate } from "./chart-mixin.ts";
+import { alertmanagerTemplate, dashboardsTemplate, rulesTemplate, testAlertTemplate } from "./chart-mixin.ts";
 
 const CHART = "charts/stalewatch";
 const HEADER = "# Generated: npm run generate. Changes made here are lost.\n";
@@ -35,6 +35,8 @@ export const chartFiles: Readonly<Record<string, () => string>> = {
   [`${CHART}/values.schema.json`]: () => `${JSON.stringify(valuesSchema(), undefined, 2)}\n`,
   [`${CHART}/templates/generated/_rules.tpl`]: rulesTemplate,
   [`${CHART}/templates/generated/_dashboards.tpl`]: dashboardsTemplate,
+  [`${CHART}/templates/generated/_alertmanager.tpl`]: alertmanagerTemplate,
+  [`${CHART}/templates/generated/_test-alert.tpl`]: testAlertTemplate,
   "deploy/stalewatch.yaml": () => HEADER + stringify(namespace) + render(),
   "deploy/servicemonitor.yaml": () =>
     HEADER + render("--set=monitoring.enabled=true,prometheus.lookup=false", "--show-only=templates/monitor.yaml"),
@@ -86,6 +88,8 @@ const SCHEMAS: Readonly<Record<string, object>> = {
   config: MIXIN_CONFIG,
   apiGroups: { anyOf: [{ const: "auto" }, { type: "array", items: { enum: OPERATOR_GROUPS } }] },
   labels: TEXTS,
+  testAlert: { type: "integer", minimum: 0 },
+  receiver: { type: "object", propertyNames: { pattern: "Configs$" }, additionalProperties: { type: "array" } },
   podLabels: TEXTS,
   podAnnotations: TEXTS,
   nodeSelector: TEXTS,

@@ -96,7 +96,7 @@ Without a cluster, Helm knows some API versions but no kinds.
 {{- $wanted := .Values.rbac.apiGroups }}
 {{- if not (kindIs "slice" $wanted) }}
   {{- $wanted = keys $all }}
-  {{- if and (not $clusterWide) (.Capabilities.APIVersions.Has "batch/v1/Job") }}
+  {{- if and (not $clusterWide) (include "stalewatch.knowsKinds" .) }}
     {{- $wanted = list }}
     {{- range .Capabilities.APIVersions }}{{ $wanted = append $wanted (splitList "/" . | first) }}{{ end }}
     {{- $role := lookup "rbac.authorization.k8s.io/v1" "Role" .Release.Namespace (include "stalewatch.name" .) }}
@@ -110,4 +110,32 @@ Without a cluster, Helm knows some API versions but no kinds.
   {{- if and $resources (has $group $wanted) }}{{ $_ := set $types $group $resources }}{{ end }}
 {{- end }}
 {{- toJson $types }}
+{{- end }}
+
+{{/* Empty in `helm template`. Argo CD passes the kinds of its cluster, although it cannot look anything up. */}}
+{{- define "stalewatch.knowsKinds" -}}
+{{ if .Capabilities.APIVersions.Has "batch/v1/Job" }}true{{ end }}
+{{- end }}
+
+{{/* The custom resources with a status, by API group, as JSON. Empty unless rbac.installedTypes is set and Helm can look them up. */}}
+{{- define "stalewatch.installedTypes" -}}
+{{- $types := dict }}
+{{- if and .Values.rbac.installedTypes (ne .Values.mode "namespace") }}
+  {{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "").items }}
+    {{- $hasStatus := false }}
+    {{- range .spec.versions }}{{ if and .served (hasKey (.subresources | default dict) "status") }}{{ $hasStatus = true }}{{ end }}{{ end }}
+    {{- if $hasStatus }}{{ $_ := set $types .spec.group (append (get $types .spec.group | default list) .spec.names.plural) }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- toJson $types }}
+{{- end }}
+
+{{/* The name of the claim for the state directory. Empty without persistence. */}}
+{{- define "stalewatch.claim" -}}
+{{- $persistence := .Values.persistence | default dict }}
+{{- $claim := include "stalewatch.text" $persistence.existingClaim | default (ternary (include "stalewatch.name" .) "" (not (not $persistence.enabled))) }}
+{{- if and $claim (eq .Values.mode "sidecar") }}
+{{- fail "a claim would tie the pods of your controller to one node: remove the values of persistence, or use mode cluster or namespace" }}
+{{- end }}
+{{- $claim }}
 {{- end }}

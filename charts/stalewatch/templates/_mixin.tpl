@@ -60,5 +60,11 @@
   {{- end }}
   {{- $_ := set $group "rules" $rules }}
 {{- end }}
+{{- with .Values.monitoring.testAlert }}
+  {{- $test := include "stalewatch.generated.testAlert" (set (include "stalewatch.mixinSettings" $ | fromJson) "requestedAt" (int64 .)) | fromYaml }}
+  {{- $own := ternary (dict "namespace" $.Release.Namespace) dict (eq $.Values.mode "namespace") }}
+  {{- range $test.generated.rules }}{{ $_ := merge .labels $labels $own }}{{ end }}
+  {{- $_ := set $file "groups" (append $file.groups $test.generated) }}
+{{- end }}
 {{- toYaml $file }}
 {{- end }}

@@ -4,25 +4,25 @@ metadata:
   labels:
     {{- merge (include "stalewatch.podSelector" . | fromYaml) (include "stalewatch.texts" .Values.podLabels | fromJson) | toYaml | nindent 4 }}
   annotations:
-    {{- /* The sidecar reads its files once, so a change must restart it. */}}
-    checksum/stalewatch: {{ list (include "stalewatch.config" .) (include "stalewatch.files" . | fromJson) | toJson | sha256sum }}
+    {{- /* The sidecar reads its files once, and rarely tries a forbidden type again, so a change must restart it. */}}
+    {{- $permissions := list .Values.rbac .Values.monitoring.enabled (include "stalewatch.operatorTypes" .) (include "stalewatch.installedTypes" .) }}
+    checksum/stalewatch: {{ list (include "stalewatch.config" .) (include "stalewatch.files" . | fromJson) $permissions | toJson | sha256sum }}
     {{- with include "stalewatch.texts" .Values.podAnnotations | fromJson }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- if ne .Values.mode "sidecar" }}
   serviceAccountName: {{ include "stalewatch.serviceAccount" . }}
   {{- end }}
-  {{- range $key, $value := dict
-    "affinity" .Values.affinity
-    "imagePullSecrets" (include "stalewatch.entries" .Values.imagePullSecrets | fromJsonArray)
-    "nodeSelector" (include "stalewatch.texts" .Values.nodeSelector | fromJson)
-    "priorityClassName" (include "stalewatch.text" .Values.priorityClassName)
-    "tolerations" (include "stalewatch.entries" .Values.tolerations | fromJsonArray)
-  }}
-  {{- if $value }}{{ dict $key $value | toYaml | nindent 2 }}{{ end }}
+  {{- $claim := include "stalewatch.claim" . }}
+  {{- $group := dig "securityContext" "runAsGroup" 0 (include "stalewatch.limits" . | fromYaml) }}
+  {{- if and $claim $group }}
+  securityContext:
+    fsGroup: {{ int $group }}
+    fsGroupChangePolicy: OnRootMismatch
   {{- end }}
+  {{- include "stalewatch.placement" . }}
   containers:
     - name: stalewatch
-      image: "{{ include "stalewatch.text" .Values.image.repository }}:{{ include "stalewatch.text" .Values.image.tag | default .Chart.AppVersion }}"
+      image: {{ include "stalewatch.image" . }}
       args:
         - run
         - --state-dir=/var/lib/stalewatch
@@ -49,14 +49,7 @@ spec:
           port: {{ .Values.ports.health }}
         timeoutSeconds: 5
       {{- end }}
-      {{- $container := pick .Values "resources" "securityContext" | deepCopy }}
-      {{- /* OpenShift assigns a user from the range of the namespace, and refuses the default of values.yaml. */}}
-      {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
-      {{- range $key, $value := pick ($container.securityContext | default dict) "runAsUser" "runAsGroup" }}
-      {{- if eq (int $value) 65532 }}{{ $_ := unset $container.securityContext $key }}{{ end }}
-      {{- end }}
-      {{- end }}
-      {{- toYaml $container | nindent 6 }}
+      {{- include "stalewatch.limits" . | nindent 6 }}
       volumeMounts:
         - name: stalewatch-config
           mountPath: /etc/stalewatch
@@ -70,7 +63,56 @@ spec:
         name: {{ include "stalewatch.name" . }}
     # Keeps the ages of some problems when the container restarts.
     - name: stalewatch-state
+      {{- if $claim }}
+      persistentVolumeClaim:
+        claimName: {{ quote $claim }}
+      {{- else }}
       emptyDir:
         sizeLimit: 16Mi
+      {{- end }}
     {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
+{{- end }}
+
+{{- define "stalewatch.image" -}}
+"{{ include "stalewatch.text" .Values.image.repository }}:{{ include "stalewatch.text" .Values.image.tag | default .Chart.AppVersion }}"
+{{- end }}
+
+{{/* The fields of the spec of a pod that say where it runs, indented. */}}
+{{- define "stalewatch.placement" -}}
+  {{- range $key, $value := dict
+    "affinity" .Values.affinity
+    "imagePullSecrets" (include "stalewatch.entries" .Values.imagePullSecrets | fromJsonArray)
+    "nodeSelector" (include "stalewatch.texts" .Values.nodeSelector | fromJson)
+    "priorityClassName" (include "stalewatch.text" .Values.priorityClassName)
+    "tolerations" (include "stalewatch.entries" .Values.tolerations | fromJsonArray)
+  }}
+  {{- if $value }}{{ dict $key $value | toYaml | nindent 2 }}{{ end }}
+  {{- end }}
+{{- end }}
+
+{{/* The resources and the security context of a container. */}}
+{{- define "stalewatch.limits" -}}
+{{- $container := pick .Values "resources" "securityContext" | deepCopy }}
+{{- /* OpenShift assigns a user from the range of the namespace, and refuses the default of values.yaml. */}}
+{{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+{{- range $key, $value := pick ($container.securityContext | default dict) "runAsUser" "runAsGroup" }}
+{{- if eq (int $value) 65532 }}{{ $_ := unset $container.securityContext $key }}{{ end }}
+{{- end }}
+{{- end }}
+{{- toYaml $container }}
+{{- end }}
+
+{{/* The patch that takes the container out of the pod of a controller again. */}}
+{{- define "stalewatch.removal" -}}
+{{- $pod := include "stalewatch.pod" . | fromYaml }}
+metadata:
+  labels: {stalewatch: null}
+  annotations: {checksum/stalewatch: null}
+spec:
+  {{- range $field := list "containers" "volumes" }}
+  {{ $field }}:
+    {{- range get $pod.spec $field }}
+    - {name: {{ quote .name }}, $patch: delete}
+    {{- end }}
+  {{- end }}
 {{- end }}

@@ -26,12 +26,12 @@
 {{/*
 Makes `prometheus` select `object` by adding to its `labels`, unless they are `fixed` or would no longer meet its `expressions`, which
 are those of each Prometheus that selects it already. Returns what the user must change if that is not possible, and otherwise nothing.
-The object's `field` is the start of the names of its selectors, such as "rule".
+The object's `field` is the start of the names of its selectors, such as "rule". Its `namespace` defaults to that of the release.
 */}}
 {{- define "stalewatch.select" -}}
 {{- $object := .object }}
 {{- $spec := .prometheus.spec }}
-{{- $namespace := .root.Release.Namespace }}
+{{- $namespace := $object.namespace | default .root.Release.Namespace }}
 {{- $changes := list }}
 
 {{- /* An empty selector matches everything. An unset one matches no object, and only the namespace of the Prometheus. */}}

@@ -5,7 +5,7 @@ metadata:
   {{- include "stalewatch.metadata" . | nindent 2 }}
 spec:
   replicas: 1
-  # Two pods would export every series twice.
+  # Two pods would export every series twice, and share the claim.
   strategy:
     type: Recreate
   selector:

@@ -1,3 +1,6 @@
+{{- if and .Values.monitoring.testAlert (not (and .Values.monitoring.enabled .Values.monitoring.rules)) }}
+{{- fail "monitoring.testAlert is one of the rules: set monitoring.enabled and monitoring.rules, or set it to 0" }}
+{{- end }}
 {{- if and .Values.monitoring.enabled .Values.monitoring.rules }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -32,6 +32,9 @@ rules:
     resources: [{{ join ", " $resources }}]
     verbs: [list, watch]
   {{- end }}
+  {{- range $group, $resources := include "stalewatch.installedTypes" . | fromJson }}
+  - {apiGroups: [{{ quote $group }}], resources: {{ toJson $resources }}, verbs: [list, watch]}
+  {{- end }}
   # Listed only to find the cause of a problem.
   - apiGroups: [""]
     resources: [events{{ if $clusterWide }}, nodes{{ end }}]
@@ -59,10 +62,13 @@ rules:
     resources: [apiservices]
     verbs: [list]
   {{- if .Values.monitoring.enabled }}
-  # Shows whether a Prometheus selects the monitor and the rules.
+  # Show the way from a scrape to a notification, and whether Prometheus Operator answers.
   - apiGroups: [monitoring.coreos.com]
-    resources: [servicemonitors, podmonitors, prometheusrules, prometheuses, prometheusagents, thanosrulers]
+    resources: [servicemonitors, podmonitors, prometheusrules, alertmanagerconfigs]
     verbs: [list]
+  - apiGroups: [monitoring.coreos.com]
+    resources: [prometheuses, prometheusagents, thanosrulers, alertmanagers]
+    verbs: [list, watch]
   {{- end }}
   {{- end }}
   {{- if $reviews }}

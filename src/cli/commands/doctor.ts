@@ -1,7 +1,7 @@
 import { oneLine, systemClock } from "../../runtime/base/index.ts";
 import { isSecured } from "../../runtime/server/index.ts";
 import type { Cluster } from "../../runtime/kube/index.ts";
-import { type Diagnosis, examine } from "../../monitor/doctor/index.ts";
+import { type Diagnosis, examine, hasFailed } from "../../monitor/doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
@@ -58,7 +58,7 @@ export const command: Command<DoctorSettings> = {
       if (settings.output === "table") terminal.out(lineOf(diagnosis, terminal));
     }
     if (settings.output !== "table") await print(terminal, settings, diagnoses, () => "");
-    return diagnoses.every(({ ok }) => ok) ? EXIT.success : EXIT.failure;
+    return diagnoses.some(hasFailed) ? EXIT.failure : EXIT.success;
   },
 };
 
@@ -69,9 +69,10 @@ function reviewsTokens(settings: DoctorSettings, cluster: Cluster): boolean {
   return isSecured("metrics", metrics, settings.metricsSecure) || isSecured("status", status, settings.metricsSecure);
 }
 
-function lineOf({ ok, check, message, remedy, values }: Diagnosis, terminal: Terminal): string {
+function lineOf({ ok, skipped, check, message, remedy, values }: Diagnosis, terminal: Terminal): string {
   const passed = values === undefined ? styled(terminal, "green", "ok  ") : styled(terminal, "yellow", "note");
-  const result = ok ? passed : styled(terminal, "red", "FAIL");
+  const notPassed = skipped ? styled(terminal, "yellow", "skip") : styled(terminal, "red", "FAIL");
+  const result = ok ? passed : notPassed;
   // Not indented, so that they can be pasted.
   const block = values?.replaceAll(/(?<=^ *)\S.*/gm, oneLine) ?? "";
   return `${result}  ${check.padEnd(11)}  ${oneLine(remedy === undefined ? message : `${message}: ${remedy}`)}\n${block}`;

@@ -229,7 +229,9 @@ function renderSummary(answer: ShownAnswer, selected: readonly string[], isWide:
     return `${noMatch("objects of a known controller", selector, namespaces)}.${covered}`;
   const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
   const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
-  return `${verdictOf(answer)}${inNamespaces(namespaces)}${tally}.${covered}`;
+  const { caveat } = coverageOf(answer);
+  const first = caveat === undefined ? "" : `${caveat} (stalewatch doctor prints the rules to add). `;
+  return `${first}${verdictOf(answer)}${inNamespaces(namespaces)}${tally}.${covered}`;
 }
 
 function verdictOf(answer: ShownAnswer): string {

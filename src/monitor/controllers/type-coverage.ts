@@ -1,4 +1,5 @@
 import { compareText, pluralize } from "../../runtime/base/index.ts";
+import { isOfKubernetes } from "../profiles/index.ts";
 import type { Unchecked } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 
@@ -6,6 +7,8 @@ import type { ControllersAnswer } from "./answer.ts";
 export interface TypeCoverage {
   /** Such as `41 types checked, 3 forbidden, 12 without a convention`. */
   readonly summary: string;
+  /** A sentence without a full stop, if most custom types are forbidden. It comes before an all-clear. */
+  readonly caveat?: string;
   /** The checked types, then the others by their reason. None is empty. */
   readonly lists: readonly TypeList[];
 }
@@ -51,8 +54,20 @@ export function typeCoverage({ checked, unchecked }: Pick<ControllersAnswer, "ch
   const lists = others.flatMap(({ types, ...wording }) => listsOf(types, wording));
   return {
     summary: [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", "),
+    ...caveatOf(checked, byReason.get("forbidden") ?? []),
     lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
   };
+}
+
+function caveatOf(checked: readonly string[], forbidden: readonly Unchecked[]): Pick<TypeCoverage, "caveat"> {
+  const missing = forbidden.filter(({ type }) => isCustom(type)).length;
+  const all = missing + checked.filter(isCustom).length;
+  if (missing <= all / 2) return {};
+  return { caveat: `Operators are not checked: ${missing} of ${pluralize(all, "custom type")} may not be read` };
+}
+
+function isCustom(type: string): boolean {
+  return !isOfKubernetes(splitType(type).group);
 }
 
 /** Types that share a message get a list of their own. */

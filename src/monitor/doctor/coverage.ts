@@ -6,6 +6,7 @@ import {
   type KubeObject,
   type Resource,
 } from "../../runtime/kube/index.ts";
+import { isOfKubernetes } from "../profiles/index.ts";
 
 interface RulesReview extends KubeObject {
   readonly spec: { readonly namespace: string };
@@ -24,6 +25,16 @@ const rulesReviews: Resource<RulesReview> = defineResource<RulesReview>({
 const NO_NAMESPACE = "all.namespaces";
 const VERBS = ["list", "watch"];
 
+/** The types of Kubernetes without a profile whose status shows an answer to a change. */
+const CHECKABLE: ReadonlySet<string> = new Set([
+  "horizontalpodautoscalers",
+  "poddisruptionbudgets",
+  "replicasets",
+  "replicationcontrollers",
+  "resourcequotas",
+  "validatingadmissionpolicies",
+]);
+
 type NamedType = Pick<Resource, "group" | "resource">;
 
 /**
@@ -32,19 +43,22 @@ type NamedType = Pick<Resource, "group" | "resource">;
  */
 export async function examineCoverage(
   client: KubeClient,
-  types: readonly NamedType[],
+  candidates: readonly NamedType[],
   { namespaces, signal }: { readonly namespaces: readonly string[]; readonly signal: AbortSignal },
-): Promise<{ readonly message: string; readonly values?: string }> {
+): Promise<{ readonly message: string; readonly values?: string; readonly skipped?: true }> {
+  const types = candidates.filter(({ group, resource }) => !isOfKubernetes(group) || CHECKABLE.has(resource));
   if (types.length === 0) return { message: "no other type has a status" };
   try {
     const scopes = namespaces.length > 0 ? namespaces : [undefined];
     const denied = new Set((await Promise.all(scopes.map((one) => deniedIn(client, types, one, signal)))).flat());
     const all = `${pluralize(types.length, "other type")} with a status`;
     if (denied.size === 0) return { message: `can list and watch ${all}` };
-    const message = `cannot list or watch ${denied.size} of ${all}. To check their controllers too, add to your Helm values:`;
+    const advice =
+      namespaces.length > 0 ? "add those that you may read yourself" : "set rbac.installedTypes=true, or add these";
+    const message = `cannot list or watch ${denied.size} of ${all}. To check their controllers too, ${advice} to your Helm values:`;
     return { message, values: helmValues([...denied]) };
   } catch (error) {
-    return { message: `skipped the types without a profile: ${messageOf(error)}` };
+    return { message: `skipped the types without a profile: ${messageOf(error)}`, skipped: true };
   }
 }
 
@@ -77,10 +91,10 @@ function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: Nam
   return isForAll && has("verbs", verb) && has("apiGroups", type.group) && has("resources", type.resource);
 }
 
-/** One rule per API group. Names are quoted, because YAML reads some words as numbers or Booleans. */
+/** One rule per API group, the custom ones first. Names are quoted, because YAML reads some words as numbers or Booleans. */
 function helmValues(types: readonly NamedType[]): string {
   const rules = [...Map.groupBy(types, ({ group }) => group)]
-    .toSorted(([a], [b]) => compareText(a, b))
+    .toSorted(([a], [b]) => Number(isOfKubernetes(a)) - Number(isOfKubernetes(b)) || compareText(a, b))
     .map(([group, members]) => {
       const names = members.map(({ resource }) => JSON.stringify(resource)).toSorted();
       return `    - {apiGroups: [${JSON.stringify(group)}], resources: [${names.join(", ")}], verbs: [list, watch]}\n`;

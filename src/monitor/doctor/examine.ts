@@ -17,7 +17,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
-import { examineSelectors, type MonitorOptions, type SelectedObject } from "../sidecar/index.ts";
+import { type MonitorOptions } from "../sidecar/index.ts";
 import {
   findProfiledTypes,
   lookupTypes,
@@ -35,10 +35,11 @@ import {
   WHO_EXPORTS_VERSIONS,
 } from "../targets/index.ts";
 import { examineCoverage } from "./coverage.ts";
+import { type Diagnosis, skipped } from "./diagnosis.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
 import { examineLinks } from "./links.ts";
-import { examineNamespaceLabel } from "./namespace-label.ts";
+import { examineMonitoring } from "./monitoring/monitoring.ts";
 import {
   logPermissions,
   lookupPermissions,
@@ -46,33 +47,6 @@ import {
   permissionsFor,
   reviewPermissions,
 } from "./permissions.ts";
-
-/** Result of one check of `stalewatch doctor`. */
-export interface Diagnosis {
-  readonly check:
-    | "tracing"
-    | "metrics"
-    | "cluster"
-    | "credentials"
-    | "version"
-    | "clock"
-    | "access"
-    | "resource"
-    | "profiles"
-    | "coverage"
-    | "lag"
-    | "api"
-    | "scrape"
-    | "rules"
-    | "labels"
-    | "target";
-  readonly ok: boolean;
-  readonly message: string;
-  /** Present if the check failed. */
-  readonly remedy?: string;
-  /** Helm values, as YAML, with which the sidecar checks more. */
-  readonly values?: string;
-}
 
 export interface DoctorOptions extends Pick<
   MonitorOptions,
@@ -134,7 +108,7 @@ async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis
   yield* examineTypes(client, discovered, options);
   const limit = await limitOfLag(client, options.namespaces?.[0], signal);
   if (limit !== undefined) yield { check: "lag", ok: true, message: limit };
-  yield* examineScrapes(client, discovered, options);
+  yield* examineMonitoring(client, discovered, options);
   yield* examineAggregatedApis(client, discovered.types, options);
 }
 
@@ -214,7 +188,8 @@ async function* examineProfiles(
   const purpose = "to check their controller";
   // At the same time, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
-  yield { check: "coverage", ok: true, ...(await examineCoverage(client, found.candidates, { namespaces, signal })) };
+  const coverage = await examineCoverage(client, found.candidates, { namespaces, signal });
+  yield { check: "coverage", ok: !coverage.skipped, ...coverage };
   const links = await examineLinks(client, namespaces, signal);
   if (links) yield { check: "coverage", ok: true, ...links };
 }
@@ -224,7 +199,7 @@ const MAX_SKEW_MS = 5_000;
 
 function examineClock(aheadMs: number | undefined): Diagnosis {
   const check = "clock";
-  if (aheadMs === undefined) return { check, ok: true, message: "skipped: the API server sends no time" };
+  if (aheadMs === undefined) return skipped(check, "skipped: the API server sends no time");
   const skewMs = Math.abs(aheadMs);
   if (skewMs < MAX_SKEW_MS) {
     return { check, ok: true, message: `within ${Math.ceil((skewMs + 500) / 1_000)}s of the API server` };
@@ -262,23 +237,6 @@ async function examineAccess(client: KubeClient, needed: NeededPermission, signa
   return { check, ok: false, message: `cannot ${denied.join(" or ")} ${objects}`, remedy: ruleToAdd(permission) };
 }
 
-async function* examineScrapes(
-  client: KubeClient,
-  served: ServedTypes,
-  { namespaces = [], signal }: DoctorOptions,
-): AsyncGenerator<Diagnosis> {
-  const objects: Record<"scrape" | "rules", SelectedObject[]> = { scrape: [], rules: [] };
-  for (const check of ["scrape", "rules"] as const) {
-    for (const { found, ...selection } of await examineSelectors(client, served, check, signal)) {
-      if (found) objects[check].push(found);
-      yield { ok: selection.remedy === undefined, ...selection };
-    }
-  }
-  for (const result of examineNamespaceLabel(objects.scrape, objects.rules, namespaces)) {
-    yield { check: "labels", ok: result.remedy === undefined, ...result };
-  }
-}
-
 /** Finds aggregated APIs that informers never sync. Needs permissions for all namespaces, and skips what it may not read. */
 async function* examineAggregatedApis(
   client: KubeClient,
@@ -294,7 +252,7 @@ async function* examineAggregatedApis(
     });
     yield* await Promise.all(examined); // at the same time, because each failure takes 10 s
   } catch (error) {
-    yield { check: "api", ok: true, message: `skipped aggregated APIs: ${messageOf(error)}` };
+    yield skipped("api", `skipped aggregated APIs: ${messageOf(error)}`);
   }
 }
 
@@ -320,7 +278,7 @@ async function examineApi(
     };
   }
   const failed = results.find((result) => result.status === "rejected");
-  if (failed) return { check, ok: true, message: `skipped ${title}: ${messageOf(failed.reason)}` };
+  if (failed) return skipped(check, `skipped ${title}: ${messageOf(failed.reason)}`);
   return { check, ok: true, message: `informers can sync the resource types of ${title}` };
 }
 

@@ -1,3 +1,4 @@
 // doctor/: whether an installation can do its work.
 // Start with examine.ts.
-export { type Diagnosis, type DoctorOptions, examine } from "./examine.ts";
+export { type DoctorOptions, examine } from "./examine.ts";
+export { type Diagnosis, hasFailed } from "./diagnosis.ts";

@@ -1,4 +1,4 @@
-import { type Clock, messageOf } from "../../runtime/base/index.ts";
+import type { Clock } from "../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   defineResource,
@@ -13,9 +13,10 @@ import {
   type Resource,
   resources,
   type ServedTypes,
+  whyFailed,
 } from "../../runtime/kube/index.ts";
 
-interface LabelSelector {
+export interface LabelSelector {
   readonly matchLabels?: Readonly<Record<string, string>>;
   readonly matchExpressions?: readonly {
     readonly key: string;
@@ -31,6 +32,8 @@ type Field = "serviceMonitor" | "podMonitor" | "rule";
 interface Reader extends KubeObject {
   readonly spec?: Readonly<Partial<Record<`${Field}Selector` | `${Field}NamespaceSelector`, LabelSelector>>> & {
     readonly arbitraryFSAccessThroughSMs?: { readonly deny?: boolean };
+    readonly alerting?: { readonly alertmanagers?: readonly { readonly namespace?: string }[] };
+    readonly routePrefix?: string;
     readonly overrideHonorLabels?: boolean;
     readonly enforcedNamespaceLabel?: string;
     readonly excludedFromEnforcement?: readonly {
@@ -52,7 +55,12 @@ interface Selected extends KubeObject {
   readonly spec?: {
     readonly endpoints?: readonly Endpoint[];
     readonly podMetricsEndpoints?: readonly Endpoint[];
-    readonly groups?: readonly { readonly rules?: readonly { readonly expr?: string | number }[] }[];
+    readonly groups?: readonly {
+      readonly rules?: readonly {
+        readonly expr?: string | number;
+        readonly labels?: Readonly<Record<string, string>>;
+      }[];
+    }[];
   };
 }
 
@@ -69,7 +77,7 @@ const FIELDS: readonly Field[] = ["serviceMonitor", "podMonitor", "rule"];
 function readerType(kind: string, resource: string, version = "v1"): Resource<Reader> {
   const selectors = FIELDS.flatMap((field) => [`spec.${field}Selector`, `spec.${field}NamespaceSelector`]);
   const labels = ["spec.overrideHonorLabels", "spec.enforcedNamespaceLabel", "spec.excludedFromEnforcement"];
-  const keep = [...selectors, ...labels, "spec.arbitraryFSAccessThroughSMs"];
+  const keep = [...selectors, ...labels, "spec.arbitraryFSAccessThroughSMs", "spec.alerting", "spec.routePrefix"];
   return defineResource<Reader>({ group, version, kind, resource, keep });
 }
 
@@ -97,7 +105,7 @@ const selectedTypes: readonly SelectedType[] = [
 ];
 const namespaces = metadataOf(resources.namespaces);
 
-const OWN_LABEL = "app.kubernetes.io/name=stalewatch";
+export const OWN_LABEL = "app.kubernetes.io/name=stalewatch";
 
 type Lister = Pick<KubeClient, "list">;
 
@@ -106,6 +114,8 @@ interface Selection {
   readonly message: string;
   /** Present if it is certain that no Prometheus selects the object. */
   readonly remedy?: string;
+  /** Nothing shows whether a Prometheus has the object. */
+  readonly skipped?: true;
   /** Present if the object was found. */
   readonly found?: SelectedObject;
 }
@@ -130,7 +140,11 @@ export async function examineSelectors(
   const selections: Selection[] = [];
   let subject: string = SUBJECTS[check];
   const failed = (error: unknown): Selection => {
-    return { check, message: `cannot check whether a Prometheus selects a ${subject}: ${messageOf(error)}` };
+    return {
+      check,
+      message: `cannot check whether a Prometheus selects a ${subject}: ${whyFailed(error)}`,
+      skipped: true,
+    };
   };
   // Without discovery, a cluster without a type would report a missing permission.
   const served = discovered.types.filter((type) => type.group === group);
@@ -151,7 +165,13 @@ export async function examineSelectors(
     return [...selections, failed(error)];
   }
   if (selections.length > 0) return selections;
-  return [{ check, message: `no ${subject} has the label ${OWN_LABEL}; monitoring.enabled in the chart creates one` }];
+  return [
+    {
+      check,
+      message: `no ${subject} has the label ${OWN_LABEL}; monitoring.enabled in the chart creates one`,
+      skipped: true,
+    },
+  ];
 }
 
 type List = <T extends KubeObject>(type: Resource<T>, options?: ListOptions) => Promise<readonly DeepReadonly<T>[]>;
@@ -184,7 +204,7 @@ function selectionOf(
   const found = { title, resource: type.resource, object };
   if (readers.length === 0) {
     const other = check === "rules" ? "program must evaluate" : "collector must read";
-    return { check, message: `no Prometheus object exists, so another ${other} ${title}`, found };
+    return { check, message: `no Prometheus object exists, so another ${other} ${title}`, found, skipped: true };
   }
   const remedies: string[] = [];
   for (const reader of readers) {
@@ -206,24 +226,24 @@ function* neededChanges(
   const selector = spec?.[`${field}Selector`];
   const namespaceSelector = spec?.[`${field}NamespaceSelector`];
   if (!selector) yield `set its ${field}Selector`;
-  else if (!matches(selector, object)) {
-    yield `label the ${type.kind} to match ${textOf(selector)} (monitoring.labels in the chart)`;
+  else if (!matchesSelector(selector, object)) {
+    yield `label the ${type.kind} to match ${selectorText(selector)} (monitoring.labels in the chart)`;
   }
   if (!namespaceSelector) {
     if (metadata.namespace !== object.metadata.namespace) yield `set its ${field}NamespaceSelector`;
-  } else if (!matches(namespaceSelector, namespace)) {
-    yield `label namespace ${object.metadata.namespace} to match ${textOf(namespaceSelector)}`;
+  } else if (!matchesSelector(namespaceSelector, namespace)) {
+    yield `label namespace ${object.metadata.namespace} to match ${selectorText(namespaceSelector)}`;
   }
   if (spec?.arbitraryFSAccessThroughSMs?.deny && object.spec?.endpoints?.some((each) => each.bearerTokenFile)) {
     yield "remove the bearerTokenFile that its arbitraryFSAccessThroughSMs denies (monitoring.tokenSecret in the chart)";
   }
 }
 
-function matches(selector: LabelSelector, object: DeepReadonly<KubeObject> | undefined): boolean {
-  return parseLabelSelector(textOf(selector))(object?.metadata.labels);
+export function matchesSelector(selector: LabelSelector, object: DeepReadonly<KubeObject> | undefined): boolean {
+  return parseLabelSelector(selectorText(selector))(object?.metadata.labels);
 }
 
-function textOf({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
+export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const expressions = matchExpressions.map(({ key, operator, values = [] }) => {
     if (operator === "Exists") return key;
     return operator === "DoesNotExist" ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(",")})`;
@@ -235,7 +255,7 @@ function titleOf({ kind }: Pick<Resource, "kind">, { metadata }: DeepReadonly<Ku
   return `${kind} ${metadata.namespace}/${metadata.name}`;
 }
 
-async function listAll<T extends KubeObject>(
+export async function listAll<T extends KubeObject>(
   client: Lister,
   type: Resource<T>,
   options: ListOptions,

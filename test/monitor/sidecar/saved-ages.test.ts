@@ -225,7 +225,7 @@ describe("the file with saved ages", () => {
     ["truncated", '{"version":1,"sta', "Unterminated string in JSON"],
     ["of a newer version", '{"version":2,"states":[]}', "it does not have format version 1"],
     ["damaged", '{"version":1,"states":[["uid-1"]]}', "it contains an invalid state"],
-  ])("is ignored and replaced if it is %s", async (_what, text, error) => {
+  ])("is ignored and left as it is if it is %s", async (_what, text, error) => {
     incident.begin();
     writeFileSync(path(), text);
     const sidecar = await start();
@@ -233,8 +233,10 @@ describe("the file with saved ages", () => {
     expect(await findingsOf(sidecar)).toHaveLength(1);
     await sidecar.stop();
     expect(warningsOf(sidecar)).toEqual([expect.stringContaining(`Ignoring saved ages: ${error}`)]);
+    expect(readFileSync(path(), "utf8")).toBe(text);
+    // The ages survive in the spare file.
     await using next = await start();
-    expect(warningsOf(next)).toEqual([]);
+    expect(await findingsOf(next)).toHaveLength(1);
   });
 
   it("causes one warning if its folder is missing", async () => {

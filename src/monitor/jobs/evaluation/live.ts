@@ -24,6 +24,7 @@ export class LiveEvaluation implements JobsEvaluation {
   readonly tasks: readonly Task[];
   readonly #source: WatchedSource;
   readonly #lookups: LookupReader;
+  readonly #savedStates: SavedStates | undefined;
   /** One per namespace, or one for all. */
   readonly #evaluators: readonly JobsEvaluator[];
 
@@ -36,6 +37,7 @@ export class LiveEvaluation implements JobsEvaluation {
     const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
     const findingLog = new FindingLog(env);
     const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
+    this.#savedStates = savedStates;
     const lineages: OwnerLabelsOptions["lineages"] = (matches) =>
       this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
     const ownerLabels = keys.length > 0 ? new OwnerLabels({ keys, lineages, client, namespaces, env }) : undefined;
@@ -70,7 +72,8 @@ export class LiveEvaluation implements JobsEvaluation {
   }
 
   notes(): readonly string[] {
-    return [...this.#lookups.notes(), ...this.#discoveries().flatMap((discovery) => discovery.notes())];
+    const ofOwners = this.#discoveries().flatMap((discovery) => discovery.notes());
+    return [...this.#lookups.notes(), ...ofOwners, ...(this.#savedStates?.notes() ?? [])];
   }
 
   get isStarting(): boolean {

@@ -15,6 +15,8 @@ import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
 
 const FILE = "observed-states.json";
+/** Used while `FILE` cannot be read, which may be that of a later release. */
+const SPARE_FILE = "observed-states.spare.json";
 const VERSION = 1;
 const SAVE_EVERY_MS = 10_000;
 /** Limits the states to about 1 MB. */
@@ -43,12 +45,14 @@ export interface SavedStatesOptions {
  * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
  * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
  *
- * Without a usable file or folder, logs one line and continues with an empty memory.
+ * Without a usable file or folder, logs one line and continues with an empty memory. It never replaces a file that it could not read.
  */
 export class SavedStates {
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #path: string;
+  /** Undefined if no file may be written. */
+  readonly #path: string | undefined;
+  readonly #unread: string[] = [];
   /** States from the file, of objects that have not been evaluated yet. */
   readonly #earlier: Map<string, ObservedStates>;
   readonly #sources: (() => Iterable<ObservedStates>)[] = [];
@@ -61,10 +65,19 @@ export class SavedStates {
   constructor({ dir, env }: SavedStatesOptions) {
     this.#clock = env.clock;
     this.#log = env.log;
-    this.#path = join(dir, FILE);
-    const { states, failures } = this.#read();
-    this.#earlier = states;
-    this.#earlierFailures = failures;
+    const saved = this.#read(join(dir, FILE)) ?? this.#read(join(dir, SPARE_FILE));
+    this.#path = saved?.path;
+    this.#earlier = saved?.states ?? new Map();
+    this.#earlierFailures = saved?.failures ?? [];
+  }
+
+  /** Says what is wrong with the folder. */
+  notes(): readonly string[] {
+    const unsaved =
+      this.#problem === undefined
+        ? []
+        : [`cannot save to ${this.#path}, so a restart forgets ages and deleted Jobs: ${this.#problem}`];
+    return [...this.#unread, ...unsaved];
   }
 
   /** Returns the saved states of an object once: if its first evaluation does not find them, they have ended. */
@@ -97,19 +110,22 @@ export class SavedStates {
     await this.#save();
   }
 
-  #read(): Saved {
-    const nothing = { states: new Map(), failures: [] };
+  /** Undefined if the file exists, and cannot be read. */
+  #read(path: string): (Saved & { readonly path: string }) | undefined {
+    const nothing = { path, states: new Map(), failures: [] };
     try {
-      return savedIn(readTextSync(this.#path, MAX_FILE_BYTES), this.#clock.now());
+      return { ...savedIn(readTextSync(path, MAX_FILE_BYTES), this.#clock.now()), path };
     } catch (error) {
       // The first start. If the folder is missing, `#save` logs it.
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;
-      this.#log.warn("Ignoring saved ages", { file: this.#path, error: fileProblem(error) });
-      return nothing;
+      this.#log.warn("Ignoring saved ages", { file: path, error: fileProblem(error) });
+      this.#unread.push(`cannot read ${path}, which stays as it is until you delete it: ${fileProblem(error)}`);
+      return undefined;
     }
   }
 
   async #save(): Promise<void> {
+    if (this.#path === undefined) return;
     const current = this.#sources.flatMap((source) => [...source()]);
     // Above the limit, the states of objects that no longer exist are dropped first.
     const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
@@ -117,7 +133,7 @@ export class SavedStates {
     const text = JSON.stringify({ version: VERSION, states: lines, ...(failedJobs.length > 0 && { failedJobs }) });
     if (text === this.#saved) return;
     try {
-      await writeFile(`${this.#path}.new`, text, { mode: 0o600 });
+      await writeFile(`${this.#path}.new`, text, { mode: 0o600, flush: true });
       await rename(`${this.#path}.new`, this.#path);
       this.#saved = text;
       this.#problem = undefined;

@@ -1,10 +1,12 @@
 import type { MixinSettings } from "../settings.ts";
 import { type Inhibition, inhibitions, stackInhibitions } from "./inhibitions.ts";
 import { type Matcher, named } from "./matchers.ts";
-import { receivers, rootRoute, type Route } from "./routes.ts";
+import { receiversOf, rootRoute, type Route } from "./routes.ts";
 
 interface Settings extends MixinSettings {
   readonly ownerLabels?: readonly string[];
+  /** The teams that get a route of their own in an AlertmanagerConfig. Defaults to two examples. */
+  readonly teams?: readonly string[];
 }
 
 export interface AlertmanagerFile {
@@ -33,29 +35,45 @@ export const alertmanagerNotes: Readonly<Record<"file" | "operator", readonly st
 export function alertmanagerFile({ clusterLabel = "cluster", ownerLabels = [] }: Settings = {}): AlertmanagerFile {
   return {
     route: fileRoute(rootRoute(clusterLabel, ownerLabels)),
-    inhibit_rules: [...inhibitions, ...stackInhibitions].map((inhibition) => ({
-      source_matchers: inhibition.source.map(matcherText),
-      target_matchers: inhibition.target.map(matcherText),
-      equal: equalLabels(inhibition, clusterLabel),
-    })),
-    receivers: receivers.map((name) => ({ name })),
+    inhibit_rules: [...inhibitions, ...stackInhibitions].map((inhibition) => fileInhibition(inhibition, clusterLabel)),
+    receivers: receiversOf().map((name) => ({ name })),
+  };
+}
+
+/** Returns the values of kube-prometheus-stack that replace its inhibitions, as YAML. */
+export function stackInhibitionValues(): string {
+  const rules = stackInhibitions.map(
+    (inhibition) => `      - ${JSON.stringify(fileInhibition(inhibition, "cluster"))}\n`,
+  );
+  return `alertmanager:\n  config:\n    inhibit_rules:\n${rules.join("")}`;
+}
+
+function fileInhibition(inhibition: Inhibition, clusterLabel: string): object {
+  return {
+    source_matchers: inhibition.source.map(matcherText),
+    target_matchers: inhibition.target.map(matcherText),
+    equal: equalLabels(inhibition, clusterLabel),
   };
 }
 
 /** Returns an object that the Prometheus Operator merges into an existing configuration. It affects only the alerts of Stalewatch. */
-export function operatorAlertmanagerConfig({ clusterLabel = "cluster", ownerLabels = [] }: Settings = {}): object {
+export function operatorAlertmanagerConfig({
+  clusterLabel = "cluster",
+  ownerLabels = [],
+  teams,
+}: Settings = {}): object {
   return {
     apiVersion: "monitoring.coreos.com/v1alpha1",
     kind: "AlertmanagerConfig",
     metadata: { name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch" } },
     spec: {
-      route: operatorRoute({ matchers: [named(".+")], ...rootRoute(clusterLabel, ownerLabels) }),
+      route: operatorRoute({ matchers: [named(".+")], ...rootRoute(clusterLabel, ownerLabels, teams) }),
       inhibitRules: inhibitions.map((inhibition) => ({
         sourceMatch: inhibition.source.map(matcherObject),
         targetMatch: inhibition.target.map(matcherObject),
         equal: equalLabels(inhibition, clusterLabel),
       })),
-      receivers: receivers.map((name) => ({ name })),
+      receivers: receiversOf(teams).map((name) => ({ name })),
     },
   };
 }

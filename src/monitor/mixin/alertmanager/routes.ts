@@ -18,10 +18,16 @@ const CAUSE = ["namespace", "alertname", "check", "cause", "program", "target", 
 /** Examples, which users replace. */
 const TEAMS = ["shop", "data"];
 
-export const receivers: readonly string[] = ["on-call", "platform", ...TEAMS.map((team) => `team-${team}`), "nobody"];
+export function receiversOf(teams: readonly string[] = TEAMS): readonly string[] {
+  return ["on-call", "platform", ...teams.map((team) => `team-${team}`), "nobody"];
+}
 
 /** Teams are known by the first of `ownerLabels`, or else by their namespaces. */
-export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]): Route {
+export function rootRoute(
+  clusterLabel: string,
+  ownerLabels: readonly string[],
+  teams: readonly string[] = TEAMS,
+): Route {
   const names = ownerLabels.map(ownerLabelName);
   const groupBy = [clusterLabel, ...CAUSE, ...names];
   // Only the name of its lease shows which program has no leader.
@@ -32,7 +38,7 @@ export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]):
     groupBy: [clusterLabel, "alertname", "cause"],
   };
   const [teamLabel] = names;
-  const teams = TEAMS.map((team): Route => ({
+  const ofTeams = teams.map((team): Route => ({
     matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
     receiver: `team-${team}`,
   }));
@@ -46,7 +52,7 @@ export function rootRoute(clusterLabel: string, ownerLabels: readonly string[]):
       { matchers: [withSeverity("info")], receiver: "nobody" },
       { matchers: [withSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases, kueue] },
       kueue,
-      ...teams,
+      ...ofTeams,
       leases,
     ],
   };

@@ -58,9 +58,10 @@ function allClear({
   const ok = listed.filter(({ status }) => status === "ok").length;
   const unknown = listed.filter(({ status }) => status === "unknown").length;
   const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
+  const caveat = coverage.caveat === undefined ? "" : `${coverage.caveat}. Run stalewatch doctor. `;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `Stalewatch has checked ${checked}. ${unlisted}${healthy} of ${caches.length} caches follow the API server. ${answering}. ${coverage.summary}.`,
+    why: `${caveat}Stalewatch has checked ${checked}. ${unlisted}${healthy} of ${caches.length} caches follow the API server. ${answering}. ${coverage.summary}.`,
   };
 }
 

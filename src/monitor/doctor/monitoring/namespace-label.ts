@@ -1,4 +1,4 @@
-import type { SelectedObject } from "../sidecar/index.ts";
+import type { SelectedObject } from "../../sidecar/index.ts";
 
 interface Result {
   readonly message: string;

@@ -1,0 +1,16 @@
+{{- with .Values.monitoring.receiver }}
+{{- if not $.Values.monitoring.enabled }}{{ fail "monitoring.receiver needs the rules: set monitoring.enabled" }}{{ end }}
+{{- range .webhookConfigs }}
+{{- if .url }}{{ fail "monitoring.receiver has a URL, which Helm and the cluster would show: put it into a Secret, and name that in urlSecret" }}{{ end }}
+{{- end }}
+{{- $receiver := . }}
+{{- $routing := include "stalewatch.routing" $ | fromJson }}
+{{- $spec := include "stalewatch.mixin" (dict "root" $ "name" "alertmanager") | fromJson }}
+{{- range $spec.receivers }}{{ if ne .name "nobody" }}{{ $_ := merge . $receiver }}{{ end }}{{ end }}
+apiVersion: monitoring.coreos.com/v1alpha1
+kind: AlertmanagerConfig
+metadata:
+  {{- merge (pick $routing "namespace" "labels") (include "stalewatch.metadata" $ | fromYaml) | toYaml | nindent 2 }}
+spec:
+  {{- toYaml $spec | nindent 2 }}
+{{- end }}

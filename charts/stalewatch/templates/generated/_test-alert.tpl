@@ -1,0 +1,14 @@
+{{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}
+{{- define "stalewatch.generated.testAlert" -}}
+generated: {
+  "name": "stalewatch.test",
+  "rules": [
+    {
+      "alert": "StalewatchTest",
+      "expr": "group by ({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}) and on () (vector(time()) < {{ $.requestedAt }} + 900)",
+      "labels": {"severity":"warning"},
+      "annotations": {"summary":"The alerts of Stalewatch reach this receiver","description":"This is a test, which monitoring.testAlert has requested. It ends 15 minutes after that."},
+    },
+  ],
+}
+{{- end }}

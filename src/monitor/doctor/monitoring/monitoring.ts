@@ -1,0 +1,37 @@
+// Follows an alert from the scrape to its receiver, in a cluster with Prometheus Operator.
+import type { KubeClient, ServedTypes } from "../../../runtime/kube/index.ts";
+import { examineSelectors, type SelectedObject } from "../../sidecar/index.ts";
+import type { Diagnosis } from "../diagnosis.ts";
+import { examineAlertmanagers } from "./alertmanagers.ts";
+import { examineNamespaceLabel } from "./namespace-label.ts";
+import { PodApis, type PodApisOptions } from "./pod-apis.ts";
+import { examineAlerting, examineTarget } from "./prometheus.ts";
+
+interface MonitoringOptions extends Omit<PodApisOptions, "client"> {
+  readonly namespaces?: readonly string[] | undefined;
+}
+
+export async function* examineMonitoring(
+  client: KubeClient,
+  served: ServedTypes,
+  options: MonitoringOptions,
+): AsyncGenerator<Diagnosis> {
+  const { namespaces = [], signal } = options;
+  const apis = new PodApis({ ...options, client });
+  const objects: Record<"scrape" | "rules", SelectedObject[]> = { scrape: [], rules: [] };
+  for (const check of ["scrape", "rules"] as const) {
+    for (const { found, ...selection } of await examineSelectors(client, served, check, signal)) {
+      yield { ok: selection.remedy === undefined && !selection.skipped, ...selection };
+      if (found) objects[check].push(found);
+      if (found?.reader && check === "scrape") yield await examineTarget(found, found.reader, apis);
+    }
+  }
+  for (const result of examineNamespaceLabel(objects.scrape, objects.rules, namespaces)) {
+    yield { check: "labels", ok: result.remedy === undefined, ...result };
+  }
+  const rules = objects.rules.find(({ reader }) => reader?.title.startsWith("Prometheus "));
+  if (!rules?.reader) return;
+  const alerting = await examineAlerting(rules.reader, apis);
+  yield alerting;
+  if (alerting.remedy === undefined) yield* examineAlertmanagers(rules, { client, served, apis, signal });
+}

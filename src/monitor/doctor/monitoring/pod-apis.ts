@@ -1,0 +1,99 @@
+import { text } from "node:stream/consumers";
+import { isRecord, type Json, messageOf, parseJson } from "../../../runtime/base/index.ts";
+import {
+  type Cluster,
+  type DeepReadonly,
+  defineResource,
+  type KubeClient,
+  type KubeObject,
+  type Resource,
+  whyFailed,
+} from "../../../runtime/kube/index.ts";
+import { listAll } from "../../sidecar/index.ts";
+import { HttpClient } from "../../targets/index.ts";
+
+export interface PodApisOptions {
+  readonly client: KubeClient;
+  readonly cluster: Pick<Cluster, "transport">;
+  readonly signal: AbortSignal;
+}
+
+/** A Prometheus or an Alertmanager of Prometheus Operator. */
+interface Server extends DeepReadonly<KubeObject> {
+  readonly spec?: { readonly routePrefix?: string };
+}
+
+interface AddressedPod extends KubeObject {
+  readonly status?: { readonly phase?: string; readonly podIP?: string };
+}
+
+/** Cached pods have no address. */
+const addressedPods: Resource<AddressedPod> = defineResource<AddressedPod>({
+  group: "",
+  version: "v1",
+  kind: "Pod",
+  resource: "pods",
+  keep: ["status.phase", "status.podIP"],
+});
+
+const PORTS = { prometheus: 9090, alertmanager: 9093 };
+const TIMEOUT_MS = 3_000;
+
+/** Reads the HTTP API of a pod: through the API server if the user may, and otherwise directly, which works inside the cluster. */
+export class PodApis {
+  readonly #options: PodApisOptions;
+
+  constructor(options: PodApisOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the JSON, or why that is impossible. */
+  async get(program: keyof typeof PORTS, { metadata, spec }: Server, apiPath: string): Promise<Json | string> {
+    const { client, signal } = this.#options;
+    const { namespace = "", name } = metadata;
+    const labelSelector = `app.kubernetes.io/name in (${program},${program}-agent),app.kubernetes.io/instance=${name}`;
+    const pods = await listAll(client, addressedPods, { namespace, labelSelector, signal }).catch(whyFailed);
+    if (typeof pods === "string") return `its pods cannot be listed: ${pods}`;
+    const pod = pods.find(({ status }) => status?.phase === "Running");
+    if (!pod) return "none of its pods runs";
+    const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
+    const proxied = await this.#throughServer(
+      `/api/v1/namespaces/${namespace}/pods/${pod.metadata.name}:${PORTS[program]}/proxy${path}`,
+    );
+    const podIP = pod.status?.podIP;
+    if (typeof proxied !== "string" || podIP === undefined) return proxied;
+    const host = podIP.includes(":") ? `[${podIP}]` : podIP;
+    return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`));
+  }
+
+  async #throughServer(path: string): Promise<Json | string> {
+    try {
+      const request = { method: "GET", path, headers: {}, pool: "requests", signal: this.#limited() } as const;
+      const { status, body } = await this.#options.cluster.transport.exchange(request);
+      return jsonOf(status, await text(body));
+    } catch (error) {
+      return `its API does not answer: ${messageOf(error)}`;
+    }
+  }
+
+  async #directly(url: URL): Promise<Json | string> {
+    await using http = new HttpClient();
+    try {
+      return await http.get({ url, signal: this.#limited() }, async ({ statusCode, body }) =>
+        jsonOf(statusCode, await text(body)),
+      );
+    } catch (error) {
+      return `its API does not answer: ${messageOf(error)}`;
+    }
+  }
+
+  #limited(): AbortSignal {
+    return AbortSignal.any([this.#options.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  }
+}
+
+/** Never quotes the body: the status of Alertmanager can contain the URL of a receiver. */
+function jsonOf(status: number, body: string): Json | string {
+  const json = status === 200 ? parseJson(body) : undefined;
+  return isRecord(json) ? json : `its API answers with status ${status}, and no JSON`;
+}

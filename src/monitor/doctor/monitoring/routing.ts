@@ -1,0 +1,59 @@
+// Evaluates the configuration that an Alertmanager has loaded, as it does for an alert.
+import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** The names of the receivers that get the alert, and have an integration. Throws for a pattern that JavaScript cannot read. */
+export function receiversOf(config: Json, alert: Labels): readonly string[] {
+  const sending = recordsIn(config["receivers"]).filter((receiver) =>
+    Object.keys(receiver).some((key) => key.endsWith("_configs")),
+  );
+  const routed = isRecord(config["route"]) ? follow(config["route"], alert, "") : [];
+  return routed.filter((name) => sending.some((receiver) => receiver["name"] === name));
+}
+
+/** The first child that matches takes the alert, unless it has `continue`. */
+function follow(route: Json, alert: Labels, inherited: string): readonly string[] {
+  const receiver = typeof route["receiver"] === "string" ? route["receiver"] : inherited;
+  const found: string[] = [];
+  for (const child of recordsIn(route["routes"]).filter((one) => matches(one, "", alert))) {
+    found.push(...follow(child, alert, receiver));
+    if (child["continue"] !== true) break;
+  }
+  return found.length > 0 ? found : [receiver];
+}
+
+export function isInhibited(config: Json, source: Labels, target: Labels): boolean {
+  return recordsIn(config["inhibit_rules"]).some((rule) => {
+    const equal = Array.isArray(rule["equal"]) ? rule["equal"].map(String) : [];
+    return (
+      matches(rule, "source_", source) &&
+      matches(rule, "target_", target) &&
+      equal.every((label) => source[label] === target[label])
+    );
+  });
+}
+
+const MATCHER = /^\s*"?([^\s"=!~]+)"?\s*(=~|!~|!=|=)\s*(.*?)\s*$/s;
+
+/** Alertmanager prints each matcher as one text, and keeps the two older forms. */
+function matches(rule: Json, prefix: string, alert: Labels): boolean {
+  const texts = rule[`${prefix}matchers`];
+  const older = (key: string, operator: string): string[][] =>
+    Object.entries(isRecord(rule[key]) ? rule[key] : {}).map(([label, value]) => [label, operator, String(value)]);
+  const all = [
+    ...(Array.isArray(texts) ? texts : []).map((text) => parseMatcher(String(text))),
+    ...older(`${prefix}match`, "="),
+    ...older(`${prefix}match_re`, "=~"),
+  ];
+  return all.every(([label = "", operator = "", value = ""]) => {
+    const actual = alert[label] ?? "";
+    const isMatch = operator.endsWith("~") ? new RegExp(`^(?:${value})$`).test(actual) : actual === value;
+    return isMatch !== operator.startsWith("!");
+  });
+}
+
+function parseMatcher(text: string): string[] {
+  const [, label = "", operator = "=", value = ""] = MATCHER.exec(text) ?? [];
+  return [label, operator, value.startsWith('"') ? String(JSON.parse(value)) : value];
+}
