@@ -89,8 +89,8 @@ operator_crds() {
 for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6; do
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
-operator=github.com/prometheus-operator/prometheus-operator@v0.94.0
-crds=(prometheuses prometheusagents prometheusrules servicemonitors podmonitors thanosrulers)
+operator=github.com/prometheus-operator/prometheus-operator@v0.94.2
+crds=(prometheuses prometheusagents prometheusrules servicemonitors podmonitors thanosrulers alertmanagers alertmanagerconfigs probes)
 provide operator-crds "$operator ${crds[*]}" operator_crds "$operator" "${crds[@]}"
 "$tools/../scripts/install-kubernetes.sh" >/dev/null
 build etcd real-components go.etcd.io/etcd/server/v3
@@ -156,6 +156,15 @@ operator() {
 operators="$(cat "$tools"/operators/go.{mod,sum} | sha256sum | cut -c1-64)"
 provide sealed-secrets "$operators" operator sealed-secrets github.com/bitnami/sealed-secrets/cmd/controller helm/sealed-secrets
 provide cluster-api "$operators" operator cluster-api sigs.k8s.io/cluster-api/core core/config
+
+# prometheus_operator NAME COMMAND
+prometheus_operator() {
+  (cd "$tools/prometheus-operator" && go build -gcflags='all=-N -l -dwarf=false' -gcflags=std=-dwarf=false "${shared[@]}" -ldflags="-s -w" -o "$work/$1" "${operator%@*}/cmd/$2")
+  mv "$work/$1" "$bin/$1"
+}
+pinned="$(cat "$tools"/prometheus-operator/go.{mod,sum} | sha256sum | cut -c1-64)"
+provide prometheus-operator "$pinned" prometheus_operator prometheus-operator operator
+provide prometheus-config-reloader "$pinned" prometheus_operator prometheus-config-reloader prometheus-config-reloader
 provide traefik traefik=3.7.1 from_conda_forge traefik traefik=3.7.1
 
 # gateway_crds MODULE@VERSION: keeps the standard CRDs of the Gateway API.

@@ -197,9 +197,32 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["{config: {owner-labels: a}, monitoring: {enabled: true, config: {label: {a: b}}}}", "both use the label a"],
     ["rbac: {apiGroups: [keda.sh]}", "/rbac/apiGroups"],
     ["mode: sidecar", "set serviceAccount.existing"],
+    ["{mode: sidecar, serviceAccount: {existing: a}, persistence: {enabled: true}}", "would tie the pods"],
+    ["monitoring: {testAlert: 1}", "set monitoring.enabled"],
+    ["monitoring: {receiver: {slackConfigs: []}}", "set monitoring.enabled"],
+    ["monitoring: {enabled: true, receiver: {webhookConfigs: [{url: 'https://example.com'}]}}", "put it into a Secret"],
     ["{config: {metrics-secure: false}, monitoring: {enabled: true}}", "set prometheus.namespace"],
   ])("reject %s", async (values, message) => {
     await expect(template("-f", fileWith(values))).rejects.toThrow(message);
+  });
+
+  test("change the pod with each permission, which the sidecar would notice only after an hour", async () => {
+    const podOf = async (...args: string[]): Promise<unknown> =>
+      ofKind(objectsOf(await template(...args)), "Deployment")?.["spec"].template;
+    const rules = "rbac: {extraRules: [{apiGroups: [keda.sh], resources: [scaledjobs], verbs: [list, watch]}]}";
+    expect(await podOf("-f", fileWith(rules))).not.toEqual(await podOf());
+    expect(await podOf("--set=networkPolicy.enabled=false")).toEqual(await podOf());
+  });
+
+  test.each([
+    [[], 65532],
+    [[OPENSHIFT], undefined],
+  ])("with %j, mount an existing claim for the group %s", async (args, fsGroup) => {
+    const objects = objectsOf(await template("--set=persistence.existingClaim=own", ...args));
+    const { spec } = (ofKind(objects, "Deployment") as Json)["spec"].template;
+    expect(spec.securityContext?.fsGroup).toBe(fsGroup);
+    expect(spec.volumes).toContainEqual({ name: "stalewatch-state", persistentVolumeClaim: { claimName: "own" } });
+    expect(ofKind(objects, "PersistentVolumeClaim")).toBeUndefined();
   });
 
   test("render a number or a Boolean like the same text", async () => {
@@ -301,10 +324,26 @@ describeReal(
     test("is selected and scraped by a default kube-prometheus-stack after the command in the README", async () => {
       await addPrometheus(cluster, "main", stackSpec("stack"));
       const where = ["-n", "stalewatch", `--kubeconfig=${cluster.kubeconfig()}`];
+      const alertmanagers = `${MONITORING}/namespaces/monitoring/alertmanagers`;
+      const alertmanagerConfigMatcherStrategy = { type: "OnNamespaceExceptForAlertmanagerNamespace" };
+      const spec = {
+        alertmanagerConfigSelector: { matchLabels: { routes: "main" } },
+        alertmanagerConfigMatcherStrategy,
+      };
+      await cluster.raw.post(alertmanagers, {
+        apiVersion: "monitoring.coreos.com/v1",
+        kind: "Alertmanager",
+        metadata: { name: "main" },
+        spec,
+      });
+      onTestFinished(async () => void (await cluster.raw.delete(`${alertmanagers}/main`)));
       const notes = await helm(...readmeArguments(), `--kubeconfig=${cluster.kubeconfig()}`);
       onTestFinished(async () => void (await helm("uninstall", "stalewatch", ...where)));
       expect(notes).toMatch(/Prometheus monitoring\/main selects the ServiceMonitor.*It selects the rules/s);
       expect(notes).not.toContain("Left to do");
+      const route = await cluster.raw.get(`${MONITORING}alpha1/namespaces/monitoring/alertmanagerconfigs/stalewatch`);
+      expect(route.metadata.labels).toMatchObject({ routes: "main" });
+      expect(notes).toContain("The role covers the installed custom types of: monitoring.coreos.com.");
       const selected = async (resource: string): Promise<Json[]> =>
         (await cluster.raw.get(`${MONITORING}/${resource}?labelSelector=release%3Dstack`))["items"] as Json[];
       expect(await selected("prometheusrules")).toHaveLength(1);

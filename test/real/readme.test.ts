@@ -29,6 +29,7 @@ const RUN_ELSEWHERE = [
   'export PATH="$PWD/release:$PATH"',
   "stalewatch wait --fail-fast --logs -- helm upgrade ", // node/wait.test.ts
   "npm run image -- ",
+  "kubectl -n monitoring ", // test/long/notification.test.ts
   "helm install ", // chart.test.ts
   "npm install ../stalewatch/", // installs the packed product
 ];

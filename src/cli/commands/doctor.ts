@@ -71,8 +71,8 @@ function reviewsTokens(settings: DoctorSettings, cluster: Cluster): boolean {
 
 function lineOf({ ok, skipped, check, message, remedy, values }: Diagnosis, terminal: Terminal): string {
   const passed = values === undefined ? styled(terminal, "green", "ok  ") : styled(terminal, "yellow", "note");
-  const notPassed = skipped ? styled(terminal, "yellow", "skip") : styled(terminal, "red", "FAIL");
-  const result = ok ? passed : notPassed;
+  const outcome = ok ? passed : styled(terminal, "red", "FAIL");
+  const result = skipped ? styled(terminal, "yellow", "skip") : outcome;
   // Not indented, so that they can be pasted.
   const block = values?.replaceAll(/(?<=^ *)\S.*/gm, oneLine) ?? "";
   return `${result}  ${check.padEnd(11)}  ${oneLine(remedy === undefined ? message : `${message}: ${remedy}`)}\n${block}`;

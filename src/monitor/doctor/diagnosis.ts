@@ -21,8 +21,9 @@ export interface Diagnosis {
     | "receiver"
     | "inhibitions"
     | "target";
+  /** False if it has failed, or if it was skipped and is a link on the way to a notification. */
   readonly ok: boolean;
-  /** The check could not run. It is not ok, and has not failed. */
+  /** The check could not run. That does not change the exit code. */
   readonly skipped?: true;
   readonly message: string;
   /** Present if the check failed. */
@@ -31,8 +32,10 @@ export interface Diagnosis {
   readonly values?: string;
 }
 
+const LINKS: ReadonlySet<Diagnosis["check"]> = new Set(["scrape", "rules", "alerting", "route", "receiver"]);
+
 export function skipped(check: Diagnosis["check"], message: string): Diagnosis {
-  return { check, ok: false, skipped: true, message };
+  return { check, ok: !LINKS.has(check), skipped: true, message };
 }
 
 export function hasFailed({ ok, skipped: isSkipped }: Diagnosis): boolean {

@@ -1,5 +1,5 @@
 // Finds the lines in which the Kubernetes client of a program says that it cannot work. Errors about single objects are normal.
-import { type Refusal, refusalIn } from "../profiles/index.ts";
+import { COLLECTION_NOT_FOUND, type Refusal, refusalIn } from "../profiles/index.ts";
 import { recordOf } from "./log-record.ts";
 
 export interface TimedLine {
@@ -34,6 +34,7 @@ const CANNOT_WATCH: readonly RegExp[] = [
   // KubeOps
   /error while watching the resource/,
   LIBRARY.fails,
+  COLLECTION_NOT_FOUND,
 ];
 
 const CANNOT_LEAD: readonly RegExp[] = [
@@ -45,6 +46,9 @@ const CANNOT_LEAD: readonly RegExp[] = [
 /** A client lists or tries again after these, and a standby loses races for the Lease. */
 const ROUTINE = /too old resource version|\bExpired\b|the object has been modified|context canceled/;
 
+/** It repeats the message, and would push it out of a shortened line. */
+const STATUS_OF_FABRIC8 = / Received status: Status\(.*/;
+
 export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientError[] {
   const recoveredIndex = lines.findLastIndex(({ text }) => LIBRARY.recovers.test(text));
   return lines.flatMap(({ at, text: whole }, index) => {
@@ -53,7 +57,9 @@ export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientErro
     if (ROUTINE.test(line) || (isLasting && index < recoveredIndex)) return [];
     const refusal = refusalIn(line);
     const activity = activityIn(line, refusal);
-    return activity ? { at, text: recordOf(whole).text, activity, refusal, isLasting } : [];
+    return activity
+      ? { at, text: recordOf(whole).text.replace(STATUS_OF_FABRIC8, ""), activity, refusal, isLasting }
+      : [];
   });
 }
 

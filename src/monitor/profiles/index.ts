@@ -6,6 +6,7 @@ export {
   type Forbidden,
   type NotServed,
   type Refusal,
+  COLLECTION_NOT_FOUND,
   refusalIn,
 } from "./refusal.ts";
 export { rules } from "./rules/order.ts";

@@ -47,6 +47,10 @@ const SERVICE = /https:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63})\.svc\b/;
 const UNREACHABLE =
   /connection refused|no endpoints available|not found|deadline exceeded|timeout exceeded|no route to host/i;
 const NO_RESOURCE = new RegExp(`could not find the requested resource \\([a-z]+ ([a-z0-9]{1,63})\\.(${NAME})[ )]`);
+/** The clients for Java and Python quote the URL. That of a collection has no name at its end. */
+export const COLLECTION_NOT_FOUND: RegExp = new RegExp(
+  `/apis/(?<group>${NAME})/v\\w{1,20}/(?:namespaces/${NAME}/)?(?<name>[a-z0-9]{1,63})(?:\\?\\S{0,500})?\\.? (?:Message: (?:Not Found|404)|-> APINotFoundError)`,
+);
 const NO_KIND = new RegExp(`no matches for kind "(\\w{1,63})" in (?:version|group) "(${NAME})[/"]`);
 
 export function refusalIn(message: string): Refusal | undefined {
@@ -79,6 +83,7 @@ function problemOfWebhook(text: string): FailedWebhook["problem"] {
 }
 
 function notServedIn(text: string): NotServed | undefined {
-  const [, name, group] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? [];
+  const [, first, second] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? [];
+  const { name = first, group = second } = COLLECTION_NOT_FOUND.exec(text)?.groups ?? {};
   return name === undefined || group === undefined ? undefined : { cause: "type-not-served", name, group };
 }

@@ -9,12 +9,22 @@ export function shipped(path: string): string {
   return join(buildCache, "bin", path);
 }
 
-/** Pushes an image with the name of the tool. The programs need the dynamic loader and the C library, as the shell does. */
-export async function pushProgram(node: RealNode, tool: Tool, path: string): Promise<void> {
-  const libraries = (await run("ldd", "/bin/sh")).match(/\/\S+/g) ?? [];
+/** Pushes an image with the name of the tool, its libraries, and these other files or folders of this machine. */
+export async function pushProgram(
+  node: RealNode,
+  tool: Tool,
+  path: string,
+  ...others: readonly string[]
+): Promise<void> {
+  // A static program has none.
+  const libraries = (await run("ldd", requireTool(tool)).catch(() => "")).match(/\/\S+/g) ?? [];
   const fill = (folder: string): void => {
     cpSync(realpathSync(requireTool(tool)), join(folder, path));
-    for (const library of libraries) cpSync(realpathSync(library), join(folder, library));
+    for (const file of [...libraries, ...others]) cpSync(realpathSync(file), join(folder, file), { recursive: true });
   };
-  await pushImage(`${node.registry}/${tool}:test`, fill, [`--set-platform=linux/${ARCHITECTURE}`, "--env=PATH=/bin"]);
+  await pushImage(`${node.registry}/${tool}:test`, fill, [
+    `--set-platform=linux/${ARCHITECTURE}`,
+    "--env=PATH=/bin",
+    `--entrypoint=/${path}`,
+  ]);
 }

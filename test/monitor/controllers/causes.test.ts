@@ -222,6 +222,16 @@ describe("the log of a controller that is silent", () => {
       "lease-failed",
     ],
     ["Java", "ERROR Reflector - listSyncAndWatch failed for example.com/v1/widgets, will stop", "watch-failed"],
+    [
+      "Java",
+      "Failure executing: GET at: https://10.96.0.1/apis/example.com/v1/gadgets?resourceVersion=0. Message: Not Found.",
+      "type-not-served",
+    ],
+    [
+      "Java",
+      "Failure executing: GET at: https://10.96.0.1/apis/example.com/v1/gadgets/a. Message: Not Found.",
+      "frozen-watch",
+    ],
     ["Rust", "WARN controller: reconcile failed: QueueError(InitialListFailed(HyperError(Connect)))", "watch-failed"],
     [
       "Python",

@@ -75,13 +75,18 @@ it.each([
   });
 });
 
-it("doctor does not fail if it cannot know", async () => {
+it("doctor skips what it cannot know", async () => {
   expect(await diagnosis()).toMatchObject({
-    ok: true,
+    ok: false,
+    skipped: true,
     message: expect.stringContaining("another collector") as string,
   });
   cluster.forbid({ resource: "prometheuses" });
-  expect(await diagnosis()).toMatchObject({ ok: true, message: expect.stringContaining("cannot check") as string });
+  expect(await diagnosis()).toMatchObject({
+    ok: false,
+    skipped: true,
+    message: expect.stringContaining("cannot check") as string,
+  });
 });
 
 it.each([
@@ -112,11 +117,13 @@ it("doctor compares a PodMonitor with its own selectors, and keeps the other res
   addPrometheus({ ...ALL, podMonitorNamespaceSelector: {} });
   expect(await diagnoses("scrape")).toMatchObject([
     { ok: true },
+    { ok: false, skipped: true },
     { ok: false, remedy: "for Prometheus monitoring/main, set its podMonitorSelector" },
   ]);
   cluster.forbid({ resource: "podmonitors" });
   expect((await diagnoses("scrape")).map(({ message }) => message)).toEqual([
     expect.stringContaining("selects ServiceMonitor"),
+    expect.stringContaining("scrapes the sidecar: none of its pods runs"),
     expect.stringContaining("cannot check whether a Prometheus selects a PodMonitor"),
   ]);
 });

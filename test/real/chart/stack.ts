@@ -39,6 +39,8 @@ export function readmeArguments(): string[] {
   return command
     .replace("REPOSITORY", "registry.example.com/stalewatch")
     .replace("TAG", "20261225")
+    .replace("$(date +%s)", "1798500000")
+    .replaceAll("'", "")
     .split(/[\s\\]+/);
 }
 

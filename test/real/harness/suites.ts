@@ -23,6 +23,8 @@ export type Tool =
   | "informer-bench"
   | "cluster-api"
   | "sealed-secrets"
+  | "prometheus-operator"
+  | "prometheus-config-reloader"
   | "traefik"
   | "external-secrets"
   | "kopf"

@@ -9,7 +9,7 @@ export function runAsPrinted(
   command: string,
   kubeconfig = node.kubeconfig(),
 ): Promise<{ code: number; output: string }> {
-  const PATH = [dirname(requireTool("kubectl")), process.env["PATH"]].join(delimiter);
+  const PATH = [dirname(requireTool("kubectl")), dirname(requireTool("helm")), process.env["PATH"]].join(delimiter);
   const env = { PATH, HOME: node.directory, KUBECONFIG: kubeconfig };
   return new Promise((resolve) => {
     execFile("sh", ["-c", command], { env, cwd: node.directory }, (error, stdout, stderr) =>
