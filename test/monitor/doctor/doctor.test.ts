@@ -89,7 +89,7 @@ describe("stalewatch doctor", () => {
       { check: "tracing", ok: true, message: "disabled: the OTEL_* variables do not turn it on" },
       { check: "cluster", ok: true, message: "https://kube.example:6443 is reachable" },
       { check: "version", ok: true, message: expect.stringMatching(/^Kubernetes v1\.\d+\.\d+/) as string },
-      { check: "clock", ok: true, message: "skipped: the API server sends no time" },
+      { check: "clock", ok: true, skipped: true, message: "skipped: the API server sends no time" },
       { check: "access", ok: true, message: "can list and watch jobs.batch in all namespaces" },
       { check: "access", ok: true, message: "can list and watch pods in all namespaces" },
       { check: "access", ok: true, message: "can list and watch cronjobs.batch in all namespaces" },
