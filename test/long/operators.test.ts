@@ -1,4 +1,4 @@
-// Three real operators run as pods on one node, without profiles, and go through their faults side by side.
+// Three real operators run as pods on one node, without `--controllers`, and go through their faults side by side.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { kubectl } from "../real/chart/tools.ts";
 import { pause } from "../real/harness/index.ts";

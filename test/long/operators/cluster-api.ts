@@ -24,8 +24,6 @@ export const clusterApi: Operator = {
   badObjects: [`clusters.${GROUP}/broken`],
   neededPermission: { role: "capi-manager-role", group: GROUP, resource: "machinepools", verbs: ["list", "watch"] },
   watchedCrd: `machinepools.${GROUP}`,
-  // A profile that says nothing replaces the built-in one.
-  profiles: [{ group: "cluster.x-k8s.io", resource: "*" }],
   tooLittleMemory: "12Mi",
 
   async install(node) {

@@ -88,7 +88,8 @@ function troubledObjects(
   const troubled = new Map<string, Troubled>();
   if (isOfKubernetes(all.type.group)) return troubled;
   for (const object of all.objects()) {
-    const isRecent = object.state === "failing" && now - (object.specWrite?.at ?? 0) < RECENT_CHANGE_MS;
+    const isRecent =
+      object.state === "failing" && now - (object.specWrite?.at ?? object.statusWrite?.at ?? 0) < RECENT_CHANGE_MS;
     if (isRecent && isSelected(object))
       troubled.set(keyOf(object.metadata), { object, from: object.statusWrite?.at ?? 0 });
   }

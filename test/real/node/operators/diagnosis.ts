@@ -17,7 +17,7 @@ const THRESHOLDS = [{ check: "no-answer", warning: `${THRESHOLD_SECONDS}s` }];
 /** The API server applies new roles and webhooks a moment after it has stored them. */
 const SETTLE_MS = 2_000;
 /** Without a profile, an answer may take up to eight minutes. */
-const UNTIL_FINDING = { timeout: 10 * 60_000, interval: 10_000 };
+const UNTIL_FINDING = { timeoutMs: 10 * 60_000, everyMs: 10_000 };
 
 /** Returns the rows of `stalewatch controllers --logs` that raise an alert for this operator. */
 export async function problemsOf(operator: Operator, { workload: { node } }: Installation): Promise<ControllerView[]> {
@@ -57,16 +57,21 @@ export async function expectCauseAndCure(
   installation: Installation,
 ): Promise<void> {
   const fault = scenario.faultOf(operator, installation);
-  let problems: ControllerView[] = [];
-  const ask = async (): Promise<ControllerView[]> => (problems = await problemsOf(operator, installation));
+  const ask = (): Promise<ControllerView[]> => problemsOf(operator, installation);
   await expectAnswers(operator, installation);
   try {
     await fault.cause();
     await pause(SETTLE_MS);
     if (!fault.deletesObjects) await installation.change();
     await pause(THRESHOLD_SECONDS * 1_000);
-    await expect.poll(async () => (await ask()).length, UNTIL_FINDING).toBeGreaterThan(0);
-    // The first finding has the cause.
+    const problems = await eventually(
+      `${operator.name} has a finding with a cause`,
+      async () => {
+        const found = await ask();
+        return found.some(({ finding }) => finding?.cause) && found;
+      },
+      UNTIL_FINDING,
+    );
     expect(problems).toMatchObject([
       {
         workload: { namespace: operator.namespace, name: operator.deployment, isGuess: false },
@@ -85,7 +90,10 @@ export async function expectCauseAndCure(
     }
     await installation.workload.whenRolledOut();
     await eventually(`${operator.name} answers`, () => installation.answered(), { ...PATIENCE, everyMs: 1_000 });
-    await expect.poll(ask, { timeout: PATIENCE.timeoutMs, interval: 5_000 }).toEqual([]);
+    await eventually(`the finding of ${operator.name} ends`, async () => (await ask()).length === 0, {
+      ...PATIENCE,
+      everyMs: 5_000,
+    });
   } finally {
     await fault.repair();
   }
