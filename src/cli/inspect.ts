@@ -24,7 +24,8 @@ export function inspectOptionsOf(
 ): InspectOptions {
   const { logs, prometheus, requestTimeoutMs } = settings;
   const other = otherSourceOf(settings);
-  if (other !== undefined && logs) throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
+  if (other !== undefined && other !== "--filename" && logs)
+    throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
   if (other !== undefined && prometheus !== undefined)
     throw new UsageError(`--prometheus cannot be used with ${other}`, "remove one");
   return {

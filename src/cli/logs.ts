@@ -1,7 +1,7 @@
 // Decides whether a command reads logs, and how much of them it shows.
-import { pluralize, systemClock, type Transport } from "../runtime/base/index.ts";
+import { pluralize, systemClock } from "../runtime/base/index.ts";
 import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
-import { withLogs, withoutLogLines } from "../monitor/logs/index.ts";
+import { type LogSource, withLogs, withoutLogLines } from "../monitor/logs/index.ts";
 import { UsageError } from "./errors.ts";
 import { type Flags, toggle } from "./flags/definition.ts";
 import type { ListingSettings } from "./listing.ts";
@@ -33,14 +33,15 @@ export function wantsLogs({ logs, noLogs, output }: LogSettings & ListingSetting
 }
 
 export interface LogRequest {
-  readonly transport: Transport;
-  /** Defaults to two seconds. */
+  readonly transport: LogSource;
+  /** Defaults to two seconds. Files take as long as they need. */
   readonly timeoutMs: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
 export function readLogs(findings: readonly Finding[], request: LogRequest): Promise<readonly Finding[]> {
-  return withLogs(findings, { ...request, clock: systemClock, timeoutMs: request.timeoutMs ?? LOGS_TIMEOUT_MS });
+  const timeoutMs = "linesOf" in request.transport ? Number.POSITIVE_INFINITY : (request.timeoutMs ?? LOGS_TIMEOUT_MS);
+  return withLogs(findings, { ...request, clock: systemClock, timeoutMs });
 }
 
 /** Keeps the last lines of the first `count` logs. */
@@ -59,3 +60,5 @@ export function noteMissingLogs(findings: readonly Finding[], isRequested: boole
     note(terminal, `no log for ${kind} ${namespace}/${name}${more}: ${WHY_NO_LOG[noLog]}`);
   }
 }
+
+export const NO_LOGS_IN_FILES = "the files have no logs of containers: a support bundle or a must-gather does";

@@ -1,4 +1,4 @@
-import { omitUndefined, systemClock, type Transport, version } from "../runtime/base/index.ts";
+import { omitUndefined, systemClock, version } from "../runtime/base/index.ts";
 import type { Resource } from "../runtime/kube/index.ts";
 import {
   type Answers,
@@ -9,6 +9,7 @@ import {
   type FeatureOptions,
   type FilesOptions,
 } from "../monitor/answers/index.ts";
+import type { LogSource } from "../monitor/logs/index.ts";
 import type { OwnerOptions } from "../monitor/objects/index.ts";
 import type { AnswerBase } from "../monitor/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
@@ -45,8 +46,8 @@ export interface Question<A extends AnswerBase> {
   askSidecar(): Promise<A>;
   /** For a question about controllers. */
   readonly inspect?: ClusterOptions["inspect"];
-  /** Adds what only a cluster can tell. */
-  complete?(answer: A, transport: Transport): Promise<A>;
+  /** Adds the logs of a cluster or a dump. Undefined if the files have none. */
+  complete?(answer: A, logs: LogSource | undefined): Promise<A>;
   /** Throws if the answer makes the question pointless. */
   check?(answer: A, namespaces: readonly string[]): void;
   /** Keeps the part that the user has named. `check` gets the whole answer. */
@@ -100,6 +101,7 @@ async function fromFiles<A extends AnswerBase>(
   const namespaces = namespacesOf(settings);
   const answers = await answersOfFiles(question.feature, {
     ...question.options,
+    inspect: question.inspect,
     paths,
     namespaces,
     selector,
@@ -109,7 +111,8 @@ async function fromFiles<A extends AnswerBase>(
     onProblem: (problem) => warn(terminal, problem),
     ...omitUndefined({ signal, at }),
   }).finally(() => showProgress(terminal, ""));
-  return question.ask(answers, namespaces);
+  const answer = question.ask(answers, namespaces);
+  return (await question.complete?.(answer, answers.logs)) ?? answer;
 }
 
 async function fromCluster<A extends AnswerBase>(

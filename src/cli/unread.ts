@@ -6,14 +6,15 @@ import { note, type Terminal, warn } from "./terminal.ts";
 
 export interface Remarks {
   readonly notes?: readonly string[];
+  readonly remarks?: readonly string[];
   readonly unread: readonly Unread[];
   readonly outage?: Outage | undefined;
 }
 
 /** Prints the notes of an answer, and what it could not read unless a note says so. An outage replaces all of that. */
-export function printRemarks(terminal: Terminal, { notes = [], unread, outage }: Remarks): void {
+export function printRemarks(terminal: Terminal, { notes = [], remarks = [], unread, outage }: Remarks): void {
   if (outage) return warn(terminal, outage.message);
-  for (const line of notes) warn(terminal, line);
+  for (const line of notes) (remarks.includes(line) ? note : warn)(terminal, line);
   for (const [message, { required, firstProblem = message }] of new Map(unread.map((part) => [part.message, part]))) {
     if (!notes.some((line) => line.includes(firstProblem))) (required ? warn : note)(terminal, message);
   }

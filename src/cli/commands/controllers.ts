@@ -18,7 +18,7 @@ import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { thresholdsFlag } from "../flags/thresholds.ts";
 import { inspectOptionsOf, showingLogs } from "../inspect.ts";
 import { listingFlags } from "../listing.ts";
-import { type LogSettings, logsFlags } from "../logs.ts";
+import { type LogSettings, logsFlags, NO_LOGS_IN_FILES } from "../logs.ts";
 import { controllerNameOf, requireController, selectControllers, type ShownAnswer } from "../named-controller.ts";
 import { controllerListing } from "../tables/controller.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
@@ -83,7 +83,10 @@ export const command: Command<ControllersSettings> = {
       options: { profiles, thresholds, cronTimeZone, limit: LIMIT },
       ask: (answers, namespaces) => answers.controllers({ namespaces, selector, limit: LIMIT }),
       inspect: inspectOptionsOf(settings, name, context),
-      complete: async (answer) => showingLogs(answer, settings.logs === true, terminal),
+      async complete(answer, logs) {
+        if (!logs && settings.logs) note(terminal, NO_LOGS_IN_FILES);
+        return showingLogs(answer, settings.logs === true, terminal);
+      },
       askSidecar: () => fromSidecar(settings, context),
       listing: (answer, view) => controllersListing(answer, view, terminal),
       exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings, name) : EXIT.success),

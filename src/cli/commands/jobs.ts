@@ -21,6 +21,7 @@ import {
   type LogSettings,
   logsFlags,
   MAX_PRINTED_LOGS,
+  NO_LOGS_IN_FILES,
   noteMissingLogs,
   readLogs,
   wantsLogs,
@@ -84,9 +85,6 @@ export const command: Command<JobsSettings> = {
   async run(settings, context) {
     const { argument } = context;
     const request = argument === undefined ? settings : withName(settings);
-    if (settings.logs && !settings.watch && settings.files.length > 0) {
-      throw new UsageError("--logs reads from the cluster or a sidecar", "use it without --filename");
-    }
     return await runQuestion(questionOf(request, context), request, context);
   },
 };
@@ -121,7 +119,8 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
       return { ...answer, findings: logs && answer.keepsLogs ? showingLogs(findings, request, context) : findings };
     },
     async complete(answer, transport) {
-      if (!logs) return answer;
+      if (!transport && request.logs) note(terminal, NO_LOGS_IN_FILES);
+      if (!logs || !transport) return answer;
       const findings = await readLogs(answer.findings, { transport, timeoutMs: request.requestTimeoutMs, signal });
       return { ...answer, findings: showingLogs(findings, request, context) };
     },

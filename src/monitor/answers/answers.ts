@@ -41,6 +41,8 @@ export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "
   readonly terminationMessages?: boolean;
 }
 
+export type Inspecting = Pick<ControllersOptions, "inspection">;
+
 /**
  * Joins the features of one source: what one of them has found can be the root cause of what another has. A feature starts when it is first
  * used, and misses earlier changes.
@@ -48,12 +50,17 @@ export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "
 export class Features implements Answers {
   readonly #source: Source;
   readonly #evaluation: () => JobsEvaluation;
-  readonly #options: FeatureOptions & { readonly env: Env };
+  readonly #options: FeatureOptions & Inspecting & { readonly env: Env };
   #jobs: Jobs | undefined;
   #cronJobs: CronJobs | undefined;
   #controllers: Controllers | undefined;
 
-  constructor(source: Source, evaluation: () => JobsEvaluation, options: FeatureOptions, env: Env = resolveEnv()) {
+  constructor(
+    source: Source,
+    evaluation: () => JobsEvaluation,
+    options: FeatureOptions & Inspecting,
+    env: Env = resolveEnv(),
+  ) {
     this.#source = source;
     this.#evaluation = evaluation;
     this.#options = { ...options, env };

@@ -1,12 +1,6 @@
 import { type Clock, Deadline, messageOf, sleep, systemClock } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
-import {
-  type ControllersAnswer,
-  type FollowedObjects,
-  Inspection,
-  LOOP_WINDOW_MS,
-  type ProgramMetrics,
-} from "../controllers/index.ts";
+import { type FollowedObjects, Inspection, LOOP_WINDOW_MS } from "../controllers/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
 import { evaluateList, type JobsEvaluation, OfflineEvaluation, type OnceOptions } from "../jobs/index.ts";
@@ -14,21 +8,12 @@ import { readProgramLog } from "../logs/index.ts";
 import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
+import type { InspectOptions } from "./inspect.ts";
 
 export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer. */
   readonly onWait?: (why: string) => void;
   readonly inspect?: InspectOptions | undefined;
-}
-
-/** The sources beyond the API that can say why a controller does not work. */
-export interface InspectOptions {
-  /** For all logs together. Undefined reads none. */
-  readonly logTimeoutMs: number | undefined;
-  /** Resolves with the reason if they cannot be read. */
-  readonly readMetrics: (() => Promise<ProgramMetrics | string>) | undefined;
-  /** Returns the names of the controllers whose log is read even without a finding. */
-  readonly named: ((answer: ControllersAnswer) => readonly string[]) | undefined;
 }
 
 /** Lookups end after this part of the timeout: findings without details are better than none. */
@@ -53,7 +38,8 @@ export async function askCluster<A>(
   await using source = new ListedSource({ ...options, signal, isOnlyControlPlane: feature === "jobs" });
   const { clock } = source.env;
   let evaluation: JobsEvaluation = new OfflineEvaluation(source.snapshot, { types: [] });
-  const features = new Features(source, () => evaluation, options, source.env);
+  const inspection = new Inspection();
+  const features = new Features(source, () => evaluation, { ...options, inspection }, source.env);
   if (feature === "cronJobs") {
     await source.withinTimeout((signal) => Promise.all(cronJobTypes.map((type) => source.read(type, signal))));
   } else if (feature === "jobs") {
@@ -79,17 +65,20 @@ export async function askCluster<A>(
       return evaluation;
     });
     await source.confirm();
-    await inspect(source, features, options);
+    await inspect(source, features, inspection, options);
   }
   return ask(features);
 }
 
 /** Reads the pods, Events, metrics and logs that can explain the findings of controllers. */
-async function inspect(source: ListedSource, features: Features, options: ClusterOptions): Promise<void> {
+async function inspect(
+  source: ListedSource,
+  features: Features,
+  inspection: Inspection,
+  options: ClusterOptions,
+): Promise<void> {
   const { logTimeoutMs: timeoutMs, readMetrics, named } = options.inspect ?? {};
   const query = { namespaces: options.namespaces, limit: 0 };
-  const inspection = new Inspection();
-  features.useControllers().inspection = inspection;
   if (named && timeoutMs !== undefined) inspection.named = new Set(named(features.controllers(query)));
   inspection.metrics = await readMetrics?.();
   await source.readDetails(() => features.profiledControllers(query));

@@ -14,13 +14,17 @@ import {
   type Query,
   type Unread,
 } from "../sources/index.ts";
-import { type Answers, type FeatureOptions, Features } from "./answers.ts";
+import { type Answers, type FeatureOptions, Features, type Inspecting } from "./answers.ts";
 
 /**
  * Answers as of the earliest time at which a dump may have been made. What is a problem only if the dump is newer is not healthy, but
  * unknown.
  */
-export function answersOfDump(dump: Dump, digests: DumpedDigests, options: FeatureOptions & OnceOptions): Answers {
+export function answersOfDump(
+  dump: Dump,
+  digests: DumpedDigests,
+  options: FeatureOptions & Inspecting & OnceOptions,
+): Answers {
   const asOf = (bound: Bound): Answers => {
     const source = new DumpSource(dump, digests, bound);
     const features = new Features(source, () => evaluateDump(source, options), options);

@@ -1,5 +1,8 @@
-import { StalewatchError } from "../../runtime/base/index.ts";
+import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
+import { Inspection } from "../controllers/index.ts";
+import { type LogFiles, readProgramLog } from "../logs/index.ts";
+import type { InspectOptions } from "./inspect.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import type { OnceOptions } from "../jobs/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile } from "../profiles/index.ts";
@@ -23,8 +26,14 @@ export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, 
   readonly profiles?: readonly Profile[];
   /** Of `controllers`, which a recording answers while it is replayed. */
   readonly limit?: number;
+  readonly inspect?: InspectOptions | undefined;
   /** Receives the problems of files that have nothing to evaluate. */
   readonly onProblem?: (problem: string) => void;
+}
+
+export interface FileAnswers extends Answers {
+  /** Only if the files have logs of containers. */
+  readonly logs?: LogFiles;
 }
 
 const CREATE_CONTROLLERS_DUMP =
@@ -34,7 +43,7 @@ const CREATE_CONTROLLERS_DUMP =
  * Reads what one feature needs of dumps, or of one recording. Rejects with `NO_OBJECTS` if there is nothing to evaluate, because an empty
  * answer would look like a healthy cluster, and like `readDumpOrRecording`.
  */
-export async function answersOfFiles(feature: Feature, options: FilesOptions): Promise<Answers> {
+export async function answersOfFiles(feature: Feature, options: FilesOptions): Promise<FileAnswers> {
   const profiles = { jobs: controlPlaneProfiles, cronJobs: [], controllers: allProfiles(options.profiles) }[feature];
   const digests = new DumpedDigests(profiles, feature === "controllers");
   const remedy = feature === "controllers" ? CREATE_CONTROLLERS_DUMP : CREATE_DUMP;
@@ -42,7 +51,26 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
   if (recording) return answersOfRecording(feature, recording, dump, options);
   if (feature === "controllers") requireControllers(dump, digests, options);
   else requireJobs(dump, options);
-  return answersOfDump(dump, digests, options);
+  const inspection = new Inspection();
+  const answers = answersOfDump(dump, digests, { ...options, inspection });
+  if (dump.logs.isEmpty) return answers;
+  if (options.inspect?.logTimeoutMs !== undefined) await readProgramLogs(answers, inspection, dump.logs, options);
+  return { ...answers, logs: dump.logs };
+}
+
+async function readProgramLogs(
+  answers: Answers,
+  inspection: Inspection,
+  logs: LogFiles,
+  options: FilesOptions,
+): Promise<void> {
+  const { namespaces = [], inspect, signal } = options;
+  const query = { namespaces, limit: 0 };
+  inspection.named = new Set(inspect?.named?.(answers.controllers(query)));
+  // This answer notes which logs it needs.
+  answers.controllers(query);
+  const logOptions = { transport: logs, clock: systemClock, timeoutMs: Number.POSITIVE_INFINITY, signal };
+  await inspection.readLogs((namespace, log) => readProgramLog(namespace, log, logOptions));
 }
 
 function requireJobs(dump: Dump, { paths, onProblem }: FilesOptions): void {

@@ -12,6 +12,7 @@ import { findingOf, silencedUntil, timeText } from "./problems/problem.ts";
 import { silenceProblem } from "./problems/silence.ts";
 import { loopProblem } from "./problems/write-loop.ts";
 import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
+import { tellingWords } from "./process/names.ts";
 import { isTested, missingAcknowledgement } from "./problems/severity.ts";
 import type { QueryContext, Row, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
@@ -39,9 +40,16 @@ export function controllerViews(
   const context = { ...query, times, stoppedDependencyOf };
   return rows.flatMap((row) => {
     const view = controllerView(row, context);
-    const isKnown = row.byType.some((objects) => objects.waits.type.policy.isRequested || followsConvention(objects));
+    const isKnown = row.byType.some(
+      (objects) => objects.waits.type.policy.isRequested || followsConvention(objects) || hasNamedWriter(objects),
+    );
     return isKnown || row.process.state !== "unknown" || view.finding !== null || view.status === "pending" ? view : [];
   });
+}
+
+/** The field manager of a custom type names its program. */
+function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean {
+  return !isOfKubernetes(type.group) && tellingWords(stats.manager ?? "").length > 0;
 }
 
 /** Each type is assessed alone, because the watch of one can be dead while the controller answers the others. */

@@ -27,6 +27,8 @@ export interface ControllersOptions {
   readonly thresholds?: ThresholdRules | undefined;
   /** Also measures the delays of objects that existed before the start, if they are younger than this. Defaults to 0. */
   readonly delayHistoryMs?: number;
+  /** Only a command has one. */
+  readonly inspection?: Inspection | undefined;
   readonly env: Env;
 }
 
@@ -40,13 +42,13 @@ export interface ControllersQuery extends Query {
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
-  /** A command on a cluster sets it. */
-  inspection: Inspection | undefined;
+  readonly #inspection: Inspection | undefined;
   readonly #source: Source;
   readonly #thresholds: ThresholdRules;
 
-  constructor(source: Source, { thresholds, delayHistoryMs = 0, env }: ControllersOptions) {
+  constructor(source: Source, { thresholds, delayHistoryMs = 0, inspection, env }: ControllersOptions) {
     this.#source = source;
+    this.#inspection = inspection;
     this.#thresholds = thresholds ?? [];
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
     this.followed = new FollowedObjects({
@@ -137,7 +139,7 @@ export class Controllers {
       processes: new Processes({ ...evidence, now, recentFrom }),
       links,
       details: source.digests.details,
-      inspection: this.inspection,
+      inspection: this.#inspection,
       thresholds: this.#thresholds,
       recentFrom,
     };

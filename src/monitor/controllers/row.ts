@@ -45,7 +45,7 @@ export interface QueryContext {
   readonly processes: Processes;
   readonly links: Links;
   readonly details: Details;
-  /** Only for a command on a cluster. */
+  /** Only for a command. */
   readonly inspection: Inspection | undefined;
   readonly thresholds: ThresholdRules;
   /** Evidence from before this wall time may be that of a controller that was uninstalled. */

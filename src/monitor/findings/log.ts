@@ -21,13 +21,22 @@ export interface LogLine {
 }
 
 /** Why a finding has no text of a log. */
-export type NoLog = "NotStarted" | "Deleted" | "Missed" | "NotKept" | "Forbidden" | "Unavailable" | "Skipped";
+export type NoLog =
+  | "NotStarted"
+  | "Deleted"
+  | "Missed"
+  | "NotKept"
+  | "NotInDump"
+  | "Forbidden"
+  | "Unavailable"
+  | "Skipped";
 
 export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
   NotStarted: "the container has never started",
   Deleted: "it was deleted with its pod or container",
   Missed: "it was deleted before Stalewatch could save it",
   NotKept: "the sidecar has not kept it, so use kubectl logs",
+  NotInDump: "the dump does not contain it",
   Forbidden: "reading it needs the permission to get pods/log",
   Unavailable: "the kubelet has not sent it, or not in time",
   Skipped: "too many other logs had to be read first",

@@ -10,8 +10,16 @@ const MAX_SHOWN_LENGTH = 1_000;
 /** It must fit into a sentence. */
 const MAX_TELLING_LENGTH = 300;
 
+/** The logs in a dump. */
+export interface LogFiles {
+  /** The lines may start with their time. */
+  linesOf(namespace: string, log: ContainerLog): Promise<readonly string[] | NoLog>;
+}
+
+export type LogSource = Transport | LogFiles;
+
 export interface LogOptions {
-  readonly transport: Transport;
+  readonly transport: LogSource;
   readonly clock: Clock;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -23,7 +31,12 @@ export async function readLog(
   log: ContainerLog,
   options: LogOptions,
 ): Promise<ContainerLog | NoLog> {
-  const lines = await readLines(pathOf(namespace, log), options);
+  const { transport } = options;
+  if ("linesOf" in transport) {
+    const read = await readProgramLog(namespace, log, options);
+    return typeof read === "string" ? read : read.log;
+  }
+  const lines = await readLines(pathOf(namespace, log), transport, options);
   return typeof lines === "string" ? lines : withText(log, lines);
 }
 
@@ -32,7 +45,7 @@ export interface ProgramLog {
   readonly log: ContainerLog;
   /** Oldest first. */
   readonly errors: readonly ClientError[];
-  /** The wall time of its last line. */
+  /** The wall time of its last line. 0 if its lines have no times. */
   readonly endsAt: number;
 }
 
@@ -42,7 +55,11 @@ export async function readProgramLog(
   log: ContainerLog,
   options: LogOptions,
 ): Promise<ProgramLog | NoLog> {
-  const stamped = await readLines(`${pathOf(namespace, log)}&timestamps=true`, options);
+  const { transport } = options;
+  const stamped =
+    "linesOf" in transport
+      ? await transport.linesOf(namespace, log)
+      : await readLines(`${pathOf(namespace, log)}&timestamps=true`, transport, options);
   if (typeof stamped === "string") return stamped;
   const lines = timedLines(stamped);
   const errors = clientErrorsIn(lines).map((error) => ({
@@ -65,7 +82,8 @@ function timedLines(stamped: readonly string[]): readonly TimedLine[] {
 
 async function readLines(
   path: string,
-  { transport, clock, timeoutMs: ms, signal }: LogOptions,
+  transport: Transport,
+  { clock, timeoutMs: ms, signal }: LogOptions,
 ): Promise<readonly string[] | NoLog> {
   try {
     return await withTimeout({ clock, ms, signal, timeoutError }, async (limited) => {

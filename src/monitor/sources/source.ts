@@ -51,6 +51,8 @@ export interface Source {
 export interface SourceInfo {
   /** As of when objects in the oldest file were evaluated. Only for dumps. */
   readonly oldestAt?: string;
+  /** Those of the notes that change no exit code. Only for dumps. */
+  readonly remarks?: readonly string[];
   /** What `at` comes from. Only for files. */
   readonly atSource?: string;
   /** Only during an outage of the API server, which explains what is unread. */

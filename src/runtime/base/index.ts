@@ -33,7 +33,7 @@ export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { decodeText, FileDecoder, readText, readTextSync } from "./file-text.ts";
 export { isRecord, type Json, parseJson, recordsIn } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
-export { PasteFilter, withoutPaste } from "./paste.ts";
+export { PasteFilter, withoutEscapes, withoutPaste } from "./paste.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
 export { Supervisor } from "./supervisor.ts";
 export {

@@ -68,12 +68,11 @@ export async function inspected(
     digests,
     "earliest",
   );
-  const features = new Features(source, () => evaluateDump(source, {}), {});
   const inspection = new Inspection();
+  const features = new Features(source, () => evaluateDump(source, {}), { inspection });
   if (isNamed) inspection.named = new Set(["widget-operator"]);
   if (metrics)
     inspection.metrics = { longestSeconds: [], depth: [], earlierDepth: [], reconciles: [], requests: [], ...metrics };
-  features.useControllers().inspection = inspection;
   const row = (): ControllerView =>
     features.controllers({ limit: 10 }).controllers.find(({ name }) => name === "widget-operator") as ControllerView;
   const transport = withLogs(() => log ?? "");

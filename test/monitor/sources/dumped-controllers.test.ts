@@ -117,7 +117,7 @@ describe("the controllers in a dump", () => {
     ["of-another-cluster", [{ what: "files", required: true }]],
   ])("are incomplete only if a duplicate has another UID (%s)", async (uid, unread) => {
     const answer = await answerFor([deployment("a", 1), deployment("a", 2, { uid, resourceVersion: "11" })]);
-    expect(answer).toMatchObject({ notes: [expect.stringContaining("is a duplicate")], unread });
+    expect(answer).toMatchObject({ notes: unread.map(() => expect.stringContaining("is a duplicate")), unread });
   });
 
   it.each([
@@ -157,7 +157,11 @@ describe("the controllers in a dump", () => {
   it.each<[string, readonly WireObject[], Options]>([
     ["no objects", [], {}],
     ["only leases", [manager], {}],
-    ["only a manifest", [deployment("a", 2, { uid: undefined })], {}],
+    [
+      "only a manifest",
+      [{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a" }, spec: {} } as WireObject],
+      {},
+    ],
     ["only another namespace", [deployment("a", 2)], { namespaces: ["other"] }],
   ])("are not an all-clear if it has %s", async (_, objects, options) => {
     await expect(answerFor(objects, options)).rejects.toMatchObject({ code: "NO_OBJECTS" });

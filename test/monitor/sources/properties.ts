@@ -48,7 +48,7 @@ const texts: fc.Arbitrary<Uint8Array> = fc.oneof(
 
 /** Notes name lines, which differ between formats. */
 function evaluated(dump: Dump): JobsAnswer {
-  return { ...jobsInDump(dump, { all: true }), notes: [] };
+  return { ...jobsInDump(dump, { all: true }), notes: [], remarks: [] };
 }
 
 function messages(dump: Dump): readonly string[] {

@@ -184,11 +184,16 @@ describe("a problem affects no other object:", () => {
     ],
     [
       "a manifest",
-      [wireJob("x", { metadata: { name: "x" } }), two[0]],
+      [wireJob("x", { metadata: { name: "x" }, status: {} }), two[0]],
       ["a"],
       ["is skipped: it has no UID, so it is a manifest"],
     ],
-    ["no status", [{ ...two[0], status: undefined }], ["a"], []],
+    [
+      "no status",
+      [{ ...two[0], status: undefined }],
+      [],
+      [expect.stringMatching(/^Job a cannot be decoded: it has no status/)],
+    ],
     ["an invalid status", [{ ...two[0], status: 7 }], [], ["Job a cannot be decoded: field status is not an object"]],
     [
       "a field of another type",
@@ -199,7 +204,7 @@ describe("a problem affects no other object:", () => {
     ["an old version", [wireJob("a", { apiVersion: "batch/v1beta1" })], ["a"], ["Job of batch/v1beta1 is read as v1"]],
     [
       "ANSI escapes",
-      [wireJob("a", { metadata: { name: "\u001b[31mx\nquote\"'", uid: 7 } })],
+      [wireJob("a", { metadata: { name: "\u001b[31mx\nquote\"'", uid: "a", generation: "x" } })],
       [],
       [expect.stringMatching(/^Job \\x1b\[31mx quote"' cannot be decoded/)],
     ],
@@ -237,7 +242,7 @@ describe("a problem affects no other object:", () => {
     ]) {
       const dump = await dumpOf(JSON.stringify(items));
       expect([...dump.snapshot.list(resources.jobs)].map(({ spec }) => spec?.parallelism)).toEqual([7, 1]);
-      expect(messages(dump)).toEqual(["1, Job shop/a: is a duplicate: the newest version is used"]);
+      expect(messages(dump)).toEqual([]);
     }
   });
 
@@ -252,17 +257,10 @@ describe("a problem affects no other object:", () => {
     expect([jobNames(dump).toSorted(), dump.unread.list()]).toMatchObject([["a", "b"], unread]);
   });
 
-  it("many duplicates, noted once", async () => {
-    const text = jsonList(Array.from({ length: 500 }, (_, index) => wireJob(`job-${index}`)));
-    const dump = await dumpOf(text + text);
-    expect(jobNames(dump)).toHaveLength(500);
-    expect(messages(dump)).toEqual([
-      expect.stringMatching(/^\d+, Job shop\/job-0: is a duplicate: the newest version is used x500$/),
-    ]);
-  });
-
   it("manifests, of which the first is named", async () => {
-    const manifests = ["x", "y"].map((name) => wireJob(name, { metadata: { name, namespace: "sh\u001bop" } }));
+    const manifests = ["x", "y"].map((name) =>
+      wireJob(name, { metadata: { name, namespace: "sh\u001bop" }, status: {} }),
+    );
     const dump = await dumpOf(JSON.stringify([...manifests, two[0]]));
     expect(messages(dump)).toEqual(["1, Job sh\\x1bop/x: is skipped: it has no UID, so it is a manifest x2"]);
   });

@@ -139,13 +139,11 @@ describe.each<[string, (files: Files) => string | Promise<string>]>([
     return await readDump({ paths: [await pathOf({ ...files, ...MUST_GATHER })], stdin: Readable.from([]), now: NOW });
   };
 
-  it("is named, unless it is a log or hidden", async () => {
+  it("is not worth a note if it has no objects", async () => {
     const others = Object.fromEntries(["a", "b", "c", "d", "e", "f"].map((name) => [`${name}.txt`, "text"]));
     const dump = await read({ ".git/HEAD": "text", "pod/logs.txt": "text", ...others });
     expect([dump.kept, dump.unread.list()]).toEqual([3, []]);
-    expect(dump.notes()).toMatchObject([
-      { message: expect.stringMatching(/skipped: a.txt, b.txt, c.txt, d.txt, e.txt and 1 other file$/) },
-    ]);
+    expect(dump.notes()).toEqual([]);
   });
 
   it.each<[string, () => Uint8Array]>([
@@ -262,6 +260,6 @@ it("groups the notes of many files, and prints the important ones first", async 
     jsonList([job, wireJob(`bad-${at}`, { spec: { parallelism: "1" } })]),
   ]);
   const { err } = await jobs(folderOf({ ...Object.fromEntries(files), "z.json": '{"items": [' }));
-  expect(err).toMatch(/^warning: .*there are no pods.*\nwarning: .*z.json line 1: is truncated/);
-  expect(err.match(/duplicate.*/g)).toEqual(["duplicate: the newest version is used (149 times in 149 files)"]);
+  expect(err).toMatch(/^note: .*there are no pods.*\nwarning: .*z.json line 1: is truncated/);
+  expect(err).not.toContain("duplicate");
 });

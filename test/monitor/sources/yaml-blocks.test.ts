@@ -63,7 +63,7 @@ describe("a YAML dump, whose unused blocks are skipped,", () => {
     ["a block in flow style", whole.replace(/ {2}template:[^]*?(?=status:)/, "  template:\n    {a: [\n    b]}\n"), {}],
     [
       "an object in flow style",
-      `apiVersion: batch/v1\nkind: Job\nmetadata: ${JSON.stringify(wireJob("a").metadata)}\nspec:\n  {parallelism: 7,\n  template:\n    {a: b},\n  completions: 1, suspend: false}\n`,
+      `apiVersion: batch/v1\nkind: Job\nmetadata: ${JSON.stringify(wireJob("a").metadata)}\nspec:\n  {parallelism: 7,\n  template:\n    {a: b},\n  completions: 1, suspend: false}\nstatus: {}\n`,
       { spec: { parallelism: 7, completions: 1, suspend: false } },
     ],
     [

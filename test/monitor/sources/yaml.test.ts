@@ -3,9 +3,10 @@ import { resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED } from "../builders.ts";
 import { dumpOf } from "./files.ts";
 
-/** A Job without a status, followed by this text. */
+/** A Job that ends with this text, and an empty status unless that has one. */
 function job(name: string, rest: string): string {
-  return `apiVersion: batch/v1\nkind: Job\nmetadata:\n  name: ${name}\n  uid: uid-of-${name}\n  namespace: shop\n${rest}`;
+  const status = /^status:/m.test(rest) ? "" : "status: {}\n";
+  return `apiVersion: batch/v1\nkind: Job\nmetadata:\n  name: ${name}\n  uid: uid-of-${name}\n  namespace: shop\n${rest}${status}`;
 }
 
 function listOf(...items: readonly string[]): string {

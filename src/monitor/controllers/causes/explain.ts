@@ -1,7 +1,7 @@
 // Adds to the problem of a controller its cause, from the best evidence: its pod, a refusal, its log, its metrics, and last what remains.
 import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
-import { WHY_NO_LOG } from "../../findings/index.ts";
+import { type NoLog, WHY_NO_LOG } from "../../findings/index.ts";
 import type { ProgramLog } from "../../logs/index.ts";
 import type { Refusal } from "../../profiles/index.ts";
 import type { ControllerView } from "../answer.ts";
@@ -48,15 +48,18 @@ export function explain(
   const logged = read && causeInLog(read, process, pods, { since, now: context.now });
   const shown = omitUndefined({ log: read && shownLog(read, logged), noLog });
   if (!isOpen) return { problem, ...shown };
-  const explanation = explanationOf(problem, program, logged, read !== undefined);
+  // Without times, no line is known to be recent.
+  const isUndated = read?.endsAt === 0 && (read.log.lines?.length ?? 0) > 0;
+  const explanation = explanationOf(problem, program, logged, read !== undefined && !isUndated);
   if (!explanation) return { problem: withLogStep(problem, program), ...shown };
-  const whyUnread = read
-    ? undefined
-    : noLog
-      ? WHY_NO_LOG[noLog]
-      : "stalewatch controllers --logs reads it from a cluster";
+  const whyUnread = isUndated ? "its lines have no times" : whyNotRead(result);
   const checks = explanation.isWhatRemains ? checksBehind(problem, program, whyUnread, context) : {};
   return { problem: { ...withExplanation(problem, explanation, process), ...checks }, ...shown };
+}
+
+function whyNotRead(result: ProgramLog | NoLog | undefined): string | undefined {
+  if (result === undefined) return "stalewatch controllers --logs reads it from a cluster or a bundle";
+  return typeof result === "string" ? WHY_NO_LOG[result] : undefined;
 }
 
 function needsCause({ check, severity, cause, dependsOnOther, reason }: Problem): boolean {

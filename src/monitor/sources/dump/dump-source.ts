@@ -7,8 +7,9 @@ import type { DigestObserver, DigestSource, Leases, SourceInfo } from "../source
 import { pluralOf } from "../unread.ts";
 import { DatedObjects } from "./dated-objects.ts";
 import type { Bound } from "./dump-times.ts";
-import { describeNote, type Dump } from "./dump.ts";
+import type { Dump } from "./dump.ts";
 import type { DumpedDigests, DumpedType } from "./dumped-digests.ts";
+import { describeNote } from "./notes.ts";
 
 /** A dump, as of the earliest or the latest time at which its files may have been made. */
 export class DumpSource extends SavedSource {
@@ -78,7 +79,9 @@ export class DumpSource extends SavedSource {
   }
 
   describe(): SourceInfo {
+    const remarks = this.#dump.remarks().map(describeNote);
     return {
+      ...(remarks.length > 0 && { remarks }),
       oldestAt: new Date(this.#oldestAt).toISOString(),
       ...omitUndefined({ atSource: this.#dump.times.source }),
     };

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { isRecord, type Json, messageOf, omitUndefined, oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, messageOf, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   groupVersionOf,
@@ -20,32 +20,15 @@ import {
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { UnreadParts } from "../unread.ts";
+import { Identities, lacksStatus, NO_STATUS } from "./damage.ts";
+import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
+import { isOtherTypeInBundle, itemsOf, type ItemType, typeOf, uncollectedKindOf } from "./item-types.ts";
 import { keptFields } from "./kept-fields.ts";
+import { describeNote, type Note, Notes } from "./notes.ts";
 import { OwnerCandidates } from "./owner-candidates.ts";
-
-/** A problem in a file, such as an object that cannot be decoded or a time without a zone. */
-export interface Note {
-  /** First affected file. */
-  readonly file: string;
-  /** First affected line, from 1. Absent if the note is about the whole file. */
-  readonly line?: number;
-  /** First affected object, such as `Job shop/export-1`. Absent if the message names it. */
-  readonly object?: string;
-  readonly message: string;
-  /** Number of occurrences in all files. */
-  readonly times: number;
-  readonly files: number;
-}
-
-/** Returns one line. */
-export function describeNote({ file, line, object, message, times, files }: Note): string {
-  const where = line === undefined ? file : `${file} line ${line}`;
-  const what = object === undefined ? where : `${where}, ${object}`;
-  return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
-}
 
 export interface DumpSettings extends Partial<OwnerOptions> {
   /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
@@ -59,10 +42,10 @@ export interface DumpSettings extends Partial<OwnerOptions> {
 /** Where an object was found. */
 export interface Origin {
   readonly file: string;
-  /** It is in a watch event. */
-  readonly isEvent: boolean;
   /** This or an earlier watch event has deleted it. */
   readonly isDeleted: boolean;
+  /** Why its state is unknown. */
+  readonly damage?: string | undefined;
 }
 
 /** A file on disk or in an archive, or standard input. */
@@ -84,15 +67,17 @@ const MAX_UNTYPED_BYTES = 512 << 20;
 const MIN_ITEM_BYTES = 1_024;
 /** A file can have another problem in each of its objects. */
 const MAX_NOTES = 100;
+const MAX_SERIOUS = 10 * MAX_NOTES;
 
+const NO_UID = "has no UID of its own, so it is matched with its pods, owners and Events by name";
 const API_ERROR =
   "is an error of the API server, so objects may be missing: remove its cause, and create the dump again";
 
 interface Position {
   readonly file: string;
   readonly line: number;
-  /** The object is in a watch event, so earlier versions of it are expected. */
-  readonly isEvent?: boolean;
+  /** The object is in a DELETED event. */
+  readonly isDeletion?: boolean;
 }
 
 interface Decoded<T> {
@@ -106,6 +91,7 @@ export class Dump {
   readonly snapshot: Snapshot = new Snapshot();
   /** Complete after `end`. */
   readonly times: DumpTimes;
+  readonly logs: DumpLogs = new DumpLogs();
   /** The problems that may have cost an object. */
   readonly unread: UnreadParts;
   /** For a file that is not a dump. */
@@ -127,6 +113,11 @@ export class Dump {
   readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
   /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
   readonly #deleted: Set<unknown> = new Set();
+  readonly #identities: Identities = new Identities();
+  /** The messages of the notes that make the answer incomplete. */
+  readonly #serious: Set<string> = new Set();
+  /** They matter only if no file has an object. */
+  readonly #asides: Notes = new Notes(MAX_NOTES);
   readonly #withRemedy: Set<string> = new Set();
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
@@ -167,7 +158,18 @@ export class Dump {
   }
 
   notes(): readonly Note[] {
-    return Object.values(this.#notes).flatMap((notes) => notes.list());
+    const all = [...Object.values(this.#notes), ...(this.#hasObjects ? [] : [this.#asides])];
+    return all.flatMap((notes) => notes.list());
+  }
+
+  /** The notes that change no exit code. */
+  remarks(): readonly Note[] {
+    return this.notes().filter(({ message }) => !this.#serious.has(message));
+  }
+
+  /** Notes something in a folder or an archive that is no object. */
+  noteAside(file: string, line: number | undefined, message: string): void {
+    this.#asides.add(file, line, message);
   }
 
   note(file: string, line: number | undefined, message: string, object?: string): void {
@@ -191,6 +193,7 @@ export class Dump {
   }
 
   #addUnread(file: string, line: number | undefined, message: string): void {
+    if (this.#serious.size < MAX_SERIOUS) this.#serious.add(message);
     this.unread.addFile(`${file}${line === undefined ? "" : ` line ${line}`}: ${message}`);
   }
 
@@ -198,6 +201,10 @@ export class Dump {
   startFile({ name, modifiedMs, isNamed = false }: DumpFile): void {
     this.#isInNamedFile = isNamed;
     this.times.addFile(name, modifiedMs);
+    const kind = uncollectedKindOf(name);
+    const message = `has errors of the collector, so objects of the kind ${kind} may be missing`;
+    if (kind === "Job" || kind === "CronJob" || kind === "Pod") this.noteUnread(name, undefined, message);
+    else if (kind !== undefined) this.note(name, undefined, message);
   }
 
   add(file: string, parsed: Parsed): void {
@@ -247,6 +254,7 @@ export class Dump {
     if (this.#kept === 0 && this.#others > 0)
       this.note(name, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
     const jobs = [...this.snapshot.list(resources.jobs)];
+    if (jobs.length === 0 && this.snapshot.knows(resources.jobs)) return;
     const hasPods = [...this.snapshot.list(resources.pods)].length > 0;
     if (jobs.length > 0 === hasPods) return;
     const message = hasPods
@@ -275,38 +283,53 @@ export class Dump {
 
   #add(position: Position, json: unknown, list: unknown, depth: number): void {
     if (!isRecord(json)) return this.#noteUnknown(position, json, "is not an object");
-    const { apiVersion, kind } = typeOf(json, list);
-    if (Array.isArray(json["items"]) && depth < MAX_LIST_DEPTH) {
-      for (const item of json["items"] as unknown[]) this.#add(position, item, json, depth + 1);
-      return undefined;
-    }
-    if (isRecord(json["object"]) && typeof json["type"] === "string" && kind === undefined) {
+    const items = depth < MAX_LIST_DEPTH ? itemsOf(json) : undefined;
+    if (items) return this.#addItems(position, items, json, depth);
+    if (isRecord(json["object"]) && typeof json["type"] === "string" && json["kind"] === undefined) {
       return this.#addWatchEvent(position, json, depth);
     }
-    if (apiVersion === undefined || kind === undefined)
-      return this.#noteUnknown(position, json, "has no apiVersion or no kind");
-    if (kind === "Status" && json["status"] === "Failure")
+    const type = typeOf(json, list, position.file);
+    if (!type) return this.#noteUnknown(position, json, "has no apiVersion or no kind");
+    if (type.kind === "Status" && json["status"] === "Failure")
       return this.noteUnread(position.file, position.line, API_ERROR);
-    return this.#addObject(position, { apiVersion, kind }, json);
+    // Such as the version of a support bundle.
+    if (json["metadata"] === undefined && !this.#isInNamedFile)
+      return this.noteAside(position.file, position.line, "has no metadata");
+    return this.#addObject(position, type, json);
   }
 
-  #addObject(position: Position, { apiVersion, kind }: { apiVersion: string; kind: string }, json: Json): void {
+  #addItems(position: Position, items: readonly unknown[], list: Json, depth: number): void {
+    const { apiVersion = "", kind = "" } = itemTypeOf(list) ?? {};
+    // An empty JobList shows that there are no Jobs.
+    if (this.#types.find(apiVersion, kind)?.resource === resources.jobs) this.snapshot.declare(resources.jobs);
+    for (const item of items) this.#add(position, item, list, depth + 1);
+  }
+
+  #addObject(position: Position, itemType: ItemType, json: Json): void {
+    const { apiVersion, kind } = itemType;
+    const { file, line } = position;
+    const name = nameIn(json);
     this.#hasObjects = true;
-    this.times.addWrites(position.file, json);
+    this.times.addWrites(file, json);
     const type = this.#types.find(apiVersion, kind);
-    const { file, isEvent = false } = position;
+    if (this.#identities.repair(kind, json) && type) this.note(file, line, NO_UID, oneLine(`${kind} ${name}`));
+    if (position.isDeletion && isRecord(json["metadata"])) this.#deleted.add(json["metadata"]["uid"]);
     const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
-    const problem = this.#digests?.add({ file, isEvent, isDeleted }, { ...groupVersionOf(apiVersion), kind }, json);
+    const damage = lacksStatus(itemType, json) ? NO_STATUS : undefined;
+    const problem = this.#digests?.add({ file, isDeleted, damage }, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.
-    if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${nameIn(json)}`));
+    if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${name}`));
     if (!type) return this.#addCandidate(position, { ...groupVersionOf(apiVersion), kind }, json);
     const { resource } = type;
-    if (type.isOtherVersion) {
-      const message = `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`;
-      this.note(position.file, position.line, message);
-    }
+    if (type.isOtherVersion)
+      this.note(file, line, `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`);
     const result = this.#objects.read(resource, this.#keptFields(position, resource, json));
-    return this.#keep(resource, { position, name: nameIn(json), result });
+    const isDamaged = damage !== undefined && !isDeleted && !("why" in result);
+    return this.#keep(resource, {
+      position,
+      name,
+      result: isDamaged ? { object: result.object, why: damage } : result,
+    });
   }
 
   /** Keeps a custom resource until it is known whether its type controls Jobs. */
@@ -323,15 +346,14 @@ export class Dump {
       return this.noteUnread(position.file, position.line, "is a line of a recording: use stalewatch replay");
     const { type, object } = json;
     if (type === "BOOKMARK") return undefined;
-    const metadata = isRecord(object) ? object["metadata"] : undefined;
-    if (type === "DELETED" && isRecord(metadata)) this.#deleted.add(metadata["uid"]);
-    return this.#add({ ...position, isEvent: true }, object, undefined, depth + 1);
+    return this.#add({ ...position, isDeletion: type === "DELETED" }, object, undefined, depth + 1);
   }
 
   #keep<T extends KubeObject>(resource: Resource<T>, { position, name, result }: Decoded<T>): void {
     if ("why" in result) {
       const message = `${resource.kind} ${name} cannot be decoded: ${result.why}`;
       this.unread.addObject(resource, result, message);
+      if (this.#serious.size < MAX_SERIOUS) this.#serious.add(message);
       return this.#noteAt(position, message);
     }
     const { object } = result;
@@ -345,7 +367,7 @@ export class Dump {
       if (known?.metadata.uid === object.metadata.uid) this.snapshot.delete(resource, object.metadata);
       return;
     }
-    const { isOlder, problem } = compareWithKnown(object.metadata, known?.metadata, position.isEvent === true);
+    const { isOlder, problem } = compareWithKnown(object.metadata, known?.metadata);
     if (problem) this.#noteObject(position, problem, describe(resource, object));
     if (isOlder) return;
     this.snapshot.set(resource, object);
@@ -369,30 +391,21 @@ export class Dump {
   }
 
   #noteUnknown({ file, line }: Position, json: unknown, message: string): void {
-    if (this.#isInNamedFile || (isRecord(json) && "metadata" in json)) this.noteUnread(file, line, message);
-    else this.note(file, line, message);
+    const mayBeObject = isRecord(json) && "metadata" in json && !isOtherTypeInBundle(file);
+    if (this.#isInNamedFile || mayBeObject) this.noteUnread(file, line, message);
+    else this.noteAside(file, line, message);
   }
 
   #noteObject({ file, line }: Position, { message, hidesObject }: ObjectProblem, object: string): void {
     this.note(file, line, message, object);
-    if (hidesObject) this.unread.addFile(describeNote({ file, line, object, message, times: 1, files: 1 }));
+    if (!hidesObject) return;
+    this.#serious.add(message);
+    this.unread.addFile(describeNote({ file, line, object, message, times: 1, files: 1 }));
   }
 
   #noteAt({ file, line }: Position, message: string): void {
     this.note(file, line, message);
   }
-}
-
-function typeOf(json: Json, list: unknown): { apiVersion: string | undefined; kind: string | undefined } {
-  const itemType = itemTypeOf(list);
-  return {
-    apiVersion: textOf(json["apiVersion"]) ?? itemType?.apiVersion,
-    kind: textOf(json["kind"]) ?? itemType?.kind,
-  };
-}
-
-function textOf(value: unknown): string | undefined {
-  return typeof value === "string" && value !== "" ? value : undefined;
 }
 
 /** Returns for example `Job shop/export-1`. */
@@ -402,32 +415,4 @@ function describe<T extends KubeObject>({ kind }: Resource<T>, { metadata }: Dee
 
 function nameIn({ metadata }: Json): string {
   return oneLine(String(isRecord(metadata) ? metadata["name"] : ""));
-}
-
-/** Counts equal messages as one note, across files: a must-gather has hundreds of them. */
-class Notes {
-  readonly #max: number;
-  readonly #notes: Map<
-    string,
-    { readonly first: Omit<Note, "times" | "files">; readonly files: Set<string>; times: number }
-  > = new Map();
-
-  constructor(max: number) {
-    this.#max = max;
-  }
-
-  add(file: string, line: number | undefined, message: string, object?: string): void {
-    const fits = this.#notes.size < this.#max || this.#notes.has(message);
-    const first = fits
-      ? { file, message, ...omitUndefined({ line, object }) }
-      : { file, message: "more notes like these are omitted" };
-    const note = this.#notes.get(first.message) ?? { first, files: new Set(), times: 0 };
-    this.#notes.set(first.message, note);
-    note.files.add(file);
-    note.times += 1;
-  }
-
-  list(): readonly Note[] {
-    return Array.from(this.#notes.values(), ({ first, files, times }) => ({ ...first, times, files: files.size }));
-  }
 }

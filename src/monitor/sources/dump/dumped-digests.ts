@@ -72,9 +72,11 @@ export class DumpedDigests {
     return dumped && this.#addTo(dumped, origin, json);
   }
 
-  #addTo(dumped: DumpedType, { file, isEvent, isDeleted }: Origin, json: Json): ObjectProblem | undefined {
+  #addTo(dumped: DumpedType, { file, isDeleted, damage }: Origin, json: Json): ObjectProblem | undefined {
     const { type, objects, known } = dumped;
-    const result = this.#decoder.read(dumped.resource, json);
+    const decoded = this.#decoder.read(dumped.resource, json);
+    const result =
+      damage === undefined || isDeleted || "why" in decoded ? decoded : { object: decoded.object, why: damage };
     if ("why" in result) {
       const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${result.why}`;
       this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
@@ -91,7 +93,7 @@ export class DumpedDigests {
       if (known.get(key)?.uid === metadata.uid) for (const map of [known, objects]) map.delete(key);
       return undefined;
     }
-    const { isOlder, problem } = compareWithKnown(metadata, known.get(key), isEvent);
+    const { isOlder, problem } = compareWithKnown(metadata, known.get(key));
     if (!isOlder) keep(dumped, { object, file }, json);
     return !type.policy.isRequested ? undefined : problem;
   }

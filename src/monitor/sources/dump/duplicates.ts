@@ -14,20 +14,17 @@ export interface ObjectProblem {
 }
 
 export const MANIFEST: ObjectProblem = { message: "is skipped: it has no UID, so it is a manifest" };
-const DUPLICATE: ObjectProblem = { message: "is a duplicate: the newest version is used" };
 const SAME_NAME: ObjectProblem = {
   message: "is a duplicate with another UID, so one of the two is skipped: pass the files of one cluster and one time",
   hidesObject: true,
 };
 
-/** Compares an object with the known one of its name. Before a watch event, earlier versions are expected. */
+/** Compares an object with the known one of its name. Bundles and backups have several copies of an object, of which the newest counts. */
 export function compareWithKnown(
   object: Identity,
   known: Identity | undefined,
-  isEvent: boolean,
 ): { readonly isOlder: boolean; readonly problem: ObjectProblem | undefined } {
   if (!known) return { isOlder: false, problem: undefined };
   const isOlder = compareVersions(object.resourceVersion, known.resourceVersion) === -1;
-  if (object.uid !== known.uid) return { isOlder, problem: SAME_NAME };
-  return { isOlder, problem: isEvent ? undefined : DUPLICATE };
+  return { isOlder, problem: object.uid === known.uid ? undefined : SAME_NAME };
 }

@@ -67,7 +67,7 @@ export class FolderFiles {
     if (isNamed && !this.#hasDumps) {
       this.#dump.noteUnread(this.#name, undefined, "contains no YAML or JSON files");
     } else if (this.#skipped > 0) {
-      this.#dump.note(this.#name, undefined, `has files other than YAML and JSON, which are skipped: ${names}`);
+      this.#dump.noteAside(this.#name, undefined, `has files other than YAML and JSON, which are skipped: ${names}`);
     }
   }
 }

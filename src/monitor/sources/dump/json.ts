@@ -16,6 +16,8 @@ import {
 const MAX_SKIPPED_DEPTH = 100_000;
 const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
 const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
+/** A redactor has replaced a value with its quotes. */
+const BARE_REDACTION = /(?<=^\s*(?:"[^"]*": )?)\*{3}\w*\**(?=,?\s*$)/;
 
 /**
  * Parses JSON: single objects, consecutive objects, and the items of lists. Never holds a whole list. An object beyond a limit loses only
@@ -42,7 +44,7 @@ export class JsonParser implements ObjectParser {
   }
 
   add(piece: string): void {
-    const tokens = this.#tokensIn(piece);
+    const tokens = this.#tokensIn(piece.includes("***") ? piece.replace(BARE_REDACTION, '"REDACTED"') : piece);
     if (!this.#tokenize) return;
     const escapes = escapesIn(piece);
     this.#objects.add(piece, escapes, tokens);
@@ -83,6 +85,8 @@ function escapesIn(piece: string): number {
   return count;
 }
 
+/** Rancher has its objects in `data`. */
+const ITEM_KEYS: ReadonlySet<string> = new Set(["items", "data"]);
 /** Fields of a list that its items may need. */
 const LIST_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind"]);
 
@@ -116,6 +120,9 @@ class ObjectAssembler {
     if (name === "endObject" || name === "endArray") this.depth -= 1;
     else this.#start(token);
     if (this.depth < this.#itemDepth) this.#itemDepth = Number.POSITIVE_INFINITY;
+    // A list shows that its type was collected, even without items.
+    if (this.depth === 0 && name === "endObject" && !this.#value)
+      this.#onParsed({ line: this.line, json: { ...this.#list, items: [] } });
     this.#value?.add(token, this.depth);
     if (this.#value?.depth !== this.depth) return;
     const parsed = this.#value.parsed();
@@ -129,7 +136,7 @@ class ObjectAssembler {
     if (this.depth === 0) [this.#list, this.#key] = [{}, ""];
     if (this.depth === 0 || this.depth === this.#itemDepth) this.#value = new Value(this.line, this.depth);
     if (this.depth === 1) this.#addListField(token);
-    if (name === "startArray" && (this.depth === 0 || (this.depth === 1 && this.#key === "items"))) {
+    if (name === "startArray" && (this.depth === 0 || (this.depth === 1 && ITEM_KEYS.has(this.#key)))) {
       this.#value = undefined;
       this.#itemDepth = this.depth + 1;
     }

@@ -5,6 +5,7 @@ import { fileProblem, oneLine, parseTime, StalewatchError } from "../../../runti
 import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives.ts";
 import { type Bytes, decompressed, isXz, unsupportedCompression } from "./bytes.ts";
 import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
+import type { ArchiveReader } from "./dump-logs.ts";
 import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
 import { isRecording, type Recording } from "./format.ts";
 import { Sections } from "./sections.ts";
@@ -80,6 +81,7 @@ async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions):
     const regular = new Map(all.map((entry) => [join(entry.parentPath, entry.name), entry.isFile()]));
     const names: string[] = [];
     for (const name of [...regular.keys()].toSorted()) {
+      if (regular.get(name)) dump.logs.addFile(name, () => createReadStream(name));
       if (named.has(resolve(name))) folder.addNamed();
       else if (!regular.get(name))
         folder.skipSpecial(relative(path, name), oneLine(name), await leadsInto(name, paths));
@@ -128,6 +130,7 @@ async function readInput(file: Input, reading: Reading): Promise<void> {
     try {
       if (!isCompressed && start.length < MAGIC_BYTES && PACKED.test(file.name))
         throw new Error("unexpected end of file");
+      if (/\.tar$/.test(file.name) && !file.isNamed && /^\0+$/.test(start)) return; // has no files
       const format = archiveFormat(start);
       const compression = unsupportedCompression(start);
       if (compression) dump.noteUnread(file.name, undefined, `is compressed with ${compression}: unpack it first`);
@@ -159,6 +162,7 @@ async function readContent(file: Input, start: string, bytes: Bytes, reading: Re
 async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, reading: Reading): Promise<void> {
   const { dump, signal, seen } = reading;
   const folder = new FolderFiles(archive.name, dump);
+  const reread = archive.path !== undefined && archive.size ? readerOf(archive.path) : undefined;
   for await (const file of files) {
     signal?.throwIfAborted();
     // A slice alone would keep the whole path in memory.
@@ -169,6 +173,7 @@ async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, r
       folder.skipSpecial(path, name, !leaves);
       continue;
     }
+    if (reread) dump.logs.addArchived(path, reread);
     if (!(await folder.includes(path, name, () => file.open()))) continue;
     seen.files += 1;
     if (seen.files > MAX_FILES) throw new Error(`more than ${MAX_FILES} files`);
@@ -183,6 +188,17 @@ async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, r
     await readInput({ name, modifiedMs: file.modifiedMs, open: () => file.open() }, reading);
   }
   folder.end(archive.isNamed === true);
+}
+
+function readerOf(path: string): ArchiveReader {
+  return async function* () {
+    const { start, bytes, close } = await decompressed(createReadStream(path), { xz: true });
+    try {
+      yield* archiveFormat(start) === "tar" ? tarFiles(bytes) : zipFiles(path);
+    } finally {
+      await close();
+    }
+  };
 }
 
 /** A support system may pack an attachment again. An archive can also contain itself. */

@@ -1,4 +1,4 @@
-import { PasteFilter } from "../../../runtime/base/index.ts";
+import { PasteFilter, withoutEscapes } from "../../../runtime/base/index.ts";
 import { type ObjectParser, type Parsed } from "./format.ts";
 import { JsonParser } from "./json.ts";
 import { YamlParser } from "./yaml.ts";
@@ -12,10 +12,6 @@ const UTF_16 = /\0[^\0]\0|^\0\n$/;
 /** kubectl prints the types that it could read, and an error for each of the others. */
 const KUBECTL_ERROR =
   /^(?:Error from server\b|error: (?:the server|You must) |Unable to connect to the server|The connection to the server )/;
-
-/** yq, jq and kubecolor write these to a terminal. Neither YAML nor JSON may contain the first character. */
-// oxlint-disable-next-line no-control-regex -- the escape character
-const COLOR = /\u001b\[[\d;]*m/g;
 
 /** What users pass by mistake, by its first line. */
 const NOT_A_DUMP: readonly (readonly [RegExp, string])[] = [
@@ -52,7 +48,7 @@ export class Sections {
 
   /** Adds a line including its "\n", or part of a line. */
   add(text: string): void {
-    const piece = text.includes("\u001b") ? text.replaceAll(COLOR, "") : text;
+    const piece = withoutEscapes(text);
     const isLineStart = this.#isLineStart;
     this.#isLineStart = piece.endsWith("\n");
     if (isLineStart) this.#line += 1;

@@ -47,11 +47,16 @@ const MAX_ALIASES = 10;
 /** `json` accepts duplicate keys. */
 const OPTIONS: LoadOptions = { schema: SCHEMA, json: true, maxAliases: MAX_ALIASES, maxDepth: MAX_DEPTH };
 
+/** At the start of a value, such as `***HIDDEN***` looks like an alias. */
+const REDACTION = /(?<![^\s[{,])\*{3,}(?:\w+\*+)?/g;
+
 /** Parses text that starts in this line of its file. */
 export function parseYaml(text: string, line: number): Parsed {
   try {
     return { line, json: load(text, OPTIONS) };
   } catch (error) {
+    const repaired = text.includes("***") ? text.replaceAll(REDACTION, "REDACTED") : text;
+    if (repaired !== text) return parseYaml(repaired, line);
     const { reason = error, mark } = error as Partial<YAMLException>;
     const problem = String(reason).includes("maxDepth") ? TOO_DEEP : `is not valid YAML: ${yamlProblem(reason)}`;
     return { line: line + (mark?.line ?? 0), problem };

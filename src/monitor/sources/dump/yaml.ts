@@ -13,6 +13,8 @@ const EMPTY = /^\s*(?:#.*)?\n?$/;
 /** Every object has these keys once. */
 const OWN_KEY = /^(apiVersion|kind|metadata):/;
 const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
+/** At the top level, a word starts a key. */
+const PROSE = /^\p{L}(?![^\n]*:(?:\s|$))/u;
 /** Each of these starts a value, unless it is in a text. */
 const VALUE_START = /[\n,[{]|[-?:] /g;
 
@@ -46,8 +48,9 @@ export class YamlParser implements ObjectParser {
     this.#document = new Part(firstLine);
   }
 
-  /** JSON follows, unless the brace starts a document in flow style, as `kubectl get -o kyaml` writes it. */
+  /** Other text follows, or JSON, unless the brace starts a document in flow style, as `kubectl get -o kyaml` writes it. */
   endsBefore(line: string): boolean {
+    if (this.#document.hasKind() && PROSE.test(line)) return true;
     return line.startsWith("{") && (this.#isArray || this.#document.isBlock);
   }
 

@@ -1,0 +1,106 @@
+// Repairs or recognizes what people and tools remove from an object before they hand it over.
+import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { textOf } from "../../language/index.ts";
+import { mapIn } from "../../profiles/index.ts";
+import type { ItemType } from "./item-types.ts";
+
+/** A placeholder has the same digits in each group. */
+const REAL_UID = /^[\da-f]{8}-([\da-f]{4})-(?!\1-\1-)[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/;
+
+interface Name {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Gives an object whose UID was removed or redacted one from its kind, namespace and name. So do the references to it. */
+export class Identities {
+  /** The usable UID of each object, by `keyOf`. */
+  readonly #uids: Map<string, string> = new Map();
+  /** The objects that have got their key as their UID. */
+  readonly #lost: Set<string> = new Set();
+  /** The first object with each UID that does not look real, and the UIDs that several have. */
+  readonly #holders: Map<string, Name> = new Map();
+  readonly #shared: Set<string> = new Set();
+
+  /** Changes the JSON. Returns true if the object's own UID was not usable. */
+  repair(kind: string, json: Json): boolean {
+    const { metadata, involvedObject } = json;
+    if (!isRecord(metadata) || typeof metadata["name"] !== "string" || isManifest(json)) return false;
+    const own = { ...nameIn(metadata, ""), kind };
+    const isLost = this.#repairObject(metadata, own);
+    const runs = kind === "CronJob" ? recordsIn(mapIn(json, "status")["active"]) : [];
+    for (const reference of [...recordsIn(metadata["ownerReferences"]), ...runs])
+      this.#repairReference(reference, nameIn(reference, own.namespace));
+    if (isRecord(involvedObject)) this.#repairReference(involvedObject, nameIn(involvedObject, ""));
+    return isLost;
+  }
+
+  #repairObject(metadata: Json, name: Name): boolean {
+    const key = keyOf(name);
+    const usable = this.#usable(metadata, name);
+    // Nothing refers to an Event.
+    if (usable !== undefined && name.kind !== "Event") this.#uids.set(structuredClone(key), structuredClone(usable));
+    if (usable !== undefined) return false;
+    const uid = this.#uids.get(key) ?? key;
+    if (uid === key && name.kind !== "Event") this.#lost.add(structuredClone(key));
+    Object.assign(metadata, { uid });
+    return true;
+  }
+
+  #repairReference(reference: Json, name: Name): void {
+    const key = keyOf(name);
+    const usable = this.#lost.has(key) ? undefined : this.#usable(reference, name);
+    if (usable === undefined) Object.assign(reference, { uid: this.#uids.get(key) ?? key });
+    else if (!this.#uids.has(key)) this.#uids.set(structuredClone(key), structuredClone(usable));
+  }
+
+  #usable({ uid }: Json, name: Name): string | undefined {
+    if (typeof uid !== "string" || uid === "") return undefined;
+    if (REAL_UID.test(uid)) return uid;
+    const holder = this.#holders.get(uid);
+    if (!holder) this.#holders.set(structuredClone(uid), structuredClone(name));
+    if (!holder || keyOf(holder) === keyOf(name)) return uid;
+    // The reference to an owner does not say whether that has a namespace.
+    if (!this.#shared.has(uid) && holder.kind === name.kind && holder.name === name.name && holder.namespace === "")
+      return uid;
+    this.#shared.add(structuredClone(uid));
+    return undefined;
+  }
+}
+
+function nameIn({ kind, namespace, name }: Json, defaultNamespace: string): Name {
+  return { kind: textOf(kind) ?? "", namespace: textOf(namespace) ?? defaultNamespace, name: textOf(name) ?? "" };
+}
+
+function keyOf({ kind, namespace, name }: Name): string {
+  return `${kind}/${namespace}/${name}`;
+}
+
+/** It was never in a cluster. */
+export function isManifest(json: Json): boolean {
+  const { uid, creationTimestamp, resourceVersion } = mapIn(json, "metadata");
+  return !uid && !creationTimestamp && !resourceVersion && Object.keys(mapIn(json, "status")).length === 0;
+}
+
+/** The API server prints a status for these, at least an empty one. */
+const WITH_STATUS: ReadonlySet<string> = new Set([
+  "Job",
+  "CronJob",
+  "Pod",
+  "Deployment",
+  "ReplicaSet",
+  "StatefulSet",
+  "DaemonSet",
+]);
+
+export const NO_STATUS = "it has no status, so it was cut or edited, and its state is unknown";
+
+/** Whether the object had a status that the file lacks. */
+export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean {
+  if (isRecord(json["status"]) || isManifest(json)) return false;
+  if (!apiVersion.includes(".") && WITH_STATUS.has(kind)) return true;
+  return recordsIn(mapIn(json, "metadata")["managedFields"]).some(
+    ({ subresource, fieldsV1 }) => subresource === "status" && isRecord(fieldsV1) && "f:status" in fieldsV1,
+  );
+}

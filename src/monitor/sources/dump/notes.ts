@@ -1,0 +1,50 @@
+import { omitUndefined } from "../../../runtime/base/index.ts";
+
+/** A problem in a file, such as an object that cannot be decoded or a time without a zone. */
+export interface Note {
+  /** First affected file. */
+  readonly file: string;
+  /** First affected line, from 1. Absent if the note is about the whole file. */
+  readonly line?: number;
+  /** First affected object, such as `Job shop/export-1`. Absent if the message names it. */
+  readonly object?: string;
+  readonly message: string;
+  /** Number of occurrences in all files. */
+  readonly times: number;
+  readonly files: number;
+}
+
+/** Returns one line. */
+export function describeNote({ file, line, object, message, times, files }: Note): string {
+  const where = line === undefined ? file : `${file} line ${line}`;
+  const what = object === undefined ? where : `${where}, ${object}`;
+  return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
+}
+
+/** Counts equal messages as one note, across files: a must-gather has hundreds of them. */
+export class Notes {
+  readonly #max: number;
+  readonly #notes: Map<
+    string,
+    { readonly first: Omit<Note, "times" | "files">; readonly files: Set<string>; times: number }
+  > = new Map();
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  add(file: string, line: number | undefined, message: string, object?: string): void {
+    const fits = this.#notes.size < this.#max || this.#notes.has(message);
+    const first = fits
+      ? { file, message, ...omitUndefined({ line, object }) }
+      : { file, message: "more notes like these are omitted" };
+    const note = this.#notes.get(first.message) ?? { first, files: new Set(), times: 0 };
+    this.#notes.set(first.message, note);
+    note.files.add(file);
+    note.times += 1;
+  }
+
+  list(): readonly Note[] {
+    return Array.from(this.#notes.values(), ({ first, files, times }) => ({ ...first, times, files: files.size }));
+  }
+}
